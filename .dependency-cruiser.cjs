@@ -1,209 +1,195 @@
-// The import table of docs/architecture.md, enforced by the build: each folder may import itself and what its row lists.
-// Rows are ordered by layer, lowest first.
+// The import table of docs/architecture.md, which `npm run lint` enforces.
 
-/** @type {Array<{folder: string, mayImport: string[], mayImportTypes?: string[]}>} */
-const table = [
-  { folder: 'shared', mayImport: [] },
-  { folder: 'env', mayImport: ['shared'] },
-  { folder: 'raft/core', mayImport: [] },
-  { folder: 'tracing', mayImport: ['shared', 'env'] },
-  { folder: 'rpc', mayImport: ['shared', 'env'] },
-  { folder: 'raft/log', mayImport: ['shared', 'env'], mayImportTypes: ['raft/core'] },
-  { folder: 'raft/transport', mayImport: ['shared', 'env', 'rpc'], mayImportTypes: ['raft/core'] },
-  { folder: 'raft/node', mayImport: ['shared', 'env', 'tracing', 'raft/'] },
-  { folder: 'raw-engines', mayImport: ['shared', 'env'] },
-  { folder: 'vector-index', mayImport: ['shared'] },
-  // Only the interface; `cluster` chooses the implementations.
-  {
-    folder: 'engine',
-    mayImport: ['shared', 'env', 'rpc', 'tracing', 'raw-engines/[^/]+$', 'raft/node/[^/]+$'],
-    mayImportTypes: ['raft/core', 'raft/transport'],
-  },
-  {
-    folder: 'store',
-    mayImport: [
-      'shared',
-      'env',
-      'rpc',
-      'tracing',
-      'engine/[^/]+$',
-      'engine/(mvcc|transactions|vectors)/[^/]+$',
-      'vector-index',
-      'raw-engines/[^/]+$',
-      'raft/node/[^/]+$',
-    ],
-  },
-  {
-    folder: 'coordinator',
-    mayImport: ['shared', 'env', 'rpc', 'tracing', 'engine/[^/]+$', 'raw-engines/[^/]+$', 'raft/node/[^/]+$'],
-    mayImportTypes: ['raft/core', 'raft/transport'],
-  },
-  { folder: 'client', mayImport: ['shared', 'env', 'rpc'] },
-  {
-    folder: 'inspection',
-    mayImport: ['shared', 'env', 'rpc', 'vector-index', 'client'],
-    mayImportTypes: ['raft/core'],
-  },
-  {
-    folder: 'cluster',
-    mayImport: ['shared', 'env', 'rpc', 'tracing', 'raft/', 'raw-engines', 'engine/', 'store', 'coordinator', 'client'],
-  },
-  {
-    folder: 'simulation',
-    mayImport: [
-      'shared',
-      'env',
-      'rpc',
-      'tracing',
-      'raft/',
-      'raw-engines',
-      'engine/',
-      'store',
-      'coordinator',
-      'client',
-      'cluster',
-    ],
-  },
-  {
-    folder: 'lab',
-    mayImport: ['shared', 'env', 'rpc', 'inspection', 'coordinator/meta', 'cluster/node', 'simulation'],
-    mayImportTypes: ['raft/', 'cluster'],
-  },
-  { folder: 'workbench', mayImport: ['shared', 'env', 'raw-engines', 'cluster/[^/]+$', 'simulation/linearizability'] },
-  { folder: 'own-raft', mayImport: ['shared', 'env', 'simulation'], mayImportTypes: ['raft/core'] },
-  { folder: 'stepping', mayImport: ['shared', 'env', 'rpc', 'tracing', 'client', 'cluster'] },
-  {
-    folder: 'lessons',
-    mayImport: ['shared', 'env', 'rpc', 'tracing', 'cluster', 'stepping'],
-    mayImportTypes: ['client', 'lab'],
-  },
-  {
-    folder: 'session',
-    mayImport: [
-      ...['shared', 'env', 'rpc', 'client', 'inspection', 'cluster', 'workbench', 'stepping', 'lessons', 'lab'],
-      ...['own-raft/process', 'own-raft/log'],
-    ],
-    mayImportTypes: ['tracing', 'simulation', 'own-raft'],
-  },
-  {
-    folder: 'api',
-    mayImport: ['shared', 'tracing', 'inspection', 'cluster', 'lessons', 'session'],
-    mayImportTypes: ['env', 'simulation'],
-  },
-  { folder: 'launcher', mayImport: [] },
-  {
-    folder: 'cli',
-    mayImport: [
-      ...['shared', 'env', 'rpc', 'client', 'inspection', 'cluster', 'stepping', 'simulation', 'lab', 'workbench'],
-      'launcher',
-      'own-raft',
-      'session/connections',
-    ],
-    mayImportTypes: ['tracing'],
-  },
-  { folder: 'server', mayImport: ['shared', 'env', 'cluster', 'session', 'api'] },
-  { folder: 'electron', mayImport: ['shared', 'env', 'cluster', 'session', 'api'] },
-  {
-    folder: 'browser',
-    mayImport: ['shared', 'env', 'rpc', 'raw-engines', 'cluster', 'lab', 'workbench', 'own-raft', 'session', 'api'],
-  },
-]
+/** Each group imports only from itself and from the groups before it. */
+const groups = ['base', 'database', 'tools', 'app']
 
-const pathOf = (folder) => `^src-main/${folder}${/[/$]$/.test(folder) ? '' : '/'}`
+/** Code that needs no Node, so that the page can import it, too. Every folder may import it. */
+const common = ['^src-main/(words|base(?!/env/)|database/model)/', '^src-main/.*/common/']
 
-/** Excludes subfolders that have their own row. */
-const ownPathOf = (folder) => {
-  const nested = table
-    .filter((row) => row.folder.startsWith(`${folder}/`))
-    .map((row) => row.folder.slice(folder.length + 1))
-  return pathOf(folder) + (nested.length > 0 ? `(?!(${nested.join('|')})/)` : '')
+/**
+ * A folder may import itself, common code, `base/env`, and what its row lists. Rows are ordered by layer, lowest first.
+ * A name that ends with `*` means only the files at the top of that folder.
+ *
+ * @type {Record<string, Record<string, {mayImport?: string[], mayImportTypes?: string[]}>>}
+ */
+const table = {
+  base: { env: {} },
+  database: {
+    tracing: {},
+    rpc: {},
+    'raft/core': {},
+    'raft/log': { mayImportTypes: ['raft/core'] },
+    'raft/transport': { mayImport: ['rpc'], mayImportTypes: ['raft/core'] },
+    'raft/node': { mayImport: ['tracing', 'raft'] },
+    'raw-engines': {},
+    'vector-index': {},
+    // These three know only the interface of raw engines. `cluster` chooses the implementations.
+    engine: {
+      mayImport: ['rpc', 'tracing', 'raw-engines/*', 'raft/node/*'],
+      mayImportTypes: ['raft/core', 'raft/transport'],
+    },
+    store: {
+      mayImport: [
+        'rpc',
+        'tracing',
+        'raw-engines/*',
+        'raft/node/*',
+        'engine/*',
+        'engine/(mvcc|transactions|vectors)/*',
+        'vector-index',
+      ],
+    },
+    coordinator: {
+      mayImport: ['rpc', 'tracing', 'raw-engines/*', 'raft/node/*', 'engine/*'],
+      mayImportTypes: ['raft/core', 'raft/transport'],
+    },
+    client: { mayImport: ['rpc'] },
+    cluster: { mayImport: ['rpc', 'tracing', 'raft', 'raw-engines', 'engine', 'store', 'coordinator', 'client'] },
+  },
+  tools: {
+    inspection: { mayImport: ['rpc', 'vector-index', 'client'], mayImportTypes: ['raft/core'] },
+    simulation: {
+      mayImport: ['rpc', 'tracing', 'raft', 'raw-engines', 'engine', 'store', 'coordinator', 'client', 'cluster'],
+    },
+    lab: {
+      mayImport: ['rpc', 'inspection', 'coordinator/meta', 'cluster/node', 'simulation'],
+      mayImportTypes: ['raft', 'cluster'],
+    },
+    workbench: { mayImport: ['raw-engines', 'cluster/*', 'cluster/(engines|workspace)', 'simulation/linearizability'] },
+    'own-raft': { mayImport: ['simulation'], mayImportTypes: ['raft/core'] },
+    stepping: { mayImport: ['rpc', 'tracing', 'client', 'cluster'] },
+    lessons: { mayImport: ['rpc', 'tracing', 'cluster', 'stepping'], mayImportTypes: ['client', 'lab'] },
+  },
+  app: {
+    session: {
+      mayImport: [
+        'rpc',
+        'client',
+        'inspection',
+        'cluster',
+        'workbench',
+        'stepping',
+        'lessons',
+        'lab',
+        'own-raft/(process|log)',
+      ],
+      mayImportTypes: ['tracing', 'simulation', 'own-raft'],
+    },
+    api: { mayImport: ['tracing', 'inspection', 'cluster', 'lessons', 'session'], mayImportTypes: ['simulation'] },
+    launcher: {},
+    cli: {
+      mayImport: [
+        'rpc',
+        'client',
+        'inspection',
+        'cluster',
+        'stepping',
+        'simulation',
+        'lab',
+        'workbench',
+        'own-raft',
+        'launcher',
+        'session/connections',
+      ],
+      mayImportTypes: ['tracing'],
+    },
+    server: { mayImport: ['cluster', 'session', 'api'] },
+    electron: { mayImport: ['cluster', 'session', 'api'] },
+    browser: { mayImport: ['rpc', 'raw-engines', 'cluster', 'lab', 'workbench', 'own-raft', 'session', 'api'] },
+  },
 }
 
-const tableRules = table.flatMap((row) => {
-  const from = { path: ownPathOf(row.folder) }
-  const allowed = [ownPathOf(row.folder), ...row.mayImport.map(pathOf)]
-  const allowedAsTypes = [...allowed, ...(row.mayImportTypes ?? []).map(pathOf)]
-  const name = `layer-${row.folder.replace('/', '-')}`
-  const comment = `docs/architecture.md: ${row.folder} may import ${row.mayImport.join(', ') || 'nothing'}`
-  const ownCode = '^src-(main|renderer)/'
+const rows = Object.values(table).flatMap((group) => Object.entries(group))
+const pathOf = (folder) => `^src-main/[^/]+/${folder.endsWith('*') ? folder.replace('*', '[^/]+$') : `${folder}/`}`
+const ownCode = '^src-(main|renderer)/'
+
+const tableRules = rows.flatMap(([folder, { mayImport = [], mayImportTypes = [] }]) => {
+  const allowed = [...common, ...[folder, 'env', ...mayImport].map(pathOf)]
+  const name = `layer-${folder.replace('/', '-')}`
+  const rule = {
+    severity: 'error',
+    comment: `Besides base/ and common code, ${folder} may import ${mayImport.join(', ') || 'nothing'}`,
+    from: { path: pathOf(folder) },
+  }
   return [
+    { ...rule, name, to: { path: ownCode, pathNot: allowed, dependencyTypesNot: ['type-only'] } },
     {
-      name,
-      severity: 'error',
-      comment,
-      from,
-      to: { path: ownCode, pathNot: allowed, dependencyTypesNot: ['type-only'] },
-    },
-    {
+      ...rule,
       name: `${name}-types`,
-      severity: 'error',
-      comment,
-      from,
-      to: { path: ownCode, pathNot: allowedAsTypes, dependencyTypes: ['type-only'] },
+      to: { path: ownCode, pathNot: [...allowed, ...mayImportTypes.map(pathOf)], dependencyTypes: ['type-only'] },
     },
   ]
 })
 
-/** Lowest first: each may import the ones before it. */
-const pageFolders = ['ui', 'services', 'screens', 'shell']
-
-const pageRules = pageFolders.map((folder, level) => ({
-  name: `page-layer-${folder}`,
-  severity: 'error',
-  comment: `docs/architecture.md: ${folder} must not import higher layers`,
-  // The catalogue collects the texts of all screens.
-  from: { path: `^src-renderer/${folder}/`, pathNot: '^src-renderer/services/i18n/' },
-  to: { path: pageFolders.slice(level + 1).map((higher) => `^src-renderer/${higher}/`) },
-}))
+/** Returns the rules that keep each of these folders from importing those that follow it. */
+const orderRules = (root, folders) =>
+  folders.slice(0, -1).map((folder, level) => ({
+    name: `${folder}-imports-nothing-above-it`,
+    severity: 'error',
+    comment: `docs/architecture.md: ${folder} must not import higher layers`,
+    from: { path: `^${root}/${folder}/` },
+    to: { path: folders.slice(level + 1).map((higher) => `^${root}/${higher}/`) },
+  }))
 
 /** Those of electron.vite.config.ts and src-renderer/index.html, and what npm runs. */
 const entryPoints = [
-  '^src-main/(cli|electron|server)/main\\.ts$',
-  '^src-main/electron/preload/preload\\.ts$',
-  '^src-main/cluster/node/(index|process|worker)-entry\\.ts$',
-  '^src-main/lab/lab-worker\\.ts$',
-  '^src-main/cli/mcp/sdk-shims\\.ts$',
-  '^src-main/browser/(worker|engine-worker|raft-worker|service-worker|emit-service-worker|collect-stage-code|first-download|link-preview|node/[^/]+)\\.ts$',
-  '^src-main/workbench/process/engine-process\\.ts$',
-  '^src-main/own-raft/process/raft-process\\.ts$',
+  '^src-main/app/(cli|electron|server)/main\\.ts$',
+  '^src-main/app/electron/preload/preload\\.ts$',
+  '^src-main/database/cluster/node/(index|containers/process|containers/worker)-entry\\.ts$',
+  '^src-main/tools/lab/lab-worker\\.ts$',
+  '^src-main/app/cli/mcp/sdk-shims\\.ts$',
+  '^src-main/app/browser/(worker|engine-worker|raft-worker|service-worker|emit-service-worker|collect-stage-code|first-download|link-preview|node/[^/]+)\\.ts$',
+  '^src-main/tools/workbench/process/engine-process\\.ts$',
+  '^src-main/tools/own-raft/process/raft-process\\.ts$',
   '^src-renderer/shell/main\\.ts$',
   '^src-renderer/public/frame-notice\\.js$',
-  '^src-main/(cli/dingo-sandbox\\.[cm]js|launcher/(start|generate|website)\\.mjs)$',
+  '^src-main/app/(cli/dingo-sandbox\\.[cm]js|launcher/(start|generate|website)\\.mjs)$',
 ]
 
 module.exports = {
   forbidden: [
     ...tableRules,
-    ...pageRules.slice(0, -1),
+    ...orderRules('src-main', groups),
+    ...orderRules('src-renderer', ['ui', 'services', 'screens', 'shell']),
+    {
+      name: 'pure-layers-get-no-env',
+      severity: 'error',
+      comment: 'Indexes do no I/O, and the API leaves it to the session',
+      from: { path: ['vector-index', 'api'].map(pathOf) },
+      to: { path: pathOf('env'), pathNot: common, dependencyTypesNot: ['type-only'] },
+    },
     {
       name: 'every-file-has-a-row',
       severity: 'error',
       comment: 'Every file of src-main needs a row in the import table',
-      from: { path: '^src-main/', pathNot: table.map((row) => pathOf(row.folder)) },
+      from: { path: '^src-main/', pathNot: [...common, ...rows.map(([folder]) => pathOf(folder))] },
       to: {},
     },
     {
       name: 'raft-core-imports-nothing',
       severity: 'error',
       comment: 'The Raft core is a pure state machine that other programs can use on its own',
-      from: { path: '^src-main/raft/core/' },
-      to: { pathNot: '^src-main/raft/core/' },
+      from: { path: '^src-main/database/raft/core/' },
+      to: { pathNot: '^src-main/database/raft/core/' },
     },
     {
       name: 'engine-implementations-are-wired-in-cluster',
       severity: 'error',
       comment: 'Only cluster/ chooses the implementation of the raw engine',
-      from: { path: '^src-main/', pathNot: ['^src-main/raw-engines/', '^src-main/(cluster|workbench)/'] },
-      to: { path: '^src-main/raw-engines/(rocks|level|memory)/' },
+      from: {
+        path: '^src-main/',
+        pathNot: ['^src-main/database/raw-engines/', '^src-main/(database/cluster|tools/workbench)/'],
+      },
+      to: { path: '^src-main/database/raw-engines/(rocks|level|memory)/' },
     },
     {
       name: 'renderer-imports-types-of-main-only',
       severity: 'error',
-      comment: 'The page calls the main process through api/. It may import types, and shared/, which needs no Node',
+      comment: 'The page calls the main process through api/. It may import types, and common code',
       from: { path: '^src-renderer/' },
       to: {
         path: '^src-main/',
-        pathNot: '^src-main/(shared/|browser/(engine-|raft-)?worker\\.ts)',
+        pathNot: [...common, '^src-main/app/browser/(engine-|raft-)?worker\\.ts'],
         dependencyTypesNot: ['type-only'],
       },
     },
@@ -212,14 +198,21 @@ module.exports = {
       severity: 'error',
       comment: 'All other code reaches the program through the API',
       from: { path: '^src-renderer/', pathNot: '^src-renderer/services/(program-in-tab|engine-frame)\\.ts$' },
-      to: { path: '^src-main/browser/', pathNot: '/raft-messages\\.ts$' },
+      to: { path: '^src-main/app/browser/', pathNot: [...common, '/raft-messages\\.ts$'] },
     },
     {
-      name: 'shared-has-no-node',
+      name: 'common-has-no-node',
       severity: 'error',
-      comment: 'The page uses shared/, too',
-      from: { path: '^src-main/shared/' },
+      comment: 'The page uses common code, too',
+      from: { path: common },
       to: { dependencyTypes: ['core'] },
+    },
+    {
+      name: 'common-imports-only-common',
+      severity: 'error',
+      comment: 'The page uses common code, too',
+      from: { path: common },
+      to: { path: ownCode, pathNot: common },
     },
     {
       name: 'renderer-has-no-node',
@@ -232,7 +225,7 @@ module.exports = {
       name: 'electron-only-in-its-host',
       severity: 'error',
       comment: 'All other code must run without Electron',
-      from: { pathNot: '^src-main/electron/' },
+      from: { pathNot: '^src-main/app/electron/' },
       to: { path: '^(electron$|node_modules/electron/)', dependencyTypesNot: ['type-only'] },
     },
     {

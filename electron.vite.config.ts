@@ -3,14 +3,14 @@ import { defineConfig } from 'electron-vite'
 import type { Plugin } from 'vite'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import './src-main/launcher/generate.mjs'
-import { contentSecurityPolicy } from './src-main/api/security-headers'
-import { stageCodeModule } from './src-main/browser/collect-stage-code'
-import { emitServiceWorker } from './src-main/browser/emit-service-worker'
-import { limitFirstDownload } from './src-main/browser/first-download'
-import { addLinkPreview } from './src-main/browser/link-preview'
-import { replaceNodeModules } from './src-main/browser/node/replace-node-modules'
-import { WEBSITE_URL } from './src-main/shared/website'
+import './src-main/app/launcher/generate.mjs'
+import { contentSecurityPolicy } from './src-main/app/api/security-headers'
+import { stageCodeModule } from './src-main/app/browser/collect-stage-code'
+import { emitServiceWorker } from './src-main/app/browser/emit-service-worker'
+import { limitFirstDownload } from './src-main/app/browser/first-download'
+import { addLinkPreview } from './src-main/app/browser/link-preview'
+import { replaceNodeModules } from './src-main/app/browser/node/replace-node-modules'
+import { WEBSITE_URL } from './src-main/app/browser/common/website'
 
 const root = import.meta.dirname
 const at = (...parts: string[]) => resolve(root, ...parts)
@@ -63,15 +63,15 @@ export default defineConfig({
       externalizeDeps: { exclude: ['@grpc/grpc-js'], include: ['@grpc/proto-loader'] },
       rolldownOptions: {
         input: {
-          electron: at('src-main/electron/main.ts'),
-          headless: at('src-main/server/main.ts'),
-          'node-worker': at('src-main/cluster/node/worker-entry.ts'),
-          'node-process': at('src-main/cluster/node/process-entry.ts'),
-          'index-worker': at('src-main/cluster/node/index-entry.ts'),
-          'lab-worker': at('src-main/lab/lab-worker.ts'),
-          'engine-process': at('src-main/workbench/process/engine-process.ts'),
-          'raft-process': at('src-main/own-raft/process/raft-process.ts'),
-          'dingo-sandbox': at('src-main/cli/main.ts'),
+          electron: at('src-main/app/electron/main.ts'),
+          headless: at('src-main/app/server/main.ts'),
+          'node-worker': at('src-main/database/cluster/node/containers/worker-entry.ts'),
+          'node-process': at('src-main/database/cluster/node/containers/process-entry.ts'),
+          'index-worker': at('src-main/database/cluster/node/index-entry.ts'),
+          'lab-worker': at('src-main/tools/lab/lab-worker.ts'),
+          'engine-process': at('src-main/tools/workbench/process/engine-process.ts'),
+          'raft-process': at('src-main/tools/own-raft/process/raft-process.ts'),
+          'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },
         output: {
           format: 'cjs',
@@ -94,7 +94,7 @@ export default defineConfig({
         },
       },
     },
-    resolve: { alias: { '@modelcontextprotocol/server/_shims': at('src-main/cli/mcp/sdk-shims.ts') } },
+    resolve: { alias: { '@modelcontextprotocol/server/_shims': at('src-main/app/cli/mcp/sdk-shims.ts') } },
     plugins: [requirePackages],
   },
   preload: {
@@ -104,7 +104,7 @@ export default defineConfig({
       // A sandboxed preload script can only `require` electron.
       externalizeDeps: false,
       rolldownOptions: {
-        input: { preload: at('src-main/electron/preload/preload.ts') },
+        input: { preload: at('src-main/app/electron/preload/preload.ts') },
         output: { format: 'cjs', entryFileNames: '[name].cjs' },
       },
     },
@@ -129,7 +129,7 @@ export default defineConfig({
       policyInPage,
       addLinkPreview(at('resources/screenshots/preview.png'), WEBSITE_URL ?? process.env['WEBSITE_URL']),
       limitFirstDownload,
-      emitServiceWorker(at('src-main/browser/service-worker.ts')),
+      emitServiceWorker(at('src-main/app/browser/service-worker.ts')),
     ],
     worker: {
       format: 'es',

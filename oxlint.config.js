@@ -4,9 +4,9 @@ import { commonRules, electron25Rules, envRules, nodeRules, pageRules } from './
 
 /** Only these may use the real clock, randomness, disk and network (docs/architecture.md, rule 2). */
 const REAL_ENVIRONMENT_FILES = [
-  'src-main/env/{real/**,real-clock.ts,turns.ts}',
-  'src-main/{browser,electron}/**',
-  'src-main/{cli,server,launcher}/**',
+  'src-main/base/env/{real/**,time/real-clock.ts,time/turns.ts}',
+  'src-main/app/{browser,electron}/**',
+  'src-main/app/{cli,server,launcher}/**',
 ]
 
 // oxlint lacks this rule, and needs none: its parser refuses octal numbers in modules.
@@ -14,7 +14,7 @@ const rules = { ...commonRules }
 delete rules['no-octal']
 
 export default {
-  ignorePatterns: ['**/*.vue', 'src-main/rpc/generated/**'],
+  ignorePatterns: ['**/*.vue', 'src-main/database/rpc/generated/**'],
   options: { typeAware: true, reportUnusedDisableDirectives: 'error' },
   plugins: ['typescript'],
   jsPlugins: [fileURLToPath(new URL('test/lint/local-plugin.js', import.meta.url))],
@@ -24,7 +24,7 @@ export default {
   overrides: [
     {
       files: ['src-main/**/*.ts', './*.ts', 'test/**/*.ts'],
-      excludeFiles: ['test/{browser,renderer}/**', 'src-main/electron/preload/**', 'src-main/browser/**'],
+      excludeFiles: ['test/{app/browser,renderer}/**', 'src-main/app/electron/preload/**', 'src-main/app/browser/**'],
       rules: {
         '@typescript-eslint/no-floating-promises': 'error',
         '@typescript-eslint/no-misused-promises': 'error',
@@ -35,17 +35,17 @@ export default {
     { files: ['src-main/**/*.ts'], excludeFiles: REAL_ENVIRONMENT_FILES, rules: envRules },
     {
       files: [
-        'src-main/{raft,engine,store,coordinator,client,rpc,tracing,simulation,vector-index}/**/*.ts',
-        'src-main/{env/simulated,cluster/node}/**/*.ts',
+        'src-main/database/{raft,engine,store,coordinator,client,rpc,tracing,vector-index,cluster/node}/**/*.ts',
+        'src-main/{base/env/simulated,tools/simulation}/**/*.ts',
       ],
       rules: nodeRules,
     },
     { files: ['src-renderer/**/*.ts'], rules: pageRules },
     {
       files: [
-        'src-main/env/real/**/*.ts',
-        'src-main/electron/**/*.ts',
-        'src-main/{cli,server,launcher}/**/*.{ts,mjs,cjs}',
+        'src-main/base/env/real/**/*.ts',
+        'src-main/app/electron/**/*.ts',
+        'src-main/app/{cli,server,launcher}/**/*.{ts,mjs,cjs}',
       ],
       rules: electron25Rules,
     },
@@ -53,6 +53,6 @@ export default {
       files: ['test/**', './*.{js,ts,cjs,mjs}'],
       rules: { 'no-console': 'off', '@typescript-eslint/no-non-null-assertion': 'off' },
     },
-    { files: ['src-main/{cli,server,launcher}/**', 'installer/**'], rules: { 'no-console': 'off' } },
+    { files: ['src-main/app/{cli,server,launcher}/**', 'installer/**'], rules: { 'no-console': 'off' } },
   ],
 }

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer } from 'vitest/node'
 import type { TestSpecification } from 'vitest/node'
-import './src-main/launcher/generate.mjs'
+import './src-main/app/launcher/generate.mjs'
 // Vite warns about an import without a file extension here.
-import { stageCodeModule } from './src-main/browser/collect-stage-code.js'
+import { stageCodeModule } from './src-main/app/browser/collect-stage-code.js'
 
 const slowTests = 'test/**/*.slow.test.ts'
 

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { buildWhenStale, projectDir, UserError } from '../src-main/launcher/build.mjs'
-import { findElectron } from '../src-main/launcher/electron.mjs'
+import { buildWhenStale, projectDir, UserError } from '../src-main/app/launcher/build.mjs'
+import { findElectron } from '../src-main/app/launcher/electron.mjs'
 
 const installerDir = import.meta.dirname
 const REFUSED =

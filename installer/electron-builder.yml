@@ -38,7 +38,7 @@ electronFuses:
   onlyLoadAppFromAsar: true
   grantFileProtocolExtraPrivileges: false
 
-# As in src-main/shared/file-kind.ts and links.ts.
+# As in src-main/app/session/common/file-kind.ts and links.ts.
 fileAssociations:
   - ext: lab
     name: DingoDB Lab Run

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 import AdviceText from './AdviceText.vue'
 import ActionButton from '../ui/ActionButton.vue'
 import CopyButton from '../ui/CopyButton.vue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import type { IndexSummary } from '../../src-main/shared/index-summary'
-import { indexAnswers } from '../../src-main/shared/index-summary'
+import type { IndexSummary } from '../../src-main/database/model/index-summary'
+import { indexAnswers } from '../../src-main/database/model/index-summary'
 import StatusBadge from '../ui/StatusBadge.vue'
 import { useIndexWords } from './index-words'
 

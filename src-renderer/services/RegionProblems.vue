@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail } from '../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../src-main/tools/inspection/regions/region-detail'
 import AdviceText from './AdviceText.vue'
 import { useComparisonStore } from './comparison-store'
 import { useOverviewStore } from './overview-store'

@@ -2,7 +2,7 @@
 import { ChevronDown, Timer } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RequestTimes } from '../../src-main/shared/request-times'
+import type { RequestTimes } from '../../src-main/database/tracing/common/request-times'
 import {
   engineStepText,
   longestTimePart,
@@ -10,7 +10,7 @@ import {
   timeCallsNote,
   timeParts,
   timeSentence,
-} from '../../src-main/shared/request-times'
+} from '../../src-main/database/tracing/common/request-times'
 import { useOverviewStore } from './overview-store'
 import StoreBadge from './StoreBadge.vue'
 import { textWords } from './text-words'

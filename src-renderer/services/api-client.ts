@@ -3,15 +3,15 @@ import { createTRPCClient, httpBatchLink, httpSubscriptionLink, splitLink, TRPCC
 import { EventSource } from 'eventsource'
 import { inject } from 'vue'
 import type { InjectionKey } from 'vue'
-import type { ApiRouter } from '../../src-main/api/router'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
-import { SandboxError } from '../../src-main/shared/sandbox-error'
-import { transformer } from '../../src-main/shared/transformer'
+import type { ApiRouter } from '../../src-main/app/api/router'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
+import { SandboxError } from '../../src-main/base/errors/sandbox-error'
+import { transformer } from '../../src-main/app/api/common/transformer'
 
 /** Has a method for each procedure of the program's router. */
 export type ApiClient = TRPCClient<ApiRouter>
 
-export type { SystemInfo } from '../../src-main/api/procedures/program'
+export type { SystemInfo } from '../../src-main/app/api/procedures/program'
 
 /** Like `fetch`, but sends the request to the program, regardless of where it runs; see program.ts. */
 export type FetchFromProgram = (address: string | URL | Request, init?: RequestInit) => Promise<Response>

@@ -1,7 +1,7 @@
 import { useDocumentVisibility } from '@vueuse/core'
 import { defineStore } from 'pinia'
 import { ref, watch } from 'vue'
-import type { EventBatch } from '../../src-main/api/events/topics'
+import type { EventBatch } from '../../src-main/app/api/events/topics'
 import { onSignInElsewhere } from './access-token'
 import { useApiClient } from './api-client'
 import { useEventReceivers } from './event-receivers'

@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
-import type { RequestTimes } from '../../src-main/shared/request-times'
-import { timesOfError } from '../../src-main/shared/request-times'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import type { RequestTimes } from '../../src-main/database/tracing/common/request-times'
+import { timesOfError } from '../../src-main/database/tracing/common/request-times'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 import { toApiError } from './api-client'
 import { useSessionStore } from './session-store'
 

@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
-import type { EngineCallView } from '../../src-main/inspection/engine-call'
-import type { RecordingView } from '../../src-main/session/workbench/call-recorder'
-import type { EngineCallNews } from '../../src-main/session/workbench/engine-calls'
+import type { EngineCallView } from '../../src-main/tools/inspection/engines/engine-call'
+import type { RecordingView } from '../../src-main/app/session/workbench/call-recorder'
+import type { EngineCallNews } from '../../src-main/app/session/workbench/engine-calls'
 import { useApiClient } from './api-client'
 
 const MOST_CALLS = 1_000

@@ -1,5 +1,5 @@
-import type { ClusterOverview } from '../../src-main/inspection/overview'
-import { nodeNamesOf } from '../../src-main/shared/node-names'
+import type { ClusterOverview } from '../../src-main/tools/inspection/health/overview'
+import { nodeNamesOf } from '../../src-main/database/model/node-names'
 import type { Entity } from './entity'
 
 /** Longer keys are shortened. */

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { ShortEntry } from '../../src-main/inspection/log-entry'
+import type { ShortEntry } from '../../src-main/tools/inspection/regions/log-entry'
 import { useIndexWords } from './index-words'
 
 const kindsWithRow: ReadonlySet<ShortEntry['kind']> = new Set<ShortEntry['kind']>(['put', 'delete', 'prewrite'])

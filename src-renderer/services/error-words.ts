@@ -1,11 +1,11 @@
 import type { ComposerTranslation } from 'vue-i18n'
-import type { ErrorCode } from '../../src-main/shared/error-codes'
-import { NodeNames } from '../../src-main/shared/node-names'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import type { ErrorCode } from '../../src-main/base/errors/error-codes'
+import { NodeNames } from '../../src-main/database/model/node-names'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 import { inBrowser, onWebsite } from './commands/platform'
 import { textWords } from './text-words'
-import type { Messages } from '../../src-main/shared/words/messages'
-import { readSentences } from '../../src-main/shared/words/text'
+import type { Messages } from '../../src-main/words/messages'
+import { readSentences } from '../../src-main/words/text'
 
 export interface ErrorWords {
   readonly what: string

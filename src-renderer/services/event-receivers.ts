@@ -1,4 +1,4 @@
-import type { Topic, TopicData } from '../../src-main/api/events/topics'
+import type { Topic, TopicData } from '../../src-main/app/api/events/topics'
 import { useEngineCallsStore } from './engine-calls-store'
 import { useHistoryStore } from './history-store'
 import { useLabStore } from './lab-store'

@@ -1,7 +1,7 @@
-import type { KeyInput } from '../../src-main/inspection/keyspace'
-import type { RegionTile } from '../../src-main/inspection/region-row'
-import { compareBytes } from '../../src-main/shared/bytes'
-import { isTransactionalKey } from '../../src-main/shared/store-key'
+import type { KeyInput } from '../../src-main/tools/inspection/keys/keyspace'
+import type { RegionTile } from '../../src-main/tools/inspection/regions/region-row'
+import { compareBytes } from '../../src-main/base/bytes/bytes'
+import { isTransactionalKey } from '../../src-main/database/model/keys/store-key'
 import { ReportedError, toApiError, useApiClient } from './api-client'
 import { useSessionStore } from './session-store'
 import { useStepRequests } from './step-request'
@@ -9,7 +9,7 @@ import { useTableCreation } from './table-creation'
 import { useTableJobsStore } from './table-jobs-store'
 import { useTablesStore } from './tables-store'
 
-/** Also in the clusters that the window creates, with rows (inspection/example-table.ts). */
+/** Also in the clusters that the window creates, with rows (tools/inspection/tables/example-table.ts). */
 const TABLE = 'people'
 const KEY = 'ada'
 const VALUE = 'blue'

@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
-import type { StoreView } from '../../src-main/inspection/overview'
-import { LOW_SPACE_BYTES } from '../../src-main/shared/verdict'
+import type { StoreView } from '../../src-main/tools/inspection/health/overview'
+import { LOW_SPACE_BYTES } from '../../src-main/tools/inspection/health/common/verdict'
 import { formatBytes, formatList } from '../ui/format'
 import { useOverviewStore } from './overview-store'
 

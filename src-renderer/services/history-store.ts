@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import type { HistoryEvent } from '../../src-main/session/cluster-history'
+import type { HistoryEvent } from '../../src-main/app/session/cluster-history'
 import { useApiClient } from './api-client'
 import { useSessionStore } from './session-store'
 

@@ -1,9 +1,9 @@
 import { useI18n } from 'vue-i18n'
 import type { ComposerTranslation } from 'vue-i18n'
-import type { HistoryEvent } from '../../src-main/session/cluster-history'
+import type { HistoryEvent } from '../../src-main/app/session/cluster-history'
 import { formatDurationMs, formatList } from '../ui/format'
-import { maxOf } from '../../src-main/shared/collections'
-import type { Messages } from '../../src-main/shared/words/messages'
+import { maxOf } from '../../src-main/base/collections'
+import type { Messages } from '../../src-main/words/messages'
 import { nodeLabel } from './node-label'
 import { useOverviewStore } from './overview-store'
 

@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
-import type { IndexSummary } from '../../src-main/shared/index-summary'
-import { indexSummaryText, vectorCountText } from '../../src-main/shared/index-summary'
-import type { IndexEvent } from '../../src-main/shared/model/index-state'
+import type { IndexSummary } from '../../src-main/database/model/index-summary'
+import { indexSummaryText, vectorCountText } from '../../src-main/database/model/index-summary'
+import type { IndexEvent } from '../../src-main/database/model/index-state'
 import { formatCount, formatDurationMs } from '../ui/format'
 import { textWords } from './text-words'
 

@@ -1,6 +1,6 @@
-import type { KeyInput } from '../../src-main/inspection/keyspace'
-import type { TableNode } from '../../src-main/inspection/table-answers'
-import { tableLabel } from '../../src-main/shared/table-label'
+import type { KeyInput } from '../../src-main/tools/inspection/keys/keyspace'
+import type { TableNode } from '../../src-main/tools/inspection/tables/table-answers'
+import { tableLabel } from '../../src-main/tools/inspection/common/table-label'
 
 type TableKey = Extract<KeyInput, { kind: 'table' }>
 

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import type { LessonProgress, LessonSummary } from '../../src-main/lessons/lesson'
+import type { LessonProgress, LessonSummary } from '../../src-main/tools/lessons/lesson'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 

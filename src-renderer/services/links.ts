@@ -1,8 +1,13 @@
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { isColourTable } from '../../src-main/shared/colour-vector'
-import { COLOUR_SEARCH_PATH, colourSearchParameters, LINK_SCHEME, runTooLongForLink } from '../../src-main/shared/links'
-import { WEBSITE_URL } from '../../src-main/shared/website'
+import { isColourTable } from '../../src-main/database/client/common/colour-vector'
+import {
+  COLOUR_SEARCH_PATH,
+  colourSearchParameters,
+  LINK_SCHEME,
+  runTooLongForLink,
+} from '../../src-main/tools/lab/common/links'
+import { WEBSITE_URL } from '../../src-main/app/browser/common/website'
 import { ReportedError } from './api-client'
 import { inBrowser, onWebsite } from './commands/platform'
 import { embedCode } from './embed-code'

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
-import type { MetricsSample } from '../../src-main/inspection/metrics'
+import type { MetricsSample } from '../../src-main/tools/inspection/metrics/metrics'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 

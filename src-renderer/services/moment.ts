@@ -1,8 +1,13 @@
-import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '../../src-main/cluster/cluster-events'
-import type { ReplicaMoment } from '../../src-main/inspection/live-region'
-import type { LessonProgress } from '../../src-main/lessons/lesson'
-import type { HistoryEvent } from '../../src-main/session/cluster-history'
-import type { IndexEvent } from '../../src-main/shared/model/index-state'
+import type {
+  ClusterNodeState,
+  DelayedLink,
+  DisconnectedLink,
+  SlowDisk,
+} from '../../src-main/database/cluster/cluster-events'
+import type { ReplicaMoment } from '../../src-main/tools/inspection/regions/live-region'
+import type { LessonProgress } from '../../src-main/tools/lessons/lesson'
+import type { HistoryEvent } from '../../src-main/app/session/cluster-history'
+import type { IndexEvent } from '../../src-main/database/model/index-state'
 import type { RequestMoment } from './request-moment'
 import { hasEnded } from './request-moment'
 

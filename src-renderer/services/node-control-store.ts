@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 import { toApiError, useApiClient } from './api-client'
 
 export const nodeActions = ['start', 'stop', 'restart', 'kill', 'pause', 'resume'] as const

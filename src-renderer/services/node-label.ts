@@ -1,5 +1,5 @@
-import type { ClusterOverview } from '../../src-main/inspection/overview'
-import { NodeNames } from '../../src-main/shared/node-names'
+import type { ClusterOverview } from '../../src-main/tools/inspection/health/overview'
+import { NodeNames } from '../../src-main/database/model/node-names'
 import { entityLabel } from './entity-label'
 
 /**

@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
-import type { StoreView } from '../../src-main/inspection/overview'
-import type { ProblemKind } from '../../src-main/shared/words/problems'
+import type { StoreView } from '../../src-main/tools/inspection/health/overview'
+import type { ProblemKind } from '../../src-main/words/problems'
 import { formatCount, formatList, formatTime } from '../ui/format'
 import { useHeartbeatAge } from './heartbeat-age'
 import { useOverviewStore } from './overview-store'

@@ -1,7 +1,7 @@
 import { useEventListener, useIntervalFn } from '@vueuse/core'
 import type { Ref } from 'vue'
 import { ref, watch } from 'vue'
-import { SERVICE_WORKER } from '../../src-main/shared/website'
+import { SERVICE_WORKER } from '../../src-main/app/browser/common/website'
 import { useSessionStore } from './session-store'
 import { trustedScript } from './trusted-script'
 

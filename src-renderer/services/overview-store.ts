@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
-import type { ClusterOverview, StoreView } from '../../src-main/inspection/overview'
-import { nodeNamesOf } from '../../src-main/shared/node-names'
+import type { ClusterOverview, StoreView } from '../../src-main/tools/inspection/health/overview'
+import { nodeNamesOf } from '../../src-main/database/model/node-names'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 

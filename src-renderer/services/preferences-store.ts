@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
-import type { Preferences } from '../../src-main/session/preferences'
-import type { LanguagePreference, ThemePreference } from '../../src-main/shared/preference-choices'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
+import type { Preferences } from '../../src-main/app/session/preferences'
+import type { LanguagePreference, ThemePreference } from '../../src-main/app/session/common/preference-choices'
 import { toApiError, useApiClient } from './api-client'
 
 /** A copy of the server's preferences. */

@@ -1,5 +1,5 @@
-import type { CarriedRequest, ResponseHead, RestMessage, TEMPORARY } from '../../src-main/browser/messages'
-import workerUrl from '../../src-main/browser/worker?worker&url'
+import type { CarriedRequest, ResponseHead, RestMessage, TEMPORARY } from '../../src-main/app/browser/messages'
+import workerUrl from '../../src-main/app/browser/worker?worker&url'
 import type { FetchFromProgram } from './api-client'
 import { trustedScript } from './trusted-script'
 

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef } from 'vue'
-import type { RaftBenchView } from '../../src-main/session/workbench/raft-bench'
+import type { RaftBenchView } from '../../src-main/app/session/workbench/raft-bench'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { markRaw, shallowRef } from 'vue'
-import type { CourseBodies, CourseWork } from '../../src-main/shared/raft-course/course-code'
-import { COURSE_END, courseSteps } from '../../src-main/shared/raft-course/course-steps'
+import type { CourseBodies, CourseWork } from '../../src-main/tools/own-raft/common/course/course-code'
+import { COURSE_END, courseSteps } from '../../src-main/tools/own-raft/common/course/course-steps'
 import { CrashMark } from './crash-mark'
 
 const STORAGE_KEY = 'dingo-sandbox raft course'

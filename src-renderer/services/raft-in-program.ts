@@ -1,4 +1,4 @@
-import type { RunRaftJob } from '../../src-main/own-raft/raft-runner'
+import type { RunRaftJob } from '../../src-main/tools/own-raft/raft-runner'
 import type { ApiClient } from './api-client'
 import { ReportedError } from './api-client'
 

@@ -1,6 +1,6 @@
 import { shallowReactive, watch } from 'vue'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
-import type { RaftLogEntryView, RaftLogPage } from '../../src-main/inspection/raft-log'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
+import type { RaftLogEntryView, RaftLogPage } from '../../src-main/tools/inspection/regions/raft-log'
 import { toApiError, useApiClient } from './api-client'
 
 /** Page 0 has the indexes 1 to 200. */

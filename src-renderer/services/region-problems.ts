@@ -1,7 +1,7 @@
-import type { RegionDetail, ReplicaFields } from '../../src-main/inspection/region-detail'
-import type { RegionProblem } from '../../src-main/shared/words/problems'
-import type { RegionDifference } from '../../src-main/shared/region-differences'
-import { isMissing } from '../../src-main/shared/region-metadata'
+import type { RegionDetail, ReplicaFields } from '../../src-main/tools/inspection/regions/region-detail'
+import type { RegionProblem } from '../../src-main/words/problems'
+import type { RegionDifference } from '../../src-main/tools/inspection/comparison/common/region-differences'
+import { isMissing } from '../../src-main/tools/inspection/regions/common/region-metadata'
 import { useComparisonStore } from './comparison-store'
 
 const differ = (left: ReplicaFields, right: ReplicaFields, ...names: ReadonlyArray<keyof ReplicaFields>): boolean =>

@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef, watch as watchChange } from 'vue'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
-import type { RegionRowsPage, RegionRowsQuery } from '../../src-main/inspection/region-rows'
-import type { RegionRow } from '../../src-main/inspection/region-row'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
+import type { RegionRowsPage, RegionRowsQuery } from '../../src-main/tools/inspection/regions/region-rows'
+import type { RegionRow } from '../../src-main/tools/inspection/regions/region-row'
 import { toApiError, useApiClient } from './api-client'
 import { useSessionStore } from './session-store'
 

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
-import type { ConnectionSettings, SavedConnection } from '../../src-main/session/connections/connection'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import type { ConnectionSettings, SavedConnection } from '../../src-main/app/session/connections/connection'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 import { mayDiscardAll } from '../ui/unsaved-input'
 import { toApiError, useApiClient } from './api-client'
 

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
-import type { RemoteOverview } from '../../src-main/inspection/remote-overview'
+import type { RemoteOverview } from '../../src-main/tools/inspection/health/remote-overview'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 import { useSessionStore } from './session-store'

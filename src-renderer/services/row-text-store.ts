@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowReactive, watch } from 'vue'
-import { hexToBytes } from '../../src-main/shared/hex'
+import { hexToBytes } from '../../src-main/base/bytes/hex'
 import { useApiClient } from './api-client'
 import { useSessionStore } from './session-store'
 

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
-import type { SessionView } from '../../src-main/session/session-view'
-import { servedEngines } from '../../src-main/shared/table-description'
+import type { SessionView } from '../../src-main/app/session/session-view'
+import { servedEngines } from '../../src-main/database/model/rows/table-description'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 

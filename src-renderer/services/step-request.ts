@@ -1,9 +1,14 @@
-import type { KeyInput, WantedExpiry } from '../../src-main/inspection/keyspace'
-import type { TableJob } from '../../src-main/inspection/tables'
-import { compareBytes } from '../../src-main/shared/bytes'
-import { deleteRequest, getRequest, putRequest, replaceRequest } from '../../src-main/shared/composed-request'
-import { SandboxError } from '../../src-main/shared/sandbox-error'
-import type { TableDescription } from '../../src-main/shared/table-description'
+import type { KeyInput, WantedExpiry } from '../../src-main/tools/inspection/keys/keyspace'
+import type { TableJob } from '../../src-main/tools/inspection/tables/tables'
+import { compareBytes } from '../../src-main/base/bytes/bytes'
+import {
+  deleteRequest,
+  getRequest,
+  putRequest,
+  replaceRequest,
+} from '../../src-main/tools/stepping/common/composed-request'
+import { SandboxError } from '../../src-main/base/errors/sandbox-error'
+import type { TableDescription } from '../../src-main/database/model/rows/table-description'
 import { useApiClient } from './api-client'
 import { useHostNowMs } from './host-age'
 import { useSteppingActions } from './tracing-control'

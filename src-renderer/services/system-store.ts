@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
-import type { OpenedItem } from '../../src-main/session/file-opener'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import type { OpenedItem } from '../../src-main/app/session/file-opener'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 import type { SystemInfo } from './api-client'
 import { toApiError, useApiClient } from './api-client'
 

@@ -1,5 +1,5 @@
 import { until } from '@vueuse/core'
-import type { TableDescription } from '../../src-main/shared/table-description'
+import type { TableDescription } from '../../src-main/database/model/rows/table-description'
 import { ReportedError, useApiClient } from './api-client'
 import { useSessionStore } from './session-store'
 import { useTableJobsStore } from './table-jobs-store'

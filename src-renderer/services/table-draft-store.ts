@@ -1,23 +1,27 @@
 import { cloneFnJSON } from '@vueuse/core'
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
-import { compareBytes, noBytes } from '../../src-main/shared/bytes'
-import type { RegionKeys } from '../../src-main/inspection/region-keys'
-import { MAX_VECTOR_DIMENSION } from '../../src-main/shared/model/vector-index'
-import { parseVectorId } from '../../src-main/shared/row-files/vector-json'
-import type { StorageEngineName, TableDescription, TableProblem } from '../../src-main/shared/table-description'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
+import { compareBytes, noBytes } from '../../src-main/base/bytes/bytes'
+import type { RegionKeys } from '../../src-main/tools/inspection/regions/region-keys'
+import { MAX_VECTOR_DIMENSION } from '../../src-main/database/model/vector-index'
+import { parseVectorId } from '../../src-main/tools/inspection/row-files/common/vector-json'
+import type {
+  StorageEngineName,
+  TableDescription,
+  TableProblem,
+} from '../../src-main/database/model/rows/table-description'
 import {
   checkTable,
   columnsOf,
   DEFAULT_SCHEMA,
   keyColumnsOf,
   MAX_PARTITIONS,
-} from '../../src-main/shared/table-description'
-import type { Messages } from '../../src-main/shared/words/messages'
-import { partitionBoundary } from '../../src-main/shared/table-rows'
-import type { TablePreview } from '../../src-main/inspection/table-answers'
-import type { TableJob } from '../../src-main/inspection/tables'
+} from '../../src-main/database/model/rows/table-description'
+import type { Messages } from '../../src-main/words/messages'
+import { partitionBoundary } from '../../src-main/database/model/rows/table-rows'
+import type { TablePreview } from '../../src-main/tools/inspection/tables/table-answers'
+import type { TableJob } from '../../src-main/tools/inspection/tables/tables'
 import { protectStoredInput } from '../ui/unsaved-input'
 import { toApiError, useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'

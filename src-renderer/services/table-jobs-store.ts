@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import type { TableJob } from '../../src-main/inspection/tables'
+import type { TableJob } from '../../src-main/tools/inspection/tables/tables'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 

@@ -1,9 +1,14 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
-import type { TableCompleteness } from '../../src-main/inspection/cluster-table-views'
-import type { DropPreview, SchemaNode, TableDetail, TableNode } from '../../src-main/inspection/table-answers'
-import type { TableJob } from '../../src-main/inspection/tables'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
+import type { TableCompleteness } from '../../src-main/tools/inspection/tables/cluster-table-views'
+import type {
+  DropPreview,
+  SchemaNode,
+  TableDetail,
+  TableNode,
+} from '../../src-main/tools/inspection/tables/table-answers'
+import type { TableJob } from '../../src-main/tools/inspection/tables/tables'
 import { toApiError, useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 import { useSessionStore } from './session-store'

@@ -1,6 +1,12 @@
-import type { Breakpoint, MessageAction, StepKind, StopMode, TraceRule } from '../../src-main/tracing/breakpoint'
-import type { BreakpointView } from '../../src-main/tracing/breakpoint'
-import type { OperationName } from '../../src-main/shared/stages'
+import type {
+  Breakpoint,
+  MessageAction,
+  StepKind,
+  StopMode,
+  TraceRule,
+} from '../../src-main/database/tracing/breakpoint'
+import type { BreakpointView } from '../../src-main/database/tracing/breakpoint'
+import type { OperationName } from '../../src-main/database/tracing/common/stages'
 import { useApiClient } from './api-client'
 
 /** A breakpoint before the server assigns its id. */

@@ -1,8 +1,8 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import { criticalPath, inOrder, stageId } from '../../src-main/shared/trace-order'
-import type { TracingState, PausedOperation, StageNews, TraceView } from '../../src-main/tracing/tracing-views'
-import type { StageEvent } from '../../src-main/tracing/stage-event'
+import { criticalPath, inOrder, stageId } from '../../src-main/database/tracing/common/trace-order'
+import type { TracingState, PausedOperation, StageNews, TraceView } from '../../src-main/database/tracing/tracing-views'
+import type { StageEvent } from '../../src-main/database/tracing/stage-event'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 

@@ -5,7 +5,7 @@ interface Policy {
 const { trustedTypes } = window as {
   trustedTypes?: { createPolicy(name: string, rules: Policy): Policy }
 }
-/** The page may create it only once (src-main/api/security-headers.ts). */
+/** The page may create it only once (src-main/app/api/security-headers.ts). */
 let policy: Policy | undefined
 
 /** Allows a worker to start from this address. Never pass one that comes from input. */

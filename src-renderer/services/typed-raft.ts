@@ -1,8 +1,8 @@
-import type { TypedRaftEvent, TypedRaftJob } from '../../src-main/browser/raft-messages'
-import type { RunRaftJob } from '../../src-main/own-raft/raft-runner'
-import { SandboxError } from '../../src-main/shared/sandbox-error'
-import { missingFile } from '../../src-main/shared/website'
-import { text } from '../../src-main/shared/words/text'
+import type { TypedRaftEvent, TypedRaftJob } from '../../src-main/app/browser/raft-messages'
+import type { RunRaftJob } from '../../src-main/tools/own-raft/raft-runner'
+import { SandboxError } from '../../src-main/base/errors/sandbox-error'
+import { missingFile } from '../../src-main/app/browser/common/website'
+import { text } from '../../src-main/words/text'
 
 let supervisor: Promise<MessagePort> | undefined
 

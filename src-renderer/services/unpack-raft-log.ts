@@ -1,6 +1,6 @@
-import type { PackedRaftLog, PackedRaftNode } from '../../src-main/own-raft/log/pack-raft-log'
-import type { CheckedRaftLog } from '../../src-main/own-raft/log/read-raft-log'
-import type { RecordedRaftNode } from '../../src-main/own-raft/raft-recording'
+import type { PackedRaftLog, PackedRaftNode } from '../../src-main/tools/own-raft/log/pack-raft-log'
+import type { CheckedRaftLog } from '../../src-main/tools/own-raft/log/read-raft-log'
+import type { RecordedRaftNode } from '../../src-main/tools/own-raft/story/raft-recording'
 
 function nextNode(
   { show: { log: before = [] } }: RecordedRaftNode,

@@ -1,4 +1,4 @@
-import type { Topic } from '../../src-main/api/events/topics'
+import type { Topic } from '../../src-main/app/api/events/topics'
 import type { EventChoice } from './event-stream'
 import { useEngineCallsStore } from './engine-calls-store'
 import { useLiveStore } from './live-store'

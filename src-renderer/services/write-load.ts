@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { WritableComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { loadPatterns } from '../../src-main/shared/write-load'
+import { loadPatterns } from '../../src-main/app/session/common/write-load'
 import { useApiClient } from './api-client'
 import { runAction } from './commands/run-command'
 import { useExampleTable } from './first-row'

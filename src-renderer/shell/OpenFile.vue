@@ -3,9 +3,15 @@ import { useEventListener } from '@vueuse/core'
 import { ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { DECIDING_BYTES, fileEndings, fileKind, raftFileEndings, textOfFile } from '../../src-main/shared/file-kind'
-import { quoted } from '../../src-main/shared/shell-words'
-import type { OpenedItem } from '../../src-main/session/file-opener'
+import {
+  DECIDING_BYTES,
+  fileEndings,
+  fileKind,
+  raftFileEndings,
+  textOfFile,
+} from '../../src-main/app/session/common/file-kind'
+import { quoted } from '../../src-main/base/strings/shell-words'
+import type { OpenedItem } from '../../src-main/app/session/file-opener'
 import { useApiClient } from '../services/api-client'
 import { provideCommands } from '../services/commands/command-registry'
 import { onWebsite } from '../services/commands/platform'

@@ -1,6 +1,6 @@
 import { ref, shallowReactive, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
-import type { SessionView } from '../../src-main/session/session-view'
+import type { SessionView } from '../../src-main/app/session/session-view'
 import { useSessionStore } from '../services/session-store'
 import { screenFor, screenOf } from './screens'
 import type { Screen } from './screens'

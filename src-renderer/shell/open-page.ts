@@ -1,6 +1,6 @@
 import { createPinia } from 'pinia'
 import { watch } from 'vue'
-import { languagePreferences, themePreferences } from '../../src-main/shared/preference-choices'
+import { languagePreferences, themePreferences } from '../../src-main/app/session/common/preference-choices'
 import { createWebHashHistory } from 'vue-router'
 import App from './App.vue'
 import { createApp } from './create-app'
@@ -27,7 +27,7 @@ export async function openPage(program: ProgramConnection): Promise<void> {
   app.provide(apiClientKey, client)
   app.config.errorHandler = (thrown) => reportFailure(client, thrown)
 
-  // The server wrote them into the page (src-main/api/assets.ts).
+  // The server wrote them into the page (src-main/app/api/assets.ts).
   const preferences = app.runWithContext(usePreferencesStore)
   preferences.receive({
     theme: themePreferences.find((known) => known === root.dataset['theme']) ?? 'system',

@@ -1,7 +1,7 @@
 import { ChartLine, FlaskConical, GraduationCap, Grid3x3, Layers, LayoutDashboard, Table2, Wrench } from '@lucide/vue'
 import type { Component } from 'vue'
 import type { RouteRecordRaw } from 'vue-router'
-import type { SessionView } from '../../src-main/session/session-view'
+import type { SessionView } from '../../src-main/app/session/session-view'
 import { onWebsite } from '../services/commands/platform'
 import ClusterIcon from '../ui/ClusterIcon.vue'
 

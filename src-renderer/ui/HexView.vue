@@ -2,7 +2,7 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { KeyPart } from '../../src-main/inspection/key-view'
+import type { KeyPart } from '../../src-main/tools/inspection/keys/key-view'
 import { formatCharacter } from './format'
 import { kindOfBytes, partFill } from './key-parts'
 import { useVirtualRows } from './virtual-rows'

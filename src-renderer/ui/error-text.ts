@@ -1,4 +1,4 @@
-import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 
 /** For bug reports. 64-bit integers become text. */
 export function errorAsText(error: SerializedSandboxError): string {

@@ -1,7 +1,7 @@
-import { bytesToHex, hexToBytes } from '../../src-main/shared/hex'
-import { decodeText, visibleText } from '../../src-main/shared/visible-text'
-import type { TypedBytes } from '../../src-main/inspection/keyspace'
-import { isWellFormed } from '../../src-main/shared/well-formed-text'
+import { bytesToHex, hexToBytes } from '../../src-main/base/bytes/hex'
+import { decodeText, visibleText } from '../../src-main/base/strings/visible-text'
+import type { TypedBytes } from '../../src-main/tools/inspection/keys/keyspace'
+import { isWellFormed } from '../../src-main/base/strings/well-formed-text'
 
 export type BytesForm = 'text' | 'hex'
 

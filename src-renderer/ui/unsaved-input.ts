@@ -69,7 +69,7 @@ window.addEventListener('beforeunload', (event) => {
   event.returnValue = true
 })
 
-// A second start opens another cluster (src-main/electron/unsaved-input.ts).
+// A second start opens another cluster (src-main/app/electron/unsaved-input.ts).
 window.addEventListener('beforeclusterchange', (event) => {
   event.preventDefault()
   void mayDiscardAll().then((event as CustomEvent<(may: boolean) => void>).detail)

@@ -14,8 +14,8 @@ import {
 } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, relative, sep } from 'node:path'
-import { UserError } from '../../src-main/launcher/build.mjs'
-import { withLock } from '../../src-main/launcher/lock.mjs'
+import { UserError } from '../../src-main/app/launcher/build.mjs'
+import { withLock } from '../../src-main/app/launcher/lock.mjs'
 
 /**
  * An Electron from 2023 for Linux on x64, packaged by strangers. It is only for tests: never shipped, never a dependency.

@@ -5,7 +5,7 @@ import { rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { findCarriedElectron, hashOfFiles } from './carried-electron.mjs'
-import { temporaryDirectory } from '../launcher/support/fake-project'
+import { temporaryDirectory } from '../app/launcher/support/fake-project'
 
 beforeEach(() => {
   vi.spyOn(console, 'error').mockReturnValue()

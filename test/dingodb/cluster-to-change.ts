@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
-import { SimulatedClock } from '../../src-main/env/simulated'
-import { CommandLine } from '../cli/support'
+import { SimulatedClock } from '../../src-main/base/env/simulated'
+import { CommandLine } from '../app/cli/support'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 
 /** It has replicas on the stores 20001 to 20003, and the first one leads. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { OverviewReader } from '../../src-main/inspection/overview-reader'
-import { ClusterReader } from '../../src-main/inspection/cluster-reader'
-import { CommandLine } from '../cli/support'
+import { OverviewReader } from '../../src-main/tools/inspection/health/overview-reader'
+import { ClusterReader } from '../../src-main/tools/inspection/cluster-reader'
+import { CommandLine } from '../app/cli/support'
 import { RecordedCluster, statesOf } from './recorded-cluster'
 
 /** The message of each problem, with the nodes that it names. */

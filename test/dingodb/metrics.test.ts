@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { OverviewReader } from '../../src-main/inspection/overview-reader'
-import { ClusterReader } from '../../src-main/inspection/cluster-reader'
-import { factsOfMaps } from '../../src-main/inspection/region-facts'
-import { CommandLine } from '../cli/support'
+import { OverviewReader } from '../../src-main/tools/inspection/health/overview-reader'
+import { ClusterReader } from '../../src-main/tools/inspection/cluster-reader'
+import { factsOfMaps } from '../../src-main/tools/inspection/regions/region-facts'
+import { CommandLine } from '../app/cli/support'
 import { RecordedCluster } from './recorded-cluster'
 
 function readerOf(cluster: RecordedCluster): ClusterReader {

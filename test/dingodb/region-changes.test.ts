@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { NO_TABLES } from '../../src-main/inspection/key-view'
-import { regionChangeOf } from '../../src-main/inspection/region-change'
-import { historyOf } from '../../src-main/inspection/region-history'
-import { jobDetail } from '../../src-main/inspection/region-jobs'
+import { NO_TABLES } from '../../src-main/tools/inspection/keys/key-view'
+import { regionChangeOf } from '../../src-main/tools/inspection/changes/region-change'
+import { historyOf } from '../../src-main/tools/inspection/regions/region-history'
+import { jobDetail } from '../../src-main/tools/inspection/regions/region-jobs'
 import { RecordedCluster } from './recorded-cluster'
 
 describe('changes of regions in a real DingoDB', () => {

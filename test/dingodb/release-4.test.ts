@@ -4,15 +4,19 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { SimulatedClock } from '../../src-main/env/simulated'
-import { OverviewReader } from '../../src-main/inspection/overview-reader'
-import { ClusterReader } from '../../src-main/inspection/cluster-reader'
-import { jobDetail } from '../../src-main/inspection/region-jobs'
-import type { RegionMetrics } from '../../src-main/rpc/generated/dingodb/common_pb'
-import { RegionMetricsSchema, StoreRegionState, StoreState } from '../../src-main/rpc/generated/dingodb/common_pb'
-import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
-import { jobOf } from '../../src-main/rpc/messages/job'
-import { CommandLine } from '../cli/support'
+import { SimulatedClock } from '../../src-main/base/env/simulated'
+import { OverviewReader } from '../../src-main/tools/inspection/health/overview-reader'
+import { ClusterReader } from '../../src-main/tools/inspection/cluster-reader'
+import { jobDetail } from '../../src-main/tools/inspection/regions/region-jobs'
+import type { RegionMetrics } from '../../src-main/database/rpc/generated/dingodb/common_pb'
+import {
+  RegionMetricsSchema,
+  StoreRegionState,
+  StoreState,
+} from '../../src-main/database/rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { jobOf } from '../../src-main/database/rpc/messages/job'
+import { CommandLine } from '../app/cli/support'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 
 const recorded = JSON.parse(

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { CommandWorld } from '../../src-main/cli/command'
-import { commands } from '../../src-main/cli/command-list'
-import { parseCommand, run } from '../../src-main/cli/run'
-import { parseCommandLine } from '../../src-main/server/command-line'
-import { startOptionTypes } from '../../src-main/session/start-options'
-import { SandboxError } from '../../src-main/shared/sandbox-error'
+import type { CommandWorld } from '../../src-main/app/cli/command'
+import { commands } from '../../src-main/app/cli/command-list'
+import { parseCommand, run } from '../../src-main/app/cli/run'
+import { parseCommandLine } from '../../src-main/app/server/command-line'
+import { startOptionTypes } from '../../src-main/app/session/start-options'
+import { SandboxError } from '../../src-main/base/errors/sandbox-error'
 import { documents, linesOf, programCall, shellWords } from './support/documents'
 import { sourceTexts } from './support/source-texts'
 
@@ -99,9 +99,9 @@ describe('texts of the program, in all languages', () => {
         .map((line) => ({ path, line, isComplete: !isOnlyName(line) })),
     )
     const lines = suggestions.map(({ path, line }) => `${path}: ${line}`)
-    expect(lines).toContain('src-main/shared/words/advice/zh-cn.ts: cluster --host ADDRESS')
-    expect(lines).toContain('src-main/cli/scheduling-commands.ts: drain {word} --undo')
-    expect(lines).toContain('src-main/cli/doctor/findings.ts: lock resolve --hex {lockedKey}')
+    expect(lines).toContain('src-main/words/advice/zh-cn.ts: cluster --host ADDRESS')
+    expect(lines).toContain('src-main/app/cli/regions/scheduling-commands.ts: drain {word} --undo')
+    expect(lines).toContain('src-main/app/cli/doctor/findings.ts: lock resolve --hex {lockedKey}')
     expect(await refused(suggestions)).toEqual([])
   })
 

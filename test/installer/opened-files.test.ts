@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { fileEndings } from '../../src-main/shared/file-kind'
-import { LINK_SCHEME } from '../../src-main/shared/links'
+import { fileEndings } from '../../src-main/app/session/common/file-kind'
+import { LINK_SCHEME } from '../../src-main/tools/lab/common/links'
 import { projectDirectory } from '../support/capabilities'
 
 it('leaves the compiled code of the building machine out of the installers', () => {

@@ -40,50 +40,58 @@ const importing = (path: string) => `import { value } from '${path}'\nexport con
 const importingType = (path: string) => `import type { Value } from '${path}'\nexport type Copy = Value\n`
 
 test('the import table accepts an allowed import', async () => {
-  const files = { 'src-main/env/target.ts': target, 'src-main/raw-engines/user.ts': importing('../env/target') }
+  const files = {
+    'src-main/base/env/target.ts': target,
+    'src-main/database/raw-engines/user.ts': importing('../../base/env/target'),
+  }
   expect(await violationsOf(files)).toEqual([])
 })
 
 test.each([
-  ['env must not import higher layers', 'src-main/env/user.ts', 'src-main/session/target.ts', 'layer-env'],
+  ['env must not import higher layers', 'src-main/base/env/user.ts', 'src-main/app/session/target.ts', 'layer-env'],
   [
     'raw-engines must not import Raft',
-    'src-main/raw-engines/user.ts',
-    'src-main/raft/node/target.ts',
+    'src-main/database/raw-engines/user.ts',
+    'src-main/database/raft/node/target.ts',
     'layer-raw-engines',
   ],
   [
     'engine must not import an implementation of RawEngine',
-    'src-main/engine/user.ts',
-    'src-main/raw-engines/rocks/target.ts',
+    'src-main/database/engine/user.ts',
+    'src-main/database/raw-engines/rocks/target.ts',
     'layer-engine',
   ],
   [
     'raft/log may import only types of raft/core',
-    'src-main/raft/log/user.ts',
-    'src-main/raft/core/target.ts',
+    'src-main/database/raft/log/user.ts',
+    'src-main/database/raft/core/target.ts',
     'layer-raft-log',
   ],
-  ['store must not import the coordinator', 'src-main/store/user.ts', 'src-main/coordinator/target.ts', 'layer-store'],
-  ['rpc must not import a node', 'src-main/rpc/user.ts', 'src-main/store/target.ts', 'layer-rpc'],
-  ['api must not import an engine', 'src-main/api/user.ts', 'src-main/raw-engines/target.ts', 'layer-api'],
   [
-    'raft/core must not import shared',
-    'src-main/raft/core/user.ts',
-    'src-main/shared/target.ts',
+    'store must not import the coordinator',
+    'src-main/database/store/user.ts',
+    'src-main/database/coordinator/target.ts',
+    'layer-store',
+  ],
+  ['rpc must not import a node', 'src-main/database/rpc/user.ts', 'src-main/database/store/target.ts', 'layer-rpc'],
+  ['api must not import an engine', 'src-main/app/api/user.ts', 'src-main/database/raw-engines/target.ts', 'layer-api'],
+  [
+    'raft/core must not import base',
+    'src-main/database/raft/core/user.ts',
+    'src-main/base/target.ts',
     'raft-core-imports-nothing',
   ],
   [
     'the page must not import code of src-main',
     'src-renderer/user.ts',
-    'src-main/api/target.ts',
+    'src-main/app/api/target.ts',
     'renderer-imports-types-of-main-only',
   ],
-  ['src-main must not import the page', 'src-main/session/user.ts', 'src-renderer/target.ts', 'layer-session'],
+  ['src-main must not import the page', 'src-main/app/session/user.ts', 'src-renderer/target.ts', 'layer-session'],
   [
     'every folder needs a row in the import table',
     'src-main/novel/user.ts',
-    'src-main/shared/target.ts',
+    'src-main/base/target.ts',
     'every-file-has-a-row',
   ],
 ])('%s', async (_sentence, user, imported, rule) => {
@@ -94,38 +102,50 @@ test.each([
 })
 
 test('the page may import types of src-main and of the Raft log', async () => {
-  const page = { 'src-main/api/target.ts': target, 'src-renderer/user.ts': importingType('../src-main/api/target') }
+  const page = {
+    'src-main/app/api/target.ts': target,
+    'src-renderer/user.ts': importingType('../src-main/app/api/target'),
+  }
   expect(await violationsOf(page)).toEqual([])
-  const log = { 'src-main/raft/core/target.ts': target, 'src-main/raft/log/user.ts': importingType('../core/target') }
+  const log = {
+    'src-main/database/raft/core/target.ts': target,
+    'src-main/database/raft/log/user.ts': importingType('../core/target'),
+  }
   expect(await violationsOf(log)).toEqual([])
 })
 
-test('the page may import shared/, which imports no Node modules', async () => {
-  const page = { 'src-main/shared/target.ts': target, 'src-renderer/user.ts': importing('../src-main/shared/target') }
+test('the page may import common code, which imports no Node modules', async () => {
+  const page = { 'src-main/base/target.ts': target, 'src-renderer/user.ts': importing('../src-main/base/target') }
   expect(await violationsOf(page)).toEqual([])
-  expect(await violationsOf({ 'src-main/shared/user.ts': "import 'node:fs'\n" })).toContain('shared-has-no-node')
+  expect(await violationsOf({ 'src-main/base/user.ts': "import 'node:fs'\n" })).toContain('common-has-no-node')
 })
 
 test('the page must not import Node modules, and raft/core no modules at all', async () => {
   expect(await violationsOf({ 'src-renderer/user.ts': "import 'node:fs'\n" })).toContain('renderer-has-no-node')
-  expect(await violationsOf({ 'src-main/raft/core/user.ts': "import 'node:path'\n" })).toContain(
+  expect(await violationsOf({ 'src-main/database/raft/core/user.ts': "import 'node:path'\n" })).toContain(
     'raft-core-imports-nothing',
   )
 })
 
 test('two files must not import each other', async () => {
-  const files = { 'src-main/tracing/one.ts': importing('./two'), 'src-main/tracing/two.ts': importing('./one') }
+  const files = {
+    'src-main/database/tracing/one.ts': importing('./two'),
+    'src-main/database/tracing/two.ts': importing('./one'),
+  }
   expect(await violationsOf(files)).toContain('no-cycles')
 })
 
 test('two files must not import types of each other', async () => {
-  const files = { 'src-main/tracing/one.ts': importingType('./two'), 'src-main/tracing/two.ts': importingType('./one') }
+  const files = {
+    'src-main/database/tracing/one.ts': importingType('./two'),
+    'src-main/database/tracing/two.ts': importingType('./one'),
+  }
   expect(await violationsOf(files)).toContain('no-cycles')
 })
 
 test('an entry point must use every file', async () => {
-  const used = { 'src-main/shared/target.ts': target, 'src-main/cli/main.ts': importing('../shared/target') }
+  const used = { 'src-main/base/target.ts': target, 'src-main/app/cli/main.ts': importing('../../base/target') }
   expect(await allViolationsOf(used)).toEqual([])
-  const unused = { 'src-main/shared/other.ts': target, 'src-main/shared/user.ts': importing('./other') }
+  const unused = { 'src-main/base/other.ts': target, 'src-main/base/user.ts': importing('./other') }
   expect(await allViolationsOf({ ...used, ...unused })).toEqual(['used-by-an-entry-point'])
 })

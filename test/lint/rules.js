@@ -19,7 +19,7 @@ export const commonRules = {
   '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', caughtErrors: 'all' }],
 }
 
-const viaEnv = (what) => `Use Env (src-main/env) for ${what}, so that the Lab can simulate it.`
+const viaEnv = (what) => `Use Env (src-main/base/env) for ${what}, so that the Lab can simulate it.`
 
 const forbiddenGlobals = [
   ...['Date', 'performance'].map((name) => ({ name, message: viaEnv('time') })),
@@ -56,7 +56,9 @@ const forbiddenImports = [
 
 /** Results that differ between machines or versions of V8. */
 const VARYING = 'Its result differs between machines, so that simulated runs could not be repeated'
-const varyingGlobals = [{ name: 'Intl', message: `${VARYING}. Format by hand, or use shared/counted.ts for texts.` }]
+const varyingGlobals = [
+  { name: 'Intl', message: `${VARYING}. Format by hand, or use base/strings/counted.ts for texts.` },
+]
 const varyingProperties = [
   { object: 'Math', property: 'log', message: `${VARYING}. Use drawExponential (env/simulated).` },
   { object: 'process', property: 'memoryUsage', message: `${VARYING}. Use Env.memory.` },
@@ -88,7 +90,7 @@ const spreadLists = {
   selector:
     'CallExpression[callee.property.name=/^(max|min|hypot|push|unshift|splice|toSpliced|concat|of|assign|fromCharCode|fromCodePoint)$/]' +
     ' > SpreadElement',
-  message: 'A long list overflows the stack here. Use a loop, or maxOf, minOf or pushAll (shared/collections.ts).',
+  message: 'A long list overflows the stack here. Use a loop, or maxOf, minOf or pushAll (base/collections.ts).',
 }
 
 const lackingSyntax = [

@@ -50,11 +50,11 @@ async function rulesAgainst(filePath: string, text: string): Promise<string[]> {
 }
 
 /** A file that must use Env. */
-const USES_ENV = 'src-main/shared/*.ts'
+const USES_ENV = 'src-main/base/*.ts'
 
 describe('no list is spread into a function that takes any number of arguments', () => {
   testScript(USES_ENV, 'export const most = (all: number[]) => Math.max(0, ...all)', 'no-restricted-syntax')
-  testScript('src-main/cli/*.ts', 'export const add = (all: number[]) => [1].push(...all)', 'no-restricted-syntax')
+  testScript('src-main/app/cli/*.ts', 'export const add = (all: number[]) => [1].push(...all)', 'no-restricted-syntax')
   testScript(USES_ENV, 'export const add = (all: number[][]) => all.push([...all.keys()])')
 })
 
@@ -93,14 +93,14 @@ describe('time, randomness, disk and network come in through Env', () => {
   })
 
   describe('but not in env/real, entry points and tests', () => {
-    for (const path of ['*.ts', 'src-main/launcher/*.mjs', 'src-main/env/real/*.ts', 'test/*.ts']) {
+    for (const path of ['*.ts', 'src-main/app/launcher/*.mjs', 'src-main/base/env/real/*.ts', 'test/*.ts']) {
       testScript(path, 'export const now = Date.now()')
     }
   })
 })
 
 describe('nodes behave the same on every machine', () => {
-  testScript('src-main/raft/node/*.ts', 'export const log = Math.log(2)', 'no-restricted-properties')
+  testScript('src-main/database/raft/node/*.ts', 'export const log = Math.log(2)', 'no-restricted-properties')
   testScript(USES_ENV, 'export const log = Math.log(2)')
 })
 
@@ -131,7 +131,7 @@ describe('shipped code runs on Electron 25', () => {
     "import { DatabaseSync } from 'node:sqlite'\nexport default DatabaseSync",
     'no-restricted-imports',
   )
-  testScript('src-main/cli/*.ts', 'export const pair = Promise.withResolvers()', 'no-restricted-properties')
+  testScript('src-main/app/cli/*.ts', 'export const pair = Promise.withResolvers()', 'no-restricted-properties')
 
   test.each([
     'a { color: light-dark(black, white); }',

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 const FOLDERS = ['src-main', 'src-renderer']
 const SOURCE = /\.(ts|mjs|vue)$/
 /** Both languages share their names; generated code and the stand-ins for Node's modules cannot choose theirs. */
-const EXEMPT = /^src-main\/(shared\/words|rpc\/generated|browser\/node)\//
+const EXEMPT = /^src-main\/(words|database\/rpc\/generated|app\/browser\/node)\//
 
 const DECLARATION =
   /^export (?:(?:declare|abstract|async) )*(?:function\*?|class|interface|type|(?:const )?enum|const|let|namespace) ([\w$]+)/gm

@@ -35,9 +35,9 @@ it('accepts re-exports, overloads, both languages, generated code and stand-ins 
   const { status, stderr } = check({
     'src-main/a.ts': 'export function run(): void\nexport function run() {}',
     'src-main/index.ts': "export { run } from './a'",
-    'src-main/shared/words/en.ts': 'export const run = 1',
-    'src-main/rpc/generated/a_pb.ts': 'export const run = 1',
-    'src-main/browser/node/os.ts': 'export const run = 1',
+    'src-main/words/en.ts': 'export const run = 1',
+    'src-main/database/rpc/generated/a_pb.ts': 'export const run = 1',
+    'src-main/app/browser/node/os.ts': 'export const run = 1',
     'src-renderer/b.ts': "import {\n  run,\n} from '../src-main/a'\nexport { run }",
   })
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' })

@@ -4,8 +4,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { extname, join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
-import { processorWait } from '../../src-main/env/real/processor-wait'
-import type { Finding } from '../../src-main/workbench/run-events'
+import { processorWait } from '../../src-main/base/env/real/processes/processor-wait'
+import type { Finding } from '../../src-main/tools/workbench/run-events'
 import type { defects } from './engines/defects.mjs'
 
 type Defect = (typeof defects)[number]
@@ -15,7 +15,7 @@ interface RunLine {
   readonly findings: ReadonlyArray<Pick<Finding, 'shortened'> & { readonly title: string; readonly file: string }>
 }
 
-const program = resolve('src-main/cli/dingo-sandbox.cjs')
+const program = resolve('src-main/app/cli/dingo-sandbox.cjs')
 /** Seven runs use all their time. The eighth share is for the search with the default times. */
 const SHARES = 8
 const LONGEST_DEFAULT_S = 15

@@ -50,9 +50,9 @@ function isFoundInCluster(name: string, file: string, args: readonly string[]): 
   for (const part of [
     'package.json',
     'src-main',
-    'test/raft/support',
-    'test/raft/log/support',
-    'test/simulation',
+    'test/database/raft/support',
+    'test/database/raft/log/support',
+    'test/tools/simulation',
     'test/planted-defects/search.ts',
   ])
     cpSync(part, join(tree, part), { recursive: true })

@@ -1,9 +1,9 @@
-import { simulateCluster } from '../../src-main/simulation/cluster/simulate-cluster'
-import { formatRun } from '../../src-main/simulation/cluster/run-file'
-import { shrinkRun } from '../../src-main/simulation/cluster/shrink'
-import { attemptRun } from '../../src-main/simulation/cluster/shrink-attempt'
-import { runSeeds } from '../simulation/seed-runner'
-import type { SeedRequest } from '../simulation/seed-runner'
+import { simulateCluster } from '../../src-main/tools/simulation/cluster/simulate-cluster'
+import { formatRun } from '../../src-main/tools/simulation/cluster/run-file'
+import { shrinkRun } from '../../src-main/tools/simulation/cluster/shrink'
+import { attemptRun } from '../../src-main/tools/simulation/cluster/shrink-attempt'
+import { runSeeds } from '../tools/simulation/seed-runner'
+import type { SeedRequest } from '../tools/simulation/seed-runner'
 
 const EVENTS = 20_000
 

@@ -1,7 +1,7 @@
-import type { ClusterClient } from '../../src-main/client/cluster-client'
-import type { Region } from '../../src-main/shared/model/region'
-import { compareBytes } from '../../src-main/shared/bytes'
-import { storeIdsOf } from '../../src-main/shared/model/region'
+import type { ClusterClient } from '../../src-main/database/client/cluster-client'
+import type { Region } from '../../src-main/database/model/region'
+import { compareBytes } from '../../src-main/base/bytes/bytes'
+import { storeIdsOf } from '../../src-main/database/model/region'
 
 const changes = ['split', 'merge', 'move', 'transfer'] as const
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { dingoError } from '../../src-main/rpc/dingo-error'
-import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
-import { bytes, FakeCluster } from '../client/support/fake-cluster'
+import { dingoError } from '../../src-main/database/rpc/errors/dingo-error'
+import { Errno } from '../../src-main/database/rpc/generated/dingodb/error_pb'
+import { bytes, FakeCluster } from '../database/client/support/fake-cluster'
 import { SequenceWriters } from './sequence-writers'
 
 // Checks that a soak would detect lost writes.

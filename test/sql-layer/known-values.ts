@@ -1,7 +1,7 @@
-import { bytesToHex } from '../../src-main/shared/hex'
-import type { KeyBounds } from '../../src-main/shared/model/key-range'
-import { rangeContains } from '../../src-main/shared/model/key-range'
-import { USER_KEY_AT } from '../../src-main/shared/store-key'
+import { bytesToHex } from '../../src-main/base/bytes/hex'
+import type { KeyBounds } from '../../src-main/database/model/key-range'
+import { rangeContains } from '../../src-main/database/model/key-range'
+import { USER_KEY_AT } from '../../src-main/database/model/keys/store-key'
 import { bytesOf } from './recorded-tables'
 
 // A recording lacks calls. This finds out what they wrote.

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import type { Epoch } from '../../src-main/shared/model/epoch'
-import { IsolationLevel, StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
-import { errorName, storeUnderTest } from '../store/service/support/store-under-test'
+import type { Epoch } from '../../src-main/database/model/epoch'
+import { IsolationLevel, StoreService } from '../../src-main/database/rpc/generated/dingodb/store_pb'
+import { errorName, storeUnderTest } from '../database/store/service/support/store-under-test'
 import { bytesOf, defaultDirectory } from './recorded-tables'
 
 interface Key {

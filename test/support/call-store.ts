@@ -1,8 +1,8 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape } from '@bufbuild/protobuf'
-import { checked } from '../../src-main/client/region-caller'
-import { requestContextOf } from '../../src-main/client/region-route'
-import { Op, StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
-import { keyAfter } from '../../src-main/shared/bytes'
+import { checked } from '../../src-main/database/client/regions/region-caller'
+import { requestContextOf } from '../../src-main/database/client/regions/region-route'
+import { Op, StoreService } from '../../src-main/database/rpc/generated/dingodb/store_pb'
+import { keyAfter } from '../../src-main/base/bytes/bytes'
 import type { TestCluster } from './test-cluster'
 
 /** Sends a request to the leader of a row's region, as another client could. */

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeEach } from 'vitest'
 import type { TestContext } from 'vitest'
-import { findElectron, hasDisplay } from '../../src-main/launcher/electron.mjs'
+import { findElectron, hasDisplay } from '../../src-main/app/launcher/electron.mjs'
 import { findCarriedElectron } from '../carried-electron/carried-electron.mjs'
 
 /** Not available on every machine. */

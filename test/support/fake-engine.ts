@@ -1,14 +1,17 @@
-import type { EngineContext } from '../../src-main/engine/engine-context'
-import type { Engine, EngineSupport, RegionWrites } from '../../src-main/engine/engine'
-import type { EngineReader } from '../../src-main/engine/engine-reader'
-import type { Members } from '../../src-main/shared/model/peer'
-import type { Replica } from '../../src-main/shared/model/replica'
-import type { EngineListener } from '../../src-main/engine/engine-listener'
-import type { TransactionAnswers, TransactionKind } from '../../src-main/engine/transactions/transaction-request'
-import type { RaftNodeStatus } from '../../src-main/raft/node/raft-node-status'
-import type { RawEngine } from '../../src-main/raw-engines/raw-engine'
-import { dingoError } from '../../src-main/rpc/dingo-error'
-import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
+import type { EngineContext } from '../../src-main/database/engine/engine-context'
+import type { Engine, EngineSupport, RegionWrites } from '../../src-main/database/engine/engine'
+import type { EngineReader } from '../../src-main/database/engine/engine-reader'
+import type { Members } from '../../src-main/database/model/peer'
+import type { Replica } from '../../src-main/database/model/replica'
+import type { EngineListener } from '../../src-main/database/engine/engine-listener'
+import type {
+  TransactionAnswers,
+  TransactionKind,
+} from '../../src-main/database/engine/transactions/transaction-request'
+import type { RaftNodeStatus } from '../../src-main/database/raft/node/raft-node-status'
+import type { RawEngine } from '../../src-main/database/raw-engines/raw-engine'
+import { dingoError } from '../../src-main/database/rpc/errors/dingo-error'
+import { Errno } from '../../src-main/database/rpc/generated/dingodb/error_pb'
 
 /** Survives a restart of the engine. */
 export interface FakeEngineFiles {

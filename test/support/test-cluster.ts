@@ -1,8 +1,8 @@
-import { ClusterClient } from '../../src-main/client/cluster-client'
-import type { ClusterTopology } from '../../src-main/cluster/cluster-topology'
-import type { NodeSettings } from '../../src-main/cluster/node/node-settings'
-import { simulatedEnv } from '../../src-main/env/simulated'
-import { SimulatedCluster } from '../../src-main/simulation/cluster/simulated-cluster'
+import { ClusterClient } from '../../src-main/database/client/cluster-client'
+import type { ClusterTopology } from '../../src-main/database/cluster/cluster-topology'
+import type { NodeSettings } from '../../src-main/database/cluster/node/node-settings'
+import { simulatedEnv } from '../../src-main/base/env/simulated'
+import { SimulatedCluster } from '../../src-main/tools/simulation/cluster/simulated-cluster'
 import { createRegion, keyOf } from './raft-region'
 
 /** A started cluster in the simulation, with a client. Time passes only in {@link run} and {@link until}. */

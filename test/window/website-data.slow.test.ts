@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import type { TestContext } from 'vitest'
 import type { Browser, BrowserContext, Page } from 'playwright-core'
-import { serveWebsite } from '../../src-main/launcher/serve-website.mjs'
+import { serveWebsite } from '../../src-main/app/launcher/serve-website.mjs'
 import { launchChromium, websiteTabs } from './support/window-hosts'
 import { damageKeptData, dropFile, goToAddress, pretendLanguage } from './support/page-scripts.js'
 

@@ -17,7 +17,7 @@ import { useClusterPicture } from './use-cluster-picture'
 /** The URL names the link: `link=20001-20002`. */
 const picture = useClusterPicture()
 
-/** Must match src-main/cluster/cluster-host.ts. */
+/** Must match src-main/database/cluster/cluster-host.ts. */
 const MAX_DELAY_MS = 60_000
 
 const { t, locale } = useI18n()

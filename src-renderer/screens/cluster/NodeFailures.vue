@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { ownNodeNames } from '../../../src-main/shared/node-names'
-import { shortNodeName } from '../../../src-main/shared/node-number'
+import { ownNodeNames } from '../../../src-main/database/model/node-names'
+import { shortNodeName } from '../../../src-main/database/model/node-number'
 import { useNodeControlStore } from '../../services/node-control-store'
 import { useSessionStore } from '../../services/session-store'
 import { textWords } from '../../services/text-words'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { storeNumber } from '../../../src-main/shared/node-number'
+import { storeNumber } from '../../../src-main/database/model/node-number'
 import { useNodeControlStore } from '../../services/node-control-store'
 import { useOverviewStore } from '../../services/overview-store'
 import ConfirmDialog from '../../ui/ConfirmDialog.vue'

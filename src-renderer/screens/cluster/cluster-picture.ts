@@ -1,9 +1,9 @@
-import { storeNumber } from '../../../src-main/shared/node-number'
-import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
-import type { CoordinatorView, ClusterOverview, StoreView } from '../../../src-main/inspection/overview'
-import type { RegionTile } from '../../../src-main/inspection/region-row'
-import type { ClusterNodeInfo, ClusterNodeState } from '../../../src-main/cluster/cluster-events'
-import type { SessionView } from '../../../src-main/session/session-view'
+import { storeNumber } from '../../../src-main/database/model/node-number'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { CoordinatorView, ClusterOverview, StoreView } from '../../../src-main/tools/inspection/health/overview'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
+import type { ClusterNodeInfo, ClusterNodeState } from '../../../src-main/database/cluster/cluster-events'
+import type { SessionView } from '../../../src-main/app/session/session-view'
 
 /** `silent`: not run by this program, and does not answer. */
 export type NodeCondition = ClusterNodeState | 'silent'

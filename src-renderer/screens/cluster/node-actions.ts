@@ -1,4 +1,4 @@
-import type { SessionCapabilities } from '../../../src-main/session/session-view'
+import type { SessionCapabilities } from '../../../src-main/app/session/session-view'
 import type { NodeAction } from '../../services/node-control-store'
 import type { NodeCondition } from './cluster-picture'
 
@@ -13,7 +13,7 @@ export type ActionRefusal =
   | 'isStarting'
   | 'isStopping'
 
-/** Returns why the server would refuse an action; must match src-main/cluster/cluster-node.ts. */
+/** Returns why the server would refuse an action; must match src-main/database/cluster/cluster-node.ts. */
 export function actionRefusalOf(
   action: NodeAction,
   condition: NodeCondition,

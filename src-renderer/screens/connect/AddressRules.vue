@@ -2,7 +2,7 @@
 import { X } from '@lucide/vue'
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ConnectionSettings } from '../../../src-main/session/connections/connection'
+import type { ConnectionSettings } from '../../../src-main/app/session/connections/connection'
 import ActionButton from '../../ui/ActionButton.vue'
 import IconButton from '../../ui/IconButton.vue'
 import TextField from '../../ui/TextField.vue'

@@ -6,8 +6,8 @@ import type {
   ConnectionSettings,
   ConnectionTestStep,
   NodeProblem,
-} from '../../../src-main/session/connections/connection'
-import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+} from '../../../src-main/app/session/connections/connection'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { errorWords } from '../../services/error-words'
 import AdviceText from '../../services/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -15,8 +15,8 @@ import { formatCount, formatDurationMs } from '../../ui/format'
 import TextField from '../../ui/TextField.vue'
 import { useUnsavedInput } from '../../ui/unsaved-input'
 import { ruleFor } from './connection-draft'
-import { testSteps } from '../../../src-main/shared/connection-test-steps'
-import type { TestStepName } from '../../../src-main/shared/connection-test-steps'
+import { testSteps } from '../../../src-main/app/session/common/connection-test-steps'
+import type { TestStepName } from '../../../src-main/app/session/common/connection-test-steps'
 
 /** The steps of a connection test. A problem asks one question. */
 const { steps, error, isThroughSsh, tookMs } = defineProps<{

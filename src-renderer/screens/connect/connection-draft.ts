@@ -2,8 +2,8 @@ import type {
   ConnectionColour,
   ConnectionSettings,
   NodeProblem,
-} from '../../../src-main/session/connections/connection'
-import { isHostPort } from '../../../src-main/shared/host-port'
+} from '../../../src-main/app/session/connections/connection'
+import { isHostPort } from '../../../src-main/base/strings/host-port'
 
 type AddressRule = ConnectionSettings['addressRules'][number]
 

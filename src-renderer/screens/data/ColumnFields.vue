@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RowTable } from '../../../src-main/inspection/row-view'
-import type { RowColumn } from '../../../src-main/shared/rows/row-columns'
-import { columnTypeOf } from '../../../src-main/shared/rows/row-columns'
+import type { RowTable } from '../../../src-main/tools/inspection/keys/row-view'
+import type { RowColumn } from '../../../src-main/database/model/rows/row-columns'
+import { columnTypeOf } from '../../../src-main/database/model/rows/row-columns'
 import FieldFrame from '../../ui/FieldFrame.vue'
 import type { CellInput, WrongColumn } from './cell-input'
 import { isKept, typeInto } from './cell-input'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { RowColumn } from '../../../src-main/shared/rows/row-columns'
+import type { RowColumn } from '../../../src-main/database/model/rows/row-columns'
 import { typeText } from './list-columns'
 
 defineProps<{ columns: readonly RowColumn[] }>()

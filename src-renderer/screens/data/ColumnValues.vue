@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RowTable, RowView } from '../../../src-main/inspection/row-view'
-import type { CellProblem } from '../../../src-main/shared/rows/cells'
-import { cellText, isUnreadable } from '../../../src-main/shared/rows/cells'
+import type { RowTable, RowView } from '../../../src-main/tools/inspection/keys/row-view'
+import type { CellProblem } from '../../../src-main/database/model/rows/cells'
+import { cellText, isUnreadable } from '../../../src-main/database/model/rows/cells'
 import ActionButton from '../../ui/ActionButton.vue'
 import { typeInRows } from './list-columns'
 

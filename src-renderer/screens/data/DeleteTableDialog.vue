@@ -2,7 +2,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { DropPreview, TableNode } from '../../../src-main/inspection/table-answers'
+import type { DropPreview, TableNode } from '../../../src-main/tools/inspection/tables/table-answers'
 import { toApiError } from '../../services/api-client'
 import { LatestRequest } from '../../services/latest-request'
 import { useReportedFigures } from '../../services/reported-figures'

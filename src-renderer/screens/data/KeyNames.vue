@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { KeyView } from '../../../src-main/inspection/key-view'
+import type { KeyView } from '../../../src-main/tools/inspection/keys/key-view'
 import { formatCount } from '../../ui/format'
 import { keyName } from './key-ranges'
 

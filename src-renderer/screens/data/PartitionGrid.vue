@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { PartitionView } from '../../../src-main/inspection/table-answers'
+import type { PartitionView } from '../../../src-main/tools/inspection/tables/table-answers'
 import { useOverviewStore } from '../../services/overview-store'
 import { useReportedFigures } from '../../services/reported-figures'
 import { useSessionStore } from '../../services/session-store'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { KeySegment } from '../../../src-main/inspection/key-line'
+import type { KeySegment } from '../../../src-main/tools/inspection/keys/key-line'
 import { useOverviewStore } from '../../services/overview-store'
 import StoreBadge from '../../services/StoreBadge.vue'
 import { storeHue } from '../../ui/store-hue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import type { PairView } from '../../../src-main/inspection/pair-page'
-import { isUnreadable } from '../../../src-main/shared/rows/cells'
+import type { PairView } from '../../../src-main/tools/inspection/keys/pair-page'
+import { isUnreadable } from '../../../src-main/database/model/rows/cells'
 import { keyName } from './key-ranges'
 import type { ListColumn } from './list-columns'
 import LockMark from './LockMark.vue'

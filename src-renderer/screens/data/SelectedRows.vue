@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { Copy, Trash2, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import type { PairView } from '../../../src-main/inspection/pair-page'
+import type { PairView } from '../../../src-main/tools/inspection/keys/pair-page'
 import { findCommand } from '../../services/commands/command-registry'
 import { runCommand } from '../../services/commands/run-command'
 import { formatCount } from '../../ui/format'

@@ -2,7 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import type { TableDetail } from '../../../src-main/inspection/table-answers'
+import type { TableDetail } from '../../../src-main/tools/inspection/tables/table-answers'
 import ActionButton from '../../ui/ActionButton.vue'
 import { formatCount } from '../../ui/format'
 import JsonView from '../../ui/JsonView.vue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { tableLabel } from '../../../src-main/shared/table-label'
+import { tableLabel } from '../../../src-main/tools/inspection/common/table-label'
 import { useColourExample } from '../../services/colour-example'
 import { runAction } from '../../services/commands/run-command'
 import { useTablesStore } from '../../services/tables-store'

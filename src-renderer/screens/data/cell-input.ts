@@ -1,8 +1,8 @@
-import { ExactNumber, parseExactJson } from '../../../src-main/shared/exact-json'
-import type { Cell, RowValue } from '../../../src-main/shared/rows/cells'
-import { cellText, isUnreadable } from '../../../src-main/shared/rows/cells'
-import type { RowColumn } from '../../../src-main/shared/rows/row-columns'
-import { columnTypeOf } from '../../../src-main/shared/rows/row-columns'
+import { ExactNumber, parseExactJson } from '../../../src-main/base/strings/exact-json'
+import type { Cell, RowValue } from '../../../src-main/database/model/rows/cells'
+import { cellText, isUnreadable } from '../../../src-main/database/model/rows/cells'
+import type { RowColumn } from '../../../src-main/database/model/rows/row-columns'
+import { columnTypeOf } from '../../../src-main/database/model/rows/row-columns'
 import type { LineBreaks } from './line-breaks'
 import { breaksAfterEdit, lineBreaksOf, withBreaks, withPlainBreaks } from './line-breaks'
 

@@ -1,7 +1,7 @@
 import { computed, inject, ref } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { RouteLocationRaw } from 'vue-router'
-import { bytesToHex, hexToBytes } from '../../../src-main/shared/hex'
+import { bytesToHex, hexToBytes } from '../../../src-main/base/bytes/hex'
 import { screenInViewKey } from '../../services/screen-in-view'
 import { idInAddress } from '../../services/address-number'
 

@@ -1,8 +1,8 @@
-import { compareBytes } from '../../../src-main/shared/bytes'
-import { rangesOverlap } from '../../../src-main/shared/model/key-range'
-import type { KeyBounds } from '../../../src-main/shared/model/key-range'
-import type { KeySegment } from '../../../src-main/inspection/key-line'
-import type { KeyView } from '../../../src-main/inspection/key-view'
+import { compareBytes } from '../../../src-main/base/bytes/bytes'
+import { rangesOverlap } from '../../../src-main/database/model/key-range'
+import type { KeyBounds } from '../../../src-main/database/model/key-range'
+import type { KeySegment } from '../../../src-main/tools/inspection/keys/key-line'
+import type { KeyView } from '../../../src-main/tools/inspection/keys/key-view'
 import type { RegionRange } from '../../services/rows-store'
 
 /** The key as its table's user writes it; whole keys outside of tables. */

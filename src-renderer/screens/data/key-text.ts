@@ -1,6 +1,6 @@
-import { bytesToHex } from '../../../src-main/shared/hex'
-import { LONGEST_KEY } from '../../../src-main/shared/model/key-range'
-import type { KeyInput } from '../../../src-main/inspection/keyspace'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
+import { LONGEST_KEY } from '../../../src-main/database/model/key-range'
+import type { KeyInput } from '../../../src-main/tools/inspection/keys/keyspace'
 import type { BytesInput } from '../../ui/typed-bytes'
 import { bytesOfInput, problemOfForm, typedOfInput } from '../../ui/typed-bytes'
 

@@ -1,6 +1,6 @@
-import type { RowTable } from '../../../src-main/inspection/row-view'
-import type { RowColumn, ValueKind } from '../../../src-main/shared/rows/row-columns'
-import { columnTypeOf } from '../../../src-main/shared/rows/row-columns'
+import type { RowTable } from '../../../src-main/tools/inspection/keys/row-view'
+import type { RowColumn, ValueKind } from '../../../src-main/database/model/rows/row-columns'
+import { columnTypeOf } from '../../../src-main/database/model/rows/row-columns'
 
 /** A column of a table, as the list of rows shows it. */
 export interface ListColumn {

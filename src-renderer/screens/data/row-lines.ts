@@ -1,5 +1,5 @@
-import { bytesToHex } from '../../../src-main/shared/hex'
-import type { PairView } from '../../../src-main/inspection/pair-page'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
+import type { PairView } from '../../../src-main/tools/inspection/keys/pair-page'
 import type { RegionRows } from '../../services/rows-store'
 
 /** A line of the list. `rest` shows that a region has rows that are not read yet. */

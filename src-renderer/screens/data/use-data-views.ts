@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { KeySegment } from '../../../src-main/inspection/key-line'
+import type { KeySegment } from '../../../src-main/tools/inspection/keys/key-line'
 import { useSessionStore } from '../../services/session-store'
 import type { DataView, useDataAddress } from './data-address'
 import { isTransactionalKeyView } from './key-ranges'

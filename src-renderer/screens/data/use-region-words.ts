@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import { roleOfStore } from '../../../src-main/shared/model/store'
+import { roleOfStore } from '../../../src-main/database/model/store'
 import { useOverviewStore } from '../../services/overview-store'
 import type { RegionRows } from '../../services/rows-store'
 import { useRowsStore } from '../../services/rows-store'

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import type { Ref } from 'vue'
-import type { RowTable } from '../../../src-main/inspection/row-view'
+import type { RowTable } from '../../../src-main/tools/inspection/keys/row-view'
 import { useI18n } from 'vue-i18n'
 import { useKeyLineStore } from '../../services/key-line-store'
 import { useRowsStore } from '../../services/rows-store'

@@ -1,7 +1,7 @@
 import type { ComputedRef } from 'vue'
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TableNode } from '../../../src-main/inspection/table-answers'
+import type { TableNode } from '../../../src-main/tools/inspection/tables/table-answers'
 import { useIndexWords } from '../../services/index-words'
 import { useVectorRowsStore } from '../../services/vector-rows-store'
 import { formatCount } from '../../ui/format'

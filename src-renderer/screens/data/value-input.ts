@@ -1,4 +1,4 @@
-import { bytesToHex } from '../../../src-main/shared/hex'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
 import { bytesOfInput, problemOfForm, typeableText } from '../../ui/typed-bytes'
 
 export type ValueFormat = 'text' | 'hex' | 'file'

@@ -1,7 +1,7 @@
-import type { PairView } from '../../../src-main/inspection/pair-page'
-import type { Cell } from '../../../src-main/shared/rows/cells'
-import { cellText } from '../../../src-main/shared/rows/cells'
-import { beginningOf, decodeText, textOfBytes, visibleText } from '../../../src-main/shared/visible-text'
+import type { PairView } from '../../../src-main/tools/inspection/keys/pair-page'
+import type { Cell } from '../../../src-main/database/model/rows/cells'
+import { cellText } from '../../../src-main/database/model/rows/cells'
+import { beginningOf, decodeText, textOfBytes, visibleText } from '../../../src-main/base/strings/visible-text'
 
 /** Longer values do not fit into a row. */
 const PREVIEW_BYTES = 160

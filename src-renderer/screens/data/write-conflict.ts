@@ -1,4 +1,4 @@
-import type { RowColumn } from '../../../src-main/shared/rows/row-columns'
+import type { RowColumn } from '../../../src-main/database/model/rows/row-columns'
 import type { PresentValue } from '../../services/row-store'
 import type { CellInput } from './cell-input'
 import { isKept } from './cell-input'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TraceSummary } from '../../../src-main/tracing/tracing-views'
+import type { TraceSummary } from '../../../src-main/database/tracing/tracing-views'
 import { runAction } from '../../services/commands/run-command'
 import { useSteppingActions } from '../../services/tracing-control'
 import { useTracingStore } from '../../services/tracing-store'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { errorWords, isLesson } from '../../services/error-words'
 import ErrorCard from '../../services/ErrorCard.vue'
 import { useOverviewStore } from '../../services/overview-store'

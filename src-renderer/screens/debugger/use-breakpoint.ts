@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { StageEvent } from '../../../src-main/tracing/stage-event'
+import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
 import { provideCommands } from '../../services/commands/command-registry'
 import { useSteppingActions } from '../../services/tracing-control'
 import { useTracingStore } from '../../services/tracing-store'

@@ -1,5 +1,5 @@
 import { computed, watch } from 'vue'
-import { stageId } from '../../../src-main/shared/trace-order'
+import { stageId } from '../../../src-main/database/tracing/common/trace-order'
 import { useLiveStore } from '../../services/live-store'
 import { useLastInView } from '../../ui/in-view'
 import { useDebuggerAddress } from './debugger-address'

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { quoteWord } from '../../../src-main/shared/statements'
+import { quoteWord } from '../../../src-main/tools/simulation/common/statements'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { runAction } from '../../services/commands/run-command'

@@ -2,9 +2,9 @@
 import { Check, RotateCcw } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LabBranch } from '../../../src-main/lab/lab-view'
-import { isSolved, labChallenges, openingOf, verdictOn } from '../../../src-main/shared/lab-challenges'
-import { verdictNameOf } from '../../../src-main/shared/lab-verdicts'
+import type { LabBranch } from '../../../src-main/tools/lab/lab-view'
+import { isSolved, labChallenges, openingOf, verdictOn } from '../../../src-main/tools/lab/common/lab-challenges'
+import { verdictNameOf } from '../../../src-main/tools/lab/common/lab-verdicts'
 import { useLabStore } from '../../services/lab-store'
 import ActionButton from '../../ui/ActionButton.vue'
 

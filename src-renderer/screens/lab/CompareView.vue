@@ -2,7 +2,7 @@
 import { Crown } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
 import StoreMark from '../../ui/StoreMark.vue'
 import { logColumns } from '../live/log-columns'
 import LogEntries from '../live/LogEntries.vue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { ruleNames } from '../../../src-main/shared/lab-rules'
+import { ruleNames } from '../../../src-main/tools/lab/common/lab-rules'
 import { runAction } from '../../services/commands/run-command'
 import { errorWords } from '../../services/error-words'
 import { useLabStore } from '../../services/lab-store'

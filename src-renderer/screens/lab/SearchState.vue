@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LabSearch } from '../../../src-main/lab/lab-view'
+import type { LabSearch } from '../../../src-main/tools/lab/lab-view'
 import { runAction } from '../../services/commands/run-command'
 import { useLabStore } from '../../services/lab-store'
 import ActionButton from '../../ui/ActionButton.vue'

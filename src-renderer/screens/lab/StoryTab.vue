@@ -2,7 +2,7 @@
 import { ChevronDown, ChevronRight, Play } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LabBranch } from '../../../src-main/lab/lab-view'
+import type { LabBranch } from '../../../src-main/tools/lab/lab-view'
 import { runAction } from '../../services/commands/run-command'
 import { useLabStore } from '../../services/lab-store'
 import { textWords } from '../../services/text-words'

@@ -1,11 +1,11 @@
-import type { ClusterNodeState } from '../../../src-main/cluster/cluster-events'
-import type { LabAnswer, LabBranch } from '../../../src-main/lab/lab-view'
+import type { ClusterNodeState } from '../../../src-main/database/cluster/cluster-events'
+import type { LabAnswer, LabBranch } from '../../../src-main/tools/lab/lab-view'
 import type {
   RecordedCluster,
   RecordedMessage,
   RecordedReplica,
   RegionRecording,
-} from '../../../src-main/lab/recording'
+} from '../../../src-main/tools/lab/recording'
 
 /** In events. A message that takes longer was probably lost, and is no longer shown. */
 const LONGEST_JOURNEY = 2_000

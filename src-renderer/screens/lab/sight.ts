@@ -1,6 +1,6 @@
-import type { LabBranch } from '../../../src-main/lab/lab-view'
-import { ruleOf } from '../../../src-main/shared/lab-rules'
-import type { Sight } from '../../../src-main/shared/links'
+import type { LabBranch } from '../../../src-main/tools/lab/lab-view'
+import { ruleOf } from '../../../src-main/tools/lab/common/lab-rules'
+import type { Sight } from '../../../src-main/tools/lab/common/links'
 import type { RunNews } from './run-picture'
 import { placeAfter } from './run-picture'
 

@@ -1,4 +1,4 @@
-import type { LabBranch } from '../../../src-main/lab/lab-view'
+import type { LabBranch } from '../../../src-main/tools/lab/lab-view'
 import type { TrackPart } from './run-picture'
 
 /** The part of a branch that the time bar draws. Runs of a user's Raft have it, too. */

@@ -1,6 +1,6 @@
 import { computed, watch, watchEffect } from 'vue'
-import { openingOf } from '../../../src-main/shared/lab-challenges'
-import type { LinkedPosition } from '../../../src-main/shared/links'
+import { openingOf } from '../../../src-main/tools/lab/common/lab-challenges'
+import type { LinkedPosition } from '../../../src-main/tools/lab/common/links'
 import { useLabStore } from '../../services/lab-store'
 import { useLessonStore } from '../../services/lesson-store'
 import type { RunNews } from './run-picture'

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { verdictNameOf } from '../../../src-main/shared/lab-verdicts'
+import { verdictNameOf } from '../../../src-main/tools/lab/common/lab-verdicts'
 import { useLabStore } from '../../services/lab-store'
 import { textWords } from '../../services/text-words'
 import { mistakeOf, newsOf, placeAfter, RegionTimeline } from './run-picture'

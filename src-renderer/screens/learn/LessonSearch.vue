@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RankedVector, RecordedSearch } from '../../../src-main/shared/model/watched-search'
+import type { RankedVector, RecordedSearch } from '../../../src-main/database/model/watched-search'
 import NearestTable from '../data/watch/NearestTable.vue'
 import { momentsOfSearch } from '../data/watch/search-moments'
 import SearchPicture from '../data/watch/SearchPicture.vue'

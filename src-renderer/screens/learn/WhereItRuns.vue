@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { KEPT_FILES } from '../../../src-main/shared/website'
+import { KEPT_FILES } from '../../../src-main/app/browser/common/website'
 import { runAction } from '../../services/commands/run-command'
 import { errorWords } from '../../services/error-words'
 import { useSessionStore } from '../../services/session-store'

@@ -1,6 +1,6 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { vectorOfColour } from '../../../src-main/shared/colour-vector'
+import { vectorOfColour } from '../../../src-main/database/client/common/colour-vector'
 import { useLessonStore } from '../../services/lesson-store'
 import { useWatchedSearch } from '../data/watch/use-watched-search'
 

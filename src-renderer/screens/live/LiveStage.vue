@@ -2,7 +2,7 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
 import { useOneTabStop } from '../../ui/move-focus'
 import { storeHue } from '../../ui/store-hue'
 import HeartbeatMark from './HeartbeatMark.vue'

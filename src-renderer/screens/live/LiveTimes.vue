@@ -2,7 +2,7 @@
 import { Timer } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RequestTimes } from '../../../src-main/shared/request-times'
+import type { RequestTimes } from '../../../src-main/database/tracing/common/request-times'
 import { useLiveStore } from '../../services/live-store'
 import TimeBar from '../../services/TimeBar.vue'
 import ActionButton from '../../ui/ActionButton.vue'

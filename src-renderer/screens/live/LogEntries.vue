@@ -2,7 +2,7 @@
 import { Camera } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
 import { hasRow, useEntryWords } from '../../services/entry-words'
 import Tooltip from '../../ui/Tooltip.vue'
 import type { LogColumn } from './log-columns'

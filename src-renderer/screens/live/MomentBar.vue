@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed, nextTick, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
-import { isRead } from '../../../src-main/shared/request-steps'
-import { rowOfKeyText } from '../../../src-main/shared/store-key'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import { isRead } from '../../../src-main/database/tracing/common/request-steps'
+import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
 import { useHistoryWords } from '../../services/history-words'
 import { useHostNowMs } from '../../services/host-age'
 import { useLiveStore } from '../../services/live-store'

@@ -1,6 +1,6 @@
-import { maxOf } from '../../../src-main/shared/collections'
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
-import type { ShortEntry } from '../../../src-main/inspection/log-entry'
+import { maxOf } from '../../../src-main/base/collections'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
 import { hasData } from '../../services/entry-words'
 
 /** The entries of one index, aligned in all cards. */

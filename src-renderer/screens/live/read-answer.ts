@@ -1,6 +1,6 @@
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
-import { rowOfKeyText } from '../../../src-main/shared/store-key'
-import type { StageDatum, StageEvent } from '../../../src-main/tracing/stage-event'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
+import type { StageDatum, StageEvent } from '../../../src-main/database/tracing/stage-event'
 import type { RequestMoment } from '../../services/request-moment'
 
 interface ReadAnswer {

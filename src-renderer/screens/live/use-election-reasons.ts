@@ -1,5 +1,5 @@
 import type { News } from '../../services/moment'
-import type { DecisionView } from '../../../src-main/shared/words/decisions'
+import type { DecisionView } from '../../../src-main/words/decisions'
 import { useLiveStore } from '../../services/live-store'
 import { useRegionDecisions } from '../regions/scheduling/use-region-decisions'
 

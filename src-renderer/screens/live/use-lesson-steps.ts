@@ -1,5 +1,5 @@
 import { computed, ref, shallowRef, watch } from 'vue'
-import type { LessonProgress, LessonText } from '../../../src-main/lessons/lesson'
+import type { LessonProgress, LessonText } from '../../../src-main/tools/lessons/lesson'
 import { useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'
 import { useLessonText } from '../../services/lessons'

@@ -1,7 +1,7 @@
 import type { ComputedRef } from 'vue'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useRoute } from 'vue-router'
-import type { RegionTile } from '../../../src-main/inspection/region-row'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
 import { useLessonStore } from '../../services/lesson-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { idInAddress } from '../../services/address-number'

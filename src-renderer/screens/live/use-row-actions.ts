@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { bytesToHex, hexToBytes } from '../../../src-main/shared/hex'
+import { bytesToHex, hexToBytes } from '../../../src-main/base/bytes/hex'
 import { useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'
 import { entityAddress } from '../../services/entity'

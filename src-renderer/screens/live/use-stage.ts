@@ -1,15 +1,15 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { maxOf } from '../../../src-main/shared/collections'
+import { maxOf } from '../../../src-main/base/collections'
 import type {
   ClusterNodeState,
   DelayedLink,
   DisconnectedLink,
   SlowDisk,
-} from '../../../src-main/cluster/cluster-events'
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
-import type { BrokenDisk } from '../../../src-main/lab/recording'
-import { ownNodeNames } from '../../../src-main/shared/node-names'
+} from '../../../src-main/database/cluster/cluster-events'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { BrokenDisk } from '../../../src-main/tools/lab/recording'
+import { ownNodeNames } from '../../../src-main/database/model/node-names'
 import { hasData, useEntryWords } from '../../services/entry-words'
 import { useLessonStore } from '../../services/lesson-store'
 import type { MenuItem } from '../../ui/menu-item'

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import { tableJobKindOf } from '../../../src-main/shared/table-steps'
+import { tableJobKindOf } from '../../../src-main/database/tracing/common/table-steps'
 import type { RequestMoment } from '../../services/request-moment'
 import { hasEnded } from '../../services/request-moment'
 import { useLiveWords } from './live-words'

@@ -1,7 +1,7 @@
 import type { Ref } from 'vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isRead } from '../../../src-main/shared/request-steps'
+import { isRead } from '../../../src-main/database/tracing/common/request-steps'
 import type { RequestMoment } from '../../services/request-moment'
 import { useSessionStore } from '../../services/session-store'
 import type { MenuItem } from '../../ui/menu-item'

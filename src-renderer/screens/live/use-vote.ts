@@ -1,7 +1,7 @@
 import type { ComputedRef } from 'vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ReplicaEvent } from '../../../src-main/inspection/live-region'
+import type { ReplicaEvent } from '../../../src-main/tools/inspection/regions/live-region'
 import { useLiveStore } from '../../services/live-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { useLiveWords } from './live-words'

@@ -1,5 +1,5 @@
-import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
-import type { VoteRefusal } from '../../../src-main/raft/core/model/event'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { VoteRefusal } from '../../../src-main/database/raft/core/model/event'
 import type { Moment } from '../../services/moment'
 import { votePhaseOf } from './vote-phases'
 

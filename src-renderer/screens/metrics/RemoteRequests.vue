@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { NodeRequests } from '../../../src-main/inspection/brpc-metrics'
-import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import type { NodeRequests } from '../../../src-main/tools/inspection/metrics/brpc-metrics'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { toApiError, useApiClient } from '../../services/api-client'
 import { useMetricsStore } from '../../services/metrics-store'
 import { useOverviewStore } from '../../services/overview-store'

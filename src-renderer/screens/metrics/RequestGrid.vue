@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { MethodRequests, NodeRequests } from '../../../src-main/inspection/brpc-metrics'
+import type { MethodRequests, NodeRequests } from '../../../src-main/tools/inspection/metrics/brpc-metrics'
 import Card from '../../ui/Card.vue'
 import DataGrid from '../../ui/DataGrid.vue'
 import type { GridColumn } from '../../ui/data-grid'

@@ -1,4 +1,4 @@
-import type { MetricsSample } from '../../../src-main/inspection/metrics'
+import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
 
 /** Of all stores; undefined if none of them has answered twice. */
 export interface ClusterTotals {

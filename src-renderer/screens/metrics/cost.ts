@@ -1,6 +1,6 @@
-import { maxOf } from '../../../src-main/shared/collections'
-import type { MetricsSample } from '../../../src-main/inspection/metrics'
-import type { HistoryEvent, HistoryEventKind } from '../../../src-main/session/cluster-history'
+import { maxOf } from '../../../src-main/base/collections'
+import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
+import type { HistoryEvent, HistoryEventKind } from '../../../src-main/app/session/cluster-history'
 import type { ListedEvent } from '../../services/events/list-events'
 import { totalsOf } from './cluster-totals'
 

@@ -1,5 +1,5 @@
-import type { MetricsSample } from '../../../src-main/inspection/metrics'
-import { csvText } from '../../../src-main/shared/csv'
+import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
+import { csvText } from '../../../src-main/base/strings/csv'
 
 const COLUMNS = ['unix_ms', 'interval_ms', 'node', 'method', 'figure', 'unit', 'value'] as const
 

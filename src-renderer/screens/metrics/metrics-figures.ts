@@ -1,5 +1,5 @@
-import { maxOf } from '../../../src-main/shared/collections'
-import type { HostSample, MetricsSample, StoreSample } from '../../../src-main/inspection/metrics'
+import { maxOf } from '../../../src-main/base/collections'
+import type { HostSample, MetricsSample, StoreSample } from '../../../src-main/tools/inspection/metrics/metrics'
 import { storeHue } from '../../ui/store-hue'
 import { totalsOf } from './cluster-totals'
 

@@ -1,7 +1,7 @@
-import { maxOf } from '../../../src-main/shared/collections'
-import type { MetricsSample } from '../../../src-main/inspection/metrics'
-import type { ClusterOverview } from '../../../src-main/inspection/overview'
-import type { NodeRequests } from '../../../src-main/inspection/brpc-metrics'
+import { maxOf } from '../../../src-main/base/collections'
+import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { NodeRequests } from '../../../src-main/tools/inspection/metrics/brpc-metrics'
 import type { Figure, FigureLine } from './metrics-figures'
 
 /** Nodes publish averages of this time. */

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { HistoryEvent } from '../../../src-main/session/cluster-history'
+import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
 import { nodeLabel } from '../../services/node-label'
 import { useOverviewStore } from '../../services/overview-store'
 import { useTracingStore } from '../../services/tracing-store'

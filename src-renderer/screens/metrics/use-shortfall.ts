@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { STEADY_PER_SECOND } from '../../../src-main/shared/write-load'
+import { STEADY_PER_SECOND } from '../../../src-main/app/session/common/write-load'
 import { nodeLabel } from '../../services/node-label'
 import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'

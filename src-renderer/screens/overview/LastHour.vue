@@ -2,9 +2,14 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { maxOf } from '../../../src-main/shared/collections'
-import type { HourEvent, LastHour } from '../../../src-main/shared/last-hour'
-import { byWeight, HOUR_MS, isChangeFinding, isFailure } from '../../../src-main/shared/last-hour'
+import { maxOf } from '../../../src-main/base/collections'
+import type { HourEvent, LastHour } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
+import {
+  byWeight,
+  HOUR_MS,
+  isChangeFinding,
+  isFailure,
+} from '../../../src-main/tools/inspection/last-hour/common/last-hour'
 import { useLastHourStore } from '../../services/last-hour-store'
 import { useSessionStore } from '../../services/session-store'
 import { formatTime } from '../../ui/format'

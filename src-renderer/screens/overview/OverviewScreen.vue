@@ -37,7 +37,7 @@ import { useAttention } from './use-attention'
 import type { Attention } from './use-attention'
 import { useHealthHeadline } from './use-headline'
 import { useReport } from './use-report'
-import { roleOfStore } from '../../../src-main/shared/model/store'
+import { roleOfStore } from '../../../src-main/database/model/store'
 
 /** Shows at a glance whether a cluster is healthy, which nodes and regions it has, and how a client connects. */
 const MOST_TABLES = 5

@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { groupBy } from '../../../src-main/shared/collections'
+import { groupBy } from '../../../src-main/base/collections'
 import { useClusterProblems } from '../../services/cluster-problems'
 import { errorWords } from '../../services/error-words'
 import { useFullDiskWords } from '../../services/full-disks'

@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RemoteOverview } from '../../../src-main/inspection/remote-overview'
+import type { RemoteOverview } from '../../../src-main/tools/inspection/health/remote-overview'
 import { useComparisonStore } from '../../services/comparison-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'

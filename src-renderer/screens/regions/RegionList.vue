@@ -2,7 +2,7 @@
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import type { RegionTile } from '../../../src-main/inspection/region-row'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
 import { useOverviewStore } from '../../services/overview-store'
 import StoreBadge from '../../services/StoreBadge.vue'
 import { formatCount } from '../../ui/format'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
-import type { ReplicaView } from '../../../src-main/inspection/region-detail'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { ReplicaView } from '../../../src-main/tools/inspection/regions/region-detail'
 import { errorWords } from '../../services/error-words'
 import EntityChip from '../../services/EntityChip.vue'
 import { useOverviewStore } from '../../services/overview-store'

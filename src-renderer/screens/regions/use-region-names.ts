@@ -1,8 +1,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionTile } from '../../../src-main/inspection/region-row'
-import type { RegionKeys } from '../../../src-main/inspection/region-keys'
-import { firstIf, groupBy } from '../../../src-main/shared/collections'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
+import type { RegionKeys } from '../../../src-main/tools/inspection/regions/region-keys'
+import { firstIf, groupBy } from '../../../src-main/base/collections'
 import { useOverviewStore } from '../../services/overview-store'
 import { useRegionKeysText } from '../../services/region-keys-text'
 

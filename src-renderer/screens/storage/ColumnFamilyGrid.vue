@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ColumnFamilyView } from '../../../src-main/inspection/engine'
+import type { ColumnFamilyView } from '../../../src-main/tools/inspection/engines/engine'
 import Card from '../../ui/Card.vue'
 import DataGrid from '../../ui/DataGrid.vue'
 import type { GridColumn } from '../../ui/data-grid'

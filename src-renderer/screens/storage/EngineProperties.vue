@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ColumnFamilyView, EngineView, TableFileView } from '../../../src-main/inspection/engine'
+import type { ColumnFamilyView, EngineView, TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 import Card from '../../ui/Card.vue'
 import type { Definition } from '../../ui/definition'
 import DefinitionTable from '../../ui/DefinitionTable.vue'

@@ -2,7 +2,7 @@
 import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TableFileView } from '../../../src-main/inspection/engine'
+import type { TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 import HexView from '../../ui/HexView.vue'
 import IconButton from '../../ui/IconButton.vue'
 import { useEngineFigures } from './engine-figures'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, useId, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TableFileView } from '../../../src-main/inspection/engine'
+import type { TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 import { useEngineFigures } from './engine-figures'
 import { numberOfFile } from './tree-layout'
 import type { FileBlock, LevelRow } from './tree-layout'

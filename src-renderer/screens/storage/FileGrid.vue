@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { compareBytes } from '../../../src-main/shared/bytes'
-import type { ColumnFamilyView, TableFileView } from '../../../src-main/inspection/engine'
+import { compareBytes } from '../../../src-main/base/bytes/bytes'
+import type { ColumnFamilyView, TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 import DataGrid from '../../ui/DataGrid.vue'
 import type { GridColumn, GridSort } from '../../ui/data-grid'
 import { shortGridHeightPx } from '../../ui/short-grid'

@@ -1,5 +1,5 @@
 import { computed } from 'vue'
-import { storeNumber } from '../../../src-main/shared/node-number'
+import { storeNumber } from '../../../src-main/database/model/node-number'
 import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
 

@@ -1,7 +1,7 @@
-import { compareBytes } from '../../../src-main/shared/bytes'
-import { lowerBound } from '../../../src-main/shared/collections'
-import type { KeySegment } from '../../../src-main/inspection/key-line'
-import type { TableFileView } from '../../../src-main/inspection/engine'
+import { compareBytes } from '../../../src-main/base/bytes/bytes'
+import { lowerBound } from '../../../src-main/base/collections'
+import type { KeySegment } from '../../../src-main/tools/inspection/keys/key-line'
+import type { TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 
 type FileRange = Pick<TableFileView, 'smallestKey' | 'largestKey'>
 

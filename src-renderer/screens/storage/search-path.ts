@@ -1,5 +1,5 @@
-import { compareBytes } from '../../../src-main/shared/bytes'
-import type { ColumnFamilyView, KeyPlace, TableFileView } from '../../../src-main/inspection/engine'
+import { compareBytes } from '../../../src-main/base/bytes/bytes'
+import type { ColumnFamilyView, KeyPlace, TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 import { inSearchOrder } from './tree-layout'
 
 export interface SearchStep {

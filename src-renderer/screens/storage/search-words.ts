@@ -1,7 +1,7 @@
 import { computed, toValue } from 'vue'
 import type { MaybeRefOrGetter } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { KeyPlace } from '../../../src-main/inspection/engine'
+import type { KeyPlace } from '../../../src-main/tools/inspection/engines/engine'
 import { formatDateTime, formatList } from '../../ui/format'
 import { useEngineFigures } from './engine-figures'
 import type { SearchStep } from './search-path'

@@ -1,6 +1,6 @@
-import type { KeyPlace } from '../../../src-main/inspection/engine'
-import type { VectorIndexDefinition } from '../../../src-main/shared/model/vector-index'
-import { isBinaryIndex } from '../../../src-main/shared/model/vector-index'
+import type { KeyPlace } from '../../../src-main/tools/inspection/engines/engine'
+import type { VectorIndexDefinition } from '../../../src-main/database/model/vector-index'
+import { isBinaryIndex } from '../../../src-main/database/model/vector-index'
 
 const FLOAT_BYTES = 4
 const MOST_NUMBERS = 8

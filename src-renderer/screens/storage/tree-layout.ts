@@ -1,6 +1,6 @@
-import { compareBytes } from '../../../src-main/shared/bytes'
-import { groupBy } from '../../../src-main/shared/collections'
-import type { TableFileView } from '../../../src-main/inspection/engine'
+import { compareBytes } from '../../../src-main/base/bytes/bytes'
+import { groupBy } from '../../../src-main/base/collections'
+import type { TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 import type { KeyAxis } from './key-axis'
 
 /** In px, except for `left` and `width`, which are shares of the key axis. */

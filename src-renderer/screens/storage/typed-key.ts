@@ -1,6 +1,6 @@
-import { bytesToHex } from '../../../src-main/shared/hex'
-import type { KeyInput } from '../../../src-main/inspection/keyspace'
-import type { TableNode } from '../../../src-main/inspection/table-answers'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
+import type { KeyInput } from '../../../src-main/tools/inspection/keys/keyspace'
+import type { TableNode } from '../../../src-main/tools/inspection/tables/table-answers'
 import { keysNamed } from '../../services/keys-named'
 
 /**

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RawEngineStatus } from '../../../src-main/cluster/raw-engine-registry'
+import type { RawEngineStatus } from '../../../src-main/database/cluster/engines/raw-engine-registry'
 import Card from '../../ui/Card.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
 import StatusBadge from '../../ui/StatusBadge.vue'

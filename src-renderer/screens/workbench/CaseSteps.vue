@@ -2,7 +2,7 @@
 import { X, Zap } from '@lucide/vue'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ComparedRow } from '../../../src-main/workbench/run-events'
+import type { ComparedRow } from '../../../src-main/tools/workbench/run-events'
 import { formatList } from '../../ui/format'
 import { useOneTabStop } from '../../ui/move-focus'
 import type { CaseStep } from './case-steps'

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { capabilityFlags, capabilityLimits } from '../../../src-main/shared/capability-names'
-import type { TestedEngineView } from '../../../src-main/workbench/run-events'
+import { capabilityFlags, capabilityLimits } from '../../../src-main/database/raw-engines/common/capability-names'
+import type { TestedEngineView } from '../../../src-main/tools/workbench/run-events'
 import { formatBytes } from '../../ui/format'
 import { useEngineWords } from './use-engine-words'
 

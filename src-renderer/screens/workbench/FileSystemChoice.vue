@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { FileSystem } from '../../../src-main/shared/file-systems'
-import { fileSystems } from '../../../src-main/shared/file-systems'
+import type { FileSystem } from '../../../src-main/base/env/common/file-systems'
+import { fileSystems } from '../../../src-main/base/env/common/file-systems'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 
 defineProps<{ chosen: FileSystem }>()

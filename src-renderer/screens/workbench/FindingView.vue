@@ -2,9 +2,13 @@
 import { ChevronLeft, ChevronRight, Copy } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { placeOutput, withoutLastMessages, withOutputOnce } from '../../../src-main/shared/engine-output'
-import { explainFinding } from '../../../src-main/shared/finding-steps'
-import type { Finding, RunName } from '../../../src-main/workbench/run-events'
+import {
+  placeOutput,
+  withoutLastMessages,
+  withOutputOnce,
+} from '../../../src-main/tools/workbench/common/engine-output'
+import { explainFinding } from '../../../src-main/tools/workbench/common/finding-steps'
+import type { Finding, RunName } from '../../../src-main/tools/workbench/run-events'
 import AdviceText from '../../services/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import CopyButton from '../../ui/CopyButton.vue'

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { OperationsFileView } from '../../../src-main/session/workbench/operations-file'
-import type { EngineChoice } from '../../../src-main/session/workbench/workbench-view'
+import type { OperationsFileView } from '../../../src-main/app/session/workbench/operations-file'
+import type { EngineChoice } from '../../../src-main/app/session/workbench/workbench-view'
 import { runAction } from '../../services/commands/run-command'
 import { useWorkbenchStore } from '../../services/workbench-store'
 import ActionButton from '../../ui/ActionButton.vue'

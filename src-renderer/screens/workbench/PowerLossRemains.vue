@@ -2,7 +2,7 @@
 import { Copy } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { PowerLossRemains } from '../../../src-main/workbench/power-loss-remains'
+import type { PowerLossRemains } from '../../../src-main/tools/workbench/power-loss-remains'
 import CopyButton from '../../ui/CopyButton.vue'
 import { formatBytes } from '../../ui/format'
 

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { EngineReplay } from '../../../src-main/session/workbench/operations-file'
-import { placeOutput, withOutputOnce } from '../../../src-main/shared/engine-output'
+import type { EngineReplay } from '../../../src-main/app/session/workbench/operations-file'
+import { placeOutput, withOutputOnce } from '../../../src-main/tools/workbench/common/engine-output'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import { useEngineName } from './engine-name'
 import { useEngineWords } from './use-engine-words'

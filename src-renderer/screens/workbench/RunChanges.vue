@@ -2,8 +2,8 @@
 import { useTimestamp } from '@vueuse/core'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { PastResults } from '../../../src-main/session/workbench/engine-history'
-import type { RunView } from '../../../src-main/session/workbench/workbench-view'
+import type { PastResults } from '../../../src-main/app/session/workbench/engine-history'
+import type { RunView } from '../../../src-main/app/session/workbench/workbench-view'
 import { formatDay } from '../../ui/format'
 import { useCaseWords } from './use-case-words'
 

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { TextValue } from '../../../src-main/shared/words/text'
-import type { RunName } from '../../../src-main/workbench/run-events'
-import type { RunView } from '../../../src-main/session/workbench/workbench-view'
+import type { TextValue } from '../../../src-main/words/text'
+import type { RunName } from '../../../src-main/tools/workbench/run-events'
+import type { RunView } from '../../../src-main/app/session/workbench/workbench-view'
 import { onWebsite } from '../../services/commands/platform'
 import AdviceText from '../../services/AdviceText.vue'
 import { formatCount, formatDurationMs, formatList } from '../../ui/format'

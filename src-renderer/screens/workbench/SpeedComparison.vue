@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { maxOf } from '../../../src-main/shared/collections'
-import type { EngineChoice, SpeedChoice, SpeedView } from '../../../src-main/session/workbench/workbench-view'
+import { maxOf } from '../../../src-main/base/collections'
+import type { EngineChoice, SpeedChoice, SpeedView } from '../../../src-main/app/session/workbench/workbench-view'
 import ActionButton from '../../ui/ActionButton.vue'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 import SelectField from '../../ui/SelectField.vue'

@@ -2,7 +2,7 @@
 import { computed, onMounted, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { WorkbenchSubject } from '../../../src-main/cluster/user-engine'
+import type { WorkbenchSubject } from '../../../src-main/database/cluster/engines/user-engine'
 import { inBrowser, onWebsite } from '../../services/commands/platform'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
 import type { MenuItem } from '../../ui/menu-item'

@@ -1,4 +1,4 @@
-import { hexToBytes } from '../../../src-main/shared/hex'
+import { hexToBytes } from '../../../src-main/base/bytes/hex'
 
 // Reads the lines of docs/engine-operations.md for display. The program has the strict parser.
 

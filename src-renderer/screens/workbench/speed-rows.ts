@@ -1,5 +1,5 @@
-import { maxOf } from '../../../src-main/shared/collections'
-import type { SpeedView } from '../../../src-main/session/workbench/workbench-view'
+import { maxOf } from '../../../src-main/base/collections'
+import type { SpeedView } from '../../../src-main/app/session/workbench/workbench-view'
 import { formatCount, formatDurationMs, formatFigure } from '../../ui/format'
 
 export const speedMeasures = ['speed', 'p50', 'p99', 'p999', 'processor'] as const

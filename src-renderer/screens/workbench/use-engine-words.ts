@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
-import type { TextValue } from '../../../src-main/shared/words/text'
-import { rulesZhCN } from '../../../src-main/shared/words/workbench/rules-zh-cn'
+import type { TextValue } from '../../../src-main/words/text'
+import { rulesZhCN } from '../../../src-main/words/workbench/rules-zh-cn'
 import { textWords } from '../../services/text-words'
 
 /** Returns the reports of tests in the language of the page, including the titles of rules. The engine's own words stay as they are. */

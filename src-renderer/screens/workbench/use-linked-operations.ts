@@ -1,8 +1,8 @@
 import { watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { fileKind } from '../../../src-main/shared/file-kind'
-import { damagedLink, unpackLinked } from '../../../src-main/shared/links'
+import { fileKind } from '../../../src-main/app/session/common/file-kind'
+import { damagedLink, unpackLinked } from '../../../src-main/tools/lab/common/links'
 import { ReportedError, useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'
 

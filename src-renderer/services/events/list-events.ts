@@ -1,8 +1,8 @@
-import type { RegionHistoryEvent } from '../../../src-main/inspection/region-history'
-import type { HistoryEvent, RegionTerm } from '../../../src-main/session/cluster-history'
-import { groupBy } from '../../../src-main/shared/collections'
-import type { HourEvent } from '../../../src-main/shared/last-hour'
-import { isFailure } from '../../../src-main/shared/last-hour'
+import type { RegionHistoryEvent } from '../../../src-main/tools/inspection/regions/region-history'
+import type { HistoryEvent, RegionTerm } from '../../../src-main/app/session/cluster-history'
+import { groupBy } from '../../../src-main/base/collections'
+import type { HourEvent } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
+import { isFailure } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
 import type { LoggedEvent } from './seen-events-store'
 
 /** The id under which the coordinators' own Raft group reports its elections. */

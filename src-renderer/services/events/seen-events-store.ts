@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
-import { maxOf } from '../../../src-main/shared/collections'
+import { maxOf } from '../../../src-main/base/collections'
 import { useMetricsStore } from '../metrics-store'
 import { useOverviewStore } from '../overview-store'
 import { useSessionStore } from '../session-store'

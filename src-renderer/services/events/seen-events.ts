@@ -1,7 +1,7 @@
-import { pushAll } from '../../../src-main/shared/collections'
-import type { ClusterOverview } from '../../../src-main/inspection/overview'
-import type { RegionTile } from '../../../src-main/inspection/region-row'
-import type { SessionView } from '../../../src-main/session/session-view'
+import { pushAll } from '../../../src-main/base/collections'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
+import type { SessionView } from '../../../src-main/app/session/session-view'
 import type { Entity } from '../entity'
 
 /** An event that the page finds by comparing two states of the session, or two overviews. */

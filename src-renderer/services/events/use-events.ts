@@ -1,6 +1,6 @@
 import { useIntervalFn } from '@vueuse/core'
 import { computed, shallowRef, watch } from 'vue'
-import type { RegionHistoryEvent } from '../../../src-main/inspection/region-history'
+import type { RegionHistoryEvent } from '../../../src-main/tools/inspection/regions/region-history'
 import { useInView } from '../../ui/in-view'
 import { useApiClient } from '../api-client'
 import { useHistoryStore } from '../history-store'

@@ -1,9 +1,9 @@
 import { markRaw } from 'vue'
 import { createI18n } from 'vue-i18n'
-import type { LanguagePreference } from '../../../src-main/shared/preference-choices'
-import { en } from '../../../src-main/shared/words/en'
-import type { Messages } from '../../../src-main/shared/words/messages'
-import { missingFile } from '../../../src-main/shared/website'
+import type { LanguagePreference } from '../../../src-main/app/session/common/preference-choices'
+import { en } from '../../../src-main/words/en'
+import type { Messages } from '../../../src-main/words/messages'
+import { missingFile } from '../../../src-main/app/browser/common/website'
 import { ReportedError } from '../api-client'
 
 export type Language = 'en' | 'zh-CN'
@@ -22,7 +22,7 @@ export function createTranslator() {
 /** Others are loaded only when they are needed. @throws ReportedError if the browser cannot load them */
 export async function loadLanguage({ global }: ReturnType<typeof createTranslator>, language: Language): Promise<void> {
   if (global.availableLocales.includes(language)) return
-  const { zhCN } = await import('../../../src-main/shared/words/zh-cn').catch(() => {
+  const { zhCN } = await import('../../../src-main/words/zh-cn').catch(() => {
     throw new ReportedError(missingFile().serialize())
   })
   global.setLocaleMessage(language, markRaw(zhCN))

@@ -1,6 +1,6 @@
-import type { RawEngineName, RawEngineStatus } from '../../../src-main/cluster/raw-engine-registry'
-import type { OpenRequest } from '../../../src-main/session/session-view'
-import { isWorkspaceName } from '../../../src-main/shared/workspace-name'
+import type { RawEngineName, RawEngineStatus } from '../../../src-main/database/cluster/engines/raw-engine-registry'
+import type { OpenRequest } from '../../../src-main/app/session/session-view'
+import { isWorkspaceName } from '../../../src-main/database/cluster/common/workspace-name'
 
 export const sandboxSizes = ['usual', 'small', 'custom'] as const
 export type SandboxSize = (typeof sandboxSizes)[number]
@@ -22,7 +22,7 @@ export interface SandboxForm {
   directory: string
 }
 
-/** Must match TOPOLOGY_LIMITS (src-main/cluster/cluster-topology.ts). */
+/** Must match TOPOLOGY_LIMITS (src-main/database/cluster/cluster-topology.ts). */
 export const MOST_COORDINATORS = 5
 export const MOST_STORES = 9
 /** Must match the API's `session.open`. */

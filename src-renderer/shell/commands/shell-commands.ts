@@ -13,7 +13,7 @@ import { useSessionStore } from '../../services/session-store'
 import { mayDiscardAll } from '../../ui/unsaved-input'
 import { lastAddressOf } from '../last-addresses'
 import { useLayoutStore } from '../layout-store'
-import { languagePreferences, themePreferences } from '../../../src-main/shared/preference-choices'
+import { languagePreferences, themePreferences } from '../../../src-main/app/session/common/preference-choices'
 import { isScreenFor, screens } from '../screens'
 
 export interface ShellDialogs {
@@ -22,7 +22,7 @@ export interface ShellDialogs {
   openHelp(): void
 }
 
-/** The window's menu must have the same ids and shortcuts (src-main/electron/menu/commands.ts). */
+/** The window's menu must have the same ids and shortcuts (src-main/app/electron/menu/commands.ts). */
 export function provideShellCommands(dialogs: ShellDialogs): void {
   const { t } = useI18n()
   const session = useSessionStore()

@@ -2,7 +2,7 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import type { LessonProgress } from '../../../src-main/lessons/lesson'
+import type { LessonProgress } from '../../../src-main/tools/lessons/lesson'
 import { idInAddress } from '../../services/address-number'
 import { useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'

@@ -2,7 +2,7 @@
 import { ChevronLeft, ChevronRight } from '@lucide/vue'
 import { computed, defineAsyncComponent, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LessonProgress } from '../../../src-main/lessons/lesson'
+import type { LessonProgress } from '../../../src-main/tools/lessons/lesson'
 import { useLessonSteps } from '../../screens/live/use-lesson-steps'
 import { useApiClient } from '../../services/api-client'
 import { useLessonText } from '../../services/lessons'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
-import type { RecordedSearch } from '../../../src-main/shared/model/watched-search'
+import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
 import { momentsOfSearch } from '../../screens/data/watch/search-moments'
 import { useWatchWords } from '../../screens/data/watch/watch-words'
 import EmbedSearchPicture from './EmbedSearchPicture.vue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftRecording } from '../../../src-main/own-raft/raft-recording'
+import type { RaftRecording } from '../../../src-main/tools/own-raft/story/raft-recording'
 import { foldedPositions } from '../../screens/lab/raft/raft-picture'
 import RaftStage from '../../screens/lab/raft/RaftStage.vue'
 import { lastPosition } from '../../services/raft-branch'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { WatchedSearch } from '../../../src-main/shared/model/watched-search'
+import type { WatchedSearch } from '../../../src-main/database/model/watched-search'
 import { momentsOfSearch, stepInAddress, stepOfAddress } from '../../screens/data/watch/search-moments'
 import { useWatchAddress } from '../../screens/data/watch/watch-address'
 import { useWatchWords } from '../../screens/data/watch/watch-words'

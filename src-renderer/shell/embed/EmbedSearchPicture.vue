@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import type { RecordedSearch } from '../../../src-main/shared/model/watched-search'
+import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
 import type { SearchMoment } from '../../screens/data/watch/search-moments'
 import SearchPicture from '../../screens/data/watch/SearchPicture.vue'
 import type { WatchWords } from '../../screens/data/watch/watch-words'

@@ -2,7 +2,7 @@ import { until, useDocumentVisibility, useElementVisibility } from '@vueuse/core
 import { createPinia } from 'pinia'
 import { computed, watch } from 'vue'
 import { createMemoryHistory, createRouter } from 'vue-router'
-import { themePreferences } from '../../../src-main/shared/preference-choices'
+import { themePreferences } from '../../../src-main/app/session/common/preference-choices'
 import { apiClientKey, createApiClient } from '../../services/api-client'
 import { createTranslator, loadLanguage, resolveLanguage } from '../../services/i18n/i18n'
 import { startTemporary } from '../../services/program-in-tab'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { Check, Circle } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import type { JobDetail } from '../../../src-main/inspection/region-jobs'
+import type { JobDetail } from '../../../src-main/tools/inspection/regions/region-jobs'
 import EntityChip from '../../services/EntityChip.vue'
 import { useOverviewStore } from '../../services/overview-store'
 

@@ -1,4 +1,4 @@
-import type { KeyView } from '../../../src-main/inspection/key-view'
+import type { KeyView } from '../../../src-main/tools/inspection/keys/key-view'
 import type { Entity } from '../../services/entity'
 
 export interface InspectorField {

@@ -8,7 +8,7 @@ import type { PageCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import type { Entity } from '../../services/entity'
 
-/** Must match src-main/cluster/cluster-node.ts. */
+/** Must match src-main/database/cluster/cluster-node.ts. */
 const ALLOWED_STATES: Readonly<Record<NodeAction, readonly string[]>> = {
   start: ['stopped', 'killed', 'failed'],
   stop: ['running', 'starting', 'paused', 'failed'],

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import type { ClusterNodeInfo } from '../../../src-main/cluster/cluster-events'
+import type { ClusterNodeInfo } from '../../../src-main/database/cluster/cluster-events'
 import { formatBytes, formatCount, formatDateTime } from '../../ui/format'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
 import { useIndexWords } from '../../services/index-words'
@@ -7,7 +7,7 @@ import { useReportedFigures } from '../../services/reported-figures'
 import type { Entity } from '../../services/entity'
 import type { Inspected } from './inspected'
 import type { InspectorField } from './inspector-field'
-import { epochText } from '../../../src-main/shared/model/epoch'
+import { epochText } from '../../../src-main/database/model/epoch'
 
 type Of<Kind extends Inspected['kind']> = Extract<Inspected, { kind: Kind }>
 

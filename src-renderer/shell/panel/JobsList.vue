@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TableJob } from '../../../src-main/inspection/tables'
+import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
 import { useTableJobsStore } from '../../services/table-jobs-store'
 import DataGrid from '../../ui/DataGrid.vue'
 import type { GridColumn } from '../../ui/data-grid'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { toApiError } from '../../services/api-client'
 import { useRemoteConnectionsStore } from '../../services/remote-connections-store'
 import ActionButton from '../../ui/ActionButton.vue'

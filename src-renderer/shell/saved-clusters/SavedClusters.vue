@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { MissingParts } from '../../../src-main/inspection/saved-cluster/save-cluster'
+import type { MissingParts } from '../../../src-main/tools/inspection/saved-cluster/save-cluster'
 import { useApiClient } from '../../services/api-client'
 import { provideCommands } from '../../services/commands/command-registry'
 import { runAction } from '../../services/commands/run-command'

@@ -7,7 +7,7 @@ import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
 import { useStoreFaults } from '../../services/store-faults'
 import type { MenuItem } from '../../ui/menu-item'
-import { firstIf } from '../../../src-main/shared/collections'
+import { firstIf } from '../../../src-main/base/collections'
 import { allowsAction } from '../inspector/node-commands'
 import type { PickItem } from './pick'
 

@@ -1,5 +1,5 @@
-import type { TypedBytes } from '../../../src-main/inspection/keyspace'
-import type { TableNode } from '../../../src-main/inspection/table-answers'
+import type { TypedBytes } from '../../../src-main/tools/inspection/keys/keyspace'
+import type { TableNode } from '../../../src-main/tools/inspection/tables/table-answers'
 import { keysNamed } from '../../services/keys-named'
 
 /** Keys that begin with `text`. */

@@ -4,7 +4,7 @@ import { PopoverContent, PopoverPortal, PopoverRoot, PopoverTrigger } from 'reka
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import type { LanguagePreference, ThemePreference } from '../../../src-main/shared/preference-choices'
+import type { LanguagePreference, ThemePreference } from '../../../src-main/app/session/common/preference-choices'
 import { usePreferencesStore } from '../../services/preferences-store'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 

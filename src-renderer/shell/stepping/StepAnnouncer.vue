@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { nameNodes } from '../../../src-main/shared/words/name-nodes'
-import { stageId } from '../../../src-main/shared/trace-order'
+import { nameNodes } from '../../../src-main/words/name-nodes'
+import { stageId } from '../../../src-main/database/tracing/common/trace-order'
 import { useTracingStore } from '../../services/tracing-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { nodeLabel } from '../../services/node-label'

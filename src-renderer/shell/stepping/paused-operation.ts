@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useRoute } from 'vue-router'
-import type { PausedOperation } from '../../../src-main/tracing/tracing-views'
+import type { PausedOperation } from '../../../src-main/database/tracing/tracing-views'
 import { useTracingStore } from '../../services/tracing-store'
 
 /** The paused operation for shortcuts: on Live the selected one, elsewhere the latest. */

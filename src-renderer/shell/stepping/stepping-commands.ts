@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import type { MessageAction, StepKind } from '../../../src-main/tracing/breakpoint'
+import type { MessageAction, StepKind } from '../../../src-main/database/tracing/breakpoint'
 import { toApiError } from '../../services/api-client'
 import { ownRequestKinds, useOwnRequestAddress } from '../../services/own-request'
 import { useSteppingActions } from '../../services/tracing-control'

@@ -8,7 +8,7 @@ import {
   KvGetResponseSchema,
   KvPutRequestSchema,
   KvPutResponseSchema,
-} from '../../../src-main/rpc/generated/dingodb/store_pb'
+} from '../../../src-main/database/rpc/generated/dingodb/store_pb'
 import type { Dialect } from './dialect'
 import { FILL_KEYS, keyOf } from './dialect'
 

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { realEnv } from '../../../src-main/env/real'
-import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { GrpcServer } from '../../../src-main/rpc/grpc/grpc-server'
-import { ServiceRegistry } from '../../../src-main/rpc/service-registry'
+import { realEnv } from '../../../src-main/base/env/real'
+import { StoreService } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { GrpcServer } from '../../../src-main/database/rpc/grpc/grpc-server'
+import { ServiceRegistry } from '../../../src-main/database/rpc/service-registry'
 import { bundleScript } from './bundle-script'
 
 /** Empty handlers in their own process: the limit of grpc-js. */

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { connectToCluster } from '../../../src-main/client/connect'
-import type { ClusterClient } from '../../../src-main/client/cluster-client'
-import { realEnv } from '../../../src-main/env/real'
+import { connectToCluster } from '../../../src-main/database/client/connect'
+import type { ClusterClient } from '../../../src-main/database/client/cluster-client'
+import { realEnv } from '../../../src-main/base/env/real'
 import { startCluster } from '../../support/cluster-process'
 
 const ROUNDS = 3

@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { upTo } from '../../support/turns'
 
-const BIN = resolve('src-main/cli/dingo-sandbox.cjs')
+const BIN = resolve('src-main/app/cli/dingo-sandbox.cjs')
 const RUNS = 21
 
 const tab = (line: string) => [BIN, '__complete', 'bash', `dingo-sandbox ${line}`, '', '', '9']

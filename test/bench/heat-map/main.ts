@@ -1,10 +1,10 @@
 // Usage: npm run bench:heat-map
 // Measures what the heat map costs: counting a put, and recording and reducing 10,000 busy regions.
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
-import { KvPutRequestSchema } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { KeyLoad } from '../../../src-main/store/inspection/key-load'
-import { usedKeysCounter } from '../../../src-main/store/service/used-keys'
-import { heatKey, HeatWorld } from '../../inspection/heat-map/heat-world'
+import { KvPutRequestSchema } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { KeyLoad } from '../../../src-main/database/store/inspection/key-load'
+import { usedKeysCounter } from '../../../src-main/database/store/service/used-keys'
+import { heatKey, HeatWorld } from '../../tools/inspection/heat-map/heat-world'
 import { upTo } from '../../support/turns'
 
 const PUTS = 200_000

@@ -1,7 +1,7 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape } from '@bufbuild/protobuf'
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { Server, ServerCredentials } from '@grpc/grpc-js'
-import type { RegionMetrics } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import type { RegionMetrics } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 import {
   RaftNodeState,
   RegionDefinitionSchema,
@@ -12,12 +12,12 @@ import {
   StoreMetricsSchema,
   StoreRegionState,
   StoreState,
-} from '../../../src-main/rpc/generated/dingodb/common_pb'
+} from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 import {
   CoordinatorService,
   GetStoreMetricsRequestSchema,
-} from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
-import { MetaService } from '../../../src-main/rpc/generated/dingodb/meta_pb'
+} from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { MetaService } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
 
 export const STORE_IDS = [20_001, 20_002, 20_003]
 export const FIRST_REGION = 80_001

@@ -7,7 +7,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { KeyValue } from '../../../src-main/shared/bytes'
+import type { KeyValue } from '../../../src-main/base/bytes/bytes'
 import { openContests } from './subjects'
 import type { Contest, Subject } from './subjects'
 

@@ -1,9 +1,9 @@
 // Usage: npm run bench:request-times
 // Compares the times of traced puts with their traces, on a cluster with RocksDB and gRPC, with and without slow disks.
 import { resolve } from 'node:path'
-import { timeLines } from '../../../src-main/cli/time-lines'
-import type { ClusterStepping } from '../../../src-main/stepping/cluster-stepping'
-import { RealCluster, until } from '../../cluster/real-cluster'
+import { timeLines } from '../../../src-main/app/cli/output/time-lines'
+import type { ClusterStepping } from '../../../src-main/tools/stepping/cluster-stepping'
+import { RealCluster, until } from '../../database/cluster/real-cluster'
 import { putJson } from '../../support/raft-region'
 
 const PUTS = 40

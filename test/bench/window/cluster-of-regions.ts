@@ -1,8 +1,8 @@
 import { join } from 'node:path'
-import { connectToCluster } from '../../../src-main/client/connect'
-import { realEnv } from '../../../src-main/env/real'
-import { openRealCluster } from '../../../src-main/cluster/real-cluster-parts'
-import { defaultWorkspaceDirectory } from '../../../src-main/cluster/workspace'
+import { connectToCluster } from '../../../src-main/database/client/connect'
+import { realEnv } from '../../../src-main/base/env/real'
+import { openRealCluster } from '../../../src-main/database/cluster/real-cluster-parts'
+import { defaultWorkspaceDirectory } from '../../../src-main/database/cluster/workspace/workspace'
 
 /** Creates the default workspace. */
 export async function makeClusterOfRegions(userDataDirectory: string, regions: number): Promise<void> {

@@ -87,7 +87,7 @@ export async function main(args: readonly string[]): Promise<number> {
     else console.table(report)
     return 0
   }
-  const npmStart = [process.execPath, join(process.cwd(), 'src-main/launcher/start.mjs')]
+  const npmStart = [process.execPath, join(process.cwd(), 'src-main/app/launcher/start.mjs')]
   const path = electronOf(npmStart) ?? electronOf([process.execPath, CARRIED_START])
   if (path === null) {
     console.error(`There is no Electron that can be started; see why with: node ${CARRIED_START} --print-runtime`)

@@ -1,5 +1,5 @@
-import { formatRun } from '../../../src-main/simulation/cluster/run-file'
-import { simulateCluster } from '../../../src-main/simulation/cluster/simulate-cluster'
+import { formatRun } from '../../../src-main/tools/simulation/cluster/run-file'
+import { simulateCluster } from '../../../src-main/tools/simulation/cluster/simulate-cluster'
 import { goToAddress } from '../../window/support/page-scripts.js'
 import { FRAME_MARK, frameWork, frameWorkCategories } from './frame-work'
 import { inOpenedPage } from './opened-page'

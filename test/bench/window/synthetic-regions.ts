@@ -1,6 +1,6 @@
-import type { ClusterOverview } from '../../../src-main/inspection/overview'
-import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/inspection/region-rows'
-import type { RangeEnd, RegionRow } from '../../../src-main/inspection/region-row'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/tools/inspection/regions/region-rows'
+import type { RangeEnd, RegionRow } from '../../../src-main/tools/inspection/regions/region-row'
 
 const STORE_IDS = [20001, 20002, 20003]
 const FIRST_REGION = 80_001

@@ -1,10 +1,10 @@
-import type { ClusterClientOptions } from '../../../src-main/client/cluster-client'
-import { addressOf, ClusterClient } from '../../../src-main/client/cluster-client'
-import type { Clock, Random } from '../../../src-main/env'
-import type { Store } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import type { RpcChannels } from '../../../src-main/rpc/rpc-channel'
-import type { Outcome } from '../../cli/support'
-import { CommandLine } from '../../cli/support'
+import type { ClusterClientOptions } from '../../../src-main/database/client/cluster-client'
+import { addressOf, ClusterClient } from '../../../src-main/database/client/cluster-client'
+import type { Clock, Random } from '../../../src-main/base/env'
+import type { Store } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import type { RpcChannels } from '../../../src-main/database/rpc/rpc-channel'
+import type { Outcome } from '../../app/cli/support'
+import { CommandLine } from '../../app/cli/support'
 
 /** The way to a cluster. */
 export interface ClusterAccess {
@@ -37,7 +37,7 @@ export class CheckedCluster {
   connect(options: Partial<ClusterClientOptions> = {}): ClusterClient {
     const { coordinators, clock, random } = this.#access
     const channels = this.#access.createChannels()
-    // A client that begins read-only never sends calls that can end a node (rpc/request-guard.ts).
+    // A client that begins read-only never sends calls that can end a node (database/rpc/request-guard.ts).
     const client = new ClusterClient({ coordinators, ...options, clock, random, channels, readOnly: true })
     client.isReadOnly = options.readOnly ?? true
     return client

@@ -4,10 +4,10 @@
 //   --coordinators HOST:PORT,...  one is enough
 //   --allow-changes               also check changes, in tables of its own, which it drops at the end, also after Ctrl+C
 import { parseArgs } from 'node:util'
-import { exitStatus } from '../../../src-main/cli/command'
-import { realEnv } from '../../../src-main/env/real'
-import { GrpcChannels } from '../../../src-main/rpc/grpc/grpc-channels'
-import { signalHandler } from '../../../src-main/shared/signal-handler'
+import { exitStatus } from '../../../src-main/app/cli/command'
+import { realEnv } from '../../../src-main/base/env/real'
+import { GrpcChannels } from '../../../src-main/database/rpc/grpc/grpc-channels'
+import { signalHandler } from '../../../src-main/app/cli/common/signal-handler'
 import { runSuite } from './run-suite'
 
 /** Checks the program against a running cluster of DingoDB. It only reads, unless changes are allowed. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import type { CatalogueTable } from '../../../src-main/inspection/catalogue'
-import { ClusterReader } from '../../../src-main/inspection/cluster-reader'
-import { scanPairs } from '../../../src-main/inspection/scan-pairs'
-import { RaftNodeState } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import { counted } from '../../../src-main/shared/counted'
-import { SandboxError } from '../../../src-main/shared/sandbox-error'
+import type { CatalogueTable } from '../../../src-main/tools/inspection/tables/catalogue'
+import { ClusterReader } from '../../../src-main/tools/inspection/cluster-reader'
+import { scanPairs } from '../../../src-main/tools/inspection/keys/scan-pairs'
+import { RaftNodeState } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { counted } from '../../../src-main/base/strings/counted'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import type { CheckedCluster } from './checked-cluster'
 
 export interface Check {

@@ -1,4 +1,4 @@
-import { SandboxError } from '../../../src-main/shared/sandbox-error'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { changingChecks, dropTables } from './changing-checks'
 import type { ClusterAccess } from './checked-cluster'
 import { CheckedCluster } from './checked-cluster'

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { typedWords } from '../../../src-main/shared/shell-words'
+import { typedWords } from '../../../src-main/base/strings/shell-words'
 import { projectDirectory } from '../../support/capabilities'
 
 /** A fenced block of Markdown. */

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from 'vitest'
-import { BIN } from '../../cli/program'
+import { BIN } from '../../app/cli/program'
 import type { CodeBlock } from './documents'
 import { programCall, shellWords } from './documents'
 

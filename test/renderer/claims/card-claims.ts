@@ -1,4 +1,4 @@
-import type { Role } from '../../../src-main/raft/core/ready'
+import type { Role } from '../../../src-main/database/raft/core/ready'
 import type { Claim, Claims, Said } from './claim'
 import type { TrueReplica } from './true-run'
 import type { Truth } from './truth'

@@ -1,4 +1,4 @@
-import { splitWords } from '../../../src-main/shared/statements'
+import { splitWords } from '../../../src-main/tools/simulation/common/statements'
 import type { Claim, Claims, Said } from './claim'
 import type { TrueAction, TrueReplica } from './true-run'
 import type { Truth } from './truth'

@@ -1,7 +1,7 @@
-import type { ClusterNodeState } from '../../../src-main/cluster/cluster-events'
-import type { ShortEntry } from '../../../src-main/inspection/log-entry'
-import type { Message } from '../../../src-main/raft/core/model/message'
-import type { Role } from '../../../src-main/raft/core/ready'
+import type { ClusterNodeState } from '../../../src-main/database/cluster/cluster-events'
+import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
+import type { Message } from '../../../src-main/database/raft/core/model/message'
+import type { Role } from '../../../src-main/database/raft/core/ready'
 
 /** From its Raft core and its log. The last state stays while the store is down. */
 export interface TrueReplica {

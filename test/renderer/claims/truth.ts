@@ -1,5 +1,5 @@
-import type { ShortEntry } from '../../../src-main/inspection/log-entry'
-import { numberedNodeId } from '../../../src-main/shared/node-number'
+import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
+import { numberedNodeId } from '../../../src-main/database/model/node-number'
 import type { TrueAction, TrueMessage, TrueNode, TrueReplica, TrueRun } from './true-run'
 import { valueAt } from './true-run'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fromEngineOpen } from '../../../src-main/raw-engines/native-errors'
+import { fromEngineOpen } from '../../../src-main/database/raw-engines/native-errors'
 import { createTranslator } from '../../support/translator'
 import { textWords } from '../../../src-renderer/services/text-words'
 

@@ -1,7 +1,7 @@
 import { flushPromises } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { createApp } from 'vue'
-import type { EngineView } from '../../../src-main/inspection/engine'
+import type { EngineView } from '../../../src-main/tools/inspection/engines/engine'
 import { useEngineStore } from '../../../src-renderer/services/engine-store'
 import { useSessionStore } from '../../../src-renderer/services/session-store'
 import { closedSession, apiError, FakeApi } from '../support/fake-api'

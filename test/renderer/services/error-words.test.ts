@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { errorWords, isLesson } from '../../../src-renderer/services/error-words'
 import type { UnwordedCode } from '../../../src-renderer/services/error-words'
 import { createTranslator } from '../../support/translator'
-import { errorCodes } from '../../../src-main/shared/error-codes'
-import type { ErrorCode } from '../../../src-main/shared/error-codes'
-import { SandboxError } from '../../../src-main/shared/sandbox-error'
-import type { Text } from '../../../src-main/shared/words/text'
-import { text } from '../../../src-main/shared/words/text'
+import { errorCodes } from '../../../src-main/base/errors/error-codes'
+import type { ErrorCode } from '../../../src-main/base/errors/error-codes'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { Text } from '../../../src-main/words/text'
+import { text } from '../../../src-main/words/text'
 
 // The types of a page's `t` and a translator's differ.
 const t = createTranslator('en').global.t as unknown as Parameters<typeof errorWords>[0]

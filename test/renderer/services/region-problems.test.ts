@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { RegionDifference } from '../../../src-main/shared/region-differences'
+import type { RegionDifference } from '../../../src-main/tools/inspection/comparison/common/region-differences'
 import { regionProblems } from '../../../src-renderer/services/region-problems'
 import { someDetail, someFields } from '../screens/regions/some-detail'
 

@@ -1,14 +1,14 @@
 import { flushPromises } from '@vue/test-utils'
 import { createApp } from 'vue'
 import { beforeEach, describe, expect, it } from 'vitest'
-import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/inspection/region-rows'
+import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/tools/inspection/regions/region-rows'
 import { apiClientKey } from '../../../src-renderer/services/api-client'
 import type { ApiClient } from '../../../src-renderer/services/api-client'
 import { useRegionRowsStore } from '../../../src-renderer/services/region-rows-store'
 import { useSessionStore } from '../../../src-renderer/services/session-store'
 import { apiError, closedSession } from '../support/fake-api'
 import { somePage, someRegion } from '../screens/regions/some-regions'
-import { anyRegion as all } from '../../inspection/support/all-regions'
+import { anyRegion as all } from '../../tools/inspection/support/all-regions'
 import { createTestPinia } from '../support/test-pinia'
 
 interface Question {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { PausedOperation, TraceView } from '../../../src-main/tracing/tracing-views'
+import type { PausedOperation, TraceView } from '../../../src-main/database/tracing/tracing-views'
 import { requestMoment } from '../../../src-renderer/services/request-moment'
 
 const stage = (name: string, nodeId: number, sequence: number, given: object = {}) => ({

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { createApp } from 'vue'
-import type { TableJob } from '../../../src-main/inspection/tables'
+import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
 import { useTableJobsStore } from '../../../src-renderer/services/table-jobs-store'
 import { FakeApi } from '../support/fake-api'
 

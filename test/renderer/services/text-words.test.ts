@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { text } from '../../../src-main/shared/words/text'
+import { text } from '../../../src-main/words/text'
 import { createTranslator } from '../../support/translator'
 import { textWords } from '../../../src-renderer/services/text-words'
 

@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { describe, expect, it, vi } from 'vitest'
 import { defineComponent, h } from 'vue'
-import type { RequestTimes } from '../../../src-main/shared/request-times'
+import type { RequestTimes } from '../../../src-main/database/tracing/common/request-times'
 import { useOverviewStore } from '../../../src-renderer/services/overview-store'
 import TimeBar from '../../../src-renderer/services/TimeBar.vue'
 import { FakeApi } from '../support/fake-api'

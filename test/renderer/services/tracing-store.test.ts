@@ -1,7 +1,7 @@
 import { createApp } from 'vue'
 import { beforeEach, describe, expect, it } from 'vitest'
-import type { TracingState, StageNews, TraceView } from '../../../src-main/tracing/tracing-views'
-import type { StageEvent } from '../../../src-main/tracing/stage-event'
+import type { TracingState, StageNews, TraceView } from '../../../src-main/database/tracing/tracing-views'
+import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
 import { useTracingStore } from '../../../src-renderer/services/tracing-store'
 import { FakeApi } from '../support/fake-api'
 

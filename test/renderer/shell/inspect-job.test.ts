@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
-import type { JobDetail } from '../../../src-main/inspection/region-jobs'
+import type { JobDetail } from '../../../src-main/tools/inspection/regions/region-jobs'
 import InspectorPane from '../../../src-renderer/shell/inspector/InspectorPane.vue'
 import { useOverviewStore } from '../../../src-renderer/services/overview-store'
 import { useSessionStore } from '../../../src-renderer/services/session-store'

@@ -7,7 +7,7 @@ import {
   toOpenRequest,
 } from '../../../src-renderer/shell/clusters/sandbox-form'
 import type { SandboxForm } from '../../../src-renderer/shell/clusters/sandbox-form'
-import { TOPOLOGY_LIMITS } from '../../../src-main/cluster/cluster-topology'
+import { TOPOLOGY_LIMITS } from '../../../src-main/database/cluster/cluster-topology'
 
 const form = (given: Partial<SandboxForm>): SandboxForm => ({ ...emptySandboxForm(), ...given })
 const problemsOf = (given: Partial<SandboxForm>) => checkSandboxForm(form(given), [])

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { effectScope, ref } from 'vue'
-import type { LessonSummary } from '../../../src-main/lessons/lesson'
+import type { LessonSummary } from '../../../src-main/tools/lessons/lesson'
 import { provideCommands } from '../../../src-renderer/services/commands/command-registry'
 import { useLessonStore } from '../../../src-renderer/services/lesson-store'
 import { useOverviewStore } from '../../../src-renderer/services/overview-store'

@@ -1,7 +1,7 @@
-import type { ClusterOverview } from '../../../src-main/inspection/overview'
-import type { RegionTile } from '../../../src-main/inspection/region-row'
-import type { ClusterNodeInfo, ClusterNodeState } from '../../../src-main/cluster/cluster-events'
-import type { SessionView } from '../../../src-main/session/session-view'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
+import type { ClusterNodeInfo, ClusterNodeState } from '../../../src-main/database/cluster/cluster-events'
+import type { SessionView } from '../../../src-main/app/session/session-view'
 import { closedSession } from './fake-api'
 
 export function someSession(states: Readonly<Record<number, ClusterNodeState>> = {}): SessionView {

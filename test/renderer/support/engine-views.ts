@@ -1,4 +1,9 @@
-import type { ColumnFamilyView, EngineView, KeyPlace, TableFileView } from '../../../src-main/inspection/engine'
+import type {
+  ColumnFamilyView,
+  EngineView,
+  KeyPlace,
+  TableFileView,
+} from '../../../src-main/tools/inspection/engines/engine'
 
 const bytesOf = (text: string) => new TextEncoder().encode(text)
 

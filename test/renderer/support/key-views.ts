@@ -1,6 +1,6 @@
-import type { KeyView } from '../../../src-main/inspection/key-view'
-import type { KeySegment } from '../../../src-main/inspection/key-line'
-import type { PairView } from '../../../src-main/inspection/pair-page'
+import type { KeyView } from '../../../src-main/tools/inspection/keys/key-view'
+import type { KeySegment } from '../../../src-main/tools/inspection/keys/key-line'
+import type { PairView } from '../../../src-main/tools/inspection/keys/pair-page'
 
 const PREFIX_LENGTH = 9
 

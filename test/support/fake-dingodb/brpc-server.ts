@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import type { Http2Server, ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import { constants, createServer } from 'node:http2'
 import type { AddressInfo } from 'node:net'
-import type { Clock } from '../../../src-main/env'
-import type { ServiceRegistry } from '../../../src-main/rpc/service-registry'
+import type { Clock } from '../../../src-main/base/env'
+import type { ServiceRegistry } from '../../../src-main/database/rpc/service-registry'
 
 /** Before each message: whether it is compressed, and its length. */
 const PREFIX_BYTES = 5

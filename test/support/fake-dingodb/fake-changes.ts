@@ -1,14 +1,17 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import type { ServiceHandlers } from '../../../src-main/rpc/call'
-import { dingoError } from '../../../src-main/rpc/dingo-error'
-import { ClusterRole, RegionType } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import type { CoordinatorService, RegionCmdSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
-import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
-import { keyRangeOf } from '../../../src-main/rpc/messages/region'
-import { compareBytes, noBytes } from '../../../src-main/shared/bytes'
-import { rangesOverlap } from '../../../src-main/shared/model/key-range'
-import { wallTimeText } from '../../../src-main/shared/timestamp'
+import type { ServiceHandlers } from '../../../src-main/database/rpc/call'
+import { dingoError } from '../../../src-main/database/rpc/errors/dingo-error'
+import { ClusterRole, RegionType } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import type {
+  CoordinatorService,
+  RegionCmdSchema,
+} from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdType } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
+import { keyRangeOf } from '../../../src-main/database/rpc/messages/region'
+import { compareBytes, noBytes } from '../../../src-main/base/bytes/bytes'
+import { rangesOverlap } from '../../../src-main/database/model/key-range'
+import { wallTimeText } from '../../../src-main/database/model/keys/timestamp'
 import type { FakeDingoDB } from './fake-dingodb'
 import type { FakeRegion } from './regions'
 

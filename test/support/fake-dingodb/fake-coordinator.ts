@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import { dingoError } from '../../../src-main/rpc/dingo-error'
+import { dingoError } from '../../../src-main/database/rpc/errors/dingo-error'
 import {
   ClusterRole,
   CoordinatorState,
@@ -11,22 +11,22 @@ import {
   StoreMetricsSchema,
   StoreState,
   StoreType,
-} from '../../../src-main/rpc/generated/dingodb/common_pb'
-import type { GetJobListRequest, JobSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
+} from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import type { GetJobListRequest, JobSchema } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
 import {
   CoordinatorService,
   GetRegionMapResponseSchema,
   GetStoreMetricsResponseSchema,
-} from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
-import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
-import type { DingoCommonId } from '../../../src-main/rpc/generated/dingodb/meta_pb'
-import { EntityType, MetaService, TsoOpType } from '../../../src-main/rpc/generated/dingodb/meta_pb'
-import { VersionService } from '../../../src-main/rpc/generated/dingodb/version_pb'
-import { wireRangeOf } from '../../../src-main/rpc/messages/region'
-import { compareBytes, keyAfter } from '../../../src-main/shared/bytes'
-import type { KeyRange } from '../../../src-main/shared/model/key-range'
-import { rangeContains, rangesOverlap } from '../../../src-main/shared/model/key-range'
-import { timestampAt } from '../../../src-main/shared/timestamp'
+} from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
+import type { DingoCommonId } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService, TsoOpType } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { VersionService } from '../../../src-main/database/rpc/generated/dingodb/version_pb'
+import { wireRangeOf } from '../../../src-main/database/rpc/messages/region'
+import { compareBytes, keyAfter } from '../../../src-main/base/bytes/bytes'
+import type { KeyRange } from '../../../src-main/database/model/key-range'
+import { rangeContains, rangesOverlap } from '../../../src-main/database/model/key-range'
+import { timestampAt } from '../../../src-main/database/model/keys/timestamp'
 import type { FakeDingoDB } from './fake-dingodb'
 import { clusterStateOf } from './cluster-state'
 import { jobHandlers } from './fake-jobs'

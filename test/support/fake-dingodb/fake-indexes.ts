@@ -1,15 +1,15 @@
-import type { Clock } from '../../../src-main/env'
-import { dingoError } from '../../../src-main/rpc/dingo-error'
-import { RegionType } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
+import type { Clock } from '../../../src-main/base/env'
+import { dingoError } from '../../../src-main/database/rpc/errors/dingo-error'
+import { RegionType } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
 import type {
   VectorBatchQueryRequest,
   VectorScanQueryRequest,
   VectorSearchRequest,
-} from '../../../src-main/rpc/generated/dingodb/index_pb'
-import type { Context } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { indexParameterMessage } from '../../../src-main/rpc/messages/vector-index'
-import { partitionRange } from '../../../src-main/client/table-description'
+} from '../../../src-main/database/rpc/generated/dingodb/index_pb'
+import type { Context } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { indexParameterMessage } from '../../../src-main/database/rpc/messages/vector-index'
+import { partitionRange } from '../../../src-main/database/client/table-description'
 import type { FakeStore } from './fake-store'
 import type { FakeRegion } from './regions'
 

@@ -1,5 +1,5 @@
-import type { ControlConfigVariable } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import { ClusterRole } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import type { ControlConfigVariable } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { ClusterRole } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 import type { Release } from './releases'
 import { isBefore } from './releases'
 

@@ -1,21 +1,25 @@
-import { KeyStates } from '../../../src-main/engine/transactions/key-states'
-import { decideTransaction, wantedKeys } from '../../../src-main/engine/transactions/decide-transaction'
+import { KeyStates } from '../../../src-main/database/engine/transactions/key-states'
+import { decideTransaction, wantedKeys } from '../../../src-main/database/engine/transactions/decide-transaction'
 import type {
   RequestOf,
   TransactionAnswers,
   TransactionKind,
-} from '../../../src-main/engine/transactions/transaction-request'
-import { RawWriteBatch } from '../../../src-main/raw-engines/raw-write-batch'
-import type { ServiceHandlers } from '../../../src-main/rpc/call'
-import { dingoError } from '../../../src-main/rpc/dingo-error'
-import { RegionType } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
-import type { IndexService } from '../../../src-main/rpc/generated/dingodb/index_pb'
-import type { MetaService, PartitionRule, TableDefinitionWithId } from '../../../src-main/rpc/generated/dingodb/meta_pb'
-import { EntityType } from '../../../src-main/rpc/generated/dingodb/meta_pb'
-import type { Context, StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { keyRangeOf } from '../../../src-main/rpc/messages/region'
-import { noBytes } from '../../../src-main/shared/bytes'
+} from '../../../src-main/database/engine/transactions/transaction-request'
+import { RawWriteBatch } from '../../../src-main/database/raw-engines/raw-write-batch'
+import type { ServiceHandlers } from '../../../src-main/database/rpc/call'
+import { dingoError } from '../../../src-main/database/rpc/errors/dingo-error'
+import { RegionType } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
+import type { IndexService } from '../../../src-main/database/rpc/generated/dingodb/index_pb'
+import type {
+  MetaService,
+  PartitionRule,
+  TableDefinitionWithId,
+} from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { EntityType } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import type { Context, StoreService } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { keyRangeOf } from '../../../src-main/database/rpc/messages/region'
+import { noBytes } from '../../../src-main/base/bytes/bytes'
 import { clusterStateOf } from './cluster-state'
 import { createRegion } from './fake-changes'
 import type { FakeDingoDB } from './fake-dingodb'

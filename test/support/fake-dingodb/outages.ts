@@ -1,4 +1,4 @@
-import { ClusterRole } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import { ClusterRole } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 import type { FakeDingoDB } from './fake-dingodb'
 import type { FakeIndex } from './fake-indexes'
 import { VECTOR_REGION_ID } from './fake-indexes'

@@ -1,23 +1,23 @@
 import { create, fromBinary } from '@bufbuild/protobuf'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { encodeVersionKey, versionKeyAt, versionTimestamp } from '../../../src-main/engine/mvcc/version-codec'
-import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engine'
-import type { RawEngine } from '../../../src-main/raw-engines/raw-engine'
-import { RawWriteBatch } from '../../../src-main/raw-engines/raw-write-batch'
-import type { TableDefinitionWithId } from '../../../src-main/rpc/generated/dingodb/meta_pb'
-import { TableDefinitionWithIdSchema } from '../../../src-main/rpc/generated/dingodb/meta_pb'
-import type { LockInfo } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { Op, WriteInfoSchema } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { noBytes } from '../../../src-main/shared/bytes'
-import type { KeyValue } from '../../../src-main/shared/bytes'
-import { bytesToHex } from '../../../src-main/shared/hex'
+import { encodeVersionKey, versionKeyAt, versionTimestamp } from '../../../src-main/database/engine/mvcc/version-codec'
+import { RawMemEngine } from '../../../src-main/database/raw-engines/memory/raw-mem-engine'
+import type { RawEngine } from '../../../src-main/database/raw-engines/raw-engine'
+import { RawWriteBatch } from '../../../src-main/database/raw-engines/raw-write-batch'
+import type { TableDefinitionWithId } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { TableDefinitionWithIdSchema } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import type { LockInfo } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { Op, WriteInfoSchema } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { noBytes } from '../../../src-main/base/bytes/bytes'
+import type { KeyValue } from '../../../src-main/base/bytes/bytes'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
 import {
   decodeLock,
   encodeWrite,
   MAX_TS,
   transactionFamilies as families,
-} from '../../../src-main/engine/transactions/transaction-records'
+} from '../../../src-main/database/engine/transactions/transaction-records'
 
 /** What DingoDB's SQL layer wrote; see its README.md. All scripts run in the project's directory. */
 const directory = join('test', 'sql-layer', 'recorded')

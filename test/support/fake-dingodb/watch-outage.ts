@@ -1,5 +1,5 @@
 import { expect, onTestFinished } from 'vitest'
-import { SimulatedClock } from '../../../src-main/env/simulated'
+import { SimulatedClock } from '../../../src-main/base/env/simulated'
 import { isThorough } from '../thorough'
 import { failingRequests } from './failing-requests'
 import { FakeDingoDB } from './fake-dingodb'

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
-import { packLinked } from '../../../src-main/shared/links'
-import { earlyVoteCode, recordingOf, twoLeadersRun } from '../../own-raft/two-leaders'
+import { packLinked } from '../../../src-main/tools/lab/common/links'
+import { earlyVoteCode, recordingOf, twoLeadersRun } from '../../tools/own-raft/two-leaders'
 import type { Api } from './api-of-page'
 import { apiOfPage } from './api-of-page'
 import { goToAddress } from './page-scripts.js'

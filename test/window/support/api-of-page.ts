@@ -1,7 +1,7 @@
 import { createTRPCClient, httpLink } from '@trpc/client'
 import type { Page } from 'playwright-core'
-import type { ApiRouter } from '../../../src-main/api/router'
-import { transformer } from '../../../src-main/shared/transformer'
+import type { ApiRouter } from '../../../src-main/app/api/router'
+import { transformer } from '../../../src-main/app/api/common/transformer'
 import type { HeadlessProgram } from './headless-program'
 import { postFromPage, postToWorker } from './page-scripts.js'
 

@@ -1,7 +1,7 @@
 import { chromium } from 'playwright-core'
 import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playwright-core'
 import type { TestContext } from 'vitest'
-import { serveWebsite } from '../../../src-main/launcher/serve-website.mjs'
+import { serveWebsite } from '../../../src-main/app/launcher/serve-website.mjs'
 import { requireCapability } from '../../support/capabilities'
 import { chromiumArgs } from './chromium-path'
 import { startHeadless } from './headless-program'

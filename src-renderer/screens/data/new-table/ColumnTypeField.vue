@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { offeredTypes, sizesOf } from '../../../../src-main/shared/rows/column-types'
+import { offeredTypes, sizesOf } from '../../../../src-main/database/model/rows/column-types'
 import SearchableField from '../../../ui/SearchableField.vue'
 
 /** A type in a cell of a grid, and in the line below its length, or its precision and scale. */

@@ -2,7 +2,7 @@
 import { ArrowDown, ArrowUp, Trash2 } from '@lucide/vue'
 import { nextTick, useId, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { breaksSqlLayer } from '../../../../src-main/shared/rows/row-columns'
+import { breaksSqlLayer } from '../../../../src-main/database/model/rows/row-columns'
 import type { DraftColumn } from '../../../services/table-draft-store'
 import { newColumn } from '../../../services/table-draft-store'
 import ActionButton from '../../../ui/ActionButton.vue'

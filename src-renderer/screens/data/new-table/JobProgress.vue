@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
-import type { TableJob } from '../../../../src-main/inspection/tables'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { TableJob } from '../../../../src-main/tools/inspection/tables/tables'
 import { toApiError } from '../../../services/api-client'
 import { useTablesStore } from '../../../services/tables-store'
 import ActionButton from '../../../ui/ActionButton.vue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { MAX_VECTOR_DIMENSION } from '../../../../src-main/shared/model/vector-index'
+import { MAX_VECTOR_DIMENSION } from '../../../../src-main/database/model/vector-index'
 import { useTableDraftStore } from '../../../services/table-draft-store'
 import ChoiceCards from '../../../ui/ChoiceCards.vue'
 import NumberField from '../../../ui/NumberField.vue'

@@ -1,5 +1,5 @@
 import type { ComposerTranslation } from 'vue-i18n'
-import type { Messages } from '../../../../src-main/shared/words/messages'
+import type { Messages } from '../../../../src-main/words/messages'
 import type { FormProblem } from '../../../services/table-draft-store'
 
 type Translate = ComposerTranslation<{ en: Messages }>

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
-import { roleOfStore } from '../../../../src-main/shared/model/store'
-import { MAX_REPLICAS } from '../../../../src-main/shared/table-description'
+import { roleOfStore } from '../../../../src-main/database/model/store'
+import { MAX_REPLICAS } from '../../../../src-main/database/model/rows/table-description'
 import { useOverviewStore } from '../../../services/overview-store'
 import type { TableForm } from '../../../services/table-draft-store'
 import { engineOfForm } from '../../../services/table-draft-store'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { shallowReactive } from 'vue'
-import type { TableDetail, TableNode } from '../../../../src-main/inspection/table-answers'
+import type { TableDetail, TableNode } from '../../../../src-main/tools/inspection/tables/table-answers'
 import ImportRows from './ImportRows.vue'
 import SaveTable from './SaveTable.vue'
 

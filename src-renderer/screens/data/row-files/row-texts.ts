@@ -1,13 +1,17 @@
-import type { PairView } from '../../../../src-main/inspection/pair-page'
-import type { RowTable } from '../../../../src-main/inspection/row-view'
-import type { TableNode } from '../../../../src-main/inspection/table-answers'
-import type { FileTable, RowFileFormat } from '../../../../src-main/shared/row-files/file-table'
-import { cellsOfPair, pairFormat, rowFileEndings } from '../../../../src-main/shared/row-files/file-table'
-import { rowWriter } from '../../../../src-main/shared/row-files/write-rows'
-import type { Cell } from '../../../../src-main/shared/rows/cells'
-import { rowFormatOf } from '../../../../src-main/shared/rows/row-columns'
-import { TimeZone } from '../../../../src-main/shared/rows/time-zone'
-import { USER_KEY_AT } from '../../../../src-main/shared/store-key'
+import type { PairView } from '../../../../src-main/tools/inspection/keys/pair-page'
+import type { RowTable } from '../../../../src-main/tools/inspection/keys/row-view'
+import type { TableNode } from '../../../../src-main/tools/inspection/tables/table-answers'
+import type { FileTable, RowFileFormat } from '../../../../src-main/tools/inspection/row-files/common/file-table'
+import {
+  cellsOfPair,
+  pairFormat,
+  rowFileEndings,
+} from '../../../../src-main/tools/inspection/row-files/common/file-table'
+import { rowWriter } from '../../../../src-main/tools/inspection/row-files/common/write-rows'
+import type { Cell } from '../../../../src-main/database/model/rows/cells'
+import { rowFormatOf } from '../../../../src-main/database/model/rows/row-columns'
+import { TimeZone } from '../../../../src-main/database/model/rows/time-zone'
+import { USER_KEY_AT } from '../../../../src-main/database/model/keys/store-key'
 import { useApiClient } from '../../../services/api-client'
 import { isWhole, rawKey } from '../../../services/row-store'
 import { fileNameOf } from '../file-name'

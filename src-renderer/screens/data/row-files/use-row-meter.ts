@@ -1,8 +1,8 @@
 import { timestamp, useIntervalFn } from '@vueuse/core'
 import type { Ref } from 'vue'
 import { shallowRef, watch } from 'vue'
-import type { RowCounts, RowProgress } from '../../../../src-main/shared/row-files/row-meter'
-import { MEASURE_EVERY_MS, RowMeter } from '../../../../src-main/shared/row-files/row-meter'
+import type { RowCounts, RowProgress } from '../../../../src-main/tools/inspection/row-files/common/row-meter'
+import { MEASURE_EVERY_MS, RowMeter } from '../../../../src-main/tools/inspection/row-files/common/row-meter'
 
 /** Measures an import or export while it runs. */
 export function useRowMeter(isRunning: () => boolean, counts: () => RowCounts): Readonly<Ref<RowProgress | undefined>> {

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { KeySegment } from '../../../../src-main/inspection/key-line'
+import type { KeySegment } from '../../../../src-main/tools/inspection/keys/key-line'
 import EntityChip from '../../../services/EntityChip.vue'
 import IndexState from '../../../services/IndexState.vue'
 import StoreBadge from '../../../services/StoreBadge.vue'

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isColourTable } from '../../../../src-main/shared/colour-vector'
-import type { NearRow } from '../../../../src-main/shared/model/vector-row'
+import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
+import type { NearRow } from '../../../../src-main/database/model/vector-row'
 import ColourSwatch from './ColourSwatch.vue'
 import type { ShownVectors } from './vector-text'
 import { firstNumbersText, otherScalars, scalarText, similarityText, vectorLabel, vectorNameOf } from './vector-text'

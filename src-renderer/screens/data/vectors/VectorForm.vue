@@ -2,17 +2,21 @@
 import { computed, onMounted, reactive, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { colourOfVector, isColourTable, vectorOfColour } from '../../../../src-main/shared/colour-vector'
-import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
-import { nameKeyOf } from '../../../../src-main/shared/model/vector-row'
+import {
+  colourOfVector,
+  isColourTable,
+  vectorOfColour,
+} from '../../../../src-main/database/client/common/colour-vector'
+import type { VectorRow } from '../../../../src-main/database/model/vector-row'
+import { nameKeyOf } from '../../../../src-main/database/model/vector-row'
 import {
   parseScalarCells,
   parseTypedVector,
   parseVectorId,
   scalarCellsJson,
-} from '../../../../src-main/shared/row-files/vector-json'
-import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
-import { isDate } from '../../../../src-main/shared/timestamp'
+} from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { isDate } from '../../../../src-main/database/model/keys/timestamp'
 import { toApiError } from '../../../services/api-client'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { useSessionStore } from '../../../services/session-store'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
 import { useApiClient } from '../../../services/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import { useSessionStore } from '../../../services/session-store'

@@ -1,7 +1,7 @@
 import { shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
+import type { VectorRow } from '../../../../src-main/database/model/vector-row'
 import { provideCommands } from '../../../services/commands/command-registry'
 import { runAction } from '../../../services/commands/run-command'
 import { notice } from '../../../services/notice'

@@ -1,8 +1,12 @@
 import { useTimeoutFn } from '@vueuse/core'
 import { computed, onScopeDispose, shallowRef, watch } from 'vue'
-import type { SearchSubject, SimilarVectors, WaitingForRegion } from '../../../../src-main/inspection/vector-answers'
-import { vectorOfColour } from '../../../../src-main/shared/colour-vector'
-import { parseTypedVector, parseVectorId } from '../../../../src-main/shared/row-files/vector-json'
+import type {
+  SearchSubject,
+  SimilarVectors,
+  WaitingForRegion,
+} from '../../../../src-main/tools/inspection/vectors/vector-answers'
+import { vectorOfColour } from '../../../../src-main/database/client/common/colour-vector'
+import { parseTypedVector, parseVectorId } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
 import { useApiClient } from '../../../services/api-client'
 import { LatestRequest } from '../../../services/latest-request'
 import { useSessionStore } from '../../../services/session-store'

@@ -1,8 +1,8 @@
 import { useI18n } from 'vue-i18n'
-import type { VectorIndexDefinition } from '../../../../src-main/shared/model/vector-index'
-import { isBinaryIndex } from '../../../../src-main/shared/model/vector-index'
-import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
-import { SandboxError } from '../../../../src-main/shared/sandbox-error'
+import type { VectorIndexDefinition } from '../../../../src-main/database/model/vector-index'
+import { isBinaryIndex } from '../../../../src-main/database/model/vector-index'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { textWords } from '../../../services/text-words'
 import { formatCount } from '../../../ui/format'
 

@@ -1,8 +1,8 @@
-import type { VectorIndexDefinition } from '../../../../src-main/shared/model/vector-index'
-import type { ScalarCells, VectorRow } from '../../../../src-main/shared/model/vector-row'
-import { nameKeyOf } from '../../../../src-main/shared/model/vector-row'
-import { scalarCellJson } from '../../../../src-main/shared/row-files/vector-json'
-import { shortFloat } from '../../../../src-main/shared/short-float'
+import type { VectorIndexDefinition } from '../../../../src-main/database/model/vector-index'
+import type { ScalarCells, VectorRow } from '../../../../src-main/database/model/vector-row'
+import { nameKeyOf } from '../../../../src-main/database/model/vector-row'
+import { scalarCellJson } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { shortFloat } from '../../../../src-main/base/strings/short-float'
 
 /** A vector table, as its components need it. */
 export interface ShownVectors {

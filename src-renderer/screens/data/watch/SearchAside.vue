@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { IndexSummary } from '../../../../src-main/shared/index-summary'
-import type { WatchedSearch } from '../../../../src-main/shared/model/watched-search'
+import type { IndexSummary } from '../../../../src-main/database/model/index-summary'
+import type { WatchedSearch } from '../../../../src-main/database/model/watched-search'
 import EntityChip from '../../../services/EntityChip.vue'
 import IndexState from '../../../services/IndexState.vue'
 import type { MenuItem } from '../../../ui/menu-item'

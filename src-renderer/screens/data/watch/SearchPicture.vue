@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useElementSize } from '@vueuse/core'
 import { computed, useId, useTemplateRef } from 'vue'
-import type { RecordedSearch } from '../../../../src-main/shared/model/watched-search'
+import type { RecordedSearch } from '../../../../src-main/database/model/watched-search'
 import { labelBoxOf, placeLabels } from './label-places'
 import type { PicturePoint } from './search-layout'
 import { layOutSearch, pixelsBetween } from './search-layout'

@@ -1,5 +1,5 @@
-import { maxOf, minOf } from '../../../../src-main/shared/collections'
-import type { DrawnVector, RecordedSearch } from '../../../../src-main/shared/model/watched-search'
+import { maxOf, minOf } from '../../../../src-main/base/collections'
+import type { DrawnVector, RecordedSearch } from '../../../../src-main/database/model/watched-search'
 import type { DistanceScale } from './distance-scale'
 import { distanceScale } from './distance-scale'
 

@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { LocationQueryRaw } from 'vue-router'
-import { WATCH_LIMITS } from '../../../../src-main/shared/model/watched-search'
+import { WATCH_LIMITS } from '../../../../src-main/database/model/watched-search'
 import { idInAddress } from '../../../services/address-number'
 
 /** A search of the example that misses the very nearest colour, and finds it when it is a little wider. */

@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { colourOfVector } from '../../../../src-main/shared/colour-vector'
-import type { DrawnVector, RecordedSearch, WatchedSource } from '../../../../src-main/shared/model/watched-search'
+import { colourOfVector } from '../../../../src-main/database/client/common/colour-vector'
+import type { DrawnVector, RecordedSearch, WatchedSource } from '../../../../src-main/database/model/watched-search'
 import { formatCount, formatList } from '../../../ui/format'
 import type { SearchMoment, SearchPhase } from './search-moments'
 

@@ -2,10 +2,10 @@
 import { watchDebounced } from '@vueuse/core'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ConditionProblem } from '../../../../src-main/tracing/condition'
-import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
-import type { TypedBytes } from '../../../../src-main/inspection/keyspace'
-import type { BreakpointView } from '../../../../src-main/tracing/breakpoint'
+import type { ConditionProblem } from '../../../../src-main/database/tracing/condition'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { TypedBytes } from '../../../../src-main/tools/inspection/keys/keyspace'
+import type { BreakpointView } from '../../../../src-main/database/tracing/breakpoint'
 import { toApiError, useApiClient } from '../../../services/api-client'
 import { useSteppingActions } from '../../../services/tracing-control'
 import { LatestRequest } from '../../../services/latest-request'
@@ -19,7 +19,7 @@ import TextField from '../../../ui/TextField.vue'
 import { useUnsavedInput } from '../../../ui/unsaved-input'
 import TraceError from '../TraceError.vue'
 import { allOperations, messageStages, breakpointMessageTypes } from '../stage-catalogue'
-import { regionOperationOf } from '../../../../src-main/shared/stages'
+import { regionOperationOf } from '../../../../src-main/database/tracing/common/stages'
 import {
   ANY_NODE,
   draftOfForm,

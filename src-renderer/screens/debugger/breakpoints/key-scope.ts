@@ -1,8 +1,8 @@
-import { bytesToHex } from '../../../../src-main/shared/hex'
-import { noBytes } from '../../../../src-main/shared/bytes'
-import type { TableKeyPrefixes, TypedBytes } from '../../../../src-main/inspection/keyspace'
-import type { KeyScope } from '../../../../src-main/tracing/breakpoint'
-import { textOfBytes } from '../../../../src-main/shared/visible-text'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { noBytes } from '../../../../src-main/base/bytes/bytes'
+import type { TableKeyPrefixes, TypedBytes } from '../../../../src-main/tools/inspection/keys/keyspace'
+import type { KeyScope } from '../../../../src-main/database/tracing/breakpoint'
+import { textOfBytes } from '../../../../src-main/base/strings/visible-text'
 import type { BytesInput } from '../../../ui/typed-bytes'
 import { bytesOfInput, inputOfBytes, NO_INPUT, typedOfInput } from '../../../ui/typed-bytes'
 

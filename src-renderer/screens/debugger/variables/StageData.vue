@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import { jsonTree } from '../../../ui/json-tree'
 import StageDatumView from './StageDatumView.vue'
 import { tracedKey } from './traced-key'

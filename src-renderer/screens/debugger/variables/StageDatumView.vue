@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { bytesToHex } from '../../../../src-main/shared/hex'
-import type { StageDatum } from '../../../../src-main/tracing/stage-event'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import type { StageDatum } from '../../../../src-main/database/tracing/stage-event'
 import CopyButton from '../../../ui/CopyButton.vue'
 import { formatBytes, formatCount } from '../../../ui/format'
 import HexView from '../../../ui/HexView.vue'

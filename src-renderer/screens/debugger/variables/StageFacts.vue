@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { stageId } from '../../../../src-main/shared/trace-order'
-import { nameNodes } from '../../../../src-main/shared/words/name-nodes'
-import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
+import { nameNodes } from '../../../../src-main/words/name-nodes'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import { runCommand } from '../../../services/commands/run-command'
 import type { Entity } from '../../../services/entity'
 import EntityChip from '../../../services/EntityChip.vue'

@@ -1,7 +1,7 @@
 import { computed, shallowRef, watch } from 'vue'
 import type { ComputedRef } from 'vue'
-import { stageId } from '../../../../src-main/shared/trace-order'
-import type { StageDatum, StageEvent } from '../../../../src-main/tracing/stage-event'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
+import type { StageDatum, StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import { useApiClient } from '../../../services/api-client'
 import { LatestRequest } from '../../../services/latest-request'
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { RaftAdvice } from '../../../../src-main/own-raft/raft-recording'
+import type { RaftAdvice } from '../../../../src-main/tools/own-raft/story/raft-recording'
 import { textWords } from '../../../services/text-words'
 
 /** "What to change". */

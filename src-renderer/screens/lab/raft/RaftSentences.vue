@@ -2,7 +2,11 @@
 import type { ComponentPublicInstance } from 'vue'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftMoment, RaftRecording, RecordedOutput } from '../../../../src-main/own-raft/raft-recording'
+import type {
+  RaftMoment,
+  RaftRecording,
+  RecordedOutput,
+} from '../../../../src-main/tools/own-raft/story/raft-recording'
 import { textWords } from '../../../services/text-words'
 import type { ListedSentence } from '../../../ui/listed-sentence'
 import SentenceList from '../../../ui/SentenceList.vue'

@@ -1,6 +1,10 @@
 import type { Router } from 'vue-router'
 import template from '../../../../resources/raft/my-raft.mjs?raw'
-import { COURSE_FILE, runnableCourseCode, shownCourseCode } from '../../../../src-main/shared/raft-course/course-code'
+import {
+  COURSE_FILE,
+  runnableCourseCode,
+  shownCourseCode,
+} from '../../../../src-main/tools/own-raft/common/course/course-code'
 import { useRaftBenchStore } from '../../../services/raft-bench-store'
 import { useRaftCourseStore } from '../../../services/raft-course-store'
 import type { SubjectSource, RaftSubject } from '../../../services/raft-run-store'

@@ -1,4 +1,4 @@
-import type { RecordedRaftMessage } from '../../../../src-main/own-raft/raft-recording'
+import type { RecordedRaftMessage } from '../../../../src-main/tools/own-raft/story/raft-recording'
 import type { MenuItem } from '../../../ui/menu-item'
 import type { StageLink } from '../../live/stage-view'
 

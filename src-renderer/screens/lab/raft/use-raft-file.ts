@@ -1,5 +1,5 @@
 import { computed } from 'vue'
-import type { PackedRaftLog } from '../../../../src-main/own-raft/log/pack-raft-log'
+import type { PackedRaftLog } from '../../../../src-main/tools/own-raft/log/pack-raft-log'
 import { useApiClient } from '../../../services/api-client'
 import { useRaftRunStore } from '../../../services/raft-run-store'
 import { unpackRaftLog } from '../../../services/unpack-raft-log'

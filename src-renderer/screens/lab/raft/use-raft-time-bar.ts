@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { storeNumber } from '../../../../src-main/shared/node-number'
+import { storeNumber } from '../../../../src-main/database/model/node-number'
 import type { RaftBranch } from '../../../services/raft-branch'
 import { lastPosition } from '../../../services/raft-branch'
 import { useRaftRunStore } from '../../../services/raft-run-store'

@@ -1,4 +1,4 @@
-import type { TextValue } from '../../../../src-main/shared/words/text'
+import type { TextValue } from '../../../../src-main/words/text'
 import type { TimeAxis } from '../time-axis'
 import { labelWidth } from '../time-axis'
 import type { FaultBand, RequestBar, RequestChart } from './request-chart'

@@ -1,6 +1,6 @@
 import { useMediaQuery } from '@vueuse/core'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
-import { minOf } from '../../../../src-main/shared/collections'
+import { minOf } from '../../../../src-main/base/collections'
 import type { EventSpan } from '../time-axis'
 import type { RequestChart } from './request-chart'
 import { withOthersTogether } from './request-chart'

@@ -2,7 +2,7 @@
 import { useScroll } from '@vueuse/core'
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftRecording } from '../../../../src-main/own-raft/raft-recording'
+import type { RaftRecording } from '../../../../src-main/tools/own-raft/story/raft-recording'
 import { textWords } from '../../../services/text-words'
 import ActionButton from '../../../ui/ActionButton.vue'
 import { hasLogEntries } from '../../lab/raft/raft-picture'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftSearchProgress } from '../../../../src-main/own-raft/search-raft'
+import type { RaftSearchProgress } from '../../../../src-main/tools/own-raft/search/search-raft'
 import { textWords } from '../../../services/text-words'
 import ActionButton from '../../../ui/ActionButton.vue'
 import CourseFinding from './CourseFinding.vue'

@@ -9,10 +9,10 @@ import {
   COURSE_FILE,
   shownCourseCode,
   withCourseMarker,
-} from '../../../../src-main/shared/raft-course/course-code'
-import { COURSE_END, courseSteps } from '../../../../src-main/shared/raft-course/course-steps'
-import { courseTasksEn } from '../../../../src-main/shared/words/raft-course/tasks-en'
-import { courseTasksZhCN } from '../../../../src-main/shared/words/raft-course/tasks-zh-cn'
+} from '../../../../src-main/tools/own-raft/common/course/course-code'
+import { COURSE_END, courseSteps } from '../../../../src-main/tools/own-raft/common/course/course-steps'
+import { courseTasksEn } from '../../../../src-main/words/raft-course/tasks-en'
+import { courseTasksZhCN } from '../../../../src-main/words/raft-course/tasks-zh-cn'
 import { onWebsite, RELEASES_URL } from '../../../services/commands/platform'
 import { runCommand } from '../../../services/commands/run-command'
 import { useRaftCourseStore } from '../../../services/raft-course-store'

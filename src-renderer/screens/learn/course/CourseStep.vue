@@ -9,10 +9,10 @@ import {
   courseStarter,
   runnableCourseCode,
   shownCourseCode,
-} from '../../../../src-main/shared/raft-course/course-code'
-import type { CourseBodies } from '../../../../src-main/shared/raft-course/course-code'
-import { courseJob, courseSteps } from '../../../../src-main/shared/raft-course/course-steps'
-import type { CourseTask as Task } from '../../../../src-main/shared/words/raft-course/tasks'
+} from '../../../../src-main/tools/own-raft/common/course/course-code'
+import type { CourseBodies } from '../../../../src-main/tools/own-raft/common/course/course-code'
+import { courseJob, courseSteps } from '../../../../src-main/tools/own-raft/common/course/course-steps'
+import type { CourseTask as Task } from '../../../../src-main/words/raft-course/tasks'
 import { runAction } from '../../../services/commands/run-command'
 import { useRaftCourseStore } from '../../../services/raft-course-store'
 import type { RaftSubject } from '../../../services/raft-run-store'

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { MOST_HINTS } from '../../../../src-main/shared/raft-course/course-code'
-import type { CourseTask } from '../../../../src-main/shared/words/raft-course/tasks'
+import { MOST_HINTS } from '../../../../src-main/tools/own-raft/common/course/course-code'
+import type { CourseTask } from '../../../../src-main/words/raft-course/tasks'
 import CodeWords from './CodeWords.vue'
 
 /** The lesson and task of a step. Its hints appear one after the other. */

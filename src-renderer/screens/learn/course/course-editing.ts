@@ -10,8 +10,8 @@ import {
   keymap,
   WidgetType,
 } from '@codemirror/view'
-import type { PartPlace } from '../../../../src-main/shared/raft-course/course-code'
-import type { CoursePart } from '../../../../src-main/shared/raft-course/course-steps'
+import type { PartPlace } from '../../../../src-main/tools/own-raft/common/course/course-code'
+import type { CoursePart } from '../../../../src-main/tools/own-raft/common/course/course-steps'
 
 /** A sentence below a line of code. */
 export interface LineNote {

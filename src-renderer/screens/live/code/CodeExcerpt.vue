@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { withoutFolders } from '../../../../src-main/shared/command-name'
-import type { StageCode } from '../../../../src-main/shared/stage-code'
+import { withoutFolders } from '../../../../src-main/base/strings/command-name'
+import type { StageCode } from '../../../../src-main/app/browser/common/stage-code'
 import { useApiClient } from '../../../services/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import CopyButton from '../../../ui/CopyButton.vue'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { minOf } from '../../../../src-main/shared/collections'
-import type { StageCode } from '../../../../src-main/shared/stage-code'
+import { minOf } from '../../../../src-main/base/collections'
+import type { StageCode } from '../../../../src-main/app/browser/common/stage-code'
 
 /** The lines of a function with their numbers. A long line wraps below its own beginning, but in an excerpt only the marked one does. */
 const { code, most = Infinity } = defineProps<{

@@ -1,7 +1,7 @@
-import type { RowKeeping } from '../../../../src-main/shared/request-engine'
-import { engineOfRequest } from '../../../../src-main/shared/request-engine'
-import type { StageCode, StageCodes } from '../../../../src-main/shared/stage-code'
-import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import type { RowKeeping } from '../../../../src-main/database/tracing/common/request-engine'
+import { engineOfRequest } from '../../../../src-main/database/tracing/common/request-engine'
+import type { StageCode, StageCodes } from '../../../../src-main/app/browser/common/stage-code'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
 
 /** Returns the code of a stage. The code for its cause, its operation or the engine of its request wins over the usual one. */
 export function codeOfStage(

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionInStore } from '../../../../src-main/inspection/store-contents'
-import { nearbyRegions } from '../../../../src-main/shared/nearby-regions'
+import type { RegionInStore } from '../../../../src-main/tools/inspection/engines/store-contents'
+import { nearbyRegions } from '../../../../src-main/database/cluster/common/nearby-regions'
 import { useRegionKeysText } from '../../../services/region-keys-text'
 import type { EnginePart } from './store-parts'
 import type { InsideView } from './use-inside-view'

@@ -1,7 +1,7 @@
 import { useIntervalFn } from '@vueuse/core'
 import { defineStore } from 'pinia'
 import { reactive, ref, shallowRef, watch } from 'vue'
-import type { StoreContents } from '../../../../src-main/inspection/store-contents'
+import type { StoreContents } from '../../../../src-main/tools/inspection/engines/store-contents'
 import { useApiClient } from '../../../services/api-client'
 import { useLiveStore } from '../../../services/live-store'
 import type { Moment } from '../../../services/moment'

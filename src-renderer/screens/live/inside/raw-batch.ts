@@ -1,8 +1,8 @@
-import { hexToBytes } from '../../../../src-main/shared/hex'
-import { decodeGroups, encodedLengthAt } from '../../../../src-main/shared/memcomparable'
-import { USER_KEY_AT } from '../../../../src-main/shared/store-key'
-import { textOfBytes } from '../../../../src-main/shared/visible-text'
-import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import { hexToBytes } from '../../../../src-main/base/bytes/hex'
+import { decodeGroups, encodedLengthAt } from '../../../../src-main/database/model/keys/memcomparable'
+import { USER_KEY_AT } from '../../../../src-main/database/model/keys/store-key'
+import { textOfBytes } from '../../../../src-main/base/strings/visible-text'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import { decodeWireFormat } from '../../data/protobuf-wire'
 
 /** One operation of a batch, by what it means. */
@@ -34,7 +34,7 @@ interface TracedOperation {
   readonly value?: string
 }
 
-/** The last byte of a stored version says what it is (engine/mvcc/version-codec.ts). */
+/** The last byte of a stored version says what it is (database/engine/mvcc/version-codec.ts). */
 const WITH_EXPIRY = 1
 const TOMBSTONE_FLAG = 2
 const EXPIRY_BYTES = 8

@@ -1,4 +1,4 @@
-import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import type { StoreVisit } from './store-visit'
 
 /** Whether the request has gone down through a gap between two boxes, and whether its answer has come up. */

@@ -1,5 +1,5 @@
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
-import type { TableNode } from '../../../../src-main/inspection/table-answers'
+import type { TableNode } from '../../../../src-main/tools/inspection/tables/table-answers'
 import { useStepRequests } from '../../../services/step-request'
 import { descriptionOf, formProblems, freshForm } from '../../../services/table-draft-store'
 import { useTablesStore } from '../../../services/tables-store'

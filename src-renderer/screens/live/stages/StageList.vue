@@ -2,7 +2,7 @@
 import { ChevronRight } from '@lucide/vue'
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { stageId } from '../../../../src-main/shared/trace-order'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
 import { useOverviewStore } from '../../../services/overview-store'
 import type { RequestMoment } from '../../../services/request-moment'
 import StoreBadge from '../../../services/StoreBadge.vue'

@@ -1,6 +1,6 @@
-import { activeMsBetween, idleSpansOf } from '../../../../src-main/shared/trace-pauses'
-import type { StageEvent } from '../../../../src-main/tracing/stage-event'
-import type { FrozenTime } from '../../../../src-main/tracing/tracing-views'
+import { activeMsBetween, idleSpansOf } from '../../../../src-main/database/tracing/common/trace-pauses'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import type { FrozenTime } from '../../../../src-main/database/tracing/tracing-views'
 import type { RequestMoment } from '../../../services/request-moment'
 import { formatDurationMs } from '../../../ui/format'
 

@@ -1,4 +1,4 @@
-import type { StepProgress } from '../../../../src-main/shared/table-job'
+import type { StepProgress } from '../../../../src-main/database/tracing/common/table-job'
 import type { MenuItem } from '../../../ui/menu-item'
 
 /** One of the seven steps of a store, or one of the checks of its first step. */

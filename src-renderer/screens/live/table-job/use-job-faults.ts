@@ -1,6 +1,10 @@
 import { useI18n } from 'vue-i18n'
-import type { TableJobRegion, TableJobReplica, TableJobView } from '../../../../src-main/shared/table-job'
-import type { ReplicaStepKind } from '../../../../src-main/shared/table-steps'
+import type {
+  TableJobRegion,
+  TableJobReplica,
+  TableJobView,
+} from '../../../../src-main/database/tracing/common/table-job'
+import type { ReplicaStepKind } from '../../../../src-main/database/tracing/common/table-steps'
 import { useLiveStore } from '../../../services/live-store'
 import type { NodeAction } from '../../../services/node-control-store'
 import { useNodeControlStore } from '../../../services/node-control-store'

@@ -1,5 +1,10 @@
 import { useI18n } from 'vue-i18n'
-import type { Changing, TableJobRegion, TableJobReplica, TableJobView } from '../../../../src-main/shared/table-job'
+import type {
+  Changing,
+  TableJobRegion,
+  TableJobReplica,
+  TableJobView,
+} from '../../../../src-main/database/tracing/common/table-job'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRegionKeysText } from '../../../services/region-keys-text'
 import { useLiveWords } from '../live-words'

@@ -2,7 +2,7 @@
 import { ChevronDown, ChevronLeft, ChevronRight, ChevronUp, ZoomIn, ZoomOut } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { UNKNOWN_HEAT } from '../../../../src-main/shared/model/heat-map'
+import { UNKNOWN_HEAT } from '../../../../src-main/database/model/heat-map'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { useEvents } from '../../../services/events/use-events'
 import { useHostNowMs } from '../../../services/host-age'

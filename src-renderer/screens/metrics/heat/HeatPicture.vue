@@ -2,7 +2,7 @@
 import { useDevicePixelRatio, useElementSize, useMutationObserver } from '@vueuse/core'
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { HeatMark, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { HeatMark, HeatSpotQuery } from '../../../../src-main/database/model/heat-map'
 import type { ListedEvent } from '../../../services/events/list-events'
 import { formatTime } from '../../../ui/format'
 import ChartMarks from '../ChartMarks.vue'

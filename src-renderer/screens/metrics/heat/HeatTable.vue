@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { maxOf } from '../../../../src-main/shared/collections'
-import type { HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import { maxOf } from '../../../../src-main/base/collections'
+import type { HeatSpotQuery } from '../../../../src-main/database/model/heat-map'
 import { formatTime } from '../../../ui/format'
 import type { HeatLayout } from './heat-layout'
 import { spotOfCell } from './heat-view'

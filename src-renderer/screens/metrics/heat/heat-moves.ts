@@ -1,4 +1,4 @@
-import type { HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { HeatSpotQuery } from '../../../../src-main/database/model/heat-map'
 import type { HeatBox, HeatLayout } from './heat-layout'
 import { keysOfRows, limitSpan, spotOfCell, untilOrLive } from './heat-view'
 import type { HeatZoom } from './heat-view'

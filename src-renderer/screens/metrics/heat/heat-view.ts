@@ -1,5 +1,5 @@
 import type { LocationQuery } from 'vue-router'
-import type { HeatKeys, HeatMap, HeatMark, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { HeatKeys, HeatMap, HeatMark, HeatSpotQuery } from '../../../../src-main/database/model/heat-map'
 import type { ListedEvent } from '../../../services/events/list-events'
 
 const LEAST_SPAN_MS = 10_000

@@ -1,7 +1,7 @@
 import { useIntervalFn } from '@vueuse/core'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useRoute } from 'vue-router'
-import type { HeatMap, HeatSpot, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { HeatMap, HeatSpot, HeatSpotQuery } from '../../../../src-main/database/model/heat-map'
 import { useApiClient } from '../../../services/api-client'
 import { useQueryChange } from '../../../services/change-query'
 import { LatestRequest } from '../../../services/latest-request'

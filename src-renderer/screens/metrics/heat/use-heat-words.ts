@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
-import type { HeatGroup, HeatMap, HeatMark, HeatMeasure } from '../../../../src-main/shared/model/heat-map'
-import { decisionSentence } from '../../../../src-main/shared/words/decisions'
+import type { HeatGroup, HeatMap, HeatMark, HeatMeasure } from '../../../../src-main/database/model/heat-map'
+import { decisionSentence } from '../../../../src-main/words/decisions'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRegionKeysText } from '../../../services/region-keys-text'
 import { formatCount, formatFigure } from '../../../ui/format'

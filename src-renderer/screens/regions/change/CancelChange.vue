@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { CancelPlan } from '../../../../src-main/inspection/cancel-job'
+import type { CancelPlan } from '../../../../src-main/tools/inspection/changes/cancel-job'
 import { toApiError, useApiClient } from '../../../services/api-client'
 import { notice } from '../../../services/notice'
 import { textWords } from '../../../services/text-words'

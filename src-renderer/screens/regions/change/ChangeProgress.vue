@@ -2,7 +2,7 @@
 import { Check, Circle, LoaderCircle, X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionJob, RegionChangeStep } from '../../../../src-main/inspection/region-change'
+import type { RegionJob, RegionChangeStep } from '../../../../src-main/tools/inspection/changes/region-change'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useSessionStore } from '../../../services/session-store'
 import { textWords } from '../../../services/text-words'

@@ -2,7 +2,7 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
 import { useApiClient } from '../../../services/api-client'
 import DropdownMenu from '../../../ui/DropdownMenu.vue'
 import { useLastInView } from '../../../ui/in-view'

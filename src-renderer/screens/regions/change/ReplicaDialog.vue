@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
 import AddStoreButton from '../../../services/AddStoreButton.vue'
 import { toApiError, useApiClient } from '../../../services/api-client'
 import { notice } from '../../../services/notice'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
 import { useOverviewStore } from '../../../services/overview-store'
 import { onEscape } from '../../../ui/escape'
 import { useOneTabStop } from '../../../ui/move-focus'

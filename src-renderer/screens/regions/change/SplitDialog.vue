@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { parseVectorId } from '../../../../src-main/shared/row-files/vector-json'
-import { SandboxError } from '../../../../src-main/shared/sandbox-error'
-import { vectorIdOf } from '../../../../src-main/shared/vector-key'
+import { parseVectorId } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { vectorIdOf } from '../../../../src-main/database/model/keys/vector-key'
 import { useApiClient } from '../../../services/api-client'
 import { textWords } from '../../../services/text-words'
 import BytesField from '../../../ui/BytesField.vue'

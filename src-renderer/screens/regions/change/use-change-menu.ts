@@ -1,6 +1,6 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
 import { useOverviewStore } from '../../../services/overview-store'
 import type { MenuItem } from '../../../ui/menu-item'
 import { useRegionChangeStore } from './region-change-store'

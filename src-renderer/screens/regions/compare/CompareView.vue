@@ -2,14 +2,17 @@
 import { computed, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import type { DifferenceKind, RegionDifference } from '../../../../src-main/shared/region-differences'
-import { differencesAsCsv } from '../../../../src-main/shared/differences-csv'
+import type {
+  DifferenceKind,
+  RegionDifference,
+} from '../../../../src-main/tools/inspection/comparison/common/region-differences'
+import { differencesAsCsv } from '../../../../src-main/tools/inspection/comparison/common/differences-csv'
 import {
   differenceKinds,
   filterDifferences,
   storeSays,
   withNamedStores,
-} from '../../../../src-main/shared/region-differences'
+} from '../../../../src-main/tools/inspection/comparison/common/region-differences'
 import { provideCommands } from '../../../services/commands/command-registry'
 import { useComparisonStore } from '../../../services/comparison-store'
 import { entityWord } from '../../../services/entity'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftLogEntryDetail } from '../../../../src-main/inspection/raft-log'
+import type { RaftLogEntryDetail } from '../../../../src-main/tools/inspection/regions/raft-log'
 import { useApiClient } from '../../../services/api-client'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { LatestRequest } from '../../../services/latest-request'

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
 import { useSessionStore } from '../../../services/session-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import FieldTable from '../FieldTable.vue'

@@ -2,7 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
 import { useSessionStore } from '../../../services/session-store'
 import { formatCount, formatList } from '../../../ui/format'
 import TableTwin from '../../../ui/TableTwin.vue'

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
-import { bytesToHex } from '../../../../src-main/shared/hex'
-import { isMissing } from '../../../../src-main/shared/region-metadata'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { isMissing } from '../../../../src-main/tools/inspection/regions/common/region-metadata'
 import EntityChip from '../../../services/EntityChip.vue'
 import { useOverviewStore } from '../../../services/overview-store'
 import { formatBytes, formatDateTime } from '../../../ui/format'

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail, StateMachineView } from '../../../../src-main/inspection/region-detail'
-import type { RegionMetadata } from '../../../../src-main/shared/region-metadata'
+import type { RegionDetail, StateMachineView } from '../../../../src-main/tools/inspection/regions/region-detail'
+import type { RegionMetadata } from '../../../../src-main/tools/inspection/regions/common/region-metadata'
 import EntityChip from '../../../services/EntityChip.vue'
 import type { Entity } from '../../../services/entity'
 import { entityWord } from '../../../services/entity'

@@ -1,5 +1,9 @@
-import type { RegionDetail, ReplicaFields, ReplicaView } from '../../../../src-main/inspection/region-detail'
-import type { StoreView } from '../../../../src-main/inspection/overview'
+import type {
+  RegionDetail,
+  ReplicaFields,
+  ReplicaView,
+} from '../../../../src-main/tools/inspection/regions/region-detail'
+import type { StoreView } from '../../../../src-main/tools/inspection/health/overview'
 import type { FieldRow } from '../field-row'
 
 const fieldNames = {

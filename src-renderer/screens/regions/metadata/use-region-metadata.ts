@@ -1,9 +1,13 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail, ReplicaFields } from '../../../../src-main/inspection/region-detail'
-import type { MetadataCell, MetadataNames, MetadataRow } from '../../../../src-main/shared/region-metadata'
-import { regionMetadata } from '../../../../src-main/shared/region-metadata'
-import type { TextValue } from '../../../../src-main/shared/words/text'
+import type { RegionDetail, ReplicaFields } from '../../../../src-main/tools/inspection/regions/region-detail'
+import type {
+  MetadataCell,
+  MetadataNames,
+  MetadataRow,
+} from '../../../../src-main/tools/inspection/regions/common/region-metadata'
+import { regionMetadata } from '../../../../src-main/tools/inspection/regions/common/region-metadata'
+import type { TextValue } from '../../../../src-main/words/text'
 import { useHeartbeatAge } from '../../../services/heartbeat-age'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRegionKeysText } from '../../../services/region-keys-text'

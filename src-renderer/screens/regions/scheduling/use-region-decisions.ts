@@ -1,5 +1,5 @@
 import { shallowRef, watch } from 'vue'
-import type { DecisionView } from '../../../../src-main/shared/words/decisions'
+import type { DecisionView } from '../../../../src-main/words/decisions'
 import { useApiClient } from '../../../services/api-client'
 import { useSessionStore } from '../../../services/session-store'
 

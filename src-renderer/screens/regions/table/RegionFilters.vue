@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { tableLabel } from '../../../../src-main/shared/table-label'
-import type { RegionConcern } from '../../../../src-main/shared/region-choices'
+import { tableLabel } from '../../../../src-main/tools/inspection/common/table-label'
+import type { RegionConcern } from '../../../../src-main/database/model/region-choices'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useTablesStore } from '../../../services/tables-store'
 import { numberInAddress } from '../../../services/address-number'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionRow } from '../../../../src-main/inspection/region-row'
+import type { RegionRow } from '../../../../src-main/tools/inspection/regions/region-row'
 import IndexState from '../../../services/IndexState.vue'
 import { useRowProblems } from '../../../services/region-problems'
 import { useRegionRowsStore } from '../../../services/region-rows-store'

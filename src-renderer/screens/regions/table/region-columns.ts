@@ -1,12 +1,12 @@
-import type { RegionRow } from '../../../../src-main/inspection/region-row'
-import type { ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
-import { epochText } from '../../../../src-main/shared/model/epoch'
-import type { RegionSortField } from '../../../../src-main/shared/region-choices'
-import type { en } from '../../../../src-main/shared/words/regions/en'
+import type { RegionRow } from '../../../../src-main/tools/inspection/regions/region-row'
+import type { ReplicaRaft } from '../../../../src-main/tools/inspection/regions/replica-raft'
+import { epochText } from '../../../../src-main/database/model/epoch'
+import type { RegionSortField } from '../../../../src-main/database/model/region-choices'
+import type { en } from '../../../../src-main/words/regions/en'
 import { regionEndText } from '../../../services/region-keys-text'
 import type { ColumnSet } from './region-query'
 
-/** Each column has a tooltip under `hint` in shared/words/regions. */
+/** Each column has a tooltip under `hint` in words/regions. */
 export type RegionColumnId = keyof typeof en.hint
 
 export interface RegionColumn {

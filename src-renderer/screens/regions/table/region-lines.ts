@@ -1,6 +1,6 @@
-import { lowerBound } from '../../../../src-main/shared/collections'
-import type { RegionGroup } from '../../../../src-main/inspection/region-rows'
-import type { RegionRow } from '../../../../src-main/inspection/region-row'
+import { lowerBound } from '../../../../src-main/base/collections'
+import type { RegionGroup } from '../../../../src-main/tools/inspection/regions/region-rows'
+import type { RegionRow } from '../../../../src-main/tools/inspection/regions/region-row'
 
 /** A region or a group heading. */
 export type RegionLine =

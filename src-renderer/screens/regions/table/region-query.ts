@@ -1,5 +1,5 @@
 import type { LocationQuery, LocationQueryRaw } from 'vue-router'
-import { regionConcerns, regionGroupings, regionSortFields } from '../../../../src-main/shared/region-choices'
+import { regionConcerns, regionGroupings, regionSortFields } from '../../../../src-main/database/model/region-choices'
 import type { RegionCriteria } from '../../../services/region-rows-store'
 import { numberInAddress } from '../../../services/address-number'
 

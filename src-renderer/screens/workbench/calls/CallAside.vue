@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { EngineCallKeyView, EngineCallView } from '../../../../src-main/inspection/engine-call'
+import type { EngineCallKeyView, EngineCallView } from '../../../../src-main/tools/inspection/engines/engine-call'
 import { useRouter } from 'vue-router'
-import { stageId } from '../../../../src-main/shared/trace-order'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
 import { useApiClient } from '../../../services/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import { useEngineCallsStore } from '../../../services/engine-calls-store'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RecordingView } from '../../../../src-main/session/workbench/call-recorder'
+import type { RecordingView } from '../../../../src-main/app/session/workbench/call-recorder'
 import { runAction } from '../../../services/commands/run-command'
 import { useEngineCallsStore } from '../../../services/engine-calls-store'
 import { useWorkbenchStore } from '../../../services/workbench-store'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftChoice } from '../../../../src-main/session/workbench/raft-bench'
+import type { RaftChoice } from '../../../../src-main/app/session/workbench/raft-bench'
 import AdviceText from '../../../services/AdviceText.vue'
 import { inBrowser, onWebsite } from '../../../services/commands/platform'
 import ActionButton from '../../../ui/ActionButton.vue'

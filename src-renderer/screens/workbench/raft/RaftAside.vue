@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { impossibleRaftChecks } from '../../../../src-main/shared/impossible-checks'
-import { raftChecks } from '../../../../src-main/shared/raft-checks'
-import { sourceExcerpt } from '../../../../src-main/shared/source-excerpt'
+import { impossibleRaftChecks } from '../../../../src-main/tools/own-raft/common/impossible-checks'
+import { raftChecks } from '../../../../src-main/tools/own-raft/common/raft-checks'
+import { sourceExcerpt } from '../../../../src-main/tools/user-code/common/source-excerpt'
 import { onWebsite } from '../../../services/commands/platform'
 import type { RaftFinding } from '../../../services/raft-tests'
 import type { BenchedRaft } from '../../../services/raft-tests-store'

@@ -2,7 +2,7 @@
 import { Copy } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnfitRun } from '../../../../src-main/shared/unfit-run'
+import { isUnfitRun } from '../../../../src-main/tools/own-raft/common/unfit-run'
 import { useRaftRunStore } from '../../../services/raft-run-store'
 import type { RaftFinding } from '../../../services/raft-tests'
 import type { BenchedRaft } from '../../../services/raft-tests-store'

@@ -1,4 +1,4 @@
-import type { ActionForm } from '../../../../src-main/simulation/cluster/actions'
+import type { ActionForm } from '../../../../src-main/tools/simulation/cluster/actions'
 import type { Said } from '../claim'
 import type { LabClaim, LabTruth } from './lab-truth'
 import { claimsFor, inLab } from './lab-truth'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { checkNames } from '../../../../src-main/shared/lab-rules'
-import { en } from '../../../../src-main/shared/words/en'
+import { checkNames } from '../../../../src-main/tools/lab/common/lab-rules'
+import { en } from '../../../../src-main/words/en'
 import { isThorough } from '../../../support/thorough'
 import { ClaimCheck } from '../claim'
 import { labClaims } from './lab-claims'
@@ -29,7 +29,7 @@ const names = [...(seeds === undefined ? Object.keys(plannedRuns()) : []), ...ra
 
 /** A claim that no screen has shown proves nothing. These need a defect that cannot be planted, or a rare order of messages. */
 const notShown = [
-  // `test/simulation/cluster/mutants.slow.test.ts` compares the verdicts of such defects with their runs.
+  // `test/tools/simulation/cluster/mutants.slow.test.ts` compares the verdicts of such defects with their runs.
   ...Object.keys(en.lab.broken)
     .filter((name) => ![...checkNames, 'lost-write', 'other-result'].includes(name))
     .map((name) => `lab.broken.${name}`),

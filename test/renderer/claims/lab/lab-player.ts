@@ -1,6 +1,6 @@
 import { flushPromises } from '@vue/test-utils'
 import { nextTick } from 'vue'
-import type { LabView } from '../../../../src-main/session/lab/lab-state'
+import type { LabView } from '../../../../src-main/app/session/lab/lab-state'
 import { useLabStore } from '../../../../src-renderer/services/lab-store'
 import { createTranslator } from '../../../support/translator'
 import { FakeApi } from '../../support/fake-api'

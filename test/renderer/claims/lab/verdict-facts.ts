@@ -1,4 +1,4 @@
-import type { LoggedRequest } from '../../../../src-main/simulation/cluster/request-log'
+import type { LoggedRequest } from '../../../../src-main/tools/simulation/cluster/clients/request-log'
 
 const isTransaction = ({ kind }: LoggedRequest) => kind === 'append' || kind === 'read'
 const isWrite = ({ kind }: LoggedRequest) => /^(put|delete|append)/.test(kind)

@@ -1,5 +1,5 @@
-import { META_REGION_ID } from '../../../../src-main/coordinator/meta/meta-table'
-import type { ShortEntryKind } from '../../../../src-main/inspection/log-entry'
+import { META_REGION_ID } from '../../../../src-main/database/coordinator/meta/meta-table'
+import type { ShortEntryKind } from '../../../../src-main/tools/inspection/regions/log-entry'
 import type { TrueReplica } from '../true-run'
 import { idOf } from '../truth'
 import type { LiveClaim, LiveTruth } from './live-truth'

@@ -1,4 +1,4 @@
-import type { ClusterNodeState } from '../../../../src-main/cluster/cluster-events'
+import type { ClusterNodeState } from '../../../../src-main/database/cluster/cluster-events'
 import type { Said } from '../claim'
 import { valueAt } from '../true-run'
 import { idOf } from '../truth'

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { parseLesson } from '../../../../src-main/lessons/lesson-file'
-import type { ProgramResources } from '../../../../src-main/session/machine'
+import { parseLesson } from '../../../../src-main/tools/lessons/lesson-file'
+import type { ProgramResources } from '../../../../src-main/app/session/machine'
 
 /** The folder `resources`. It answers at once, because a simulation does not wait for real disks. */
 export const lessonFiles: ProgramResources['disk'] = {

@@ -1,7 +1,7 @@
 import { flushPromises } from '@vue/test-utils'
 import { vi } from 'vitest'
 import { h, watch } from 'vue'
-import type { LessonProgress } from '../../../../src-main/lessons/lesson'
+import type { LessonProgress } from '../../../../src-main/tools/lessons/lesson'
 import LiveScreen from '../../../../src-renderer/screens/live/LiveScreen.vue'
 import LiveStage from '../../../../src-renderer/screens/live/LiveStage.vue'
 import type { StageMessageView } from '../../../../src-renderer/screens/live/stage-view'

@@ -1,4 +1,4 @@
-import type { Lesson } from '../../../../src-main/lessons/lesson-file'
+import type { Lesson } from '../../../../src-main/tools/lessons/lesson-file'
 import { labLessonClaims, LabStop } from './lab-lesson-claims'
 import { LessonCheck } from './lesson-check'
 import { lessonClaims } from './lesson-claims'

@@ -1,4 +1,4 @@
-import type { ShortEntry } from '../../../../src-main/inspection/log-entry'
+import type { ShortEntry } from '../../../../src-main/tools/inspection/regions/log-entry'
 import type { Claims, Said } from '../claim'
 import type { Sentence } from '../sentences'
 import type { History, TrueMessage, TrueReplica } from '../true-run'

@@ -1,5 +1,5 @@
-import { META_REGION_ID } from '../../../../src-main/coordinator/meta/meta-table'
-import { numberedNodeId } from '../../../../src-main/shared/node-number'
+import { META_REGION_ID } from '../../../../src-main/database/coordinator/meta/meta-table'
+import { numberedNodeId } from '../../../../src-main/database/model/node-number'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { ofLive } from './live-truth'
 

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { defineComponent } from 'vue'
 import { describe, expect, it } from 'vitest'
-import type { SessionView } from '../../../../src-main/session/session-view'
+import type { SessionView } from '../../../../src-main/app/session/session-view'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { allNodes, clusterPicture } from '../../../../src-renderer/screens/cluster/cluster-picture'
 import { useNodeMenu } from '../../../../src-renderer/screens/cluster/use-node-menu'

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { bytesToHex } from '../../../../src-main/shared/hex'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { notice } from '../../../../src-renderer/services/notice'

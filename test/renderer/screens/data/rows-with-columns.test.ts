@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { bytesToHex } from '../../../../src-main/shared/hex'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
@@ -9,7 +9,7 @@ import { apiError, closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { segment } from '../../support/key-views'
 import { column, detail, table } from './some-tables'
-import { text } from '../../../../src-main/shared/words/text'
+import { text } from '../../../../src-main/words/text'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 

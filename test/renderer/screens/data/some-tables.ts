@@ -1,6 +1,6 @@
-import type { TableDetail, TableNode } from '../../../../src-main/inspection/table-answers'
-import type { RowColumn } from '../../../../src-main/shared/rows/row-columns'
-import { parseSqlType } from '../../../../src-main/shared/rows/row-columns'
+import type { TableDetail, TableNode } from '../../../../src-main/tools/inspection/tables/table-answers'
+import type { RowColumn } from '../../../../src-main/database/model/rows/row-columns'
+import { parseSqlType } from '../../../../src-main/database/model/rows/row-columns'
 import { keyBytes, keyView, segment } from '../../support/key-views'
 
 export const table = (tableId: number, name = `t${tableId}`): TableNode => ({

@@ -1,7 +1,7 @@
 import type { VueWrapper } from '@vue/test-utils'
 import { DOMWrapper, flushPromises, mount } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { Breakpoint } from '../../../../src-main/tracing/breakpoint'
+import type { Breakpoint } from '../../../../src-main/database/tracing/breakpoint'
 import BreakpointForm from '../../../../src-renderer/screens/debugger/breakpoints/BreakpointForm.vue'
 import { FakeApi, apiError } from '../../support/fake-api'
 

@@ -1,8 +1,13 @@
-import type { TracingState, PausedOperation, TraceSummary, TraceView } from '../../../../src-main/tracing/tracing-views'
-import type { StageDatum, StageEvent } from '../../../../src-main/tracing/stage-event'
-import type { StageName } from '../../../../src-main/shared/stages'
-import { stageEvent } from '../../../tracing/stage-event'
-import { text } from '../../../../src-main/shared/words/text'
+import type {
+  TracingState,
+  PausedOperation,
+  TraceSummary,
+  TraceView,
+} from '../../../../src-main/database/tracing/tracing-views'
+import type { StageDatum, StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import type { StageName } from '../../../../src-main/database/tracing/common/stages'
+import { stageEvent } from '../../../database/tracing/stage-event'
+import { text } from '../../../../src-main/words/text'
 
 export const TRACE_ID = 'abcd'
 export const LEADER = 20_002

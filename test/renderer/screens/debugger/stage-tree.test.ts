@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { stageNames } from '../../../../src-main/shared/stages'
-import { text } from '../../../../src-main/shared/words/text'
+import { stageNames } from '../../../../src-main/database/tracing/common/stages'
+import { text } from '../../../../src-main/words/text'
 import {
   axisTicks,
   formatStageMs,

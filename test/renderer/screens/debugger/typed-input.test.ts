@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { TypedBytes } from '../../../../src-main/inspection/keyspace'
-import { encodeKey } from '../../../../src-main/engine/mvcc/version-codec'
-import { requestJson, toBase64 } from '../../../../src-main/shared/composed-request'
+import type { TypedBytes } from '../../../../src-main/tools/inspection/keys/keyspace'
+import { encodeKey } from '../../../../src-main/database/engine/mvcc/version-codec'
+import { requestJson, toBase64 } from '../../../../src-main/tools/stepping/common/composed-request'
 import { placeInCondition } from '../../../../src-renderer/screens/debugger/breakpoints/condition-problem'
 import {
   draftOfForm,

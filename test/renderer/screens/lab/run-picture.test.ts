@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { LabBranch } from '../../../../src-main/lab/lab-view'
-import type { RecordedCluster, RecordedMessage } from '../../../../src-main/lab/recording'
+import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
+import type { RecordedCluster, RecordedMessage } from '../../../../src-main/tools/lab/recording'
 import { lastAt, newsOf, RegionTimeline, trackOf } from '../../../../src-renderer/screens/lab/run-picture'
 import { replica } from './recorded-replica'
 

@@ -1,6 +1,6 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import type { LabBranch } from '../../../../src-main/lab/lab-view'
+import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
 import TimeBar from '../../../../src-renderer/screens/lab/TimeBar.vue'
 import { FakeApi } from '../../support/fake-api'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ShortEntry } from '../../../../src-main/inspection/log-entry'
+import type { ShortEntry } from '../../../../src-main/tools/inspection/regions/log-entry'
 import { committedIn } from '../../../../src-renderer/screens/live/committed-values'
 
 const entries = (

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { h, KeepAlive, shallowReactive } from 'vue'
-import type { LessonProgress } from '../../../../src-main/lessons/lesson'
+import type { LessonProgress } from '../../../../src-main/tools/lessons/lesson'
 import LessonAside from '../../../../src-renderer/screens/live/LessonAside.vue'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { closedSession, FakeApi } from '../../support/fake-api'

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ref } from 'vue'
-import type { TracingState } from '../../../../src-main/tracing/tracing-views'
+import type { TracingState } from '../../../../src-main/database/tracing/tracing-views'
 import { useLiveRequest } from '../../../../src-renderer/screens/live/use-live-request'
 import { useTracingStore } from '../../../../src-renderer/services/tracing-store'
 import { apiError, FakeApi } from '../../support/fake-api'

@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it, vi } from 'vitest'
-import type { ReplicaMoment } from '../../../../src-main/inspection/live-region'
+import type { ReplicaMoment } from '../../../../src-main/tools/inspection/regions/live-region'
 import LiveStage from '../../../../src-renderer/screens/live/LiveStage.vue'
 import type { StageStore } from '../../../../src-renderer/screens/live/stage-view'
 import { FakeApi } from '../../support/fake-api'

@@ -1,6 +1,6 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import type { ReplicaMoment } from '../../../../src-main/inspection/live-region'
+import type { ReplicaMoment } from '../../../../src-main/tools/inspection/regions/live-region'
 import { useStage } from '../../../../src-renderer/screens/live/use-stage'
 import type { VoteRound } from '../../../../src-renderer/screens/live/vote-round'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'

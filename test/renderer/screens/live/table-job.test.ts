@@ -1,9 +1,14 @@
 import { mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { defineComponent, h } from 'vue'
-import type { StepProgress, TableJobRegion, TableJobReplica, TableJobView } from '../../../../src-main/shared/table-job'
-import { createChecks } from '../../../../src-main/shared/table-job'
-import { createReplicaSteps, dropReplicaSteps } from '../../../../src-main/shared/table-steps'
+import type {
+  StepProgress,
+  TableJobRegion,
+  TableJobReplica,
+  TableJobView,
+} from '../../../../src-main/database/tracing/common/table-job'
+import { createChecks } from '../../../../src-main/database/tracing/common/table-job'
+import { createReplicaSteps, dropReplicaSteps } from '../../../../src-main/database/tracing/common/table-steps'
 import TableJobPicture from '../../../../src-renderer/screens/live/table-job/TableJobPicture.vue'
 import { useJobView } from '../../../../src-renderer/screens/live/table-job/use-job-view'
 import { FakeApi } from '../../support/fake-api'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ReplicaEvent, ReplicaMoment } from '../../../../src-main/inspection/live-region'
+import type { ReplicaEvent, ReplicaMoment } from '../../../../src-main/tools/inspection/regions/live-region'
 import type { Moment } from '../../../../src-renderer/services/moment'
 import { voteRoundAt } from '../../../../src-renderer/screens/live/vote-round'
 

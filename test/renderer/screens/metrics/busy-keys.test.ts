@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { HeatMap, HeatSpot } from '../../../../src-main/shared/model/heat-map'
+import type { HeatMap, HeatSpot } from '../../../../src-main/database/model/heat-map'
 import BusyKeys from '../../../../src-renderer/screens/metrics/heat/BusyKeys.vue'
 import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat/heat-layout'
 import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat/heat-scale'

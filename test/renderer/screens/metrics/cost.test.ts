@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
+import type { HistoryEvent } from '../../../../src-main/app/session/cluster-history'
 import { groupMarks, labelSides } from '../../../../src-renderer/screens/metrics/chart-marks'
 import { costOf } from '../../../../src-renderer/screens/metrics/cost'
 import { someMethod, someSample, someStoreSample } from '../../support/metrics-samples'

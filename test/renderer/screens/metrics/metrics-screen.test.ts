@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
+import type { HistoryEvent } from '../../../../src-main/app/session/cluster-history'
 import { useHistoryStore } from '../../../../src-renderer/services/history-store'
 import { useMetricsStore } from '../../../../src-renderer/services/metrics-store'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'

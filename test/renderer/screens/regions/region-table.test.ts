@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
-import type { RegionRowsPage, RegionRowsQuery } from '../../../../src-main/inspection/region-rows'
+import type { RegionRowsPage, RegionRowsQuery } from '../../../../src-main/tools/inspection/regions/region-rows'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import RegionTable from '../../../../src-renderer/screens/regions/table/RegionTable.vue'

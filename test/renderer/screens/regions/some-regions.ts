@@ -1,6 +1,6 @@
-import type { KeyView } from '../../../../src-main/inspection/key-view'
-import type { RegionRowsPage } from '../../../../src-main/inspection/region-rows'
-import type { RangeEnd, RegionRow } from '../../../../src-main/inspection/region-row'
+import type { KeyView } from '../../../../src-main/tools/inspection/keys/key-view'
+import type { RegionRowsPage } from '../../../../src-main/tools/inspection/regions/region-rows'
+import type { RangeEnd, RegionRow } from '../../../../src-main/tools/inspection/regions/region-row'
 
 export function someKey(text: string): KeyView {
   return { bytes: new TextEncoder().encode(text), text, parts: [], tableId: undefined, tableName: undefined }

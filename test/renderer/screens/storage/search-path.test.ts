@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { KeyPlace } from '../../../../src-main/inspection/engine'
+import type { KeyPlace } from '../../../../src-main/tools/inspection/engines/engine'
 import { searchPath } from '../../../../src-renderer/screens/storage/search-path'
 import { someFamily, someFile, somePlace } from '../../support/engine-views'
 

@@ -1,17 +1,17 @@
 import { flushPromises, mount } from '@vue/test-utils'
-import type { RawEngineSupport } from '../../../../src-main/raw-engines/raw-engine'
+import type { RawEngineSupport } from '../../../../src-main/database/raw-engines/raw-engine'
 import type { Window as HappyWindow } from 'happy-dom'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import type { ShownStep, WorkbenchView } from '../../../../src-main/session/workbench/workbench-view'
-import type { Finding, RunResult } from '../../../../src-main/workbench/run-events'
+import type { ShownStep, WorkbenchView } from '../../../../src-main/app/session/workbench/workbench-view'
+import type { Finding, RunResult } from '../../../../src-main/tools/workbench/run-events'
 import WorkbenchScreen from '../../../../src-renderer/screens/workbench/WorkbenchScreen.vue'
 import { useWorkbenchStore } from '../../../../src-renderer/services/workbench-store'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { notice } from '../../../../src-renderer/services/notice'
 import { FakeApi } from '../../support/fake-api'
-import { packLinked } from '../../../../src-main/shared/links'
-import { text } from '../../../../src-main/shared/words/text'
+import { packLinked } from '../../../../src-main/tools/lab/common/links'
+import { text } from '../../../../src-main/words/text'
 
 let api: FakeApi
 let view: WorkbenchView

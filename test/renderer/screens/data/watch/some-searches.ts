@@ -1,11 +1,11 @@
-import { SeededRandom } from '../../../../../src-main/env/seeded-random'
-import { colourRows } from '../../../../../src-main/shared/colour-rows'
-import { COLOUR_INDEX, COLOUR_SEED } from '../../../../../src-main/shared/colour-vector'
-import type { RecordedSearch } from '../../../../../src-main/shared/model/watched-search'
-import { namePartOf } from '../../../../../src-main/shared/model/watched-search'
-import { createVectorIndex } from '../../../../../src-main/vector-index/create-index'
-import { recordSearch } from '../../../../../src-main/vector-index/record-search'
-import type { VectorIndexOptions } from '../../../../../src-main/vector-index/vector-index'
+import { SeededRandom } from '../../../../../src-main/base/env/seeded-random'
+import { colourRows } from '../../../../../src-main/database/client/common/colour-rows'
+import { COLOUR_INDEX, COLOUR_SEED } from '../../../../../src-main/database/client/common/colour-vector'
+import type { RecordedSearch } from '../../../../../src-main/database/model/watched-search'
+import { namePartOf } from '../../../../../src-main/database/model/watched-search'
+import { createVectorIndex } from '../../../../../src-main/database/vector-index/create-index'
+import { recordSearch } from '../../../../../src-main/database/vector-index/record-search'
+import type { VectorIndexOptions } from '../../../../../src-main/database/vector-index/vector-index'
 
 const rows = colourRows()
 const colours = createVectorIndex({ ...COLOUR_INDEX, seed: COLOUR_SEED })

@@ -1,0 +1,202 @@
+import { fetchRequestHandler } from '@trpc/server/adapters/fetch'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { CODE_FRAME } from '../browser/common/website'
+import type { Sandbox } from '../session/open-sandbox'
+import type { Assets } from './assets'
+import { isDefect } from './error-shape'
+import { EventHub } from './events/event-hub'
+import { publishSandbox } from './events/publish-sandbox'
+import { withPreferences } from './assets'
+import { apiRouter } from './router'
+import { codeFramePolicy, securityHeaders } from './security-headers'
+import type { ChooseDirectory, ChooseEngine, OpenCode } from './trpc'
+
+const PROCEDURES = '/api'
+
+/** Whether a path belongs to a procedure, not to a public file. */
+export function isProcedure(pathname: string): boolean {
+  return pathname === PROCEDURES || pathname.startsWith(`${PROCEDURES}/`)
+}
+
+export interface ApiOptions {
+  readonly sandbox: Sandbox
+  readonly assets: Assets
+  /** Receives unexpected errors, which pages do not get. */
+  readonly report: (error: unknown, where: string) => void
+  /** Missing if the page runs in a browser. */
+  readonly chooseDirectory?: ChooseDirectory
+  readonly chooseEngine?: ChooseEngine
+  readonly openCode?: OpenCode
+  /** The folder of the repository, if the program runs from there. */
+  readonly checkout?: string | undefined
+  /** Set with a development server. */
+  readonly contentSecurityPolicy?: string
+}
+
+/** The API of the page. Electron and the HTTP server forward requests to it. */
+export interface Api {
+  /** Answers a request of the page. Never rejects: an unexpected error becomes the status 500. */
+  readonly handle: (request: Request) => Promise<Response>
+  /** Ends all event streams. Pages reconnect, and miss nothing. */
+  readonly endStreams: () => void
+  /** Resolves when a page has loaded its state. */
+  readonly whenFollowed: () => Promise<void>
+  /** Informs the pages that the program ends. @returns whether there are any */
+  readonly announceStop: () => boolean
+  readonly close: () => void
+}
+
+export function createApi(options: ApiOptions): Api {
+  const { sandbox, assets, report } = options
+  const hub = new EventHub(sandbox.env)
+  const headers = securityHeaders(options.contentSecurityPolicy)
+  const streams = new Set<AbortController>()
+  const stopListening = publishSandbox(sandbox, hub)
+
+  async function answer(request: Request): Promise<Response> {
+    const { pathname, search } = new URL(request.url)
+    if (isProcedure(pathname)) return callProcedure(request)
+    if (request.method !== 'GET' && request.method !== 'HEAD') {
+      return plainText(405, 'This path supports only GET and HEAD.', { allow: 'GET, HEAD' })
+    }
+    return serveAsset(pathname, search)
+  }
+
+  async function callProcedure(request: Request): Promise<Response> {
+    const streaming = request.headers.get('accept')?.includes('text/event-stream') ?? false
+    const stream = streaming ? startStream(request) : undefined
+    const response = await fetchRequestHandler({
+      endpoint: PROCEDURES,
+      req: stream?.request ?? request,
+      router: apiRouter,
+      // Long inputs do not fit into a URL.
+      allowMethodOverride: true,
+      createContext: () => ({
+        ...sandbox,
+        hub,
+        chooseDirectory: options.chooseDirectory,
+        chooseEngine: options.chooseEngine,
+        openCode: options.openCode,
+        checkout: options.checkout,
+      }),
+      onError: ({ error, path }) => {
+        if (isDefect(error)) report(error.cause ?? error, `procedure ${path ?? '?'}`)
+      },
+    })
+    if (stream === undefined) return response
+    if (response.body === null) {
+      // Responses to HEAD have no body, whose end would call this.
+      stream.ended()
+      return response
+    }
+    return new Response(eventStreamBody(response.body, stream.ended), response)
+  }
+
+  /** Lets {@link Api.endStreams} abort the request. */
+  function startStream(request: Request): { readonly request: Request; readonly ended: () => void } {
+    const ending = new AbortController()
+    const abort = () => ending.abort()
+    if (request.signal.aborted) abort()
+    request.signal.addEventListener('abort', abort)
+    streams.add(ending)
+    return {
+      request: new Request(request, { signal: ending.signal }),
+      ended: () => {
+        streams.delete(ending)
+        request.signal.removeEventListener('abort', abort)
+        ending.abort()
+      },
+    }
+  }
+
+  async function serveAsset(pathname: string, query: string): Promise<Response> {
+    const path = pathname === '/' ? '/index.html' : pathname
+    const asset = await assets(path, query)
+    if (asset === undefined) return plainText(404, `Not found: ${pathname}`)
+    if (path !== '/index.html') return asset
+    const page = withPreferences(await asset.text(), sandbox.preferences.current)
+    return new Response(page, { headers: { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-cache' } })
+  }
+
+  function endStreams(): void {
+    for (const stream of streams) stream.abort()
+    streams.clear()
+  }
+
+  return {
+    async handle(request: Request): Promise<Response> {
+      let response: Response
+      try {
+        response = await answer(request)
+      } catch (error) {
+        report(error, `${request.method} ${new URL(request.url).pathname}`)
+        response = plainText(500, sentenceOf(error))
+      }
+      const isFrame = new URL(request.url).pathname === `/${CODE_FRAME}`
+      const own = isFrame ? securityHeaders(codeFramePolicy) : headers
+      for (const [name, value] of Object.entries(own)) response.headers.set(name, value)
+      return response
+    },
+    endStreams,
+    whenFollowed: () =>
+      new Promise<void>((resolve) => {
+        if (hub.isFollowed('session')) {
+          resolve()
+          return
+        }
+        const stop = hub.onFollowed(() => {
+          stop()
+          resolve()
+        })
+      }),
+    announceStop: () => {
+      hub.publish({ topic: 'host', data: { state: 'stopping' } })
+      return hub.isFollowed('host')
+    },
+    close(): void {
+      stopListening()
+      endStreams()
+    },
+  }
+}
+
+function plainText(status: number, sentence: string, headers: Record<string, string> = {}): Response {
+  return new Response(`${sentence}\n`, { status, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers } })
+}
+
+function sentenceOf(error: unknown): string {
+  return SandboxError.is(error) && error.code !== 'INTERNAL'
+    ? `${error.code}: ${error.message}`
+    : 'The program failed unexpectedly. See its log for details.'
+}
+
+/** Until a page reconnects, in ms. Browsers wait 3 s by default. */
+const RECONNECT_DELAY_MS = 500
+
+/** Adds the reconnection delay to an event stream. @param onEnd called once, when either side ends it */
+function eventStreamBody(body: ReadableStream<Uint8Array>, onEnd: () => void): ReadableStream<Uint8Array> {
+  const reader = body.getReader()
+  return new ReadableStream<Uint8Array>({
+    start(controller) {
+      controller.enqueue(new TextEncoder().encode(`retry: ${RECONNECT_DELAY_MS}\n\n`))
+    },
+    async pull(controller) {
+      try {
+        const { done, value } = await reader.read()
+        if (!done) {
+          controller.enqueue(value)
+          return
+        }
+        onEnd()
+        controller.close()
+      } catch (error) {
+        onEnd()
+        controller.error(error)
+      }
+    },
+    async cancel(reason) {
+      onEnd()
+      await reader.cancel(reason)
+    },
+  })
+}

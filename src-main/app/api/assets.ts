@@ -1,0 +1,61 @@
+import type { Disk } from '../../base/env'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Preferences } from '../session/preferences'
+
+/**
+ * Returns the file at a path such as `/assets/index-1a2b.js`. Only a development server uses the query, with its `?`.
+ */
+export type Assets = (path: string, query: string) => Promise<Response | undefined>
+
+const contentTypes: Readonly<Record<string, string>> = {
+  css: 'text/css; charset=utf-8',
+  html: 'text/html; charset=utf-8',
+  ico: 'image/x-icon',
+  js: 'text/javascript; charset=utf-8',
+  json: 'application/json; charset=utf-8',
+  map: 'application/json; charset=utf-8',
+  png: 'image/png',
+  svg: 'image/svg+xml',
+  woff2: 'font/woff2',
+}
+
+/** Rejects `..`, hidden files, drive letters and separators. */
+const segment = /^[A-Za-z0-9_][A-Za-z0-9._-]*$/
+
+/** Serves files of a built directory only. @param root absolute, in Disk's notation */
+export function assetsOnDisk(disk: Pick<Disk, 'readFile'>, root: string): Assets {
+  return async (path) => {
+    const segments = plainSegments(path)
+    const type = contentTypes[/\.([a-z0-9]+)$/.exec(path)?.[1] ?? '']
+    if (segments === undefined || type === undefined) return undefined
+    let bytes: Uint8Array
+    try {
+      bytes = await disk.readFile([root, ...segments].join('/'))
+    } catch (error) {
+      if (SandboxError.is(error, 'DISK_NOT_FOUND')) return undefined
+      throw error
+    }
+    // These names contain a hash of the content.
+    const cacheControl = segments[0] === 'assets' ? 'public, max-age=31536000, immutable' : 'no-cache'
+    return new Response(bytes as Uint8Array<ArrayBuffer>, {
+      headers: { 'content-type': type, 'content-length': String(bytes.byteLength), 'cache-control': cacheControl },
+    })
+  }
+}
+
+function plainSegments(path: string): readonly string[] | undefined {
+  const segments = path.split('/').slice(1)
+  return segments.length > 0 && segments.every((name) => segment.test(name)) ? segments : undefined
+}
+
+const rootElement = /<html lang="[^"]*">/
+
+/**
+ * Adds the chosen theme and language to the root element, so that the first paint is right. `data-served` signals to the page
+ * that a program serves it: as a plain website, it runs the cluster itself.
+ */
+export function withPreferences(page: string, { theme, language }: Preferences): string {
+  const chosenTheme = theme === 'system' ? '' : ` data-theme="${theme}"`
+  const chosenLanguage = language === 'system' ? '' : ` data-language="${language}"`
+  return page.replace(rootElement, `<html lang="en" data-served${chosenTheme}${chosenLanguage}>`)
+}

@@ -1,0 +1,252 @@
+import { LRUCache } from 'lru-cache'
+import type { Env } from '../../../base/env'
+import { Emitter } from '../../../base/emitter'
+import type { ApiEvent, EventBatch, Topic } from './topics'
+import { assert } from '../../../base/errors/assert'
+
+export interface EventHubOptions {
+  /** Events kept for pages that reconnect. Default 8192. */
+  readonly capacity?: number
+  /** In ms. Default 40. */
+  readonly batchIntervalMs?: number
+  /** Default 500. */
+  readonly batchSize?: number
+}
+
+export interface Following {
+  readonly topics: readonly Topic[]
+  /** The last known cursor; undefined for new events only. */
+  readonly after: string | undefined
+  readonly signal: AbortSignal
+}
+
+/** `cursor` continues after this batch. */
+export interface CursoredBatch extends EventBatch {
+  readonly cursor: string
+}
+
+const MOST_SUBJECTS = 100
+
+/** Fewer, because stages carry data. A page that reconnects later gets `missed`. */
+const MOST_STAGES = 256
+
+/** An event replaces earlier ones of the same subject. Undefined if all count. */
+function subjectOf(event: ApiEvent): string | undefined {
+  switch (event.topic) {
+    case 'session':
+    case 'overview':
+    case 'tracing':
+    case 'lesson':
+    case 'workbench':
+    case 'raftBench':
+    case 'callRecording':
+    case 'lab':
+      return event.topic
+    case 'engineCalls':
+      // They can be large, and there are many of them.
+      return `engineCalls ${event.data.nodeId}`
+    case 'tableJob':
+      return `tableJob ${event.data.jobId}`
+    case 'history':
+      return `history ${event.data.id}`
+    case 'live':
+      // Events count, states do not.
+      return event.data.event === undefined ? `live ${event.data.regionId} ${event.data.storeId}` : undefined
+    default:
+      return undefined
+  }
+}
+
+/** The user waits for these, so they are not delayed to fill a batch. */
+const isAwaited = ({ topic }: ApiEvent) => topic === 'tracing'
+
+/**
+ * Distributes events to the windows. A cursor contains the id of this hub, so that a page that outlives the program
+ * gets `missed`, not other events.
+ */
+export class EventHub {
+  readonly #clock: Env['clock']
+  readonly #hubId: string
+  readonly #ring: EventRing<ApiEvent>
+  readonly #batchIntervalMs: number
+  readonly #batchSize: number
+  /** The sequence number of the newest event about each subject. */
+  readonly #newest = new LRUCache<string, number>({ max: MOST_SUBJECTS })
+  /** Sequence numbers of the kept stage events. */
+  readonly #stages: number[] = []
+  #lastDroppedStage = 0
+  readonly #waiting = new Set<() => void>()
+  /** Followers that wait between two batches. An awaited event ends the pause early. */
+  readonly #pausing = new Set<() => void>()
+  #lastAwaited = 0
+  readonly #followers = new Map<Topic, number>()
+  readonly #followed = new Emitter<{ readonly topic: Topic; readonly isFollowed: boolean }>()
+  /** Calls back when a topic gets its first follower and when it loses its last. @returns stops it */
+  readonly onFollowed = this.#followed.event
+
+  constructor(env: Pick<Env, 'clock' | 'random'>, options: EventHubOptions = {}) {
+    this.#clock = env.clock
+    this.#hubId = env.random.fork('event-hub').uint32().toString(36)
+    this.#ring = new EventRing(options.capacity ?? 8192)
+    this.#batchIntervalMs = options.batchIntervalMs ?? 40
+    this.#batchSize = options.batchSize ?? 500
+  }
+
+  /** Read it before the state, so that no change in between is lost. */
+  get cursor(): string {
+    return this.#cursorAt(this.#ring.last)
+  }
+
+  publish(event: ApiEvent): void {
+    this.#ring.push(event)
+    this.#dropOutdated(event)
+    if (event.topic === 'traceStages') this.#dropOldStages()
+    for (const wake of [...this.#waiting]) wake()
+    if (!isAwaited(event)) return
+    this.#lastAwaited = this.#ring.last
+    for (const wake of [...this.#pausing]) wake()
+  }
+
+  /** Whether to collect expensive data. */
+  isFollowed(topic: Topic): boolean {
+    return (this.#followers.get(topic) ?? 0) > 0
+  }
+
+  /**
+   * Yields batches until the signal aborts. After a pause, an event is sent at once; further ones are batched, because
+   * a message costs far more than an event.
+   */
+  async *follow({ topics, after, signal }: Following): AsyncGenerator<CursoredBatch, void, void> {
+    if (signal.aborted) return
+    const wanted = new Set<Topic>(topics)
+    for (const topic of wanted) this.#countFollower(topic, 1)
+    // Not in a `finally`: without a reader, the generator is never resumed.
+    signal.addEventListener(
+      'abort',
+      () => {
+        for (const topic of wanted) this.#countFollower(topic, -1)
+      },
+      { once: true },
+    )
+    const start = this.#positionOf(after)
+    let position = start ?? this.#ring.last
+    let missed = start === undefined
+    let notBeforeMs = -Infinity
+
+    while (!signal.aborted) {
+      if (position === this.#ring.last && !missed) {
+        await this.#wait(this.#waiting, signal)
+        continue
+      }
+      const waitMs = notBeforeMs - this.#clock.monotonicMs()
+      if (waitMs > 0 && this.#lastAwaited <= position) {
+        await this.#wait(this.#pausing, signal, waitMs)
+        if (signal.aborted) return
+      }
+      // The page was too slow for the ring.
+      if (position + 1 < this.#ring.oldest) {
+        missed = true
+        position = this.#ring.oldest - 1
+      }
+      if (position < this.#lastDroppedStage && wanted.has('traceStages')) missed = true
+      const events: ApiEvent[] = []
+      while (position < this.#ring.last && events.length < this.#batchSize) {
+        position += 1
+        const event = this.#ring.at(position)
+        if (event !== undefined && wanted.has(event.topic)) events.push(event)
+      }
+      if (events.length === 0 && !missed) continue
+      notBeforeMs = this.#clock.monotonicMs() + this.#batchIntervalMs
+      yield { events, missed, cursor: this.#cursorAt(position) }
+      missed = false
+    }
+  }
+
+  /** Overviews and jobs can be big, so only the newest of each is kept. */
+  #dropOutdated(event: ApiEvent): void {
+    const subject = subjectOf(event)
+    if (subject === undefined) return
+    this.#ring.forget(this.#newest.get(subject) ?? 0)
+    this.#newest.set(subject, this.#ring.last)
+  }
+
+  #dropOldStages(): void {
+    this.#stages.push(this.#ring.last)
+    if (this.#stages.length <= MOST_STAGES) return
+    this.#lastDroppedStage = this.#stages.shift() ?? 0
+    this.#ring.forget(this.#lastDroppedStage)
+  }
+
+  #countFollower(topic: Topic, change: 1 | -1): void {
+    const before = this.#followers.get(topic) ?? 0
+    this.#followers.set(topic, before + change)
+    if (before > 0 && before + change > 0) return
+    this.#followed.fire({ topic, isFollowed: change > 0 })
+  }
+
+  /** Undefined if events after the cursor are gone. */
+  #positionOf(cursor: string | undefined): number | undefined {
+    if (cursor === undefined) return this.#ring.last
+    const [, hubId, digits] = /^([0-9a-z]+)\.(\d{1,15})$/.exec(cursor) ?? []
+    const position = Number(digits)
+    if (hubId !== this.#hubId || position > this.#ring.last || position + 1 < this.#ring.oldest) return undefined
+    return position
+  }
+
+  #cursorAt(position: number): string {
+    return `${this.#hubId}.${position}`
+  }
+
+  /** Resolves when woken, when the signal aborts, or after `delayMs`. */
+  #wait(wakers: Set<() => void>, signal: AbortSignal, delayMs?: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = () => {
+        timer?.cancel()
+        wakers.delete(wake)
+        signal.removeEventListener('abort', wake)
+        resolve()
+      }
+      const timer = delayMs === undefined ? undefined : this.#clock.setTimer(delayMs, wake)
+      wakers.add(wake)
+      signal.addEventListener('abort', wake)
+    })
+  }
+}
+
+/** Keeps the last `capacity` items. Sequence numbers start with 1. */
+export class EventRing<T> {
+  readonly #slots: Array<T | undefined> = []
+  readonly #capacity: number
+  #last = 0
+
+  constructor(capacity: number) {
+    assert(Number.isSafeInteger(capacity) && capacity > 0, 'a ring holds at least one item', { capacity })
+    this.#capacity = capacity
+  }
+
+  /** Newest sequence number; 0 before the first. */
+  get last(): number {
+    return this.#last
+  }
+
+  /** Oldest kept sequence number; `last + 1` if there is none. */
+  get oldest(): number {
+    return Math.max(1, this.#last - this.#slots.length + 1)
+  }
+
+  push(item: T): void {
+    this.#slots[this.#last % this.#capacity] = item
+    this.#last += 1
+  }
+
+  /** Drops an item early. Does nothing if it is gone already. */
+  forget(sequence: number): void {
+    if (sequence >= this.oldest && sequence <= this.#last) this.#slots[(sequence - 1) % this.#capacity] = undefined
+  }
+
+  /** Undefined for a forgotten item. */
+  at(sequence: number): T | undefined {
+    assert(sequence >= this.oldest && sequence <= this.#last, 'the item is kept', { sequence })
+    return this.#slots[(sequence - 1) % this.#capacity]
+  }
+}

@@ -1,0 +1,130 @@
+import { z } from 'zod'
+import { rawEngineNames } from '../../../database/cluster/engines/raw-engine-registry'
+import { TOPOLOGY_LIMITS } from '../../../database/cluster/cluster-topology'
+import { MAX_DISK_DELAY_MS, MAX_LINK_DELAY_MS } from '../../../database/cluster/cluster-faults'
+import { loadRates } from '../../session/session-view'
+import { isWorkspaceName } from '../../../database/cluster/common/workspace-name'
+import { loadPatterns } from '../../session/common/write-load'
+import type { ApiContext } from '../trpc'
+import { procedure, router } from '../trpc'
+import { id, lessonId } from './inputs'
+
+/** No system accepts a NUL character in a path. */
+const directory = z
+  .string()
+  .min(1)
+  .max(4096)
+  .refine((path) => !path.includes('\0'), 'no zero character')
+
+const opening = z.strictObject({
+  where: z.discriminatedUnion('kind', [
+    z.strictObject({ kind: z.literal('directory'), directory }),
+    z.strictObject({ kind: z.literal('new'), name: z.string().refine(isWorkspaceName).optional() }),
+    z.strictObject({ kind: z.literal('ephemeral') }),
+  ]),
+  topology: z
+    .strictObject({
+      coordinators: z.int().min(1).max(TOPOLOGY_LIMITS.coordinators).exactOptional(),
+      stores: z.int().min(1).max(TOPOLOGY_LIMITS.stores).exactOptional(),
+    })
+    .optional(),
+  engine: z.enum(rawEngineNames).optional(),
+  exampleTable: z.boolean().optional(),
+})
+
+export const sessionRouter = router({
+  /** The topic `session` reports changes. */
+  get: procedure.query(({ ctx }) => ctx.session.view),
+  recent: procedure.query(({ ctx }) => ctx.session.recent()),
+  /** With `exampleTable`, a new cluster gets the table `people`; the topic `tableJob` reports when it has its rows. */
+  open: procedure
+    .input(opening)
+    .mutation(({ ctx, input: { where, topology, engine, exampleTable } }) =>
+      ctx.session.open({ where, topology, engine, exampleTable }),
+    ),
+  close: procedure.mutation(({ ctx }) => ctx.session.close()),
+  /** Deletes a cluster from disk. */
+  remove: procedure
+    .input(z.strictObject({ directory }))
+    .mutation(({ ctx, input }) => ctx.session.remove(input.directory)),
+  forget: procedure
+    .input(z.strictObject({ directory }))
+    .mutation(({ ctx, input }) => ctx.session.forget(input.directory)),
+})
+
+const node = z.strictObject({ nodeId: id })
+const link = z.strictObject({ from: id, to: id, direction: z.enum(['both', 'one-way']) })
+
+const host = (ctx: ApiContext) => ctx.session.hosted().host
+
+/** The topic `session` reports changes. */
+export const nodesRouter = router({
+  start: procedure.input(node).mutation(({ ctx, input }) => host(ctx).startNode(input.nodeId)),
+  stop: procedure.input(node).mutation(({ ctx, input }) => host(ctx).stopNode(input.nodeId)),
+  kill: procedure.input(node).mutation(({ ctx, input }) => host(ctx).killNode(input.nodeId)),
+  restart: procedure.input(node).mutation(({ ctx, input }) => host(ctx).restartNode(input.nodeId)),
+  pause: procedure.input(node).mutation(({ ctx, input }) => host(ctx).pauseNode(input.nodeId)),
+  resume: procedure.input(node).mutation(({ ctx, input }) => host(ctx).resumeNode(input.nodeId)),
+  /** Resolves when the new store is running. */
+  addStore: procedure.mutation(async ({ ctx }) => {
+    const { nodeId, name } = await host(ctx).addStore()
+    return { nodeId, name }
+  }),
+  /** Deletes its data, too. STORE_IN_USE if regions have replicas there, except with `force`. */
+  removeStore: procedure
+    .input(node.extend({ force: z.boolean() }))
+    .mutation(({ ctx, input }) => host(ctx).removeStore(input.nodeId, input)),
+  /** Makes a store the leader of a region. */
+  makeLeader: procedure
+    .input(node.extend({ regionId: id }))
+    .mutation(({ ctx, input: { regionId, nodeId } }) =>
+      ctx.heat.changes.recordTransfer(
+        regionId,
+        nodeId,
+        ctx.session.running().client.regions.transferLeadership(regionId, nodeId),
+      ),
+    ),
+  status: procedure.input(node).query(({ ctx, input }) => host(ctx).nodeStatus(input.nodeId)),
+  disconnectLink: procedure
+    .input(link)
+    .mutation(({ ctx, input }) => host(ctx).faults.disconnectLink(input.from, input.to, input.direction)),
+  reconnectLink: procedure
+    .input(link)
+    .mutation(({ ctx, input }) => host(ctx).faults.reconnectLink(input.from, input.to, input.direction)),
+  /** 0 ms ends the delay. */
+  delayLink: procedure
+    .input(link.extend({ delayMs: z.number().min(0).max(MAX_LINK_DELAY_MS) }))
+    .mutation(({ ctx, input }) => host(ctx).faults.delayLink(input.from, input.to, input.delayMs, input.direction)),
+  /** Each sync of the Raft log takes longer by this, but not those of RocksDB's own files. 0 ms ends the delay. */
+  slowDisk: procedure
+    .input(node.extend({ delayMs: z.int().min(0).max(MAX_DISK_DELAY_MS) }))
+    .mutation(({ ctx, input }) => host(ctx).faults.slowDisk(input.nodeId, input.delayMs)),
+  reconnectAll: procedure.mutation(({ ctx }) => host(ctx).faults.reconnectAll()),
+  /** Repairs links, disks and nodes. `needsRepair` in the session says whether there is anything to do. */
+  repairAll: procedure.mutation(({ ctx }) => host(ctx).repairAll()),
+})
+
+/** The topic `session` has the state of the load. */
+export const writeLoadRouter = router({
+  /**
+   * Writes to 20 keys at the start of each region of the table, such as `g!load-01`, or to the keys of a pattern. It
+   * replaces the current load. The load ends with the cluster, or when its table is dropped.
+   */
+  start: procedure
+    .input(z.strictObject({ tableId: id, rate: z.enum(loadRates), pattern: z.enum(loadPatterns).optional() }))
+    .mutation(({ ctx, input }) => ctx.writeLoad.start(input.tableId, input.rate, input.pattern)),
+  /** Also removes the keys, in the background. */
+  stop: procedure.mutation(({ ctx }) => ctx.writeLoad.stop()),
+})
+
+/** The topic `lesson` reports progress, and `preferences` has the finished lessons. */
+export const lessonsRouter = router({
+  list: procedure.query(({ ctx }) => ctx.lessons.list()),
+  progress: procedure.query(({ ctx }) => ctx.lessons.progress),
+  /** Starts at `step`, and runs the earlier steps without waiting. */
+  start: procedure
+    .input(z.strictObject({ lessonId, step: z.int().min(1).optional() }))
+    .mutation(({ ctx, input }) => ctx.lessons.start(input.lessonId, input.step)),
+  next: procedure.mutation(({ ctx }) => ctx.lessons.next()),
+  stop: procedure.mutation(({ ctx }) => ctx.lessons.stop()),
+})

@@ -1,0 +1,150 @@
+import { z } from 'zod'
+import { HOUR_MS } from '../../../tools/inspection/last-hour/common/last-hour'
+import { heatMeasures, MOST_HEAT_COLUMNS, MOST_HEAT_ROWS } from '../../../database/model/heat-map'
+import { LONGEST_KEY } from '../../../database/model/key-range'
+import { regionConcerns, regionGroupings, regionSortFields } from '../../../database/model/region-choices'
+import { readSummary } from '../../../tools/inspection/health/cluster-summary'
+import { readComparison } from '../../../tools/inspection/comparison/comparison-view'
+import { endTransaction, planEnd } from '../../../tools/inspection/transactions/end-transaction'
+import { compactEngine, flushEngine, readEngine, readKeyLocation } from '../../../tools/inspection/engines/engine'
+import { readTracedCalls } from '../../../tools/inspection/engines/engine-call'
+import { readKeyVersions } from '../../../tools/inspection/keys/key-versions'
+import { keyOfInput } from '../../../tools/inspection/keys/keyspace'
+import { readSelectedLocks } from '../../../tools/inspection/transactions/locks'
+import { readLogEntry, readLogPage } from '../../../tools/inspection/regions/raft-log'
+import { readRegionDetail } from '../../../tools/inspection/regions/region-detail'
+import { readRegionFacts } from '../../../tools/inspection/regions/region-facts'
+import { jobDetail } from '../../../tools/inspection/regions/region-jobs'
+import { readRemoteOverview } from '../../../tools/inspection/health/remote-overview'
+import { readJob } from '../../../tools/inspection/regions/read-job'
+import { readStoreContents } from '../../../tools/inspection/engines/store-contents'
+import { procedure, router } from '../trpc'
+import { id, keyInput, traceId } from './inputs'
+
+const rowsQuery = z.strictObject({
+  text: z.string().max(1024),
+  concerns: z.array(z.enum(regionConcerns)).max(regionConcerns.length),
+  tableId: id.optional(),
+  storeId: id.optional(),
+  sortBy: z.enum(regionSortFields),
+  descending: z.boolean(),
+  groupBy: z.enum(regionGroupings),
+  offset: z.int().min(0),
+  limit: z.int().min(1).max(1000),
+})
+
+const hexKey = z
+  .string()
+  .max(2 * (LONGEST_KEY + 1))
+  .regex(/^[0-9a-f]*$/)
+const heatKeys = z.strictObject({ start: hexKey, end: hexKey }).refine(({ start, end }) => start < end)
+const wallTime = z.number().min(0).max(Number.MAX_SAFE_INTEGER)
+const heatWindow = z.strictObject({
+  measure: z.enum(heatMeasures),
+  spanMs: z.number().min(1).max(HOUR_MS),
+  untilMs: wallTime.optional(),
+  keys: heatKeys.optional(),
+  rows: z.int().min(1).max(MOST_HEAT_ROWS),
+  columns: z.int().min(1).max(MOST_HEAT_COLUMNS),
+})
+const heatSpot = z
+  .strictObject({ keys: heatKeys, fromMs: wallTime, toMs: wallTime })
+  .refine(({ fromMs, toMs }) => fromMs < toMs)
+
+const replica = { regionId: id, storeId: id }
+const node = { nodeId: id }
+
+export const inspectionRouter = router({
+  /** Coordinators, stores and number of regions: at once, while `overview` still reads a large cluster. */
+  summary: procedure.query(({ ctx }) => readSummary(ctx.reader.client())),
+  /** The topic `overview` sends later ones. */
+  overview: procedure.query(({ ctx }) => ctx.overviews.read()),
+  /** Squares for all regions of a large cluster, and what needs attention. */
+  remoteOverview: procedure.query(async ({ ctx }) =>
+    readRemoteOverview(await readRegionFacts(ctx.reader), ctx.reader.clock),
+  ),
+  /** What failed and changed in a remote or saved cluster. The topic `lastHour` sends later ones. */
+  lastHour: procedure.query(({ ctx }) => ctx.lastHour.view()),
+  /** The cluster at the worst moment of a failure of the last hour. */
+  pastCluster: procedure
+    .input(z.strictObject({ eventId: id }))
+    .query(({ ctx, input }) => ctx.lastHour.past(input.eventId)),
+  regionRows: procedure.input(rowsQuery).query(async ({ ctx, input: { tableId, storeId, ...rest } }) => {
+    const { maps } = await ctx.reader.mapsOrLast()
+    return ctx.regionRows.page(maps, { ...rest, tableId, storeId })
+  }),
+  regionDetail: procedure
+    .input(z.strictObject({ regionId: id }))
+    .query(({ ctx, input }) => readRegionDetail(ctx.reader, input.regionId)),
+  regionHistory: procedure
+    .input(z.strictObject({ regionId: id.optional() }))
+    .query(({ ctx, input }) => ctx.heat.changes.list(input.regionId)),
+  /** Where the coordinators and the stores disagree. Takes ten seconds longer if they do. */
+  compare: procedure
+    .input(
+      z.strictObject({ regionId: id.optional(), onlyMap: z.boolean().optional(), withCounts: z.boolean().optional() }),
+    )
+    .query(({ ctx, input }) => readComparison(ctx.reader, input)),
+  /** Returns the present state of all replicas that answer. The topic `live` sends what they do. */
+  watchRegion: procedure
+    .input(z.strictObject({ regionId: id }))
+    .query(({ ctx, input }) => ctx.liveRegions.watch(input.regionId)),
+  /** Oldest first. The topic `history` sends later events. */
+  history: procedure
+    .input(z.strictObject({ regionId: z.int().min(0).optional(), sinceMs: z.number().optional() }))
+    .query(({ ctx, input }) => ctx.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),
+  job: procedure
+    .input(z.strictObject({ jobId: id }))
+    .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client(), input.jobId))),
+  raftLog: procedure
+    .input(z.strictObject({ ...replica, fromIndex: z.int().min(0), limit: z.int().min(1).max(500) }))
+    .query(({ ctx, input }) => readLogPage(ctx.reader, input)),
+  raftLogEntry: procedure
+    .input(z.strictObject({ ...replica, index: z.int().min(1) }))
+    .query(({ ctx, input }) => readLogEntry(ctx.reader, input)),
+  engine: procedure.input(z.strictObject(node)).query(({ ctx, input }) => readEngine(ctx.reader, input.nodeId)),
+  /** Returns the current contents of a store's parts, with one region and its neighbours. */
+  storeContents: procedure
+    .input(z.strictObject({ storeId: id, regionId: id.optional(), traceId: traceId.optional() }))
+    .query(({ ctx, input }) => readStoreContents(ctx.reader, input)),
+  /** The engine calls of a traced request on one node. */
+  tracedCalls: procedure
+    .input(z.strictObject({ ...node, traceId }))
+    .query(({ ctx, input }) => readTracedCalls(ctx.reader, input.nodeId, input.traceId)),
+  flush: procedure.input(z.strictObject(node)).mutation(({ ctx, input }) => flushEngine(ctx.reader, input.nodeId)),
+  compact: procedure
+    .input(z.strictObject({ ...node, columnFamily: z.string().max(64).optional() }))
+    .mutation(({ ctx, input }) => compactEngine(ctx.reader, input.nodeId, input.columnFamily)),
+  locate: procedure
+    .input(z.strictObject({ ...node, key: keyInput }))
+    .query(({ ctx, input }) => readKeyLocation(ctx.reader, input.nodeId, input.key)),
+  /** Locks of transactions in a table, a region, or the whole cluster. */
+  locks: procedure
+    .input(z.strictObject({ tableId: id.optional(), regionId: id.optional(), limit: z.int().min(1).max(1000) }))
+    .query(({ ctx, input: { tableId, regionId, limit } }) =>
+      readSelectedLocks(ctx.reader, { tableId, regionId, limit }),
+    ),
+  /** What `endTransaction` would do, for the user's confirmation. */
+  planEnd: procedure
+    .input(z.strictObject({ key: keyInput }))
+    .query(async ({ ctx, input }) => planEnd(ctx.reader, await keyOfInput(input.key, ctx.reader))),
+  /** Ends the transaction that has locked a key, even if it is alive. Returns whether it had committed. */
+  endTransaction: procedure
+    .input(z.strictObject({ key: keyInput, startTs: z.bigint() }))
+    .mutation(async ({ ctx, input }) =>
+      endTransaction(ctx.reader, await keyOfInput(input.key, ctx.reader), input.startTs),
+    ),
+  /** The store writes the result to its log, so call it only when the user asks for it. */
+  keyVersions: procedure
+    .input(z.strictObject({ key: keyInput }))
+    .query(({ ctx, input }) => readKeyVersions(ctx.reader, input.key)),
+  /**
+   * Samples of the last hour, oldest first: all of the last minute, and one for every ten seconds before. The topics
+   * `metrics` and `fastMetrics` send later ones.
+   */
+  metrics: procedure.query(({ ctx }) => ctx.metrics.history()),
+  /** The load on the keys over time, reduced to the window. No topic sends later ones: ask again. */
+  heatMap: procedure.input(heatWindow).query(({ ctx, input }) => ctx.heat.map(input)),
+  /** The figures of a cell of the heat map. */
+  heatSpot: procedure.input(heatSpot).query(({ ctx, input }) => ctx.heat.spot(input)),
+})

@@ -1,0 +1,27 @@
+import { z } from 'zod'
+import type { UserEngine, WorkbenchSubject } from '../../../database/cluster/engines/user-engine'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { ApiContext } from '../trpc'
+
+// Shared by the procedures for engines and for Rafts.
+
+const MOST_CODE_CHARACTERS = 1_000_000
+
+export const exampleCode = z.strictObject({ code: z.string().max(MOST_CODE_CHARACTERS).optional() })
+export const codeLine = z.strictObject({ line: z.int().min(1) })
+
+/** Shows the file dialog. @returns undefined if the user cancels @throws SandboxError NOT_SUPPORTED_IN_BROWSER */
+export function chooseCodeFile(
+  { chooseEngine }: ApiContext,
+  subject: WorkbenchSubject,
+): Promise<UserEngine | undefined> {
+  if (chooseEngine !== undefined) return chooseEngine(subject)
+  throw new SandboxError('NOT_SUPPORTED_IN_BROWSER', text('engines.noFileDialog', { option: `--test-${subject}` }))
+}
+
+/** Opens an editor. @param file never from a page @throws SandboxError NOT_SUPPORTED_IN_BROWSER */
+export async function openCodeFile({ openCode }: ApiContext, file: string | undefined, line: number): Promise<void> {
+  if (openCode === undefined) throw new SandboxError('NOT_SUPPORTED_IN_BROWSER', text('engines.noEditor'))
+  if (file !== undefined) await openCode(file, line)
+}

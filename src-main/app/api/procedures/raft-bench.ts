@@ -1,0 +1,77 @@
+import { z } from 'zod'
+import { raftChecks } from '../../../tools/own-raft/common/raft-checks'
+import { procedure, router } from '../trpc'
+import { chooseCodeFile, codeLine, exampleCode, openCodeFile } from './own-code'
+
+const raft = z.strictObject({ raftId: z.string().max(64) })
+const startedJob = z.strictObject({ jobId: z.int().min(1) })
+
+const MOST_STEPS = 20_000
+const MOST_RUN_CHARACTERS = 4_000_000
+const LONGEST_SEARCH_MS = 600_000
+
+const step = z
+  .int()
+  .min(0)
+  .max(MOST_STEPS + 1)
+const node = z.string().regex(/^S\d$/)
+const rules = z
+  .strictObject({
+    ignoredChecks: z.array(z.enum(raftChecks)).max(raftChecks.length).readonly().optional(),
+    hasPowerCuts: z.boolean().optional(),
+  })
+  .optional()
+
+const job = z.discriminatedUnion('kind', [
+  z.strictObject({
+    ...{ kind: z.literal('search'), rules },
+    seed: z.int().min(0).max(1e14),
+    timeMs: z.number().min(0).max(LONGEST_SEARCH_MS),
+    mostRuns: z.int().min(1).optional(),
+  }),
+  z.strictObject({
+    ...{ kind: z.literal('replay'), rules },
+    run: z.string().max(MOST_RUN_CHARACTERS),
+    until: step.optional(),
+    without: z.array(step).max(MOST_STEPS).readonly().optional(),
+    add: z.array(z.string().max(100_000)).max(100).readonly().optional(),
+    passTime: z
+      .strictObject({
+        cutLinks: z
+          .array(z.tuple([node, node]).readonly())
+          .max(100)
+          .readonly(),
+        sentFrom: z.int().min(0).optional(),
+      })
+      .optional(),
+  }),
+])
+
+/** As with engines, pages choose a Raft by id, never by path. The topic `raftBench` reports changes. */
+export const raftBenchRouter = router({
+  get: procedure.query(({ ctx }) => ctx.raftBench.view),
+  /** Watches its code from now on. */
+  choose: procedure.input(raft).mutation(({ ctx, input }) => ctx.raftBench.choose(input.raftId)),
+  /** The program shows a file dialog. Nothing happens if the user cancels. */
+  chooseFile: procedure.mutation(async ({ ctx }) => {
+    const chosen = await chooseCodeFile(ctx, 'raft')
+    if (chosen !== undefined) await ctx.raftBench.chooseOwn(chosen)
+  }),
+  /** The text of its source file. Undefined if it has none. */
+  code: procedure.input(raft).query(({ ctx, input }) => ctx.raftBench.readCode(input.raftId)),
+  /** In the desktop window, opens its source file. The page names only the line. */
+  openCode: procedure
+    .input(raft.extend(codeLine.shape))
+    .mutation(({ ctx, input }) => openCodeFile(ctx, ctx.raftBench.codeFileOf(input.raftId), input.line)),
+  /** Only in a browser tab, where the code runs without any rights. Default: the code of the program. */
+  changeExample: procedure.input(exampleCode).mutation(({ ctx, input }) => ctx.raftBench.changeExample(input.code)),
+  /** Returns the id of the job at once. Not in a browser tab, where the page runs the code in a frame. */
+  startJob: procedure
+    .input(raft.extend({ job }))
+    .mutation(({ ctx, input }) => ctx.raftBench.startJob(input.raftId, input.job)),
+  /** Answers when the job ends, or after 200 ms. Call it until the answer has `end`. */
+  followJob: procedure.input(startedJob).mutation(({ ctx, input }) => ctx.raftBench.jobs.follow(input.jobId)),
+  cancelJob: procedure.input(startedJob).mutation(({ ctx, input }) => {
+    ctx.raftBench.jobs.cancel(input.jobId)
+  }),
+})

@@ -1,0 +1,132 @@
+import { z } from 'zod'
+import { rowFileFormats } from '../../../tools/inspection/row-files/common/file-table'
+import { BATCH_ROWS } from '../../../tools/inspection/row-files/common/row-batches'
+import type { EngineWord, TableDescription } from '../../../database/model/rows/table-description'
+import { engineOfWord, MAX_PARTITIONS, storageEngineWords } from '../../../database/model/rows/table-description'
+import { procedure, router } from '../trpc'
+import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes } from './inputs'
+
+/** Longer than any valid name: users may paste anything. */
+const text = z.string().max(8192)
+
+type GivenTable = Omit<TableDescription, 'engine'> & { readonly engine?: EngineWord | undefined }
+
+/** Checks only the types: `checkTable` and the cluster say what is wrong with a field. */
+const description: z.ZodType<TableDescription, GivenTable> = z.strictObject({
+  name: text,
+  schema: text.optional(),
+  columns: z
+    .array(z.strictObject({ name: text, sqlType: text, nullable: z.boolean().optional() }))
+    .max(512)
+    .optional(),
+  keyColumns: z.array(text).max(512).optional(),
+  partitions: z.union([z.number(), z.strictObject({ boundaries: z.array(keyBytes).max(MAX_PARTITIONS) })]).optional(),
+  replicas: z.number().optional(),
+  engine: z.enum(storageEngineWords).transform(engineOfWord).optional(),
+  storeId: id.optional(),
+  namespace: z.enum(['r', 'w', 'x']).optional(),
+})
+const table = z.strictObject({ tableId: id })
+
+export const tablesRouter = router({
+  tree: procedure.query(({ ctx }) => ctx.tables.tree()),
+  /** Whether `tree` has all tables of DingoDB's SQL layer. */
+  completeness: procedure.query(({ ctx }) => ctx.tables.completeness()),
+  detail: procedure.input(table).query(({ ctx, input }) => ctx.tables.detail(input.tableId)),
+  preview: procedure.input(description).query(({ ctx, input }) => ctx.tables.preview(input)),
+  /** The topic `tableJob` reports progress. */
+  create: procedure.input(description).mutation(({ ctx, input }) => ctx.tables.create(input)),
+  /** Works like `create`, but pauses at each stage of the job's trace. */
+  createInSteps: procedure.input(description).mutation(({ ctx, input }) => ctx.tables.create(input, 'each')),
+  dropPreview: procedure.input(table).query(({ ctx, input }) => ctx.tables.dropPreview(input.tableId)),
+  /** The topic `tableJob` reports progress. */
+  drop: procedure.input(table).mutation(({ ctx, input }) => ctx.tables.drop(input.tableId)),
+  /** Works like `drop`, but pauses at each stage of the job's trace. */
+  dropInSteps: procedure.input(table).mutation(({ ctx, input }) => ctx.tables.drop(input.tableId, 'each')),
+  jobs: procedure.query(({ ctx }) => ctx.tables.jobs()),
+  giveUp: procedure
+    .input(z.strictObject({ jobId: z.string().max(64) }))
+    .mutation(({ ctx, input }) => ctx.tables.giveUp(input.jobId)),
+})
+
+/** In bytes; the limit of a request in the protocol. */
+const LARGEST_VALUE = 8 * 1024 * 1024
+const value = bytesUpTo(LARGEST_VALUE)
+/** Clusters can have larger ones than a request can write. */
+const presentValue = bytesUpTo(8 * LARGEST_VALUE)
+
+export const keyspaceRouter = router({
+  /** At most 500 regions, of all or of one table. */
+  line: procedure
+    .input(z.strictObject({ tableId: id.optional(), regionId: id.optional(), from: keyBytes.optional() }))
+    .query(({ ctx, input }) => ctx.keyspace.line(input)),
+  resolve: procedure
+    .input(z.strictObject({ key: keyInput }))
+    .query(({ ctx, input }) => ctx.keyspace.resolve(input.key)),
+  /** The store's prefixes for keys of a table that begin with `text`, or whose first key column does. */
+  prefixes: procedure
+    .input(z.strictObject({ tableId: id, text: typedBytes }))
+    .query(({ ctx, input }) => ctx.keyspace.prefixes(input.tableId, input.text)),
+  /** Without `tableIds`, it searches all tables. */
+  find: procedure
+    .input(z.strictObject({ tableIds: z.array(id).max(1000).optional(), text: typedBytes }))
+    .query(({ ctx, input }) => ctx.keyspace.find(input.tableIds, input.text)),
+  page: procedure
+    .input(
+      z.strictObject({ from: keyBytes, rangeStart: keyBytes, rangeEnd: keyBytes, limit: z.int().min(1).max(1000) }),
+    )
+    .query(({ ctx, input }) => ctx.keyspace.page(input)),
+  value: procedure.input(z.strictObject({ key: keyInput })).query(({ ctx, input }) => ctx.keyspace.value(input.key)),
+  /** The pair for a row of a table with columns, to write it with `compareAndSet`. */
+  encodeRow: procedure
+    .input(
+      z.strictObject({
+        tableId: id,
+        cells: changedValues,
+        replaced: z.strictObject({ key: keyBytes, value: presentValue }).optional(),
+      }),
+    )
+    .query(({ ctx, input }) => ctx.keyspace.encodeRow(input.tableId, input.cells, input.replaced)),
+  /** The columns of a pair that are not in its key, as text. */
+  rowText: procedure
+    .input(z.strictObject({ key: keyBytes, value }))
+    .query(({ ctx, input }) => ctx.keyspace.rowText(input)),
+  /** The next part of a file with all rows of a table. */
+  exportRows: procedure
+    .input(z.strictObject({ tableId: id, format: z.enum(rowFileFormats), from: keyBytes.optional() }))
+    .query(({ ctx, input }) => ctx.keyspace.exportRows(input.tableId, input.format, input.from)),
+  /** Writes rows of a file, or with `isDry` only checks them. Returns the rows that cannot be written. */
+  importRows: procedure
+    .input(
+      z.strictObject({
+        tableId: id,
+        rows: z.array(z.strictObject({ line: z.int().min(1), cells: rowValues })).max(BATCH_ROWS),
+        replaces: z.boolean(),
+        isDry: z.boolean(),
+      }),
+    )
+    .mutation(({ ctx, input: { tableId, rows, ...options } }) => ctx.keyspace.importRows(tableId, rows, options)),
+  put: procedure
+    .input(z.strictObject({ key: keyInput, value, timeToLiveMs: z.int().min(1).optional() }))
+    .mutation(({ ctx, input }) => ctx.keyspace.put(input.key, input.value, input.timeToLiveMs)),
+  expiry: procedure.input(z.strictObject({ key: keyInput })).query(({ ctx, input }) => ctx.keyspace.expiry(input.key)),
+  delete: procedure
+    .input(z.strictObject({ key: keyInput }))
+    .mutation(({ ctx, input }) => ctx.keyspace.delete(input.key)),
+  restore: procedure
+    .input(z.strictObject({ key: keyInput, deletedAt: z.bigint() }))
+    .mutation(({ ctx, input }) => ctx.keyspace.restore(input.key, input.deletedAt)),
+  compareAndSet: procedure
+    .input(
+      z.strictObject({
+        key: keyInput,
+        expected: presentValue.optional(),
+        value,
+        timeToLiveMs: z.int().min(1).nullable().optional(),
+        expiresAtMs: z.int().min(1).optional(),
+      }),
+    )
+    .mutation(({ ctx, input: { key, expected, value: next, ...expiry } }) =>
+      ctx.keyspace.compareAndSet(key, expected, next, expiry),
+    ),
+})

@@ -1,0 +1,141 @@
+import { z } from 'zod'
+import { LARGEST_AMOUNT } from '../../../tools/stepping/common/amount'
+import { MAX_PARTITIONS } from '../../../database/model/rows/table-description'
+import { conditionProblem } from '../../../database/tracing/condition'
+import type { Breakpoint, KeyScope } from '../../../database/tracing/breakpoint'
+import { stepKinds, stopModes } from '../../../database/tracing/breakpoint'
+import { operationNames, stageNames } from '../../../database/tracing/common/stages'
+import { traceForPage, wholeStageForPage } from '../stage-shape'
+import { procedure, router } from '../trpc'
+import { id, keyBytes, traceId } from './inputs'
+
+/** Enough for the protocol's largest value in base64. */
+const LONGEST_REQUEST = 12 * 1024 * 1024
+const LONGEST_DELAY_MS = 600_000
+
+/** Such as `20001.17`. */
+const stageId = z.string().regex(/^\d{1,12}\.\d{1,15}$/)
+const breakpointId = z.string().max(64)
+const pause = z.strictObject({ pauseId: stageId })
+const operation = z.enum(operationNames)
+
+const keyScope = z.strictObject({
+  prefixes: z.array(keyBytes).min(1).max(MAX_PARTITIONS).readonly(),
+  table: z.strictObject({ tableId: id, name: z.string().max(256), prefix: keyBytes }).optional(),
+})
+const keysOf = (scope: z.infer<typeof keyScope> | undefined): KeyScope | undefined =>
+  scope && { prefixes: scope.prefixes, table: scope.table }
+
+const breakpointFields = {
+  isEnabled: z.boolean(),
+  stage: z.enum(stageNames).optional(),
+  nodeId: z.int().min(0).optional(),
+  regionId: id.optional(),
+  operation: operation.optional(),
+  keys: keyScope.optional(),
+  messageType: z.string().max(64).optional(),
+  condition: z.string().max(1024),
+  hitCount: z.int().min(1),
+}
+const newBreakpoint = z.strictObject(breakpointFields)
+
+const breakpointOf = (fields: z.infer<typeof newBreakpoint>): Omit<Breakpoint, 'breakpointId'> => ({
+  isEnabled: fields.isEnabled,
+  stage: fields.stage,
+  nodeId: fields.nodeId,
+  regionId: fields.regionId,
+  operation: fields.operation,
+  keys: keysOf(fields.keys),
+  messageType: fields.messageType,
+  condition: fields.condition,
+  hitCount: fields.hitCount,
+})
+
+const action = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.enum(['deliver', 'drop', 'duplicate']) }),
+  z.strictObject({ kind: z.literal('delay'), delayMs: z.int().min(0).max(LONGEST_DELAY_MS) }),
+])
+
+const rule = z.strictObject({
+  oneIn: z.int().min(0),
+  regionId: id.optional(),
+  keys: keyScope.optional(),
+  operation: operation.optional(),
+})
+
+/** The topics `tracing` and `traceStages` report changes. */
+export const tracingRouter = router({
+  state: procedure.query(({ ctx }) => ctx.stepping.running().controller.state),
+  /** Data is cut to 4 KiB; `stage` returns more. */
+  trace: procedure
+    .input(z.strictObject({ traceId }))
+    .query(({ ctx, input }) => traceForPage(ctx.stepping.running().controller.trace(input.traceId))),
+  /** One stage with its data whole, as far as it is kept (64 KiB each). */
+  stage: procedure
+    .input(z.strictObject({ traceId, stageId }))
+    .query(({ ctx, input }) =>
+      wholeStageForPage(ctx.stepping.running().controller.stage(input.traceId, input.stageId)),
+    ),
+  /** Starts a traced request. Its progress arrives as events. */
+  run: procedure
+    .input(
+      z.strictObject({
+        operation,
+        json: z.string().max(LONGEST_REQUEST),
+        expiresAtMs: z.int().min(1).optional(),
+        step: z.union([z.boolean(), z.literal('each')]),
+      }),
+    )
+    .mutation(({ ctx, input: { step, ...request } }) => ctx.stepping.running().run(request, { step })),
+  /** Moves an amount between two rows in one transaction, which pauses at each stage. */
+  transfer: procedure
+    .input(z.strictObject({ amount: z.int().min(1).max(LARGEST_AMOUNT), from: keyBytes, to: keyBytes }))
+    .mutation(({ ctx, input }) => ctx.stepping.running().transfer(input)),
+  setMode: procedure
+    .input(z.strictObject({ mode: z.enum(stopModes) }))
+    .mutation(({ ctx, input }) => ctx.stepping.running().controller.setMode(input.mode)),
+  setRule: procedure
+    .input(rule)
+    .mutation(({ ctx, input: { oneIn, regionId, keys, operation: of } }) =>
+      ctx.stepping.running().controller.setRule({ oneIn, regionId, keys: keysOf(keys), operation: of }),
+    ),
+  /** Returns the error; undefined if the condition is valid. */
+  checkCondition: procedure
+    .input(z.strictObject({ condition: breakpointFields.condition }))
+    .query(({ input }) => conditionProblem(input.condition)),
+  addBreakpoint: procedure
+    .input(newBreakpoint)
+    .mutation(({ ctx, input }) => ctx.stepping.running().controller.addBreakpoint(breakpointOf(input))),
+  changeBreakpoint: procedure
+    .input(z.strictObject({ breakpointId, ...breakpointFields }))
+    .mutation(({ ctx, input: { breakpointId: which, ...fields } }) =>
+      ctx.stepping.running().controller.changeBreakpoint({ breakpointId: which, ...breakpointOf(fields) }),
+    ),
+  removeBreakpoint: procedure
+    .input(z.strictObject({ breakpointId }))
+    .mutation(({ ctx, input }) => ctx.stepping.running().controller.removeBreakpoint(input.breakpointId)),
+  step: procedure
+    .input(pause.extend({ kind: z.enum(stepKinds) }))
+    .mutation(({ ctx, input }) => ctx.stepping.running().controller.step(input.pauseId, input.kind)),
+  /** Advances a request that pauses at each stage by one step. `keptIds` stay paused. With `inside`, stages on a store are steps, too. */
+  advance: procedure
+    .input(
+      z.strictObject({
+        traceId,
+        keptIds: z.array(stageId).max(100),
+        regionId: id.optional(),
+        inside: z.strictObject({ storeId: z.number().optional() }).optional(),
+      }),
+    )
+    .mutation(({ ctx, input }) =>
+      ctx.stepping.running().controller.advance(input.traceId, input.keptIds, input.regionId, input.inside),
+    ),
+  release: procedure
+    .input(pause.extend({ action }))
+    .mutation(({ ctx, input }) => ctx.stepping.running().controller.release(input.pauseId, input.action)),
+  pause: procedure.mutation(({ ctx }) => ctx.stepping.running().controller.pause()),
+  continueAll: procedure.mutation(({ ctx }) => ctx.stepping.running().controller.continueAll()),
+  export: procedure
+    .input(z.strictObject({ traceId, format: z.enum(['otlp', 'mermaid']) }))
+    .query(({ ctx, input }) => ctx.stepping.running().controller.export(input.traceId, input.format)),
+})

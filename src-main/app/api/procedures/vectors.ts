@@ -1,0 +1,79 @@
+import { z } from 'zod'
+import type { ScalarTypeName } from '../../../database/model/vector-index'
+import { isScalarTypeName, MAX_VECTOR_DIMENSION } from '../../../database/model/vector-index'
+import { MOST_SIMILAR } from '../../../database/model/vector-row'
+import { WATCH_LIMITS } from '../../../database/model/watched-search'
+import { MEBIBYTE } from '../../../base/budget'
+import { MAX_PARTITIONS, MAX_REPLICAS } from '../../../database/model/rows/table-description'
+import { VECTOR_ID_END } from '../../../database/model/keys/vector-key'
+import { procedure, router } from '../trpc'
+import { bytesUpTo, id, scalar } from './inputs'
+
+const vectorId = z
+  .bigint()
+  .min(1n)
+  .max(VECTOR_ID_END - 1n)
+const values = z.array(z.number()).max(MAX_VECTOR_DIMENSION)
+const name = z.string().max(8192)
+const bytes = bytesUpTo(32 * MEBIBYTE)
+const ofRow = z.strictObject({ tableId: id, id: vectorId })
+const item = z.union([scalar, z.nan(), z.literal([Infinity, -Infinity])])
+const put = ofRow.extend({
+  values,
+  scalars: z.record(name, z.union([item, z.array(item).max(100_000)])),
+  // These three apply only if the row does not exist, as when a deletion is undone.
+  scalarTypes: z.record(name, z.custom<ScalarTypeName>(isScalarTypeName)).optional(),
+  expiresAtMs: z.int().min(1).optional(),
+  tableData: z.strictObject({ tableKey: bytes, tableValue: bytes }).optional(),
+  replaces: z.boolean(),
+})
+const search = z.strictObject({
+  tableId: id,
+  like: z.union([z.strictObject({ id: vectorId }), z.strictObject({ name }), z.strictObject({ values })]),
+  count: z.int().min(1).max(MOST_SIMILAR),
+})
+const newTable = z.strictObject({
+  name,
+  schema: name.optional(),
+  replicas: z.int().min(1).max(MAX_REPLICAS).optional(),
+  boundaries: z
+    .array(vectorId)
+    .max(MAX_PARTITIONS - 1)
+    .optional(),
+  dimension: z.int().min(1).max(MAX_VECTOR_DIMENSION),
+  metric: z.enum(['l2', 'inner-product', 'cosine']),
+  type: z.enum(['hnsw', 'flat']),
+})
+
+export const vectorsRouter = router({
+  /** The topic `tableJob` reports progress. `tables.drop` drops it. */
+  create: procedure.input(newTable).mutation(({ ctx, input }) => ctx.tables.createVectors(input)),
+  /** Works like `create`, but pauses at each stage of the job's trace. */
+  createInSteps: procedure.input(newTable).mutation(({ ctx, input }) => ctx.tables.createVectors(input, 'each')),
+  /** Creates the example `colours` unless it exists. Returns its id when it has all its rows. */
+  createColours: procedure.mutation(({ ctx }) => ctx.vectors.createColours()),
+  page: procedure
+    .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
+    .query(({ ctx, input }) => ctx.vectors.page(input.tableId, input.from, input.limit)),
+  /** The user accepts that reading the table's scalar values can crash a DingoDB node; see `lacksScalars`. */
+  allowScalars: procedure
+    .input(z.strictObject({ tableId: id }))
+    .mutation(({ ctx, input }) => ctx.vectors.allowScalars(input.tableId)),
+  row: procedure.input(ofRow).query(({ ctx, input }) => ctx.vectors.row(input.tableId, input.id)),
+  search: procedure.input(search).query(({ ctx, input }) => ctx.vectors.search(input.tableId, input.like, input.count)),
+  /** A search with the steps of one region's index. For a remote cluster, they are those of a copy, which `efSearch` applies to. */
+  watch: procedure
+    .input(search.extend({ efSearch: z.int().min(1).max(WATCH_LIMITS.efSearch).optional(), regionId: id.optional() }))
+    .query(({ ctx, input: { tableId, like, ...wanted } }) => ctx.vectors.watch(tableId, like, wanted)),
+  put: procedure
+    .input(put)
+    .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.vectors.put(tableId, row, replaces)),
+  /** As `put`, but traced and paused at each stage. Returns the trace id at once. */
+  watchPut: procedure.input(put).mutation(async ({ ctx, input: { tableId, replaces, ...wanted } }) => {
+    const stepping = ctx.stepping.running()
+    const { table, row } = await ctx.vectors.checkPut(tableId, wanted, replaces)
+    return stepping.putVector(table, row)
+  }),
+  /** Returns the row that was deleted. */
+  delete: procedure.input(ofRow).mutation(({ ctx, input }) => ctx.vectors.delete(input.tableId, input.id)),
+})

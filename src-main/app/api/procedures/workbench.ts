@@ -1,0 +1,87 @@
+import { z } from 'zod'
+import { fileSystems } from '../../../base/env/common/file-systems'
+import { isWorkspaceName } from '../../../database/cluster/common/workspace-name'
+import { procedure, router } from '../trpc'
+import { id } from './inputs'
+import { chooseCodeFile, codeLine, exampleCode, openCodeFile } from './own-code'
+
+const engine = z.strictObject({ engineId: z.string().max(64) })
+
+const speedChoice = z.strictObject({
+  engineId: z.string().max(64).optional(),
+  dataBytes: z.int().min(1e6).max(1e11),
+  clients: z.int().min(1).max(1_000),
+})
+
+const finding = z.strictObject({
+  run: z.string().max(64),
+  /** The index of the finding. */
+  finding: z.int().min(0),
+})
+
+/**
+ * Pages choose engines by id, never by path: an engine runs with the user's rights. The topic `workbench` reports changes.
+ */
+export const workbenchRouter = router({
+  get: procedure.query(({ ctx }) => ctx.workbench.view),
+  /** Tests the engine now, and whenever its code changes. */
+  choose: procedure.input(engine).mutation(({ ctx, input }) => ctx.workbench.choose(input.engineId)),
+  /** Tests the engine again, with the power losses of this file system. */
+  chooseFileSystem: procedure
+    .input(z.strictObject({ fileSystem: z.enum(fileSystems) }))
+    .mutation(({ ctx, input }) => ctx.workbench.chooseFileSystem(input.fileSystem)),
+  /** The program shows a file dialog, and tests the chosen engine. Nothing happens if the user cancels. */
+  chooseFile: procedure.mutation(async ({ ctx }) => {
+    const chosen = await chooseCodeFile(ctx, 'engine')
+    if (chosen !== undefined) await ctx.workbench.chooseOwn(chosen)
+  }),
+  /** In the desktop window, opens the module that is tested. The page names only the line. */
+  openCode: procedure
+    .input(codeLine)
+    .mutation(({ ctx, input }) => openCodeFile(ctx, ctx.workbench.codeFile, input.line)),
+  exampleCode: procedure.query(({ ctx }) => ctx.workbench.readExample()),
+  /** Only in a browser tab, where the code runs without any rights. Default: the code of the program. */
+  changeExample: procedure.input(exampleCode).mutation(({ ctx, input }) => ctx.workbench.changeExample(input.code)),
+  testAgain: procedure.mutation(({ ctx }) => {
+    ctx.workbench.testAgain()
+  }),
+  /** Measures the engine beside others; interrupts its tests. */
+  compareSpeed: procedure.input(speedChoice).mutation(({ ctx, input }) => {
+    ctx.workbench.compareSpeed(input)
+  }),
+  /** Repeats the operations of a defect. Returns the answers, and the files after each operation. */
+  replay: procedure.input(finding).mutation(({ ctx, input }) => ctx.workbench.replay(input.run, input.finding)),
+  /** Runs the operations of the opened file. Call it only after a click of the user: the file may come from a stranger. */
+  runFile: procedure.input(engine).mutation(({ ctx, input }) => ctx.workbench.runFile(input.engineId)),
+  stopFile: procedure.mutation(({ ctx }) => {
+    ctx.workbench.stopFile()
+  }),
+  /** Of the calls of a node's engine; undefined before the first one. The topic `callRecording` reports changes. */
+  recording: procedure.query(({ ctx }) => ctx.callRecorder.view),
+  /** Replaces the last recording. */
+  recordCalls: procedure.input(z.strictObject({ nodeId: id })).mutation(({ ctx, input }) => {
+    ctx.callRecorder.start(input.nodeId)
+  }),
+  stopRecording: procedure.mutation(({ ctx }) => {
+    ctx.callRecorder.stop()
+  }),
+  /** The last recording, as a file to download. */
+  recordingFile: procedure.query(({ ctx }) => ctx.callRecorder.file()),
+  /** Runs the recorded calls on the engine that is tested. */
+  replayRecording: procedure.mutation(({ ctx }) => {
+    ctx.callRecorder.replay()
+  }),
+  /** Closes the open cluster, and creates one on this engine. */
+  startCluster: procedure.input(engine).mutation(async ({ ctx, input }) => {
+    const spec = ctx.workbench.specOf(input.engineId)
+    const title = ctx.workbench.view.engines.find(({ engineId }) => engineId === input.engineId)?.title ?? ''
+    const name = title.replace(/\.\w+$/, '')
+    await ctx.session.close()
+    await ctx.session.open({
+      where: { kind: 'new', name: isWorkspaceName(name) ? name : undefined },
+      topology: undefined,
+      engine: spec,
+      exampleTable: true,
+    })
+  }),
+})

@@ -1,0 +1,82 @@
+import { createApi } from '../api/api'
+import { RealClock, SeededRandom } from '../../base/env'
+import { FreezableClock } from '../../base/env/time/freezable-clock'
+import { SimulatedDisk } from '../../base/env/simulated'
+import { openSandbox } from '../session/open-sandbox'
+import { openAtStart, readStartOptions } from '../session/start-options'
+import type { CarriedRequest, ResponseHead, RestMessage } from './messages'
+import type { BrowserStorage } from './open-browser-disk'
+import { openBrowserDisk } from './open-browser-disk'
+import { thisTab } from './this-tab'
+
+const HOME = '/home'
+
+const apiOf = (sandbox: Awaited<ReturnType<typeof openSandbox>>) =>
+  createApi({
+    sandbox,
+    // The file server has them.
+    assets: () => Promise.resolve(undefined),
+    // eslint-disable-next-line no-console -- a tab has no other log
+    report: (error, where) => console.error(`${where}:`, error),
+  })
+
+/** Opens the last cluster. @returns a handler for the page's requests */
+export async function serveCluster(): Promise<(request: CarriedRequest) => void> {
+  const kept = await openBrowserDisk(navigator.storage as unknown as BrowserStorage, new RealClock())
+  const sandbox = await openSandbox(thisTab(kept), { userDataDirectory: HOME })
+  if (kept.notKept !== undefined) sandbox.session.warn(kept.notKept)
+  const api = apiOf(sandbox)
+  const surroundings = { environment: {}, workingDirectory: HOME, userDataDirectory: HOME }
+  const started =
+    kept.notKept === undefined
+      ? openAtStart(sandbox, readStartOptions({}), surroundings, new AbortController().signal)
+      : sandbox.session.open({
+          where: { kind: 'ephemeral' },
+          topology: undefined,
+          engine: undefined,
+          exampleTable: true,
+        })
+  // The page shows errors.
+  started.catch(() => undefined)
+  return (request) => void answer(api.handle, request)
+}
+
+/** Never touches the browser's storage. @returns a handler for an embedded page's messages */
+export async function serveTemporary(): Promise<(message: CarriedRequest | RestMessage) => void> {
+  const clock = new FreezableClock(new RealClock())
+  // Only simulated faults are random.
+  const disk = new SimulatedDisk({ random: new SeededRandom(0) })
+  const api = apiOf(await openSandbox(thisTab({ disk, notKept: undefined }, clock), { userDataDirectory: HOME }))
+  return (message) => {
+    if (!('isResting' in message)) void answer(api.handle, message)
+    else if (message.isResting) clock.freeze()
+    else clock.thaw()
+  }
+}
+
+async function answer(
+  handle: (request: Request) => Promise<Response>,
+  { url, method, headers, body, port }: CarriedRequest,
+): Promise<void> {
+  const cancelled = new AbortController()
+  port.onmessage = () => cancelled.abort()
+  const request = new Request(url, {
+    ...{ method, headers, signal: cancelled.signal },
+    ...(body !== undefined && { body }),
+  })
+  const response = await handle(request)
+  const head: ResponseHead = { status: response.status, headers: Object.fromEntries(response.headers) }
+  port.postMessage(head)
+  const reader = response.body?.getReader()
+  try {
+    for (;;) {
+      const { done, value } = (await reader?.read()) ?? { done: true }
+      if (done) break
+      port.postMessage(value)
+    }
+  } catch {
+    // The page has cancelled it.
+  }
+  port.postMessage(null)
+  port.close()
+}

@@ -1,0 +1,100 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, sep } from 'node:path'
+import { typescriptLanguage } from '@codemirror/lang-javascript'
+import { highlightCode, tagHighlighter, tags } from '@lezer/highlight'
+import type { Plugin } from 'vite'
+import type { CodeToken, StageCode, StageCodes } from './common/stage-code'
+
+type SyntaxTree = ReturnType<typeof typescriptLanguage.parser.parse>
+type SyntaxNode = SyntaxTree['topNode']
+
+const MODULE = 'virtual:stage-code'
+/** A marker ends a line of code, so a comment that only mentions one does not count. */
+const MARKER = / \/\/ @stage ([\w.: -]+)$/
+
+const highlighter = tagHighlighter([
+  { tag: tags.keyword, class: 'keyword' },
+  { tag: tags.comment, class: 'comment' },
+])
+
+/** Provides the module `virtual:stage-code`, whose default export has the marked code. @param root the folder of the repository */
+export const stageCodeModule = (root: string): Plugin => ({
+  name: 'stage-code',
+  resolveId: (id) => (id === MODULE ? `\0${MODULE}` : undefined),
+  load(id) {
+    if (id !== `\0${MODULE}`) return undefined
+    const codes = collectStageCode(root)
+    for (const { file } of Object.values(codes)) this.addWatchFile(join(root, file))
+    return `export default ${JSON.stringify(codes)}`
+  },
+})
+
+/** Finds the marked lines in `src-main`. It throws if two lines have the same marker. */
+export function collectStageCode(root: string): StageCodes {
+  const codes: Record<string, StageCode> = {}
+  for (const path of readdirSync(join(root, 'src-main'), { recursive: true, encoding: 'utf8' })) {
+    if (!path.endsWith('.ts') || path.endsWith('.d.ts')) continue
+    const file = `src-main/${path.replaceAll(sep, '/')}`
+    for (const [marker, code] of markedCode(file, readFileSync(join(root, file), 'utf8'))) {
+      const other = codes[marker]
+      if (other !== undefined) throw new Error(`Both ${other.file} and ${file} have the marker ${marker}. Remove one.`)
+      codes[marker] = code
+    }
+  }
+  return codes
+}
+
+/** Returns each marker of a file with its function. */
+export function markedCode(file: string, written: string): ReadonlyArray<readonly [marker: string, code: StageCode]> {
+  if (!written.includes(' // @stage ')) return []
+  const marked = written.split(/\r?\n/)
+  const plain = marked.map((line) => line.replace(MARKER, ''))
+  const source = plain.join('\n')
+  const tree = typescriptLanguage.parser.parse(source)
+  const lines = highlightedLines(source, tree)
+  const lineAt = (offset: number) => source.slice(0, offset).split('\n').length
+  return marked.flatMap((text, index) => {
+    const markers = MARKER.exec(text)?.[1]?.split(' ') ?? []
+    if (markers.length === 0) return []
+    const endOfLine = plain.slice(0, index + 1).join('\n').length
+    const declaration = declarationAround(tree.resolveInner(endOfLine, -1))
+    const first = lineAt(withDocstring(declaration).from)
+    const code = {
+      file,
+      name: nameOf(declaration, source),
+      first,
+      line: index + 1,
+      lines: lines.slice(first - 1, lineAt(declaration.to)),
+    }
+    return markers.map((marker) => [marker, code] as const)
+  })
+}
+
+function highlightedLines(source: string, tree: SyntaxTree): CodeToken[][] {
+  const lines: CodeToken[][] = [[]]
+  const addText = (text: string, kind: string) =>
+    lines.at(-1)?.push(kind === 'keyword' || kind === 'comment' ? [text, kind] : [text])
+  highlightCode(source, tree, highlighter, addText, () => lines.push([]))
+  return lines
+}
+
+/** Finds the enclosing class member, or else the top-level declaration. A callback alone would not explain itself. */
+function declarationAround(node: SyntaxNode): SyntaxNode {
+  const { parent } = node
+  return parent === null || parent.name === 'ClassBody' || parent.name === 'Script' ? node : declarationAround(parent)
+}
+
+const withDocstring = (node: SyntaxNode): SyntaxNode =>
+  node.prevSibling?.name === 'BlockComment' ? node.prevSibling : node
+
+/** Returns a name such as `Storage.engineOf` or `planSplit`. */
+function nameOf(node: SyntaxNode, source: string): string {
+  const declared = node.name === 'ExportDeclaration' ? (node.lastChild ?? node) : node
+  const name =
+    declared.getChild('VariableDefinition') ??
+    declared.getChild('PropertyDefinition') ??
+    declared.getChild('PrivatePropertyDefinition')
+  const own = name === null ? '' : source.slice(name.from, name.to)
+  const ownClass = node.parent?.name === 'ClassBody' ? node.parent.parent : null
+  return ownClass === null ? own : `${nameOf(ownClass, source)}.${own}`
+}

@@ -1,0 +1,19 @@
+/** A piece of a line of code, with its colour. */
+export type CodeToken = readonly [text: string, kind?: 'keyword' | 'comment']
+
+/** The function that does the work of a stage. */
+export interface StageCode {
+  /** The path in the repository, such as `src-main/database/store/storage.ts`. */
+  readonly file: string
+  /** The name of the function, after that of its class. */
+  readonly name: string
+  /** The number of the first of `lines` in the file, from 1. */
+  readonly first: number
+  /** The lines of the function and of its docstring, without markers. */
+  readonly lines: ReadonlyArray<readonly CodeToken[]>
+  /** The number of the marked line in the file, from 1. */
+  readonly line: number
+}
+
+/** The code for each word after `// @stage` in the sources: a stage, or `STAGE:CASE`. See docs/stepping.md. */
+export type StageCodes = Readonly<Record<string, StageCode>>

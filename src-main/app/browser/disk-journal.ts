@@ -1,0 +1,142 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import type { Clock } from '../../base/env'
+import type { DiskKeeper, NameChange, StoredFile, StoredTree } from '../../base/env/simulated'
+import type { DiskChangeSchema } from '../../database/rpc/generated/sandbox/disk_journal_pb'
+import { DiskChangesSchema } from '../../database/rpc/generated/sandbox/disk_journal_pb'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { ChangeReader, ChangeWriter } from './disk-changes'
+import type { SyncFile } from './journal-file'
+import { JournalFile } from './journal-file'
+
+/** A power loss costs the changes since the last flush. */
+const FLUSH_PERIOD_MS = 2000
+/**
+ * In a private window, each write goes through another process. After 20 slow writes in a row, one write stores the
+ * changes of all syncs in 50 ms.
+ */
+const MOST_SLOW_WRITES = 20
+const SLOW_WRITE_MS = 0.3
+const COLLECTION_MS = 50
+/** A new journal begins when the old one is longer than this, and than four times the files in it. */
+const LEAST_REPLACED_BYTES = 16 * 1024 * 1024
+const GREATEST_RATIO = 4
+
+type Changes = Array<MessageInitShape<typeof DiskChangeSchema>>
+
+/**
+ * Keeps a memory disk in a journal of its changes. Each start, and each journal that has become too long, begins a new
+ * journal with the current files in the other of two files. So there is a complete journal at any time.
+ */
+export class DiskJournal implements DiskKeeper {
+  readonly tree: StoredTree
+  readonly #clock: Clock
+  readonly #leastReplacedBytes: number
+  #journal: JournalFile
+  #spare: JournalFile
+  #writer: ChangeWriter
+  #pending: Changes = []
+  #slowWrites = 0
+  #isCollecting = false
+  #longBytes = 0
+
+  /**
+   * @param options `leastReplacedBytes`: shorter journals are replaced only at a start; default 16 MiB
+   * @throws SandboxError BROWSER_DATA_UNREADABLE, DISK_FULL, DISK_IO. The stored data remains.
+   */
+  constructor(files: readonly SyncFile[], clock: Clock, options: { readonly leastReplacedBytes?: number } = {}) {
+    this.#clock = clock
+    this.#leastReplacedBytes = options.leastReplacedBytes ?? LEAST_REPLACED_BYTES
+    const journals = files.map((file) => new JournalFile(file))
+    journals.sort((one, other) => other.generation - one.generation || other.size - one.size)
+    ;[this.#journal, this.#spare] = journals as [JournalFile, JournalFile]
+    const reader = new ChangeReader()
+    this.#journal.replay((payload) => {
+      for (const change of fromBinary(DiskChangesSchema, payload).changes) reader.apply(change)
+    })
+    this.tree = reader.tree
+    this.#writer = new ChangeWriter(this.tree.root)
+    this.#beginJournal()
+    clock.setRepeatingTimer(FLUSH_PERIOD_MS, () => {
+      inBackground(() => {
+        this.#flush()
+      })
+    })
+  }
+
+  onNames(changes: readonly NameChange[]): void {
+    for (const change of changes) this.#pending.push(this.#writer.name(change))
+  }
+
+  onWrite(file: StoredFile, position: number, bytes: Uint8Array): void {
+    if (this.#writer.knows(file)) this.#pending.push(this.#writer.write(file, position, bytes))
+  }
+
+  onTruncate(file: StoredFile, size: number): void {
+    if (this.#writer.knows(file)) this.#pending.push(this.#writer.truncation(file, size))
+  }
+
+  save(): void {
+    if (!this.#isCollecting) this.#write()
+  }
+
+  #write(): void {
+    if (this.#pending.length === 0) return
+    const startMs = this.#clock.monotonicMs()
+    append(this.#journal, this.#pending)
+    this.#pending = []
+    const isSlow = this.#clock.monotonicMs() - startMs >= SLOW_WRITE_MS
+    this.#slowWrites = isSlow ? this.#slowWrites + 1 : 0
+    if (this.#slowWrites < MOST_SLOW_WRITES || this.#isCollecting) return
+    this.#isCollecting = true
+    this.#clock.setTimer(COLLECTION_MS, () => {
+      this.#isCollecting = false
+      inBackground(() => {
+        this.#write()
+      })
+    })
+  }
+
+  #flush(): void {
+    this.#write()
+    if (!this.#journal.isFlushed) this.#journal.flush()
+    if (this.#journal.size < this.#longBytes) return
+    // If this fails, it does not happen again every two seconds.
+    this.#longBytes *= 2
+    this.#beginJournal()
+  }
+
+  /** With all current files, in the spare file. */
+  #beginJournal(): void {
+    const [older, newer] = [this.#journal, this.#spare]
+    const writer = new ChangeWriter(this.tree.root)
+    newer.clear()
+    try {
+      append(newer, [...writer.content(this.tree.root)])
+      newer.flush(older.generation + 1)
+    } catch (thrown) {
+      newer.clear()
+      throw thrown
+    }
+    this.#journal = newer
+    this.#spare = older
+    this.#writer = writer
+    this.#longBytes = Math.max(this.#leastReplacedBytes, GREATEST_RATIO * newer.size)
+    // Also protects the header, before the older journal is deleted.
+    newer.flush()
+    older.clear()
+  }
+}
+
+function append(journal: JournalFile, changes: Changes): void {
+  if (changes.length > 0) journal.append(toBinary(DiskChangesSchema, create(DiskChangesSchema, { changes })))
+}
+
+/** After an error, the journal still has all data. If it cannot grow, the next sync reports that. */
+function inBackground(action: () => void): void {
+  try {
+    action()
+  } catch (thrown) {
+    if (!SandboxError.is(thrown)) throw thrown
+  }
+}

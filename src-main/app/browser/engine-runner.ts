@@ -1,0 +1,68 @@
+import type { Clock, Disk } from '../../base/env'
+import type { AttemptOptions, JobProcess } from '../../tools/workbench/process/attempt-job'
+import { attemptJob, observedBy, resultOf } from '../../tools/workbench/process/attempt-job'
+import type { EngineJob } from '../../tools/workbench/process/engine-job'
+import type { EngineRunner, EngineWork as Work } from '../../tools/workbench/process/run-engine-work'
+import type { ProcessEvent, TestedEngineView } from '../../tools/workbench/run-events'
+import type { EngineWorkMessage, MessageFromEngine } from './messages'
+import { startFrameWorker } from './start-frame-worker'
+
+export interface EngineRunnerParts {
+  readonly clock: Clock
+  /** Has the code of engines. */
+  readonly disk: Pick<Disk, 'readFile'>
+  /** To the frame that starts workers. */
+  readonly frame: Pick<MessagePort, 'postMessage'>
+  /** Ends all work. */
+  readonly interrupt: AbortSignal
+}
+
+/** Runs each job in a worker of its own. */
+export function workerEngineRunner({ clock, disk, frame, interrupt }: EngineRunnerParts): EngineRunner {
+  async function attempt(
+    job: Omit<EngineJob, 'directory' | 'everyOperation'>,
+    { signal, ...listeners }: Pick<Work, 'onEvent' | 'onPause' | 'onOutput' | 'signal'>,
+    everyOperation: boolean,
+  ) {
+    const { engine } = job
+    const code =
+      typeof engine === 'object' && 'module' in engine
+        ? new TextDecoder().decode(await disk.readFile(engine.module))
+        : undefined
+    const options: AttemptOptions = {
+      ...{ ...listeners, clock },
+      signal: signal === undefined ? interrupt : AbortSignal.any([interrupt, signal]),
+    }
+    const work = { job: { ...job, directory: '/tested', everyOperation }, code }
+    return attemptJob((onOutput) => Promise.resolve(start(frame, work, onOutput)), options)
+  }
+  return {
+    observeEngine: async ({ engine, ...options }) =>
+      observedBy(await attempt({ engine, run: 'observe' }, options, true)) as TestedEngineView,
+    async runEngine({ engine, run, seed, timeMs, observed, fileSystem, ...options }) {
+      const startedMs = clock.monotonicMs()
+      const job = { engine, run, seed, timeMs, observed, fileSystem }
+      const isStepping = options.onPause !== undefined
+      const first = await attempt(job, options, isStepping)
+      const result = await resultOf(first, isStepping ? undefined : () => attempt(job, options, true))
+      return { ...result, tookMs: clock.monotonicMs() - startedMs }
+    },
+  }
+}
+
+function start(
+  frame: EngineRunnerParts['frame'],
+  work: EngineWorkMessage,
+  onOutput: (text: string) => void,
+): JobProcess {
+  const { post, ...worker } = startFrameWorker<ProcessEvent>(
+    frame,
+    ({ data }: MessageEvent<MessageFromEngine>, emit, finish) => {
+      if (data.kind === 'event') emit(data.event)
+      else if (data.kind === 'printed') onOutput(data.text)
+      else finish(data.status)
+    },
+  )
+  post(work)
+  return { ...worker, proceed: () => post(null) }
+}

@@ -1,0 +1,76 @@
+import type { Clock } from '../../base/env'
+import { SeededRandom } from '../../base/env'
+import { SimulatedDisk } from '../../base/env/simulated'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { KEPT_FILES } from './common/website'
+import { text } from '../../words/text'
+import { DiskJournal } from './disk-journal'
+import type { SyncFile } from './journal-file'
+
+/** The part of `navigator.storage` that a worker uses to keep data. */
+export interface BrowserStorage {
+  getDirectory(): Promise<{
+    getFileHandle(
+      name: string,
+      options: { readonly create: boolean },
+    ): Promise<{ createSyncAccessHandle(): Promise<SyncFile> }>
+  }>
+}
+
+export interface BrowserDisk {
+  readonly disk: SimulatedDisk
+  /** Why the disk ends with the tab. */
+  readonly notKept: SandboxError | undefined
+}
+
+/** The names of the error for a file that is open elsewhere. The second one is Safari's. */
+const IN_USE = new Set(['NoModificationAllowedError', 'InvalidStateError'])
+/** After a reload, the worker of the old page may still have the files open. */
+const MOST_ATTEMPTS = 20
+const PAUSE_MS = 100
+
+/**
+ * Opens the disk that this browser keeps for the page. It belongs to one tab at a time, and ends with it only if `notKept`
+ * has a reason: BROWSER_DATA_IN_USE, BROWSER_DATA_NOT_KEPT or BROWSER_DATA_UNREADABLE. The kept data then remains as it is.
+ *
+ * @param storage undefined without HTTPS
+ */
+export async function openBrowserDisk(storage: BrowserStorage | undefined, clock: Clock): Promise<BrowserDisk> {
+  // Only simulated faults are random.
+  const random = new SeededRandom(0)
+  let files: readonly SyncFile[] = []
+  try {
+    files = await openFiles(storage, clock)
+    return { disk: new SimulatedDisk({ random, keeper: new DiskJournal(files, clock) }), notKept: undefined }
+  } catch (thrown) {
+    for (const file of files) file.close()
+    const error = SandboxError.from(thrown, 'BROWSER_DATA_UNREADABLE')
+    const notKept = error.code.startsWith('DISK_') ? new SandboxError('BROWSER_DATA_NOT_KEPT', error.words) : error
+    return { disk: new SimulatedDisk({ random }), notKept }
+  }
+}
+
+/** @throws SandboxError BROWSER_DATA_IN_USE, BROWSER_DATA_NOT_KEPT */
+async function openFiles(storage: BrowserStorage | undefined, clock: Clock): Promise<readonly SyncFile[]> {
+  if (storage === undefined) throw new SandboxError('BROWSER_DATA_NOT_KEPT', text('diskErrors.nothingKept'))
+  for (let attempt = 1; ; attempt++) {
+    const files: SyncFile[] = []
+    try {
+      const directory = await storage.getDirectory()
+      for (const name of KEPT_FILES) {
+        const file = await directory.getFileHandle(name, { create: true })
+        files.push(await file.createSyncAccessHandle())
+      }
+      return files
+    } catch (cause) {
+      for (const file of files) file.close()
+      if (!(cause instanceof Error) || !IN_USE.has(cause.name)) {
+        throw new SandboxError('BROWSER_DATA_NOT_KEPT', text('diskErrors.nothingKept'), { cause })
+      }
+      if (attempt === MOST_ATTEMPTS) {
+        throw new SandboxError('BROWSER_DATA_IN_USE', text('diskErrors.usedByTab'), { cause })
+      }
+    }
+    await clock.sleep(PAUSE_MS)
+  }
+}

@@ -1,0 +1,18 @@
+import type { EngineRunner } from '../../tools/workbench/process/run-engine-work'
+import type { EngineRunnerParts } from './engine-runner'
+
+/** Loads nothing before the first job. */
+export function openEngineRunner(parts: Omit<EngineRunnerParts, 'frame'>): EngineRunner {
+  let opened: Promise<EngineRunner> | undefined
+  const open = async () => {
+    const { workerEngineRunner } = await import('./engine-runner')
+    const { port1: frame, port2: starts } = new MessageChannel()
+    self.postMessage(starts, { transfer: [starts] })
+    return workerEngineRunner({ ...parts, frame })
+  }
+  const runner = () => (opened ??= open())
+  return {
+    observeEngine: async (work) => (await runner()).observeEngine(work),
+    runEngine: async (work) => (await runner()).runEngine(work),
+  }
+}

@@ -1,0 +1,106 @@
+import { RealClock } from '../../base/env/time/real-clock'
+import { ModuleNodes } from '../../tools/own-raft/module-nodes'
+import { quotedValue } from '../../tools/own-raft/node-interface'
+import type { PrintedText } from '../../tools/own-raft/story/printed-text'
+import type { RaftJobEvent } from '../../tools/own-raft/serve-raft-job'
+import { serveRaftJob } from '../../tools/own-raft/serve-raft-job'
+import type { RaftJobProcess } from '../../tools/own-raft/supervise-raft-job'
+import { superviseRaftJob } from '../../tools/own-raft/supervise-raft-job'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { RaftWorkerRole, TypedRaft, TypedRaftEvent, TypedRaftJob } from './raft-messages'
+import { startFrameWorker } from './start-frame-worker'
+
+// Runs in the frame that src-renderer/public/engine-frame.html describes. The first message is its port. One such worker
+// supervises: it runs no code of the user, and starts another one for each job.
+
+declare function importScripts(address: string): void
+
+/** Learners wait for it whenever they have half written a loop. */
+const SILENT_MS = 2_000
+const clock = new RealClock()
+
+self.onmessage = ({ data: port }: MessageEvent<MessagePort>) => {
+  port.onmessage = ({ data: role }: MessageEvent<RaftWorkerRole>) => {
+    if ('starts' in role) {
+      port.onmessage = ({ data }: MessageEvent<TypedRaftJob>) => void supervise(role.starts, data)
+      return
+    }
+    void serveRaftJob(role.order, {
+      load: (printed) => load(role.raft, printed),
+      post: (event) => port.postMessage(event),
+      monotonicMs: () => clock.monotonicMs(),
+    })
+  }
+}
+
+async function supervise(starts: MessagePort, { raft, job, port }: TypedRaftJob): Promise<void> {
+  const post = (event: TypedRaftEvent) => port.postMessage(event)
+  const cancelling = new AbortController()
+  port.onmessage = () => cancelling.abort()
+  let printed = ''
+  try {
+    const result = await superviseRaftJob(
+      { start: (order) => Promise.resolve(start(starts, { raft, order })), clock, silentMs: SILENT_MS },
+      job,
+      {
+        signal: cancelling.signal,
+        onProgress: (progress) => post({ kind: 'progress', progress }),
+        onOutput: (output) => (printed = output),
+      },
+    )
+    post({ kind: 'done', result, printed })
+  } catch (thrown) {
+    post({ kind: 'refused', error: SandboxError.from(thrown).serialize(), printed })
+  }
+  port.close()
+}
+
+function start(starts: MessagePort, role: RaftWorkerRole): RaftJobProcess {
+  const worker = startFrameWorker<RaftJobEvent>(starts, ({ data }: MessageEvent<RaftJobEvent>, emit) => emit(data))
+  worker.post(role)
+  return worker
+}
+
+const addressOf = (code: string) => URL.createObjectURL(new Blob([code], { type: 'text/javascript' }))
+
+async function load({ code, fileName }: TypedRaft, printed: PrintedText): Promise<ModuleNodes> {
+  const wordOf = (value: unknown) =>
+    typeof value === 'object' && !(value instanceof Error)
+      ? quotedValue(value instanceof Set || value instanceof Map ? [...value] : value)
+      : String(value)
+  const print = (...values: readonly unknown[]) => {
+    if (printed.hasRoom) printed.add(`${values.map(wordOf).join(' ')}\n`)
+  }
+  Object.assign(console, { log: print, info: print, warn: print, error: print, debug: print })
+  // Stack traces then name the user's file.
+  const name = encodeURI(fileName)
+  let module: { readonly default?: unknown }
+  try {
+    module = (await import(/* @vite-ignore */ addressOf(`${code}\n//# sourceURL=file:///${name}`))) as typeof module
+  } catch (thrown) {
+    // Firefox has `lineNumber`, Safari `line`.
+    const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
+    const known = error.line ?? error.lineNumber ?? Number.parseInt(error.stack?.split(`${name}:`)[1] ?? '')
+    const found = known > 0 || !(thrown instanceof SyntaxError) ? known : await lineOfSyntaxError(code)
+    const line = Math.min(found, code.split('\n').length)
+    const reason = line > 0 ? `${String(thrown)} (${fileName}:${String(line)})` : String(thrown)
+    const details = line > 0 ? { line, reason: String(thrown) } : {}
+    throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: fileName, reason }), { details })
+  }
+  return new ModuleNodes(module, fileName)
+}
+
+/** Chromium reports it only for a script, not for a module, and only if nothing catches the error. @returns 0 if unknown */
+function lineOfSyntaxError(code: string): Promise<number> {
+  const body = code.replace(/^export default\b/m, 'void').replace(/^export\b/gm, '')
+  return new Promise((resolve) => {
+    self.addEventListener('error', (event) => {
+      event.preventDefault()
+      resolve(event.filename === address && event.error !== 0 ? event.lineno : 0)
+    })
+    // Without a syntax error, it ends in line 1 with the error 0.
+    const address = addressOf(`"use strict";throw 0;${body}`)
+    setTimeout(() => importScripts(address))
+  })
+}

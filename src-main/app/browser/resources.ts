@@ -1,0 +1,38 @@
+import { diskError } from '../../base/env/disk-error'
+import type { ProgramResources } from '../session/machine'
+
+const files = new Map(
+  Object.entries(
+    import.meta.glob<string>(
+      // The last two lessons need RocksDB.
+      ['../../resources/{lessons,lab}/*', '!../../resources/lessons/{memory-and-disk,inside-the-engine}.lesson'],
+      { query: '?raw', import: 'default', eager: true },
+    ),
+  ).map(([path, content]) => [path.replace('../../../resources', ''), content]),
+)
+
+const EXAMPLE_ENGINE = '/engines/my-engine.mjs'
+
+async function read(path: string): Promise<string> {
+  // Only the Workbench needs them.
+  if (path === '/raft/my-raft.mjs') return (await import('../../../resources/raft/my-raft.mjs?raw')).default
+  if (path === EXAMPLE_ENGINE) return (await import('../../../resources/engines/my-engine.mjs?raw')).default
+  const content = files.get(path)
+  if (content === undefined) throw diskError('DISK_NOT_FOUND', 'read', path)
+  return content
+}
+
+/** The program's resources, which are built into the worker. */
+export const builtInResources: ProgramResources = {
+  disk: {
+    readFile: async (path) => new TextEncoder().encode(await read(path)),
+    list: async (directory) =>
+      [...files.keys()]
+        .filter((path) => path.startsWith(`${directory}/`))
+        .map((path) => ({ name: path.slice(directory.length + 1), kind: 'file' })),
+  },
+  lessonsDirectory: '/lessons',
+  runsDirectory: '/lab',
+  exampleEngine: EXAMPLE_ENGINE,
+  raftsDirectory: '/raft',
+}

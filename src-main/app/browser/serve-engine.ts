@@ -1,0 +1,67 @@
+import { openMemoryEngine } from '../../database/cluster/engines/open-memory-engine'
+import type { UserEngine } from '../../database/cluster/engines/user-engine'
+import { rawEngineTitle } from '../../database/cluster/engines/user-engine'
+import { RealClock, SeededRandom } from '../../base/env'
+import { SimulatedDisk } from '../../base/env/simulated'
+import { importEngineModule } from '../../database/raw-engines/module/import-engine-module'
+import { openModuleEngine } from '../../database/raw-engines/module/open-module-engine'
+import type { EngineModule } from '../../database/raw-engines/module/storage-engine'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { doJob } from '../../tools/workbench/process/do-job'
+import type { JobSurroundings } from '../../tools/workbench/process/do-job'
+import { resourcesRun } from '../../tools/workbench/runs/resources'
+import type { Runs } from '../../tools/workbench/runs/run'
+import { simulatedRuns } from '../../tools/workbench/runs/simulated-runs'
+import { memoryOfTab } from './memory-of-tab'
+import type { EngineWorkMessage, MessageFromEngine } from './messages'
+
+const runs: Runs = { ...simulatedRuns, resources: resourcesRun(undefined) }
+
+/**
+ * Does one job with an engine, whose files are in this thread's memory.
+ *
+ * @param addressOf makes a URL for code, a new one each time: then it is loaded again
+ */
+export async function serveEngine(port: MessagePort, addressOf: (code: string) => string): Promise<void> {
+  const post = (message: MessageFromEngine) => port.postMessage(message)
+  let proceed: () => void = () => undefined
+  const { job, code } = await new Promise<EngineWorkMessage>((resolve) => {
+    port.onmessage = ({ data }: MessageEvent<EngineWorkMessage | null>) => {
+      if (data === null) proceed()
+      else resolve(data)
+    }
+  })
+  const clock = new RealClock()
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) })
+
+  async function actAsProcess(run: typeof job.run): Promise<void> {
+    let module: Promise<EngineModule> | undefined
+    const loadUserEngine = (engine: UserEngine) => {
+      if (code === undefined || !('module' in engine)) throw new SandboxError('INTERNAL', 'not here')
+      // Errors then name the line in the user's file.
+      const address = addressOf(`${code}\n//# sourceURL=file://${engine.module}`)
+      return (module ??= importEngineModule(rawEngineTitle(engine), address))
+    }
+    const mount = disk.mount()
+    const surroundings: JobSurroundings = {
+      ...{ env: { clock, disk: mount, memory: memoryOfTab }, stopwatch: clock, runs, loadUserEngine },
+      openRawEngine: async (engine, options) =>
+        typeof engine === 'string'
+          ? openMemoryEngine(engine, options)
+          : openModuleEngine(await loadUserEngine(engine), { ...options, settings: engine.settings }),
+      recordEngine: () => Promise.reject(new SandboxError('INTERNAL', 'not here')),
+      traceEngine: () => {
+        throw new SandboxError('INTERNAL', 'not here')
+      },
+      answerTracedRequests: () => Promise.reject(new SandboxError('INTERNAL', 'not here')),
+      post: (event) => post({ kind: 'event', event }),
+      untilProceed: () => new Promise<void>((resolve) => (proceed = resolve)),
+    }
+    await doJob({ ...job, run }, surroundings)
+    disk.unmount(mount)
+  }
+
+  if (job.run === 'observe' && code !== undefined) await actAsProcess('write-and-die')
+  await actAsProcess(job.run)
+  post({ kind: 'ended', status: 'status 0' })
+}

@@ -1,0 +1,21 @@
+import type { MessageFromLab } from '../../tools/lab/lab-calls'
+import type { StartLabThread } from '../../tools/lab/lab-thread'
+import { missingFile } from './common/website'
+import { LAB } from './messages'
+
+export const startLabThread: StartLabThread = ({ received, failed }) => {
+  const worker = new Worker(self.location.href, { type: 'module', name: LAB })
+  worker.onmessage = ({ data }: MessageEvent<MessageFromLab>) => received(data)
+  worker.onerror = (event) => {
+    // Otherwise it would also be an error of this thread, and the page would give up the whole program.
+    event.preventDefault()
+    // Errors do not end threads of a browser.
+    worker.terminate()
+    // Without a message, the browser could not load the file.
+    failed(event.message ? new Error(event.message) : missingFile())
+  }
+  return {
+    post: (message) => worker.postMessage(message),
+    end: () => Promise.resolve(worker.terminate()),
+  }
+}

@@ -1,0 +1,64 @@
+import { ClusterHost } from '../../database/cluster/cluster-host'
+import type { ClusterParts } from '../../database/cluster/cluster-parts'
+import { openMemoryEngine } from '../../database/cluster/engines/open-memory-engine'
+import { InlineNodeHandle } from '../../database/cluster/node/containers/inline-node-handle'
+import { createNode } from '../../database/cluster/node/node-runtime'
+import { program } from '../../database/cluster/program'
+import type { Clock, Env } from '../../base/env'
+import { RealClock, SeededRandom } from '../../base/env'
+import { SimulatedNetwork } from '../../base/env/simulated'
+import { LocalNetwork } from '../../database/rpc/local/local-network'
+import type { Machine } from '../session/machine'
+import { formatHostPort } from '../../base/strings/host-port'
+import { memoryOfTab } from './memory-of-tab'
+import type { BrowserDisk } from './open-browser-disk'
+import { openEngineRunner } from './open-engine-runner'
+import { builtInResources } from './resources'
+import { startLabThread } from './start-lab-thread'
+
+/**
+ * Runs all nodes in this thread, with the engine in memory.
+ *
+ * @param kept see {@link openBrowserDisk}
+ */
+export function thisTab({ disk, notKept }: BrowserDisk, clock: Clock = new RealClock()): Machine {
+  const random = new SeededRandom(crypto.getRandomValues(new Uint8Array(16)))
+  const env: Env = { clock, random, disk, network: new SimulatedNetwork(), memory: memoryOfTab }
+  const network = new LocalNetwork(clock)
+  const parts: ClusterParts = {
+    createHandle: (_kind, _place, listener) =>
+      new InlineNodeHandle(
+        (config, ...rest) =>
+          createNode({ env, rpc: network.transport(formatHostPort(config.server)), openRawEngine: openMemoryEngine })(
+            config,
+            ...rest,
+          ),
+        listener,
+      ),
+    createChannels: () => network.channels('page'),
+    nodeDisk: () => disk,
+    clearAway: () => Promise.resolve(),
+  }
+  return {
+    host: 'browser',
+    runtime: {
+      versions: { electron: null, chromium: null, node: '', v8: '' },
+      operatingSystem: 'browser',
+      architecture: '',
+    },
+    processId: 1,
+    notKept,
+    env,
+    rpc: network.transport('page'),
+    openHost: (options) =>
+      ClusterHost.open({ ...options, env, engine: options.engine ?? 'memory', isolation: 'inline' }, parts),
+    engines: [{ name: 'memory', package: null, version: program.version, load: () => Promise.resolve() }],
+    figures: () => ({ residentBytes: 0, heapUsedBytes: 0, cpuMs: 0 }),
+    startLabThread,
+    freeThreads: Math.max(1, navigator.hardwareConcurrency - 1),
+    createEngineRunner: (interrupt) => openEngineRunner({ clock, disk, interrupt }),
+    // Only the page changes it.
+    watchCode: () => () => undefined,
+    resources: builtInResources,
+  }
+}

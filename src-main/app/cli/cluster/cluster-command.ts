@@ -1,0 +1,320 @@
+import { resolve } from 'node:path'
+import type { ErrorCode } from '../../../base/errors/error-codes'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { schedulerModes } from '../../../database/model/scheduling'
+import { quoted } from '../../../base/strings/shell-words'
+import { ownNodeNames } from '../../../database/model/node-names'
+import { shortNodeName } from '../../../database/model/node-number'
+import { untilAborted } from '../../../base/env/until-aborted'
+import type { ClusterEvent, ClusterNodeInfo } from '../../../database/cluster/cluster-events'
+import type { ClusterStartReport } from '../../../database/cluster/cluster-events'
+import type { ClusterHost } from '../../../database/cluster/cluster-host'
+import { GREATEST_BASE_PORT } from '../../../database/cluster/cluster-ports'
+import { toDiskPath } from '../../../database/cluster/workspace/disk-path'
+import { hostEnv } from '../../../database/cluster/host-env'
+import { parseKeepVersions } from '../../../database/cluster/node/keep-versions'
+import type { NodeRole } from '../../../database/cluster/node/node-config'
+import { nodeIsolations } from '../../../database/cluster/node/containers/node-handle'
+import { readNodeConfigFile, readyLine, runNode } from '../../../database/cluster/node/containers/node-process'
+import { program } from '../../../database/cluster/program'
+import { rawEngineNames } from '../../../database/cluster/engines/raw-engine-registry'
+import { openRealCluster } from '../../../database/cluster/real-cluster-parts'
+import { watchWorkspace } from '../../../database/cluster/workspace/workspace-watch'
+import { remoteAccesses } from '../../../database/rpc/node-access'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, errorLine, jsonLine } from '../command'
+import { DEFAULT_COORDINATORS } from '../connection'
+import { rawEngineFrom, refuseUnusedSettings } from './engine-option'
+import { refused } from '../options'
+
+/** In the working directory. */
+const DEFAULT_DIRECTORY = 'dingo-sandbox-data'
+const folderErrors: ReadonlySet<string> = new Set<ErrorCode>([
+  'WORKSPACE_NOT_USABLE',
+  'WORKSPACE_VERSION',
+  'WORKSPACE_MISMATCH',
+])
+const endedStates: ReadonlySet<ClusterNodeInfo['state']> = new Set(['stopped', 'killed', 'failed'])
+/** The largest cluster has 14 nodes. */
+const MOST_THREADS = 14
+
+export const clusterCommand: Command = {
+  details: `When the cluster is ready, the command prints one line of JSON with all addresses to standard output. SIGINT or
+SIGTERM stops the cluster cleanly; a second signal ends it at once. If a node fails, its error is printed to standard error,
+and the others continue as long as they can. If the folder of the cluster is removed or moved, the cluster ends with
+WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`,
+  options: [
+    { name: 'coordinators', placeholder: 'N', help: 'number of coordinators, 1 to 5 (default: 3)' },
+    { name: 'stores', placeholder: 'N', help: 'number of stores, 1 to 9 (default: 3)' },
+    {
+      name: 'engine',
+      placeholder: `${rawEngineNames.join('|')}|MODULE`,
+      help: 'the raw engine in which the nodes store their data (default: rocksdb), or the path of your own: see "engine new"',
+    },
+    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
+    {
+      name: 'data-dir',
+      placeholder: 'DIR',
+      help: `where the cluster keeps its data between starts (default: ./${DEFAULT_DIRECTORY})`,
+    },
+    { name: 'ephemeral', help: 'delete all data when the cluster stops; replaces --data-dir' },
+    {
+      name: 'base-port',
+      placeholder: 'PORT',
+      help: 'coordinators listen above this port, stores 200 above them, Raft 100 above each; 0 for free ports (default: the ports of DingoDB)',
+    },
+    {
+      name: 'host',
+      placeholder: 'ADDRESS',
+      help: 'the address on which the nodes listen (default: 127.0.0.1). Every machine that can connect to it can read and change all data',
+    },
+    {
+      name: 'remote-access',
+      placeholder: remoteAccesses.join('|'),
+      repeatable: true,
+      help: "also let other machines inspect or trace the nodes, with the nodes' secrets, for this start only",
+    },
+    {
+      name: 'record',
+      placeholder: 'DIR',
+      help: 'write all calls of the raw engines to files in this folder, with the data in them: see "engine replay"',
+    },
+    { name: 'hide-values', help: 'with --record: replace each value by other bytes of the same length' },
+    {
+      name: 'keep-versions',
+      placeholder: 'TIME',
+      help: 'how long old versions of keys are kept: 30s, 10m, 7d, or off to keep them forever (default: 10m)',
+    },
+    {
+      name: 'schedulers',
+      placeholder: schedulerModes.join('|'),
+      help: 'whether a new cluster splits, merges and moves regions automatically (default: on); to change it later, use "schedulers"',
+    },
+    {
+      name: 'isolation',
+      formerName: 'mount',
+      placeholder: nodeIsolations.join('|'),
+      help: 'run the nodes in worker threads, in one process each, or inline in the main thread (default: worker)',
+    },
+    {
+      name: 'threads',
+      placeholder: 'N',
+      help: 'number of worker threads that the nodes share (default: one fewer than the machine has processors)',
+    },
+    { name: 'json', help: 'also report errors as JSON' },
+  ],
+  async run(options, world) {
+    options.expectWords()
+    const dataDirectory = options.text('data-dir')
+    if (options.flag('ephemeral') && dataDirectory !== undefined)
+      throw refused('--ephemeral cannot be combined with --data-dir')
+    const coordinators = options.wholeNumber('coordinators', 1, 5)
+    const stores = options.wholeNumber('stores', 1, 9)
+    const keepVersions = options.text('keep-versions')
+    const engineText = options.text('engine')
+    const engine = engineText === undefined ? undefined : rawEngineFrom(engineText, options.texts('set'))
+    refuseUnusedSettings(options, [engine])
+    const isolation = options.choice('isolation', nodeIsolations)
+    if (options.flag('threads') && (isolation ?? 'worker') !== 'worker')
+      throw refused('--threads needs --isolation worker')
+    const record = options.text('record')
+    const hidesValues = options.flag('hide-values')
+    const basePort = options.wholeNumber('base-port', 0, GREATEST_BASE_PORT)
+    if (hidesValues && record === undefined) throw refused('--hide-values is only for --record')
+    const env = hostEnv()
+    const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
+    const host = await openHost({
+      env,
+      directory,
+      topology: {
+        ...(coordinators === undefined ? {} : { coordinators }),
+        ...(stores === undefined ? {} : { stores }),
+      },
+      engine,
+      isolation,
+      threads: options.wholeNumber('threads', 1, MOST_THREADS),
+      basePort,
+      host: options.text('host'),
+      recording: record === undefined ? undefined : { directory: toDiskPath(resolve(record)), hidesValues },
+      remoteAccess: options.choices('remote-access', remoteAccesses),
+      settings: keepVersions === undefined ? {} : { keepVersionsMs: parseKeepVersions(keepVersions) },
+      schedulers: options.choice('schedulers', schedulerModes) ?? 'on',
+      entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
+    })
+    const json = options.flag('json')
+    let stopWatching = (): void => undefined
+    const gone = new Promise<never>((_resolve, reject) => {
+      if (directory !== undefined) stopWatching = watchWorkspace(env, directory, reject)
+    })
+    let status: number
+    try {
+      const isElsewhere = basePort === undefined && host.addresses().coordinators[0] !== DEFAULT_COORDINATORS
+      status = await Promise.race([runCluster(host, world, { json, isElsewhere }), gone])
+    } catch (thrown) {
+      // Report it first, so that the real reason comes last.
+      await host.close().catch((error: unknown) => world.output.note(errorLine(error, json)))
+      throw thrown
+    } finally {
+      stopWatching()
+    }
+    await host.close()
+    return status
+  },
+}
+
+/** Errors about the folder also name its option. @throws as {@link ClusterHost.open} */
+async function openHost(options: Parameters<typeof ClusterHost.open>[0]): Promise<ClusterHost> {
+  try {
+    return await openRealCluster(options)
+  } catch (thrown) {
+    if (!(thrown instanceof SandboxError) || !folderErrors.has(thrown.code)) throw thrown
+    const { code, message, details } = thrown
+    throw new SandboxError(code, `${message} Use --data-dir DIR.`, { details, cause: thrown })
+  }
+}
+
+/** @param isElsewhere whether other commands do not find it by themselves @returns the exit status */
+async function runCluster(
+  host: ClusterHost,
+  world: CommandWorld,
+  { json, isElsewhere }: { readonly json: boolean; readonly isElsewhere: boolean },
+): Promise<number> {
+  const { output, signal } = world
+  const note = (line: string) => {
+    output.note(line)
+  }
+  host.subscribe(problemPrinter(host, note, json))
+  const starting = host.start(({ phase, done, total }) => {
+    output.progress(`Starting the cluster: ${phase}, ${String(done)} of ${String(total)}`)
+  })
+  const report = await Promise.race([starting, untilAborted(signal)])
+  if (report === undefined) {
+    output.note('Cancelling the start. Press Ctrl+C again to quit at once.')
+    starting.catch(() => undefined)
+    return exitStatus.interrupted
+  }
+  await output.write(jsonLine(readyEvent(host, report)))
+  if (isElsewhere && !json) {
+    const addresses = host.addresses().coordinators.join(',')
+    output.note(`Other commands find this cluster only with: --coordinators ${quoted(addresses)}`)
+  }
+  if (report.failed.length > 0) {
+    const names = report.failed.map(({ name }) => shortNodeName(name)).join(', ')
+    output.note(
+      problemLine({ code: 'CLUSTER_NOT_READY', message: `The cluster works without ${names}.`, details: {} }, json),
+    )
+  }
+  await Promise.race([untilAborted(signal), failWithoutNodes(host, signal)])
+  output.note('Stopping the cluster. Press Ctrl+C again to quit at once.')
+  return exitStatus.ok
+}
+
+/** Never resolves. @throws SandboxError CLUSTER_NOT_READY as soon as all nodes have ended or failed, unless on request */
+function failWithoutNodes(host: ClusterHost, stopping: AbortSignal): Promise<never> {
+  return new Promise((_resolve, reject) => {
+    const check = () => {
+      const nodes = host.nodes()
+      if (stopping.aborted || nodes.some(({ state }) => !endedStates.has(state))) return
+      const failed = nodes.filter(({ state }) => state === 'failed').map(({ name }) => name)
+      const cause =
+        failed.length === 0 ? 'All were stopped.' : `These nodes failed: ${failed.map(shortNodeName).join(', ')}.`
+      const message = `No node of the cluster is running any more. ${cause} Start the cluster again.`
+      reject(new SandboxError('CLUSTER_NOT_READY', message, { details: { failed } }))
+    }
+    host.subscribe(check)
+    check()
+  })
+}
+
+function readyEvent(host: ClusterHost, report: ClusterStartReport) {
+  return {
+    event: 'ready',
+    version: program.version,
+    clusterId: String(host.clusterId),
+    directory: host.directory,
+    ...host.addresses(),
+    nodes: host.nodes().map(({ nodeId, role, name, state, isolation, serverAddress, raftAddress, lastError }) => ({
+      id: String(nodeId),
+      role,
+      name,
+      state,
+      // As scripts know it.
+      mount: isolation,
+      server: serverAddress,
+      raft: raftAddress,
+      error: lastError ?? null,
+    })),
+    readyMs: Math.round(report.readyMs),
+    processId: process.pid,
+  }
+}
+
+/** Prints the failures and warnings of a running cluster. @returns the listener for its events */
+export function problemPrinter(
+  cluster: { nodes(): readonly ClusterNodeInfo[] },
+  note: (line: string) => void,
+  json: boolean,
+): (event: ClusterEvent) => void {
+  /** By node: a failed start is reported both as a state and as a warning. */
+  const lastMessages = new Map<number | undefined, string>()
+  const print = (nodeId: number | undefined, error: SerializedSandboxError, about: string | undefined) => {
+    if (lastMessages.get(nodeId) === error.message) return
+    lastMessages.set(nodeId, error.message)
+    note(problemLine(error, json, about))
+  }
+  const shown = (name: string) => (json ? name : shortNodeName(name))
+  return (event) => {
+    if (event.kind === 'warning') {
+      const node = cluster.nodes().find(({ nodeId }) => nodeId === event.nodeId)
+      print(event.nodeId, event.warning, node && shown(node.name))
+    }
+    if (event.kind !== 'node') return
+    const { nodeId, name, state, lastError } = event.node
+    if (state === 'starting') lastMessages.delete(nodeId)
+    if (state === 'failed' && lastError !== undefined) print(nodeId, lastError, `${shown(name)} failed`)
+  }
+}
+
+/** @param about such as the name of a node */
+function problemLine(error: SerializedSandboxError, json: boolean, about?: string): string {
+  const { code, message, details } = error
+  if (json)
+    return jsonLine({ warning: { code, message, details, ...(about === undefined ? {} : { about }) } }).trimEnd()
+  const line = `${code}: ${ownNodeNames.inText(message)}`
+  return about === undefined ? line : `${about}: ${line}`
+}
+
+/** The command that runs a single node, for clusters on several machines. */
+export function nodeCommand(role: NodeRole): Command {
+  return {
+    details: `When the node is ready, the command prints one line of JSON with its addresses to standard output.
+docs/several-machines.md describes the configuration.${role === 'store' ? ' To add a store to a cluster on this machine, use "store add".' : ''}`,
+    options: [
+      { name: 'config', placeholder: 'FILE', help: 'the configuration of the node, a JSON file' },
+      { name: 'json', help: 'also report errors as JSON' },
+    ],
+    async run(options, { output, signal }) {
+      options.expectWords()
+      const file = options.text('config')
+      if (file === undefined) throw refused('--config is missing')
+      const env = hostEnv()
+      const config = await readNodeConfigFile(env, file)
+      if (config.role !== role) {
+        throw new SandboxError(
+          'INVALID_ARGUMENT',
+          `${file} configures a ${config.role}. Use it with the command "${config.role}".`,
+        )
+      }
+      const printError = (error: SandboxError): void => {
+        output.note(errorLine(error, options.flag('json')))
+      }
+      const node = await runNode(env, config, printError, printError)
+      await output.write(`${readyLine(config)}\n`)
+      // It can also be stopped over gRPC.
+      await Promise.race([untilAborted(signal), node.ended])
+      await node.stop()
+      return exitStatus.ok
+    },
+  }
+}

@@ -1,0 +1,118 @@
+import { counted } from '../../../base/strings/counted'
+import type { RegionDifference } from '../../../tools/inspection/comparison/common/region-differences'
+import { differencesAsCsv } from '../../../tools/inspection/comparison/common/differences-csv'
+import {
+  differenceKinds,
+  filterDifferences,
+  storeSays,
+  withNamedStores,
+} from '../../../tools/inspection/comparison/common/region-differences'
+import { english, text } from '../../../words/text'
+import type { NodeNames } from '../../../database/model/node-names'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import type { ClusterComparison } from '../../../tools/inspection/comparison/compare-cluster'
+import { compareCluster } from '../../../tools/inspection/comparison/compare-cluster'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withClient } from '../connection'
+import { clusterOptions } from '../options'
+import { noteLeftOut } from '../regions/read-regions'
+import { readRegionId } from '../regions/region-commands'
+import { textTable } from '../output/shapes'
+import { parseStore } from './store-commands'
+
+const NOTICE_AFTER_MS = 1_000
+
+export const compareCommand: Command = {
+  details: `Lists missing and unexpected replicas, differences in epoch, range, state and leader, keys of tables without a region,
+and vector indexes that are not ready or lack vectors.
+Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
+do about them. The exit status is 5 if there are differences, or if a store does not answer.`,
+  options: [
+    {
+      name: 'problem',
+      placeholder: 'KIND',
+      choices: differenceKinds,
+      repeatable: true,
+      help: `only this kind: ${differenceKinds.join(', ')}`,
+    },
+    { name: 'table', placeholder: 'NAME', help: 'only tables with this text in their name' },
+    { name: 'store', placeholder: 'STORE', help: 'only this store, such as S1 or 20001' },
+    { name: 'csv', help: 'print CSV instead of text' },
+    ...clusterOptions,
+  ],
+  async run(options, world) {
+    const regionId = options.words.length === 0 ? undefined : readRegionId(options)
+    const store = options.text('store')
+    const filter = {
+      kinds: options.choices('problem', differenceKinds),
+      text: options.text('table') ?? '',
+      storeId: store === undefined ? undefined : parseStore(store),
+    }
+    options.refuseTogether('csv', ['json'])
+    return withClient(world, options, 'reads', async (_client, { reader }) => {
+      const comparison = await compareRegions(world, reader, regionId)
+      noteLeftOut(world.output, comparison.regionsLeftOut)
+      const differences = filterDifferences(comparison.differences, filter)
+      const unread = comparison.unread.filter(
+        ({ storeId }) => filter.storeId === undefined || storeId === filter.storeId,
+      )
+      for (const { storeId, error } of unread) {
+        world.output.note(reader.nodeNames.inText(`Store ${String(storeId)} was not compared: ${error.message}`))
+      }
+      if (options.flag('csv')) {
+        await world.output.write(new TextEncoder().encode(differencesAsCsv(differences)))
+      } else {
+        const json = { ...comparison, unread, differences }
+        await printResult(world, options, json, () =>
+          differencesText(differences, unread.length === 0, reader.nodeNames),
+        )
+      }
+      return differences.length + unread.length === 0 ? exitStatus.ok : exitStatus.findings
+    })
+  },
+}
+
+/** Shows on a terminal what takes so long. @throws the errors of compareCluster */
+export async function compareRegions(
+  { output, clock, signal }: Pick<CommandWorld, 'output' | 'clock' | 'signal'>,
+  reader: ClusterReader,
+  regionId?: number,
+): Promise<ClusterComparison> {
+  const notice = clock.setTimer(NOTICE_AFTER_MS, () => {
+    output.progress('Asking all stores about their regions')
+  })
+  const onRepeat = (count: number) => {
+    notice.cancel()
+    output.progress(`Checking ${counted(count, 'difference')} again in ten seconds`)
+  }
+  try {
+    const comparison = await compareCluster(reader, { regionId, withCounts: true, signal, onRepeat })
+    const { uncountedIndexes: count = 0 } = comparison
+    if (count > 0) output.note(english(text('indexState.uncounted', { count })))
+    return comparison
+  } finally {
+    notice.cancel()
+  }
+}
+
+function differencesText(differences: readonly RegionDifference[], isComplete: boolean, nodes: NodeNames): string {
+  if (differences.length === 0) {
+    return isComplete
+      ? 'The coordinators and the stores agree.'
+      : 'No differences were found on the stores that answer.'
+  }
+  const idText = (id: number | undefined) => (id === undefined ? '' : String(id))
+  const rows = differences
+    .map((each) => withNamedStores(each, nodes))
+    .map((each) => [
+      each.severity,
+      each.kind,
+      idText(each.regionId),
+      each.tableName ?? '',
+      each.storeId === undefined ? '' : nodes.short(each.storeId),
+      each.coordinators,
+      storeSays(each),
+    ])
+  return textTable(['SEVERITY', 'PROBLEM', 'REGION', 'TABLE', 'STORE', 'COORDINATORS SAY', 'STORE SAYS'], rows)
+}

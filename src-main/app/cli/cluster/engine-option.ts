@@ -1,0 +1,59 @@
+import { rawEngineNames } from '../../../database/cluster/engines/raw-engine-registry'
+import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
+import { EXECUTABLE, userEngineFrom } from '../../../database/cluster/engines/user-engine'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+
+export const execOption: Option = {
+  name: 'exec',
+  placeholder: 'COMMAND',
+  help: `instead of ENGINE, an executable with its arguments: "./my-engine --flag"; elsewhere "${EXECUTABLE}./my-engine --flag"`,
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function engineTextFrom(options: ParsedOptions): string {
+  const command = options.text(execOption.name)
+  const [engine = ''] = command === undefined ? options.expectWords('ENGINE') : options.expectWords()
+  return command === undefined ? engine : `${EXECUTABLE}${command}`
+}
+
+/** The engine that `--engine` or `--exec` names. @throws SandboxError INVALID_ARGUMENT */
+export function engineOptionFrom(options: ParsedOptions): string {
+  options.refuseTogether('engine', [execOption.name])
+  const command = options.text(execOption.name)
+  const engine = command === undefined ? options.text('engine') : `${EXECUTABLE}${command}`
+  if (engine !== undefined) return engine
+  throw refused('--engine is missing', 'Name the engine: --engine ./my-engine.mjs, or --exec ./my-engine')
+}
+
+/**
+ * @param text a built-in engine, the path of a module, or `exec:` and a command
+ * @param settings `NAME=VALUE`
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function rawEngineFrom(text: string, settings: readonly string[]): RawEngineSpec {
+  const builtIn = rawEngineNames.find((name) => name === text)
+  if (builtIn !== undefined) return builtIn
+  // A misspelt name must not become a path.
+  if (!text.startsWith(EXECUTABLE) && !/[/\\.]/.test(text)) {
+    throw refused(`There is no engine "${text}"`, `Use ${rawEngineNames.join(', ')}, or a path such as ./my-engine.mjs`)
+  }
+  return { ...userEngineFrom(text), settings: settingsFrom(settings) }
+}
+
+/** Refuses `--set` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */
+export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyArray<RawEngineSpec | undefined>): void {
+  if (options.flag('set') && !engines.some((engine) => typeof engine === 'object')) {
+    throw refused('--set needs an engine of your own', 'Omit it, or name an engine such as ./my-engine.mjs')
+  }
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+function settingsFrom(settings: readonly string[]): Readonly<Record<string, string>> {
+  const pairs = settings.map((setting) => {
+    const at = setting.indexOf('=')
+    if (at < 1) throw refused(`--set is NAME=VALUE, not "${setting}"`)
+    return [setting.slice(0, at), setting.slice(at + 1)]
+  })
+  return Object.fromEntries(pairs) as Record<string, string>
+}

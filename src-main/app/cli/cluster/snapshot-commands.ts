@@ -1,0 +1,103 @@
+import { basename, resolve } from 'node:path'
+import type { ClusterDifference } from '../../../tools/inspection/saved-cluster/compare-clusters'
+import { compareClusters } from '../../../tools/inspection/saved-cluster/compare-clusters'
+import type { MissingParts } from '../../../tools/inspection/saved-cluster/save-cluster'
+import { MOST_KEYS_PER_REGION, saveCluster } from '../../../tools/inspection/saved-cluster/save-cluster'
+import { SAVED_CLUSTER_SUFFIX } from '../../../tools/inspection/saved-cluster/saved-file'
+import { counted } from '../../../base/strings/counted'
+import { wallTimeText } from '../../../database/model/keys/timestamp'
+import { printableLine } from '../../../base/strings/visible-text'
+import { NodeNames } from '../../../database/model/node-names'
+import type { Command } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withClient } from '../connection'
+import { clusterOptions } from '../options'
+import { openSavedFile } from './saved-file'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+
+const saveCommand: Command = {
+  details: `The file has nodes, regions, replicas, jobs, metrics and tables. Keys and values are left out, except the boundaries of
+regions, which are keys: --hide-keys replaces them by their order. Locks, secrets and accounts are never saved,
+nor the vectors and documents of DingoDB's index nodes and document nodes.`,
+  options: [
+    { name: 'hide-keys', help: 'replace the boundaries of regions by their order' },
+    { name: 'keys', placeholder: 'N', help: 'also save the first N keys of each region, with their values' },
+    ...clusterOptions.filter(({ name }) => name !== 'saved'),
+  ],
+  async run(options, world) {
+    const [file = ''] = options.expectWords('FILE')
+    const keysPerRegion = options.wholeNumber('keys', 1, MOST_KEYS_PER_REGION) ?? 0
+    const { bytes, missing, nodes } = await withClient(world, options, 'reads', async (client, { reader }) => {
+      const nodes = reader.nodeNames
+      const saved = await saveCluster(client, world.env.clock, {
+        name: basename(file, SAVED_CLUSTER_SUFFIX),
+        keysPerRegion,
+        hideKeys: options.flag('hide-keys'),
+        signal: world.signal,
+        onProgress: (part) => world.output.progress(`Reading ${nodes.inText(part)}`),
+      })
+      return { ...saved, nodes }
+    })
+    await world.replaceFile(file, bytes)
+    return printResult(world, options, { file, bytes: bytes.length, missing }, () =>
+      [`Saved to ${file}, ${String(bytes.length)} bytes.`, ...missingLines(missing).map(nodes.inText)].join('\n'),
+    )
+  },
+}
+
+const openCommand: Command = {
+  options: [{ name: 'headless', help: 'always use a browser' }],
+  async run(options, world) {
+    const [file = ''] = options.expectWords('FILE')
+    // Says at once what is wrong with it.
+    await openSavedFile(world, file)
+    return world.startProgram([...(options.flag('headless') ? ['--headless'] : []), resolve(file)])
+  },
+}
+
+const diffCommand: Command = {
+  details:
+    'The older one comes first. Ranges are not compared if one of the files hides keys. The exit status is 0 in any case.',
+  options: [{ name: 'json', help: 'print JSON instead of text' }],
+  async run(options, world) {
+    const files = options.expectWords('FILE', 'FILE')
+    const [before, after] = await Promise.all(files.map((file) => openSavedFile(world, file)))
+    if (before === undefined || after === undefined) return exitStatus.usage
+    const differences = await compareClusters(before, after, world.env.clock)
+    const nodes = new NodeNames(isSandboxVersion(after.versionTag))
+    const json = { beforeMs: before.savedAtMs, afterMs: after.savedAtMs, differences }
+    return printResult(world, options, json, () =>
+      [
+        `${wallTimeText(before.savedAtMs)} to ${wallTimeText(after.savedAtMs)} (UTC)`,
+        ...(differences.length === 0
+          ? ['Nodes, tables and regions are the same.']
+          : differences.map((each) => printableLine(differenceSentence(each, nodes)))),
+      ].join('\n'),
+    )
+  },
+}
+
+function missingLines({ storeIds, regionIds, sqlTables }: MissingParts): readonly string[] {
+  return [
+    ...storeIds.map((id) => `Store ${String(id)} did not answer: what it knows about its replicas is missing.`),
+    ...(regionIds.length > 0 ? [`The rows of ${counted(regionIds.length, 'region')} could not be read.`] : []),
+    ...(sqlTables ? ['The list of SQL tables could not be read.'] : []),
+  ]
+}
+
+export const snapshotCommands = { save: saveCommand, open: openCommand, diff: diffCommand }
+
+/** Such as `Region 80001 (people): leader is S2, was S1.` */
+export function differenceSentence(
+  { thing, id, name, field, before, after }: ClusterDifference,
+  nodes: NodeNames,
+): string {
+  const subject =
+    nodes.inText(`${thing.charAt(0).toUpperCase()}${thing.slice(1)} ${id}`) + (name === '' ? '' : ` (${name})`)
+  if (field === undefined) return `${subject} is ${after === undefined ? 'gone' : 'new'}.`
+  const shown = (value = '') => {
+    if (field === 'replicas') return value.replace(/\d+/g, (storeId) => nodes.short(Number(storeId)))
+    return field === 'leader' ? nodes.inText(value) : value
+  }
+  return `${subject}: ${field} is ${shown(after) || 'none'}, was ${shown(before) || 'none'}.`
+}

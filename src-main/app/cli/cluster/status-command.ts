@@ -1,0 +1,175 @@
+import { groupBy } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import type { Store } from '../../../database/model/store'
+import { roleOfStore, storeRoleNouns, storeRoles } from '../../../database/model/store'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { addressOf } from '../../../database/client/cluster-client'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import type { ClusterOverview } from '../../../tools/inspection/health/overview'
+import { missingStores } from '../../../tools/inspection/regions/region-jobs'
+import { isUnknownMethod } from '../../../database/rpc/errors/dingo-error'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withExaminedCluster } from '../connection'
+import { glanceAtCluster, NOT_COMPARED } from '../doctor/examine'
+import { doctorFindingText, outageFinding } from '../doctor/findings'
+import { waitText } from '../regions/jobs-command'
+import { clusterOptions } from '../options'
+import { readRegions } from '../regions/read-regions'
+import { stateName, textTable } from '../output/shapes'
+
+export const statusCommand: Command = {
+  options: clusterOptions,
+  async run(options, world) {
+    options.expectWords()
+    return withExaminedCluster(world, options, 'reads', async (client, { reader }) => {
+      const { status, named } = await readStatus(client, reader, world)
+      return printResult(world, options, status, () => statusText(status, named))
+    }).catch(async (thrown: unknown) => {
+      const found = outageFinding(thrown, world.env.clock.wallTimeMs())
+      await printResult(world, options, { findings: [found] }, () => doctorFindingText(found))
+      return exitStatus.failed
+    })
+  },
+}
+
+async function readStatus(client: ClusterClient, reader: ClusterReader, world: CommandWorld) {
+  const { signal, output } = world
+  const [{ findings, namedFindings, overview, versions }, { maps, regions }, jobs] = await Promise.all([
+    glanceAtCluster(world, reader),
+    readRegions(reader, output),
+    // DingoDB 1.0 has no jobs that can be read.
+    client.inspection.jobs({ signal }).catch((thrown: unknown) => {
+      if (isUnknownMethod(thrown)) return []
+      throw thrown
+    }),
+  ])
+  const { stores } = maps
+  const replicas = countBy(
+    regions.flatMap(({ storeIds }) => storeIds),
+    String,
+  )
+  const leaders = countBy(regions, ({ leaderStoreId }) => String(leaderStoreId))
+  const blocked = jobs.map((job) => ({
+    jobId: job.id,
+    name: job.name,
+    missingStoreIds: missingStores(job, stores),
+  }))
+  const versionAt = new Map(versions.map(({ address, version }) => [address, version]))
+  const storeViews = new Map(overview.stores.map((view) => [view.storeId, view]))
+  const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
+  const status = {
+    /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
+    findings,
+    coordinators: overview.coordinators.map(({ serverAddress: address, isLeader, answers }) => ({
+      address,
+      leader: isLeader,
+      away: !answers,
+      ...ownReport(address),
+    })),
+    blockedJobs: blocked.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
+    stores: stores.map((store) => {
+      const { answers = false, silence, isOtherNode = false, serverAddress = '' } = storeViews.get(store.id) ?? {}
+      const status = storeStatus(store, replicas, leaders)
+      return { ...status, away: !answers, silence, otherNode: isOtherNode, ...ownReport(serverAddress) }
+    }),
+    regions: {
+      total: regions.length,
+      ...(Boolean(maps.regionsLeftOut) && { leftOut: maps.regionsLeftOut }),
+      withoutLeader: regions.filter(({ concerns }) => concerns.includes('no-leader')).length,
+      degraded: regions.filter(({ concerns }) => concerns.includes('degraded')).length,
+      states: countBy(regions, ({ entry }) => stateName(entry.state)),
+    },
+  }
+  const nodes = reader.nodeNames
+  const coordinators = overview.coordinators.map(({ nodeId }) => (reader.hasOwnNodes ? [nodes.short(nodeId)] : []))
+  return { status, named: { findings: namedFindings, nodes, coordinators } }
+}
+
+/** The faults that a node reports about itself; undefined if there are none. */
+function faultsAt({ conditions }: ClusterOverview, address: string) {
+  const faults = conditions.flatMap((condition) => {
+    const nodes = 'nodes' in condition ? condition.nodes : []
+    return nodes.filter((node) => node.address === address).map(({ reason }) => ({ kind: condition.kind, reason }))
+  })
+  return faults.length === 0 ? undefined : faults
+}
+
+type StatusRead = Awaited<ReturnType<typeof readStatus>>
+type ClusterStatus = StatusRead['status']
+
+/** By the id of the store. */
+type Counts = Readonly<Record<string, number>>
+
+function storeStatus(store: Store, replicas: Counts, leaders: Counts) {
+  const storeId = String(store.id)
+  return {
+    id: storeId,
+    role: roleOfStore(store),
+    state: store.state.replace('STORE_', ''),
+    /** Being drained, or drained if it has no regions. */
+    leaving: store.inState === 'STORE_OUT',
+    server: addressOf(store.serverLocation) ?? null,
+    raft: addressOf(store.raftLocation) ?? null,
+    regions: replicas[storeId] ?? 0,
+    leaders: leaders[storeId] ?? 0,
+  }
+}
+
+function countBy<Item>(items: readonly Item[], nameOf: (item: Item) => string): Record<string, number> {
+  const counts: Record<string, number> = {}
+  for (const item of items) counts[nameOf(item)] = (counts[nameOf(item)] ?? 0) + 1
+  return counts
+}
+
+function statusText({ coordinators, stores, regions, blockedJobs }: ClusterStatus, named: StatusRead['named']): string {
+  const { findings, nodes } = named
+  const coordinatorRows = coordinators.map(({ address, leader, away }, position) => [
+    ...(named.coordinators[position] ?? []),
+    address,
+    away ? 'not reached' : leader ? 'leader' : '',
+  ])
+  const storeRow = (store: (typeof stores)[number]) => [
+    nodes.short(Number(store.id)),
+    store.state,
+    store.server ?? '',
+    store.raft ?? '',
+    String(store.regions),
+    String(store.leaders),
+    [store.leaving ? (store.regions > 0 ? 'being drained' : 'drained') : '', reachText(store)]
+      .filter(Boolean)
+      .join(', '),
+  ]
+  const storeTables = storeRoles.flatMap((role) => {
+    const rows = stores.filter((store) => store.role === role).map(storeRow)
+    const headings = [storeRoleNouns[role].toUpperCase(), 'STATE', 'SERVER', 'RAFT', 'REGIONS', 'LEADERS', '']
+    return role === 'store' || rows.length > 0 ? [textTable(headings, rows), ''] : []
+  })
+  const states = Object.entries(regions.states).map(([state, count]) => `${String(count)} ${state}`)
+  return [
+    ...findings.flatMap((found) => [doctorFindingText(found), '']),
+    textTable(
+      named.coordinators.flat().length > 0 ? ['COORDINATOR', 'SERVER', ''] : ['COORDINATOR', ''],
+      coordinatorRows,
+    ),
+    '',
+    ...storeTables,
+    ...versionLines([...coordinators, ...stores]),
+    `Regions: ${states.join(', ') || 'none'}; ${String(regions.withoutLeader)} without a leader, ${String(regions.degraded)} degraded`,
+    ...blockedJobs.map((job) => waitText(job, nodes)),
+    NOT_COMPARED,
+  ].join('\n')
+}
+
+const reachText = ({ away, otherNode }: ClusterStatus['stores'][number]): string =>
+  otherNode ? 'another node answers' : away ? 'not reached' : ''
+
+/** Nodes have different versions during an upgrade. */
+function versionLines(nodes: ReadonlyArray<{ readonly version: string | undefined }>): readonly string[] {
+  const versions = groupBy(
+    nodes.flatMap(({ version }) => version ?? []),
+    (version) => version,
+  )
+  if (versions.size <= 1) return [...versions.keys()]
+  return [[...versions].map(([version, { length }]) => `${version} on ${counted(length, 'node')}`).join(', ')]
+}

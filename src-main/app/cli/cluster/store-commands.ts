@@ -1,0 +1,59 @@
+import { ownNodeNames } from '../../../database/model/node-names'
+import { parseNodeName, shortNodeName } from '../../../database/model/node-number'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Command } from '../command'
+import { printResult } from '../command'
+import { withClient } from '../connection'
+import { refused, writingOptions } from '../options'
+
+const whose =
+  'Only for a cluster that this program runs on this machine, in the window or with "dingo-sandbox cluster".'
+
+const addCommand: Command = {
+  details: `${whose} New regions can use the store at once. If the
+schedulers are on, existing replicas move there, one after the other.`,
+  options: writingOptions,
+  async run(options, world) {
+    options.expectWords()
+    return withClient(world, options, 'writes', async ({ stores }) => {
+      world.output.progress('Starting the store')
+      const added = await stores.add({ signal: world.signal })
+      return printResult(world, options, added, () => `Added ${shortNodeName(added.name)} at ${added.serverAddress}.`)
+    })
+  },
+}
+
+const removeCommand: Command = {
+  details: `STORE is a name or an id, such as S4, store-4 or 20004. ${whose}
+A store with replicas is not removed: use "drain" first. With --force, its replicas are lost.
+Regions with a majority of their replicas on other stores keep working.`,
+  options: [{ name: 'force', help: 'remove it even if regions have replicas there' }, ...writingOptions],
+  async run(options, world) {
+    const [store = ''] = options.expectWords('STORE')
+    const storeId = parseStore(store)
+    return withClient(world, options, 'writes', async ({ stores }) => {
+      world.output.progress('Removing the store')
+      const removed = stores.remove(storeId, { force: options.flag('force'), signal: world.signal })
+      await removed.catch(explainStore(storeId))
+      return printResult(world, options, { storeId, removed: true }, () => `Removed ${ownNodeNames.phrase(storeId)}.`)
+    })
+  },
+}
+
+export const storeCommands = { add: addCommand, remove: removeCommand }
+
+/** For a rejected call: says how to list the stores if there is no such store. */
+export const explainStore =
+  (storeId: number) =>
+  (thrown: unknown): never => {
+    if (!SandboxError.is(thrown, 'NODE_NOT_FOUND')) throw thrown
+    const message = `The cluster has no store ${String(storeId)}. See "status" for its stores.`
+    throw new SandboxError('NODE_NOT_FOUND', message, { details: thrown.details, cause: thrown })
+  }
+
+/** Takes `S4`, `store-4` and `20004`. @throws SandboxError INVALID_ARGUMENT */
+export function parseStore(text: string): number {
+  const storeId = /^c/i.test(text) ? undefined : parseNodeName(text)
+  if (storeId !== undefined) return storeId
+  throw refused(`"${text}" is not a store`, 'Write its name or id, such as S4 or 20004; see "status"')
+}

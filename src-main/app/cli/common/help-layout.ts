@@ -1,0 +1,63 @@
+import { maxOf } from '../../../base/collections'
+
+/** Help texts fit in a standard terminal. */
+const HELP_COLUMNS = 80
+/** After a longer name, the explanation begins on the next line. */
+export const WIDEST_NAME = 24
+
+/** An option as the help shows it. */
+export interface OptionHelp {
+  /** Without the dashes. */
+  readonly name: string
+  /** Such as `FILE`. Without it, the option is a flag, which takes no value. */
+  readonly placeholder?: string
+  readonly help: string
+}
+
+/** Breaks a text at spaces, but not within short quotations. @param lead begins the first line; the others are indented as far */
+export function wrapHelp(text: string, lead = ''): string {
+  const lines: string[] = []
+  let line = lead
+  for (const word of text.match(/(?:"[^"]{1,40}"|\S)+/g) ?? []) {
+    if (line.length === lead.length) line += word
+    else if (line.length + 1 + word.length <= HELP_COLUMNS) line += ` ${word}`
+    else {
+      lines.push(line)
+      line = ' '.repeat(lead.length) + word
+    }
+  }
+  return [...lines, line].join('\n')
+}
+
+/** Breaks the lines of a text to fit. A break stays after a full stop or colon, and around empty and indented lines. */
+export function helpParagraphs(text: string): string {
+  const lines = text.replace(/^(\S.*)(?<![.:])\n(?=\S)/gm, '$1 ').split('\n')
+  const wrapped = (line: string) => {
+    const [lead = ''] = /^ +(?:\S+(?: \S+)? {2,})?/.exec(line) ?? []
+    return wrapHelp(line.slice(lead.length), lead)
+  }
+  return lines.map((line) => (line.length <= HELP_COLUMNS ? line : wrapped(line))).join('\n')
+}
+
+/** Names, with their explanations in a second column. @param leastWidth of the names, to align several lists */
+export function helpColumns(rows: ReadonlyArray<readonly [name: string, explanation: string]>, leastWidth = 0): string {
+  const width = maxOf(
+    rows.map(([name]) => name.length).filter((length) => length <= WIDEST_NAME),
+    leastWidth,
+  )
+  const lead = (name: string) => `  ${name.padEnd(width)}  `
+  return rows
+    .map(([name, text]) =>
+      name.length > width ? `  ${name}\n${wrapHelp(text, lead(''))}` : wrapHelp(text, lead(name)),
+    )
+    .join('\n')
+}
+
+/** The list of options in a help text. */
+export const optionsHelp = (options: readonly OptionHelp[]): string =>
+  helpColumns(
+    options.map(({ name, placeholder, help }) => [
+      `--${name}${placeholder === undefined ? '' : ` ${placeholder}`}`,
+      help,
+    ]),
+  )

@@ -1,0 +1,98 @@
+import { maxOf } from '../../../base/collections'
+import type { TypedLine } from '../../../base/strings/shell-words'
+import { typedWords } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import { exitStatus } from '../command'
+import { screenOptions } from '../help'
+import type { Candidate, NameLookup, NameQuestion, WordCompletion } from './complete-words'
+import { completeArguments, completeWords } from './complete-words'
+
+/** Bash's COMP_TYPE when it only lists the candidates. */
+const BASH_LISTS = '63'
+const BASH_LIST_COLUMNS = 78
+
+/**
+ * Answers the scripts of `completion`. The first line is `files`, `folders` or `words`; each other one is a candidate in the
+ * form that the shell needs.
+ *
+ * @param args the shell, and the line before and after the cursor; from bash also the text that it replaces, and COMP_TYPE
+ */
+export async function answerShell(args: readonly string[], world: CommandWorld): Promise<number> {
+  const [shell, before = '', after = '', replaced = '', bashType] = args
+  const typed = lineUpToCursor(before)
+  const start = Math.max(0, typed.words.slice(0, -1).findIndex(isProgram)) + 1
+  const atHome = (word: string) => word.replace(/^~(?=\/)/, () => world.environment['HOME'] ?? '~')
+  const words = [...typed.words.slice(start, -1).map(atHome), typed.words.at(-1) ?? '']
+  // The first is the rest of the word under the cursor.
+  const later = typedWords(`-${after}`).words.slice(1).map(atHome)
+  const { candidates, paths = 'words' } = await completeOutside(words, (question) => lookUp(question, world), later)
+  let lines: readonly string[]
+  if (shell === 'zsh') lines = candidates.map(zshLine)
+  else if (shell !== 'bash') lines = candidates.map(({ word, description }) => `${word}\t${description}`)
+  // Bash inserts a single candidate even when asked to list.
+  else if (bashType === BASH_LISTS && candidates.length > 1) lines = bashList(candidates, typed, replaced)
+  else lines = candidates.flatMap(({ word }) => bashWord(word, typed, replaced) ?? [])
+  await world.output.write(`${[paths, ...lines].join('\n')}\n`)
+  return exitStatus.ok
+}
+
+/** It can follow `sudo` or variables. */
+const isProgram = (word: string): boolean => /(?:^|\/)dingo-sandbox$/.test(word)
+
+/** Also completes what opens the screens: options and files in the place of a command. */
+function completeOutside(
+  words: readonly string[],
+  names: NameLookup,
+  later: readonly string[],
+): Promise<WordCompletion> {
+  if (!/^-|[./~]/.test(words[0] ?? '')) return completeWords(words, names, later)
+  const options = [...screenOptions, { name: 'version', help: 'print the version' }]
+  const screens = { path: [], words: '[FILE]', load: () => Promise.resolve({ options }) }
+  return completeArguments(screens, words.slice(0, -1), words.at(-1) ?? '', later, undefined)
+}
+
+async function lookUp(question: NameQuestion, world: CommandWorld): Promise<readonly Candidate[]> {
+  if (question.kind === 'connection') {
+    const saved = await world.savedConnections()
+    return saved.map(({ name, coordinators }) => ({ word: name, description: coordinators.join(', ') }))
+  }
+  const { lookUpNames } = await import('./look-up-names')
+  // Without `access`, a connection through SSH fails before it could ask for a password.
+  return lookUpNames({ ...world, access: undefined }, question.options, question)
+}
+
+/** The word under the cursor is the last. It is empty after a space. */
+function lineUpToCursor(line: string): TypedLine {
+  const typed = typedWords(line)
+  return typed.lastWordAt < line.length ? typed : { ...typed, words: [...typed.words, ''] }
+}
+
+/** Bash inserts candidates as they are, so they are quoted here. Undefined if the word would escape from the open quotes. */
+function bashWord(
+  word: string,
+  { words, openQuote, endsWithBackslash }: TypedLine,
+  replaced: string,
+): string | undefined {
+  const rest = word.slice(words.at(-1)?.length)
+  const kept = endsWithBackslash ? replaced.slice(0, -1) : replaced
+  if (openQuote === '') return kept + rest.replace(/[^\w%+,./:=\u0080-\uffff-]/g, '\\$&')
+  return (openQuote === '"' ? /["$`\\!]/ : /'/).test(rest) ? undefined : kept + rest
+}
+
+/** Bash has no descriptions of its own, but shows any text that it gets. */
+function bashList(candidates: readonly Candidate[], typed: TypedLine, replaced: string): readonly string[] {
+  const words = candidates.map(({ word }) => bashWord(word, typed, replaced) ?? word)
+  const width = maxOf(words.map((word) => word.length))
+  return candidates.map(({ description }, index) => {
+    const word = words[index] ?? ''
+    const line = description === '' ? word : `${word.padEnd(width)}  (${description})`
+    const most = Math.max(BASH_LIST_COLUMNS, width + 20)
+    return line.length <= most ? line : `${line.slice(0, most - 4)}...)`
+  })
+}
+
+/** For `_describe`, which quotes the word when it inserts it. */
+function zshLine({ word, description }: Candidate): string {
+  const name = word.replace(/[\\:]/g, '\\$&')
+  return description === '' ? name : `${name}:${description.replaceAll('\\', '\\\\')}`
+}

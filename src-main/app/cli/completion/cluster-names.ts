@@ -1,0 +1,140 @@
+import { compareBytes, endOfPrefix } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { KeyRange } from '../../../database/model/key-range'
+import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../../../database/model/store'
+import { nodeNameOf, shortNodeName } from '../../../database/model/node-number'
+import { cellText } from '../../../database/model/rows/cells'
+import { possibleKeyStarts } from '../../../database/model/rows/possible-keys'
+import { decodeText } from '../../../base/strings/visible-text'
+import { addressOf } from '../../../database/client/cluster-client'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import { codecForNewRows } from '../../../database/client/table-description'
+import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
+import { lacksKeys, readRegionMap } from '../../../tools/inspection/regions/region-map'
+import { keyWords } from '../rows/byte-arguments'
+import type { TableReader } from '../tables/find-table'
+import { findTable, fullName, shortName } from '../tables/find-table'
+import { readByRegion } from '../rows/pairs-by-region'
+import { shownRow } from '../tables/table-rows'
+import type { Candidate, NameQuestion } from './complete-words'
+
+const MOST_KEYS = 100
+/** See {@link sampleKeys}. */
+const MOST_FURTHER_KEYS = 8
+
+/** Answers a question of `completeWords`. It only reads, and has no time limit of its own. @throws the errors of the client */
+export async function clusterNames(
+  reader: TableReader,
+  question: NameQuestion,
+  signal: AbortSignal,
+): Promise<readonly Candidate[]> {
+  switch (question.kind) {
+    case 'table':
+      return tableNames(reader, question)
+    case 'schema':
+      return (await reader.catalogue()).schemas.map(({ name }) => ({ word: name, description: 'schema' }))
+    case 'region':
+      return (await readRegionMap(reader.client(), { signal }))
+        .filter(({ entry }) => !lacksKeys(entry) && !entry.state.startsWith('REGION_DELET'))
+        .map(({ entry }) => ({ word: String(entry.id), description: entry.name }))
+    case 'store':
+      return storeNames(reader, question, signal)
+    case 'key':
+      return keyNames(reader, question, signal)
+    case 'connection':
+      return []
+  }
+}
+
+async function tableNames(reader: TableReader, { typed, options }: NameQuestion): Promise<readonly Candidate[]> {
+  const { tables, vectorTables } = await reader.catalogue()
+  const schema = options.text('schema')
+  const named = (description: string) => (table: Pick<CatalogueTable, 'schema' | 'name'>) => {
+    if (schema !== undefined) return table.schema === schema ? [{ word: table.name, description }] : []
+    return [{ word: typed.includes('.') ? fullName(table) : shortName(table), description }]
+  }
+  return [
+    ...tables.flatMap((table) => named(table.isDocumentIndex === true ? 'document index' : 'table')(table)),
+    ...vectorTables.flatMap(named('vector table')),
+  ]
+}
+
+/** If the line names a region, only the nodes whose role can host it. */
+async function storeNames(
+  reader: TableReader,
+  { typed, region = '' }: NameQuestion,
+  signal: AbortSignal,
+): Promise<readonly Candidate[]> {
+  const { inspection, regions } = reader.client()
+  const [stores, tag] = await Promise.all([inspection.stores({ signal }), inspection.versionTag({ signal })])
+  const hasRoles = stores.some((store) => roleOfStore(store) !== 'store')
+  const named = hasRoles && /^\d+$/.test(region) ? await regions.get(Number(region), { signal }) : undefined
+  const wanted = named && roleOfReplicas(named.entry, stores)
+  return stores.flatMap((store) => {
+    const role = roleOfStore(store)
+    if (wanted !== undefined && role !== wanted) return []
+    const names = isSandboxVersion(tag) ? [shortNodeName(store.id), nodeNameOf(store.id)] : []
+    const address = addressOf(store.serverLocation) ?? ''
+    return {
+      word: names.find((name) => name.startsWith(typed)) ?? String(store.id),
+      description: hasRoles ? `${storeRoleNouns[role]}, ${address}` : address,
+    }
+  })
+}
+
+/** For a table with columns, the values of the first key column. */
+async function keyNames(
+  reader: TableReader,
+  { typed, options }: NameQuestion,
+  signal: AbortSignal,
+): Promise<readonly Candidate[]> {
+  const isHex = options.flag('hex')
+  const { keys, table, decode } = await keyWords(reader, options, signal, findTable)
+  const columns = isHex || table?.rows === undefined ? undefined : table
+  const ranges = keyStarts(typed, isHex, columns).flatMap((start): readonly KeyRange[] => {
+    const end = endOfPrefix(start)
+    if (keys !== undefined) return keys.ranges(start, end)
+    return end === undefined ? [] : [{ start, end }]
+  })
+  const textOf = (key: Uint8Array): string | undefined => {
+    if (columns === undefined) return isHex ? bytesToHex(decode(key)) : decodeText(decode(key))
+    const cell = shownRow(columns, key, undefined)?.[0]?.[1]
+    return cell === undefined ? undefined : cellText(cell)
+  }
+  const found = await Promise.all(ranges.slice(0, MOST_KEYS).map((range) => sampleKeys(reader, range, signal)))
+  return found.flat().map((key) => ({ word: textOf(key) ?? '', description: '' }))
+}
+
+/** The key prefixes to read, without the table prefix. */
+function keyStarts(typed: string, isHex: boolean, table: CatalogueTable | undefined): readonly Uint8Array[] {
+  if (table?.rows === undefined) return [Buffer.from(typed, isHex ? 'hex' : 'utf8')]
+  const { rows, definition } = table
+  // The number 12 is not stored beside 1.
+  const isText = rows.types[rows.keyColumns[0] ?? 0]?.kind === 'text'
+  return isText && typed !== '' ? possibleKeyStarts(rows, typed, codecForNewRows(definition)) : [new Uint8Array()]
+}
+
+/**
+ * The first keys of the range. If it has more, also some that begin differently: Tab inserts the candidates' common prefix,
+ * which must not be `user0` if there is a `user1`.
+ */
+async function sampleKeys(reader: TableReader, range: KeyRange, signal: AbortSignal): Promise<readonly Uint8Array[]> {
+  const names = await reader.catalogue()
+  const found: Uint8Array[] = []
+  const read = (start: Uint8Array, limit: number) => {
+    const reading = { limit, keysOnly: true, signal, onRegion: () => undefined }
+    return readByRegion(reader.client(), names, [{ start, end: range.end }], reading, ({ key }) => {
+      found.push(key)
+      return Promise.resolve()
+    })
+  }
+  await read(range.start, MOST_KEYS)
+  for (let count = MOST_KEYS; found.length === count && count < MOST_KEYS + MOST_FURTHER_KEYS; count++) {
+    const [first = range.start, last = range.start] = [found[0], found.at(-1)]
+    const differsAt = last.findIndex((byte, index) => byte !== first[index])
+    const start = endOfPrefix(last.subarray(0, Math.max(0, differsAt)))
+    if (start === undefined || compareBytes(start, range.end) >= 0) break
+    await read(start, 1)
+  }
+  return found
+}

@@ -1,0 +1,217 @@
+import { printableLine } from '../../../base/strings/visible-text'
+import { rawEngineNames } from '../../../database/cluster/engines/raw-engine-registry'
+import type { ListedCommand } from '../command-list'
+import { commands } from '../command-list'
+import type { Option } from '../options'
+import { helpOption, ParsedOptions } from '../options'
+
+/** A word that Tab can insert. Neither text has control characters, but a shell must still quote the word. */
+export interface Candidate {
+  readonly word: string
+  /** One line; may be empty. */
+  readonly description: string
+}
+
+/** The completions for one word. */
+export interface WordCompletion {
+  /** Each replaces the whole word, and begins with it. */
+  readonly candidates: readonly Candidate[]
+  /** Set if the name of a file or folder fits, too. */
+  readonly paths?: 'files' | 'folders' | undefined
+}
+
+/** Asks for names that the definitions of the commands do not have. */
+export interface NameQuestion {
+  readonly kind: 'table' | 'schema' | 'region' | 'store' | 'key' | 'connection'
+  /** The prefix typed so far. */
+  readonly typed: string
+  /** The valid options of the line, such as `--table` and `--coordinators`. */
+  readonly options: ParsedOptions
+  /** The REGION that the line names before the cursor, as typed. */
+  readonly region?: string | undefined
+}
+
+/** Such as `clusterNames`. Its answer may have names that do not fit, or are hostile. Its errors are ignored. */
+export type NameLookup = (question: NameQuestion) => Promise<readonly Candidate[]>
+
+/** The arguments that a command accepts. */
+type Arguments = Pick<ListedCommand, 'path' | 'words'> & { load(): Promise<{ readonly options: readonly Option[] }> }
+
+const MOST_CANDIDATES = 1_000
+const MOST_WORD_CHARACTERS = 200
+const MOST_DESCRIPTION_CHARACTERS = 100
+
+/**
+ * Completes a command line.
+ *
+ * @param words up to the cursor, without quotes and the program's name. The last is completed; it is empty after a space
+ * @param lookUp without it, there are no tables, regions, stores and keys
+ * @param later the words after the cursor, of which only the options matter
+ */
+export async function completeWords(
+  words: readonly string[],
+  lookUp?: NameLookup,
+  later: readonly string[] = [],
+): Promise<WordCompletion> {
+  const typed = words.at(-1) ?? ''
+  const isHelp = words.length > 1 && words[0] === 'help'
+  const before = words.slice(isHelp ? 1 : 0, -1)
+  const next = nextCommandWords(before)
+  const [listed] = commands
+    .filter(({ path }) => path.every((word, index) => before[index] === word))
+    .sort((one, other) => other.path.length - one.path.length)
+  if (listed === undefined || isHelp) return { candidates: fitting(next, typed) }
+  const { candidates, paths } = await completeArguments(listed, before.slice(listed.path.length), typed, later, lookUp)
+  return { candidates: [...fitting(next, typed), ...candidates], paths }
+}
+
+function nextCommandWords(before: readonly string[]): readonly Candidate[] {
+  const following = commands.filter(({ path }) => before.every((word, index) => path[index] === word))
+  const names = new Set(following.flatMap(({ path }) => path[before.length] ?? []))
+  return [...names].map((word) => {
+    const group = following.filter(({ path }) => path[before.length] === word)
+    const own = group.find(({ path }) => path.length === before.length + 1)
+    return { word, description: own?.summary ?? group.map(({ path }) => path.at(-1)).join(', ') }
+  })
+}
+
+/** As {@link completeWords}, for what follows the name of a command. */
+export async function completeArguments(
+  listed: Arguments,
+  args: readonly string[],
+  typed: string,
+  later: readonly string[],
+  lookUp: NameLookup | undefined,
+): Promise<WordCompletion> {
+  const known = [...(await listed.load()).options, helpOption]
+  const { words, waiting, hasEnded } = readLine(args, known)
+  const region = placeholdersOf(listed)[0] === 'REGION' ? words[0] : undefined
+  const { given } = readLine([...args, typed, ...later], known, args.length)
+  const options = ParsedOptions.parse(given, known, false)
+  const complete = async (value: Value, lead: string): Promise<WordCompletion> => {
+    const question = value.kind && { kind: value.kind, typed: typed.slice(lead.length), options, region }
+    const names = (question && (await lookUp?.(question).catch(() => []))) ?? []
+    const choices = (value.choices ?? []).map((word) => ({ word, description: '' }))
+    // A table with the name `--force` must not become an option.
+    const found = [...choices, ...names].filter(({ word }) => word !== '' && !word.startsWith('-'))
+    return {
+      candidates: fitting(
+        found.map((each) => ({ ...each, word: lead + each.word })),
+        typed,
+      ),
+      paths: value.paths,
+    }
+  }
+  const completeValue = (option: Option, lead: string) => {
+    const isList = option.placeholder?.endsWith(',...') === true && typed.includes(',')
+    return complete(valueOfOption(option), isList ? typed.slice(0, typed.lastIndexOf(',') + 1) : lead)
+  }
+  if (waiting !== undefined) return completeValue(waiting, '')
+  const unusedOptions = known
+    .filter(({ name, repeatable }) => repeatable === true || !options.flag(name))
+    .map(({ name, help }) => ({ word: `--${name}`, description: help }))
+  const unused = fitting(unusedOptions, typed)
+  if (!hasEnded && typed.startsWith('-')) {
+    const option = known.find(({ name, placeholder }) => placeholder !== undefined && typed.startsWith(`--${name}=`))
+    return option === undefined ? { candidates: unused } : completeValue(option, `--${option.name}=`)
+  }
+  const placeholder = placeholdersOf(listed)[words.length]
+  if (placeholder === undefined) return { candidates: hasEnded ? [] : unused }
+  return complete(valueOfWord(listed, placeholder), '')
+}
+
+/**
+ * Reads arguments that may be incomplete or wrong.
+ *
+ * @param unfinished the index of the argument under the cursor
+ * @returns with `given`, the options in a form that can be parsed; with `waiting`, the option whose value comes next
+ */
+function readLine(args: readonly string[], known: readonly Option[], unfinished = -1) {
+  const given = new Map<string, string>()
+  let waiting: Option | undefined
+  const words: string[] = []
+  let hasEnded = false
+  for (const [index, arg] of args.entries()) {
+    const add = ({ name, repeatable }: Option, text: string) => {
+      if (index !== unfinished) given.set(repeatable === true ? text : name, text)
+    }
+    if (waiting !== undefined) {
+      add(waiting, `--${waiting.name}=${arg}`)
+      waiting = undefined
+    } else if (hasEnded || arg === '-' || !arg.startsWith('-')) words.push(arg)
+    else if (index === unfinished) continue
+    else if (arg === '--') hasEnded = true
+    else {
+      const option = known.find(({ name }) => arg.split('=')[0] === `--${name}`)
+      if (option === undefined) continue
+      if (option.placeholder === undefined) add(option, `--${option.name}`)
+      else if (arg.includes('=')) add(option, arg)
+      else waiting = option
+    }
+  }
+  return { given: [...given.values()], waiting, words, hasEnded }
+}
+
+/** The possible values of an argument. */
+interface Value extends Pick<WordCompletion, 'paths'> {
+  readonly choices?: readonly string[]
+  readonly kind?: NameQuestion['kind']
+}
+
+const valuesByPlaceholder: Readonly<Record<string, Value>> = {
+  FILE: { paths: 'files' },
+  MODULE: { paths: 'files' },
+  COMMAND: { paths: 'files' },
+  ENGINE: { paths: 'files', choices: rawEngineNames },
+  DIR: { paths: 'folders' },
+  TABLE: { kind: 'table' },
+  REGION: { kind: 'region' },
+  TARGET: { kind: 'region' },
+  STORE: { kind: 'store' },
+  KEY: { kind: 'key' },
+  START: { kind: 'key' },
+  END: { kind: 'key' },
+}
+
+/** Options with these names take such a name. */
+const namedKinds = ['table', 'schema', 'region', 'connection'] as const
+
+/** Of `FILE`, `on|off`, or `rocksdb|level|MODULE`. */
+function valueOf(placeholder: string): Value {
+  const parts = placeholder.split('|')
+  const choices = parts.filter((part) => parts.length > 1 && !Object.hasOwn(valuesByPlaceholder, part))
+  return { choices, ...valuesByPlaceholder[parts.at(-1) ?? ''] }
+}
+
+function valueOfOption({ name, placeholder = '', choices }: Option): Value {
+  const kind = namedKinds.find((each) => each === name)
+  return { ...valueOf(placeholder), ...(kind && { kind }), ...(choices && { choices }) }
+}
+
+function valueOfWord({ path: [group, verb] }: Arguments, placeholder: string): Value {
+  if (verb === 'create') return {}
+  if (group === 'table' && placeholder === 'NAME') return { kind: 'table' }
+  if (group === 'region' && placeholder === 'ID') return { kind: 'region' }
+  return valueOf(placeholder)
+}
+
+/** Of the first form, if the command has several. */
+const placeholdersOf = ({ words }: Arguments): readonly string[] => words.split(' | ')[0]?.match(/[^ [\]]+/g) ?? []
+
+/** Leaves out words with control characters: escaped, they would be other names. */
+function fitting(candidates: readonly Candidate[], typed: string): readonly Candidate[] {
+  const begun = candidates.filter(({ word }) => word.startsWith(typed) && word.length <= MOST_WORD_CHARACTERS)
+  return (
+    [...new Map(begun.map((each) => [each.word, each])).values()]
+      .filter(({ word }) => oneLine(word) === word)
+      // With the last one, the candidates' common prefix is no longer than that of all names.
+      .filter((_, index, all) => index < MOST_CANDIDATES || index === all.length - 1)
+      .map(({ word, description }) => ({ word, description: shortened(description) }))
+  )
+}
+
+const shortened = (text: string): string =>
+  oneLine(text.length > MOST_DESCRIPTION_CHARACTERS ? `${text.slice(0, MOST_DESCRIPTION_CHARACTERS - 3)}...` : text)
+
+/** The test for ASCII saves compiling the patterns of `printableLine`. */
+const oneLine = (text: string): string => (/^[ -~]*$/.test(text) ? text : printableLine(text))

@@ -1,0 +1,250 @@
+import { outageOf } from '../../database/client/common/coordinator-outage'
+import { isHostPort } from '../../base/strings/host-port'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { english, text } from '../../words/text'
+import { quoted } from '../../base/strings/shell-words'
+import type { Tunnel } from '../../base/env'
+import { AddressMap, canBeMapped } from '../../database/rpc/address-map'
+import type { ClusterClient } from '../../database/client/cluster-client'
+import { ClusterReader } from '../../tools/inspection/cluster-reader'
+import { explainOutage } from '../../tools/inspection/health/explain-outage'
+import { versionOf } from '../../tools/inspection/health/node-versions'
+import { fingerprintOf, mayBeSame } from '../session/connections/cluster-fingerprint'
+import { openTunnel } from '../session/connections/cluster-route'
+import { isSandboxVersion } from '../../database/client/inspection-client'
+import { differentCluster } from '../session/connections/reach-cluster'
+import type { KnownConnection } from '../session/connections/saved-connections'
+import { explainMissingRegion } from './rows/byte-arguments'
+import type { CommandWorld, ConnectionOptions } from './command'
+import { commandInterrupted, unlessInterrupted } from './command'
+import { arrivesSoon, contact } from './contact'
+import type { TableReader } from './tables/find-table'
+import { withReadableNames } from './output/names-in-errors'
+import { readNamedTable } from './tables/named-table'
+import type { ParsedOptions } from './options'
+import { givenTimeoutMs, refused } from './options'
+import { openSavedFile } from './cluster/saved-file'
+
+const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
+export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
+/** In ms, until the user learns what the command waits for. */
+const WAIT_NOTICE_AFTER_MS = 1_000
+
+/** @throws SandboxError INVALID_ARGUMENT */
+function connectionOptions(
+  options: ParsedOptions,
+  environment: CommandWorld['environment'],
+  saved: KnownConnection | undefined,
+  tunnel: Tunnel | undefined,
+): Omit<ConnectionOptions, 'readOnly'> {
+  const variable = environment[COORDINATORS_VARIABLE]
+  // As in shells.
+  const given = options.text('coordinators') ?? (variable === '' ? undefined : variable) ?? DEFAULT_COORDINATORS
+  const coordinators = saved?.coordinators ?? given.split(',').map((address) => checkAddress(address.trim()))
+  const rules = options.texts('address').map((pair) => {
+    const [from = '', to = '', ...more] = pair.split('=')
+    if (more.length > 0) throw refused(`--address takes one pair of addresses, not "${pair}"`)
+    return { from, to }
+  })
+  const allRules = [...rules, ...(saved?.addressRules ?? [])]
+  const addressMap = new AddressMap(allRules, { coordinators, tunnel })
+  const timeoutMs = givenTimeoutMs(options) ?? saved?.timeoutMs
+  return { coordinators, addressMap, timeoutMs, retryUnknown: options.flag('retry-unknown') }
+}
+
+/** The cluster of a command. */
+export interface CommandCluster {
+  readonly connection: ConnectionOptions
+  /** Reads the cluster's maps and tables. */
+  readonly reader: ClusterReader
+  /** Its tables. With {@link withTable}, this may have only that of `--table`. */
+  readonly tables: TableReader
+}
+
+type ClientUse<Result> = readonly [
+  world: CommandWorld,
+  options: ParsedOptions,
+  access: 'reads' | 'writes',
+  step: (client: ClusterClient, cluster: CommandCluster) => Promise<Result>,
+]
+
+/** Connects to the cluster that the options name, runs the step, and closes the connection. */
+export const withClient = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient('cluster', ...use)
+
+/** As {@link withClient} with fewer calls, for commands that need no other table than that of `--table`. */
+export const withTable = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient('table', ...use)
+
+/**
+ * As {@link withClient}, for commands that say what is wrong. If the coordinators have no leader, it asks each of them, and throws an
+ * error that `outageOf` understands.
+ */
+export const withExaminedCluster = <Result>(...use: ClientUse<Result>): Promise<Result> =>
+  runWithClient('health', ...use)
+
+async function runWithClient<Result>(
+  subject: 'cluster' | 'table' | 'health',
+  ...[world, options, access, step]: ClientUse<Result>
+): Promise<Result> {
+  options.refuseTogether('saved', ['coordinators', 'connection', 'ssh', 'address'])
+  const name = options.text('connection')
+  const saved = name === undefined ? undefined : await savedConnection(world, options, name)
+  const sshHost = options.text('ssh') ?? saved?.sshHost
+  const tunnel = sshHost === undefined ? undefined : openTunnel(world.access, sshHost)
+  try {
+    const readOnly = access === 'reads'
+    const connection = { ...connectionOptions(options, world.environment, saved, tunnel), readOnly }
+    const savedFile = options.text('saved')
+    const opened = savedFile === undefined ? undefined : await openSavedFile(world, savedFile)
+    const client = opened?.client ?? world.connect(connection)
+    const waitNotice = world.clock.setTimer(WAIT_NOTICE_AFTER_MS, () => {
+      if (!client.isConnected) world.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
+    })
+    const ended = new AbortController()
+    const examines = subject === 'health' && opened === undefined
+    let tag = opened?.versionTag
+    let tablesRead: TableReader | undefined
+    const run = async () => {
+      await tunnel?.ready()
+      const asked =
+        subject === 'table' && opened === undefined ? readNamedTable(client, options, ended.signal) : undefined
+      // A coordinator that has sent the table needs no other test. Those before 0.8 cannot send it.
+      if (opened === undefined && !(asked && (await arrivesSoon(asked, client.clock))))
+        tag = await contact(world, client, connection, tunnel)
+      const named = asked && (await unlessInterrupted(asked, world.signal))
+      if (saved !== undefined) await checkFingerprint(client, saved)
+      // The reader would wait much longer for a leader, because its answers can be large.
+      if (examines) await client.inspection.coordinatorMap({ signal: world.signal })
+      const remote = {
+        timeZone: saved?.timeZone,
+        savedAtMs: opened?.savedAtMs,
+        readTimeoutMs: givenTimeoutMs(options),
+        version: versionOf(tag ?? ''),
+      }
+      const reader = new ClusterReader(
+        () => client,
+        client.clock,
+        () => remote,
+      )
+      const tables = named === undefined ? reader : { client: () => client, catalogue: () => Promise.resolve(named) }
+      tablesRead = tables
+      return step(client, { connection, reader, tables })
+    }
+    try {
+      // An interrupted write must report whether it took effect.
+      return await (readOnly ? unlessInterrupted(run(), world.signal) : run())
+    } catch (thrown) {
+      if (world.signal.aborted && isBareCancellation(thrown)) throw commandInterrupted()
+      const explained =
+        examines && thrown instanceof SandboxError
+          ? await explainExamination(client, thrown, world.signal)
+          : explainMissingRegion(explainConnectionFailure(thrown), options)
+      if (options.flag('json') || !(explained instanceof SandboxError)) throw explained
+      throw await withReadableNames(explained, { client, tag, tables: tablesRead }, world.signal)
+    } finally {
+      ended.abort()
+      waitNotice.cancel()
+      world.output.progress(undefined)
+      if (opened !== undefined || world.keepsConnection !== true) await client.close()
+    }
+  } finally {
+    if (world.keepsConnection !== true) await tunnel?.close()
+  }
+}
+
+/** Adds what fails without the coordinators. If none answers, the error already names them, and says why. */
+async function explainExamination(client: ClusterClient, error: SandboxError, signal: AbortSignal): Promise<unknown> {
+  if (outageOf(error) === undefined) return explainConnectionFailure(await explainOutage(client, error, [], signal))
+  const { code, message, details } = SandboxError.from(explainConnectionFailure(error))
+  return new SandboxError(code, `${message} ${english(text('conditions.outage.ifDown'))}`, { details, cause: error })
+}
+
+/** Whether an error only names the call or wait that was cancelled. Other errors say what may have changed. */
+function isBareCancellation(thrown: unknown): boolean {
+  if (!SandboxError.is(thrown, 'CANCELLED')) return false
+  const { text: said, cause } = thrown
+  if (said !== undefined && 'id' in said && said.id === 'requestErrors.cancelledCall')
+    return said.parameters['effect'] === ''
+  return cause instanceof Error && cause.name === 'AbortError'
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+async function savedConnection(world: CommandWorld, options: ParsedOptions, name: string): Promise<KnownConnection> {
+  if (options.text('coordinators') !== undefined) throw refused('--connection cannot be combined with --coordinators')
+  const connections = await world.savedConnections()
+  const found = connections.find((connection) => connection.name === name)
+  if (found !== undefined) return found
+  const names = connections.map((connection) => `"${connection.name}"`).join(', ')
+  throw refused(`No connection "${name}" is saved`, `Saved connections: ${names || 'none'}`)
+}
+
+/** A tunnel or an address can lead to another cluster than last time. @throws SandboxError CLUSTER_NOT_THE_SAME */
+async function checkFingerprint({ inspection }: ClusterClient, { name, fingerprint }: KnownConnection): Promise<void> {
+  if (fingerprint.length === 0) return
+  const stores = await inspection.stores()
+  if (!mayBeSame(fingerprint, fingerprintOf(stores))) throw differentCluster(name)
+}
+
+function checkAddress(address: string): string {
+  if (isHostPort(address)) return address
+  throw refused(
+    `"${address}" is not an address`,
+    'Give HOST:PORT, such as 127.0.0.1:22001. Put an IPv6 address in brackets: [fd00::1]:22001',
+  )
+}
+
+const coordinatorMethod = /^dingodb\.pb\.(?:coordinator|meta)\./
+
+const onlyForOwnClusters =
+  'This command works only with clusters that this program runs: DingoDB does not have what it needs.'
+
+/** @throws SandboxError RPC_FAILED for nodes of DingoDB */
+export async function requireOwnCluster(client: ClusterClient, signal: AbortSignal): Promise<void> {
+  if (isSandboxVersion(await client.inspection.versionTag({ signal }))) return
+  throw new SandboxError('RPC_FAILED', onlyForOwnClusters)
+}
+
+/** Adds the option or command that helps to errors about coordinators and unfinished changes. Returns others unchanged. */
+export function explainConnectionFailure(thrown: unknown): unknown {
+  if (!(thrown instanceof SandboxError)) return thrown
+  const { code, message, details } = thrown
+  const { address, addresses, method, grpcCode } = details
+  const isOfCoordinators = typeof method === 'string' && coordinatorMethod.test(method)
+  const reworded = (sentence: string) => new SandboxError(code, sentence, { details, cause: thrown })
+  if (details['isUnderWay'] === true) return reworded(`${message} See its progress with: dingo-sandbox jobs`)
+  const { regionId, storeToRemove, storeToEmpty } = details
+  if (typeof storeToRemove === 'number' && typeof regionId === 'number')
+    return reworded(`${message} Use: dingo-sandbox region move ${String(regionId)} --from ${String(storeToRemove)}`)
+  if (typeof storeToEmpty === 'number')
+    return reworded(`${message} Use: dingo-sandbox region move REGION --from ${String(storeToEmpty)} --to STORE`)
+  if (details['needsForce'] === true) return reworded(`${message} To do so, add --force.`)
+  if (code === 'COORDINATOR_NOT_REACHED') {
+    const needsSsh = ['unknown-name', 'unreachable', 'no-answer', 'ssh'].includes(String(details['reason']))
+    return reworded(`${message} ${needsSsh ? 'For SSH, use --ssh HOST.' : 'Use --coordinators HOST:PORT.'}`)
+  }
+  // The message names all coordinators.
+  if (code === 'RPC_UNAVAILABLE' && Array.isArray(addresses)) {
+    return reworded(`${message} Name others with --coordinators HOST:PORT,...`)
+  }
+  const leader = unreachedLeaderOf(thrown)
+  if (leader !== undefined) return reworded(`${message} ${adviceForLeader(leader)}`)
+  if (grpcCode === 'UNIMPLEMENTED' && String(method).startsWith('dingodb.sandbox.')) {
+    return reworded(`${onlyForOwnClusters} If another version of this program runs the cluster, use that version.`)
+  }
+  if (grpcCode === 'UNIMPLEMENTED' && isOfCoordinators) {
+    return reworded(`${String(address)} is not a coordinator. Name the coordinators with --coordinators.`)
+  }
+  if (code === 'RPC_UNAUTHENTICATED') return reworded(`${message} Pass the copy with --secret-file FILE.`)
+  return thrown
+}
+
+/** The error of a read or write has the error of the coordinators as its cause. */
+function unreachedLeaderOf(thrown: unknown): string | undefined {
+  if (!(thrown instanceof SandboxError)) return undefined
+  const { leader } = thrown.details
+  return typeof leader === 'string' ? leader : unreachedLeaderOf(thrown.cause)
+}
+
+function adviceForLeader(leader: string): string {
+  if (!canBeMapped(leader)) return `That is not a valid address. ${english(text('advice.configureNode'))}`
+  return `If it is running, give the address at which it can be reached: --address ${quoted(`${leader}=HOST:PORT`)}`
+}

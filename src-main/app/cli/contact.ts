@@ -1,0 +1,56 @@
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { Clock, Tunnel } from '../../base/env'
+import { errnoOf } from '../../database/rpc/errors/dingo-error'
+import { firstAnswer } from '../session/connections/contact-coordinators'
+import { clusterTooOld, explainNoContact } from '../session/connections/explain-no-contact'
+import { isTooOld } from '../session/connections/reach-cluster'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { CommandWorld, ConnectionOptions } from './command'
+
+/** The user gets an answer within 5 s, which includes the start of this program. */
+const TIMEOUT_MS = 3_000
+/** Enough to connect to a coordinator nearby and to follow its redirection. */
+const SOON_MS = 300
+
+/** False if the answer is undefined, an error, or late. The caller must still await it. */
+export function arrivesSoon(answer: Promise<unknown>, clock: Clock): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = clock.setTimer(SOON_MS, () => {
+      resolve(false)
+    })
+    const end = (value?: unknown) => {
+      timer.cancel()
+      resolve(value !== undefined)
+    }
+    answer.then(end, () => {
+      end()
+    })
+  })
+}
+
+/**
+ * Asks each coordinator once. A client would retry a wrong address until its timeout, and show a cluster that is too old
+ * as empty.
+ *
+ * @returns the version tag, which is empty if it is unknown
+ * @throws SandboxError COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD, SSH_FAILED; the errors of the client
+ */
+export async function contact(
+  { access, signal }: Pick<CommandWorld, 'access' | 'signal'>,
+  client: ClusterClient,
+  { addressMap, timeoutMs = TIMEOUT_MS }: ConnectionOptions,
+  tunnel: Tunnel | undefined,
+): Promise<string> {
+  const attempts = client.coordinators.map(async (address) => {
+    try {
+      return await client.inspection.node(address).versionTag('coordinator', { signal, timeoutMs })
+    } catch (thrown) {
+      // It speaks DingoDB's protocol.
+      if (errnoOf(thrown) !== undefined) return ''
+      throw await explainNoContact({ access, addressMap, tunnel, timeoutMs }, address, SandboxError.from(thrown))
+    }
+  })
+  const tag = await firstAnswer(attempts)
+  if (isTooOld(tag)) throw clusterTooOld(client.coordinators.join(', '))
+  return tag
+}

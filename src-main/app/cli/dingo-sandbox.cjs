@@ -1,0 +1,39 @@
+#!/usr/bin/env node
+/* eslint-disable @typescript-eslint/no-require-imports -- Starting the loader of ES modules would delay each command and each Tab. */
+/**
+ * The command `dingo-sandbox`, also `npx .` in a checkout. Without a command, it opens the screens, as `npm start` does.
+ */
+require('../launcher/require-node.cjs')
+const { existsSync } = require('node:fs')
+const { join } = require('node:path')
+
+const args = process.argv.slice(2)
+const [first] = args
+// Node 12 must be able to parse this file, so it has no `?.`.
+const isOption = first !== undefined && first.startsWith('--') && first !== '--help' && first !== '--version'
+// Names of files and links have one of these characters, those of commands have none.
+const opensScreens = first === undefined || isOption || /[.:/\\]/.test(first)
+
+async function openScreens() {
+  const { launch } = await import('../launcher/launch.mjs')
+  process.exitCode = await launch(args)
+}
+
+/** Builds the program only if there is no build at all: a command must not change while a script uses it. */
+async function runCommand() {
+  const program = '../../out/main/dingo-sandbox.cjs'
+  // A build writes the page last.
+  if (![program, '../../../out/renderer/index.html'].every((path) => existsSync(join(__dirname, path)))) {
+    // Tab must not start a build.
+    if (first === '__complete') return
+    const { buildWhenStale } = await import('../launcher/build.mjs')
+    await buildWhenStale({ anyBuildWillDo: true })
+  }
+  require(program)
+}
+
+const end = opensScreens ? openScreens() : runCommand()
+end.catch((error) => {
+  console.error(error.stack)
+  process.exitCode = 1
+})

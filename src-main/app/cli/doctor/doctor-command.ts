@@ -1,0 +1,57 @@
+import { counted } from '../../../base/strings/counted'
+import { quoted } from '../../../base/strings/shell-words'
+import type { Command } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withExaminedCluster } from '../connection'
+import type { ParsedOptions } from '../options'
+import { clusterOptions } from '../options'
+import { examineCluster } from './examine'
+import type { DoctorFinding } from './findings'
+import { nodeCountText } from '../output/shapes'
+import { doctorFindingText, outageFinding } from './findings'
+
+export const doctorCommand: Command = {
+  details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
+Compares what the coordinators and the stores say about every region. Also finds
+deadlocks, and transactions that have locked rows for more than ten minutes, in the first 1,000 regions. Changes nothing.
+Asks the leaders of vector regions whether their indexes are ready, and have all stored vectors. For that, each store counts
+the keys of at most 200 regions, and stops after two million vectors.
+Differences are checked again after ten seconds, because stores report changes late. The exit status is 5 if there are
+problems. "region compare" lists them one by one.`,
+  options: clusterOptions,
+  async run(options, world) {
+    options.expectWords()
+    return withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
+      const { findings, namedFindings, overview } = await examineCluster(world, reader)
+      const { regionCount } = overview
+      const storeCount = overview.stores.length
+      const extent = `${counted(regionCount, 'region')} on ${nodeCountText(overview.stores)}`
+      await printResult(world, options, { findings, regionCount, storeCount }, () =>
+        findingsText(namedFindings, extent, options),
+      )
+      return findings.length === 0 ? exitStatus.ok : exitStatus.findings
+    }).catch(async (thrown: unknown) => {
+      const found = outageFinding(thrown, world.env.clock.wallTimeMs())
+      await printResult(world, options, { findings: [found] }, () => doctorFindingText(found))
+      return exitStatus.findings
+    })
+  },
+}
+
+function findingsText(findings: readonly DoctorFinding[], extent: string, options: ParsedOptions): string {
+  if (findings.length === 0) return `No problems found in ${extent}.`
+  const summary = `${counted(findings.length, 'problem')} found in ${extent}.`
+  return [...findings.map(doctorFindingText), ...howToReach(findings, options), summary].join('\n\n')
+}
+
+/** Without these options, a suggested command would go to a cluster on this machine. */
+export function howToReach(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
+  if (!findings.some(({ advice }) => /"(?:region|lock|jobs) /.test(advice))) return []
+  const given = ['coordinators', 'ssh', 'address'].flatMap((name) =>
+    options.texts(name).map((value) => `--${name} ${quoted(value)}`),
+  )
+  if (options.text('connection') !== undefined || options.text('saved') !== undefined) {
+    return ['To send the suggested commands to this cluster, name its coordinators with --coordinators.']
+  }
+  return given.length === 0 ? [] : [`To send the suggested commands to this cluster, add: ${given.join(' ')}`]
+}

@@ -1,0 +1,75 @@
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import type { ComparisonView } from '../../../tools/inspection/comparison/comparison-view'
+import { comparisonViewOf, readLockProblems } from '../../../tools/inspection/comparison/comparison-view'
+import { readVersions } from '../../../tools/inspection/health/node-versions'
+import { OverviewReader } from '../../../tools/inspection/health/overview-reader'
+import { HEARTBEAT_LATE_MS } from '../../../tools/inspection/health/read-stores'
+import { verdictOf } from '../../../tools/inspection/health/common/verdict'
+import { NodeNames } from '../../../database/model/node-names'
+import type { CommandWorld } from '../command'
+import { compareRegions } from '../cluster/compare-command'
+import type { Examined } from './problem-findings'
+import { findingOf } from './problem-findings'
+
+/** Says what {@link glanceAtCluster} does not check, so that a result without problems is not mistaken for a healthy cluster. */
+export const NOT_COMPARED =
+  'Only "doctor" compares the replicas, counts the vectors in indexes, and looks for old locks.'
+
+/** Reads what Overview reads every few seconds, without comparing replicas. @throws the errors of the client */
+export async function glanceAtCluster({ signal }: CommandWorld, reader: ClusterReader) {
+  return judge(reader, await new OverviewReader(reader).readNow(signal), undefined, signal)
+}
+
+/** Also compares the replicas and reads the locks. Takes ten seconds longer if it must look twice. @throws the errors of the client */
+export async function examineCluster(world: CommandWorld, reader: ClusterReader) {
+  const { signal } = world
+  const overviews = new OverviewReader(reader)
+  const awaitHeartbeats = async () => {
+    const { stores } = (await overviews.readNow(signal)).overview
+    const mayHaveDied = stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL')
+    if (!mayHaveDied || reader.isSaved) return
+    // Until the next heartbeat is late, a dead store looks like one that cannot be reached from here.
+    await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
+    // Maps that took long to read are kept longer than this.
+    reader.forgetTables()
+  }
+  const [compared, locks] = await Promise.all([
+    compareRegions(world, reader),
+    readLockProblems(reader),
+    awaitHeartbeats(),
+  ])
+  // The verdict is about the end of the examination.
+  return judge(reader, await overviews.readNow(signal), comparisonViewOf(compared, locks), signal)
+}
+
+/** As {@link glanceAtCluster}, and compares the replicas of one region. @throws the errors of the client */
+export async function examineRegion(world: CommandWorld, reader: ClusterReader, regionId: number) {
+  const { signal } = world
+  const comparison = comparisonViewOf(await compareRegions(world, reader, regionId), { oldLocks: [] })
+  return judge(reader, await new OverviewReader(reader).readNow(signal), comparison, signal)
+}
+
+async function judge(
+  reader: ClusterReader,
+  { overview, known }: Pick<Examined, 'overview' | 'known'>,
+  comparison: ComparisonView | undefined,
+  signal: AbortSignal,
+) {
+  const coordinators = overview.coordinators.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
+  const stores = overview.stores.filter(({ answers }) => answers)
+  const versions = await readVersions(reader.client(), coordinators, stores, signal)
+  const examined: Examined = { overview, known, versions, comparison, nodes: new NodeNames(false) }
+  const problems = verdictOf({
+    ...examined,
+    isComparisonNew: true,
+    epochsDifferForMs: reader.isSaved ? Infinity : 0,
+    version: versions[0]?.version,
+  })
+  return {
+    ...examined,
+    /** With the ids of nodes, for `--json`. */
+    findings: problems.map((problem) => findingOf(problem, examined)),
+    /** With the names that users know. */
+    namedFindings: problems.map((problem) => findingOf(problem, { ...examined, nodes: reader.nodeNames })),
+  }
+}

@@ -1,0 +1,132 @@
+import { counted } from '../../../base/strings/counted'
+import { fill } from '../common/fill-text'
+import type { ClusterCondition } from '../../../database/client/common/cluster-conditions'
+import { conditionSeverity, conditionWords } from '../../../database/client/common/cluster-conditions'
+import { outageOf } from '../../../database/client/common/coordinator-outage'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { wallTimeText } from '../../../database/model/keys/timestamp'
+import { printableLine } from '../../../base/strings/visible-text'
+import { english, text } from '../../../words/text'
+import type { ConditionKind, ProblemKind, Voter } from '../../../words/problems'
+import { leaderlessAdvice, problemWords } from '../../../words/problems'
+import type { RegionDifference } from '../../../tools/inspection/comparison/common/region-differences'
+import { storeSays } from '../../../tools/inspection/comparison/common/region-differences'
+import type { FoundProblem } from '../../../tools/inspection/health/common/verdict'
+
+/** A problem of the cluster, and what to do about it. */
+export interface DoctorFinding {
+  readonly severity: 'error' | 'warning'
+  /** Stable, for scripts. */
+  readonly problem: ProblemKind | ConditionKind
+  /** The problem and its effect. */
+  readonly message: string
+  /** The affected regions, stores or nodes, one line each. */
+  readonly details: readonly string[]
+  readonly advice: string
+  readonly regionIds: readonly number[]
+  readonly storeIds: readonly number[]
+}
+
+const rules = new Intl.PluralRules('en')
+const places = { jobs: '"jobs --finished"', route: '--address or --ssh' }
+
+/** The nodes, regions and keys that a finding names. */
+export interface FindingFacts
+  extends Pick<DoctorFinding, 'details'>, Partial<Pick<DoctorFinding, 'regionIds' | 'storeIds'>> {
+  /** In hex. */
+  readonly lockedKey?: string
+  /** The nodes, for the first sentence. */
+  readonly named?: string | undefined
+}
+
+/** Describes a problem with the standard sentences for its kind. */
+export function finding(
+  { kind: problem, severity, count }: Exclude<FoundProblem, { readonly about: 'condition' }>,
+  { lockedKey = 'KEY', named, ...facts }: FindingFacts,
+): DoctorFinding {
+  const { title, effect, advice } = problemWords.en[problem]
+  const [one = '', many = one] = title.split(' | ')
+  const sentence = fill(rules.select(count) === 'one' ? one : many, { count: count.toLocaleString('en') })
+  const locks = `"lock resolve --hex ${lockedKey}"`
+  const [region] = facts.regionIds ?? []
+  const [store] = facts.storeIds ?? []
+  return {
+    severity,
+    problem,
+    message: `${sentence}${named === undefined ? '' : `: ${named}`}. ${effect}`,
+    advice: fill(advice, { ...places, locks, drop: `"region drop ${String(region)}"`, region, store }),
+    regionIds: [],
+    storeIds: [],
+    ...facts,
+  }
+}
+
+export const listOf = (items: readonly string[]): string => new Intl.ListFormat('en').format(items)
+
+/** @param nowMs wall time at which it was seen */
+export function conditionFinding(condition: ClusterCondition, nowMs: number): DoctorFinding {
+  const time = (atMs: number) => `${wallTimeText(atMs).replace(/\.\d+$/, '')} (UTC)`
+  const { title, effect, advice } = conditionWords(condition, { time, list: listOf })
+  return {
+    severity: conditionSeverity[condition.kind],
+    problem: condition.kind,
+    message: `${english(title)}. ${english(effect)}`,
+    details: [english(text('conditions.seenAt', { time: time(nowMs) }))],
+    advice: english(advice),
+    regionIds: [],
+    storeIds: storeIdsOf(condition),
+  }
+}
+
+/**
+ * The finding of a command that has failed because the coordinators have no leader.
+ *
+ * @throws the error again if it has another cause, or if no coordinator answers: then the address may be wrong
+ */
+export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
+  const outage = outageOf(SandboxError.from(thrown))
+  if (outage === undefined || outage.answering.length === 0) throw thrown
+  return conditionFinding(outage, nowMs)
+}
+
+function storeIdsOf(condition: ClusterCondition): readonly number[] {
+  if ('nodes' in condition) return condition.nodes.flatMap(({ storeId }) => storeId ?? [])
+  return condition.kind === 'read-only' ? condition.shortages.map(({ storeId }) => storeId) : []
+}
+
+const MOST_DETAILS = 5
+
+/** A finding as several lines of text. */
+export function doctorFindingText({ severity, message, details, advice }: DoctorFinding): string {
+  const shown = details.slice(0, MOST_DETAILS).map((detail) => `  ${printableLine(detail)}`)
+  const rest = details.length - shown.length
+  const more = rest > 0 ? [`  and ${rest.toLocaleString('en')} more`] : []
+  const first = `${severity === 'error' ? 'Error' : 'Warning'}: ${printableLine(message)}`
+  return [first, ...shown, ...more, `  What to do: ${advice}`].join('\n')
+}
+
+/** Such as `region 1055 (SHOP.ORDERS) on store 20001: 1-0, coordinators: 1-1`. */
+export function detailOf(difference: RegionDifference): string {
+  const { kind, regionId, tableName, storeId, coordinators, store } = difference
+  const region = regionId === undefined ? '' : `region ${String(regionId)}`
+  const table = tableName === undefined ? '' : region === '' ? tableName : ` (${tableName})`
+  const place = `${region}${table}${storeId === undefined ? '' : ` on store ${String(storeId)}`}`
+  if (kind === 'apply-lag' || kind === 'replication-lag')
+    return `${place}: ${counted(Number(store), 'entry', 'entries')}`
+  if (kind.startsWith('index-')) return `${place}: ${storeSays(difference)}`
+  if (kind === 'region-on-no-store') return `${place}: expected on ${coordinators}`
+  if (kind === 'no-leader' && coordinators !== '') return `${place}: last led by ${coordinators.split(' ')[0] ?? ''}`
+  if (storeId === undefined) return coordinators === '' ? place : `${place}: ${coordinators}`
+  if (kind === 'missing-replica' || kind === 'extra-replica' || kind === 'unknown-region') return place
+  return `${place}: ${store || 'none'}, coordinators: ${coordinators || 'none'}`
+}
+
+/** What to do about a region without a leader. */
+export function adviceForLeaderless(regionId: number, voters: readonly Voter[]): string {
+  const words = problemWords.en.leaderless
+  const { advice, stores, storeText, parameters } = leaderlessAdvice(regionId, voters)
+  const named = stores.map(({ storeId, raftAddress }) =>
+    fill(words[storeText], { store: storeId, address: raftAddress }),
+  )
+  return fill(words[advice], { ...parameters, stores: listOf(named) })
+}

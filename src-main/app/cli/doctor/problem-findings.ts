@@ -1,0 +1,190 @@
+import { tableInFindings } from '../../../tools/inspection/comparison/compare-replicas'
+import type { ComparisonView } from '../../../tools/inspection/comparison/comparison-view'
+import type { ClusterOverview, StoreView } from '../../../tools/inspection/health/overview'
+import type { FactsOfMaps } from '../../../tools/inspection/regions/region-facts'
+import { votersOf } from '../../../tools/inspection/regions/region-facts'
+import { noBytes } from '../../../base/bytes/bytes'
+import { groupBy } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { roleOfStore, storeRoleNouns } from '../../../database/model/store'
+import { wallTimeText } from '../../../database/model/keys/timestamp'
+import type { FoundProblem, NodeVersion } from '../../../tools/inspection/health/common/verdict'
+import type { NodeProblem } from '../../../words/problems'
+import { english, text } from '../../../words/text'
+import type { NodeNames } from '../../../database/model/node-names'
+import { withNamedStores } from '../../../tools/inspection/comparison/common/region-differences'
+import type { DoctorFinding, FindingFacts } from './findings'
+import { adviceForLeaderless, conditionFinding, detailOf, finding, listOf } from './findings'
+
+/** The evidence that a command has read. The details of its findings come from here. */
+export interface Examined {
+  readonly overview: ClusterOverview
+  readonly known: FactsOfMaps
+  readonly nodes: NodeNames
+  readonly versions: readonly NodeVersion[]
+  /** With all differences. Undefined after a quick look. */
+  readonly comparison: ComparisonView | undefined
+}
+
+type ProblemAbout<About> = Extract<FoundProblem, { readonly about: About }>
+
+/** The most nodes that the first sentence names. */
+const MOST_NAMED = 3
+
+/** Puts a problem into words, with its details. Only `verdictOf` decides what is a problem, and how serious it is. */
+export function findingOf(problem: FoundProblem, examined: Examined): DoctorFinding {
+  const found = findingWithIds(problem, examined)
+  // Its details contain the user's keys.
+  if (problem.about === 'cluster') return found
+  const { inText } = examined.nodes
+  return { ...found, message: inText(found.message), details: found.details.map(inText), advice: inText(found.advice) }
+}
+
+function findingWithIds(problem: FoundProblem, examined: Examined): DoctorFinding {
+  switch (problem.about) {
+    case 'condition':
+      return conditionFinding(problem.condition, examined.overview.takenAtMs)
+    case 'stores':
+      return ofStores(problem, examined)
+    case 'coordinators':
+      return ofCoordinators(problem, examined)
+    case 'concern':
+    case 'difference':
+      return ofRegions(problem, examined)
+    case 'cluster':
+      return finding(problem, clusterFacts(problem.kind, examined))
+  }
+}
+
+/** The name, and the role unless it is a store. */
+function nameOf(store: StoreView, nodes: NodeNames): string {
+  const role = roleOfStore(store)
+  return role === 'store' ? nodes.short(store.storeId) : `${storeRoleNouns[role]} ${String(store.storeId)}`
+}
+
+function ofStores(problem: ProblemAbout<'stores'>, { overview, comparison, nodes }: Examined): DoctorFinding {
+  const { kind, storeIds } = problem
+  const stores = overview.stores.filter(({ storeId }) => storeIds.includes(storeId))
+  const stateOf = ({ storeId, heartbeatAgeMs, freeBytes = 0, totalBytes = 1 }: StoreView) => {
+    if (kind === 'disk-full') return `${String(Math.floor(100 * (1 - freeBytes / totalBytes)))} % full`
+    if (kind === 'store-not-compared') return comparison?.unread.find((each) => each.storeId === storeId)?.error.message
+    // The list of stores is older than the calls that timed out, so the age would seem too high.
+    if (kind === 'store-not-reached') return 'sends heartbeats'
+    if (heartbeatAgeMs === undefined) return 'never sent a heartbeat'
+    return `last heartbeat ${counted(Math.round(heartbeatAgeMs / 1_000), 'second')} ago`
+  }
+  const silence = kind === 'store-offline' && stores.length === 1 ? stores[0]?.silence : undefined
+  const how = silence === undefined ? '' : ` (${english(text(`overview.silent.${silence}`, {}))})`
+  const found = finding(problem, {
+    named: stores.length > MOST_NAMED ? undefined : listOf(stores.map((store) => nameOf(store, nodes))) + how,
+    details: stores.map(
+      (store) => `${nameOf(store, nodes)} at ${store.serverAddress || 'no address'}: ${stateOf(store) ?? ''}`,
+    ),
+    storeIds,
+  })
+  return silence === 'timeout' ? { ...found, advice: english(text('overview.silent.timeoutAdvice', {})) } : found
+}
+
+function ofCoordinators(problem: ProblemAbout<'coordinators'>, { overview, nodes }: Examined): DoctorFinding {
+  const { addresses } = problem
+  const { coordinators } = overview
+  const address = coordinators.find(({ isLeader }) => isLeader)?.serverAddress
+  const counts = { answering: coordinators.length - addresses.length, count: coordinators.length }
+  const leads = address === undefined ? [] : [english(text('overview.silent.leader', { address, ...counts }))]
+  const named = addresses.map((each) => {
+    const name = nodes.short(coordinators.find(({ serverAddress }) => serverAddress === each)?.nodeId ?? 0)
+    return name.startsWith('C') ? `${name} at ${each}` : each
+  })
+  return finding(problem, {
+    named: addresses.length > MOST_NAMED ? undefined : listOf(named),
+    details: [...named, ...leads],
+  })
+}
+
+const unique = (ids: ReadonlyArray<number | undefined>): readonly number[] => [
+  ...new Set(ids.filter((id) => id !== undefined)),
+]
+
+/** For the first region without a leader, the advice says what follows from the stores that answer. */
+function ofRegions(problem: ProblemAbout<'concern' | 'difference'>, examined: Examined): DoctorFinding {
+  const { known, overview } = examined
+  const lines = regionLines(problem, examined)
+  const found = finding(problem, {
+    details: lines.map(({ detail }) => detail),
+    regionIds: unique(lines.map(({ regionId }) => regionId)),
+    storeIds: unique(lines.map(({ storeId }) => storeId)),
+  })
+  const region = known.facts.find(({ entry }) => entry.id === found.regionIds[0])
+  if (problem.kind !== 'no-leader' || region === undefined) return found
+  const answers = (id: number) => overview.stores.some((store) => store.storeId === id && store.answers)
+  return { ...found, advice: adviceForLeaderless(region.entry.id, votersOf(region, known.maps.stores, answers)) }
+}
+
+interface RegionLine {
+  readonly regionId: number | undefined
+  readonly storeId: number | undefined
+  readonly detail: string
+}
+
+/** The comparison knows more about a region than the overview, if it has found the same. */
+function regionLines(
+  problem: ProblemAbout<'concern' | 'difference'>,
+  { known, comparison, nodes }: Examined,
+): RegionLine[] {
+  const compared = (comparison?.differences ?? [])
+    .filter(
+      ({ kind, severity }) => kind === problem.kind && (problem.about === 'concern' || severity === problem.severity),
+    )
+    .map((each) => ({ regionId: each.regionId, storeId: each.storeId, detail: detailOf(withNamedStores(each, nodes)) }))
+  if (problem.about === 'difference') return compared
+  const byRegion = groupBy(compared, ({ regionId }) => regionId)
+  // The overview finds only empty indexes, but the comparison also those that lack some vectors.
+  const isOnlyCompared = (regionId: number) => problem.kind === 'index-incomplete' && byRegion.has(regionId)
+  const affected = known.facts.filter(
+    ({ entry, concerns }) => concerns.includes(problem.kind) || isOnlyCompared(entry.id),
+  )
+  // A damaged map can have the same id many times.
+  const tableNames = new Map(affected.map(({ entry }) => [entry.id, tableInFindings(entry, known.maps.names)]))
+  return [...tableNames].flatMap(([regionId, tableName]): readonly RegionLine[] => {
+    const detail = `region ${String(regionId)}${tableName ? ` (${tableName})` : ''}`
+    return byRegion.get(regionId) ?? [{ regionId, storeId: undefined, detail }]
+  })
+}
+
+function clusterFacts(kind: NodeProblem, { overview, known, versions, comparison }: Examined): FindingFacts {
+  const { names, reports } = known.maps
+  const { oldLocks = [], deadlocks = [], waitsError } = comparison ?? {}
+  if (kind === 'old-locks' || kind === 'locks-hold-gc') {
+    const first = oldLocks.find(({ holdsSafePoint }) => holdsSafePoint) ?? oldLocks[0]
+    return {
+      details: oldLocks.flatMap(({ startTs, startedAtMs, rows }) =>
+        rows.map(
+          ({ key }) => `${key.text}, by transaction ${String(startTs)} since ${wallTimeText(startedAtMs)} (UTC)`,
+        ),
+      ),
+      regionIds: unique(oldLocks.flatMap(({ rows }) => rows.map(({ regionId }) => regionId))),
+      lockedKey: bytesToHex(first?.rows[0]?.key.bytes ?? noBytes),
+    }
+  }
+  if (kind === 'deadlock') {
+    return {
+      details: deadlocks.map(
+        ({ startTs, holder, key }) =>
+          `transaction ${String(startTs)} waits for ${String(holder)}, which has locked ${key.text}`,
+      ),
+      lockedKey: bytesToHex(deadlocks[0]?.key.bytes ?? noBytes),
+    }
+  }
+  if (kind === 'versions-differ') {
+    const same = [...groupBy(versions, ({ version }) => version)]
+    return { details: same.map(([version, nodes]) => `${version}: ${nodes.map(({ address }) => address).join(', ')}`) }
+  }
+  if (kind === 'tables-unreadable') {
+    const unreadable = counted(names.unreadableEntries, 'unreadable entry', 'unreadable entries')
+    return { details: [names.sqlError?.message ?? unreadable] }
+  }
+  const errors = kind === 'answers-left-out' ? [reports.tooLarge, waitsError] : []
+  if (kind === 'no-coordinator') errors.push(overview.error)
+  return { details: errors.flatMap((error) => error?.message ?? []) }
+}

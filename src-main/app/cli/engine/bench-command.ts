@@ -1,0 +1,208 @@
+import { basename } from 'node:path'
+import { benchedWith, benchEngines, benchTitles } from '../../../tools/workbench/bench/bench-engines'
+import type { SpeedFigure } from '../../../tools/workbench/bench/figures'
+import { speedFigures } from '../../../tools/workbench/bench/figures'
+import type { BenchWorkload } from '../../../tools/workbench/bench/workload'
+import {
+  coreWorkloads,
+  LOADED_AT_ONCE,
+  parseWorkload,
+  withLoads,
+  workloadActions,
+} from '../../../tools/workbench/bench/workload'
+import type { Measurement } from '../../../tools/workbench/run-events'
+import { findingInEnglish } from '../../../tools/workbench/run-events'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, jsonLine } from '../command'
+import { rawEngineFrom, refuseUnusedSettings } from '../cluster/engine-option'
+import type { ParsedOptions } from '../options'
+import { refused } from '../options'
+import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
+import { findingText } from './findings'
+import { maxOf } from '../../../base/collections'
+import { formatFigure } from '../../../base/strings/number-format'
+import { english } from '../../../words/text'
+
+const MOST_CLIENTS = 1_000
+
+export const benchCommand: Command = engineCommand({
+  details:
+    `${engineWords} Each engine runs in a process of its own; they take turns, so that a busy machine slows all of them: ` +
+    'compare the ratios, not the speeds of different days.',
+  options: [
+    {
+      name: 'with',
+      placeholder: 'ENGINE',
+      repeatable: true,
+      help: 'another engine, such as an older version of your own (default: rocksdb and level)',
+    },
+    {
+      name: 'workload',
+      placeholder: `${[...coreWorkloads.keys()].join('|')}|FILE`,
+      repeatable: true,
+      help: 'a workload of YCSB, or one of its property files; SYNC: synced writes (default: all)',
+    },
+    {
+      name: 'size',
+      placeholder: 'SIZE',
+      help: 'of the data, such as 1GB, which takes about ten minutes (default: 10MB)',
+    },
+    { name: 'clients', placeholder: 'N', help: 'operations at the same time (default: 1)' },
+    setOption,
+    { name: 'json', help: 'print a line of JSON for each workload' },
+  ],
+  async run(options, world) {
+    const [text = ''] = options.expectWords('ENGINE')
+    const others = options.texts('with').map((other) => rawEngineFrom(other, options.texts('set')))
+    const engines = benchedWith(namedEngine(text, options).spec, others)
+    refuseUnusedSettings(options, engines)
+    const size = { dataBytes: bytesFrom(options), clients: options.wholeNumber('clients', 1, MOST_CLIENTS) }
+    const names = options.texts('workload')
+    const chosen: BenchWorkload[] = []
+    for (const name of names.length === 0 ? coreWorkloads.keys() : names) {
+      const core = coreWorkloads.get(name.toUpperCase())
+      if (core !== undefined) chosen.push(parseWorkload(name.toUpperCase(), core, size))
+      else chosen.push(parseWorkload(basename(name), new TextDecoder().decode(await world.readFile(name)), size))
+    }
+    const workloads = withLoads(chosen)
+    const titles = benchTitles(engines)
+    const table = new BenchTable(titles, workloads, world, options.flag('json'))
+    const findings = await benchEngines(world, engines, workloads, {
+      onProgress: (engine, doing) => {
+        world.output.progress(`${titles[engine] ?? ''}, ${english(doing)}`)
+      },
+      onMeasured: (engine, measurement) => table.add(engine, measurement),
+    })
+    for (const finding of findings) {
+      await world.output.write(
+        options.flag('json') ? jsonLine({ finding: findingInEnglish(finding) }) : findingText(finding),
+      )
+    }
+    if (findings.length === 0) await table.end()
+    return findings.length === 0 ? exitStatus.ok : exitStatus.failed
+  },
+})
+
+const units = { K: 1e3, M: 1e6, G: 1e9 } as const
+
+function bytesFrom(options: ParsedOptions): number | undefined {
+  const text = options.text('size')
+  if (text === undefined) return undefined
+  const [, count, unit] = /^(\d+(?:\.\d+)?)\s*([KMG])B?$/i.exec(text) ?? []
+  if (unit === undefined) throw refused(`--size is not "${text}"`, 'Write it like 100MB or 1GB')
+  return Number(count) * units[unit.toUpperCase() as keyof typeof units]
+}
+
+const SPEED_WIDTH = 14
+const RATIO_WIDTH = 15
+const TIME_WIDTH = 9
+const PROCESSOR_WIDTH = 11
+/** The slowest operations then say little. */
+const BUSY_SHARE = 0.1
+
+/** Prints a workload when all engines have done it. */
+class BenchTable {
+  readonly #engines: readonly string[]
+  readonly #workloads: readonly BenchWorkload[]
+  readonly #world: CommandWorld
+  readonly #json: boolean
+  readonly #nameWidth: number
+  readonly #measurements = new Map<string, Array<Measurement | undefined>>()
+  #last: readonly SpeedFigure[] = []
+  #waitedShare = 0
+
+  constructor(engines: readonly string[], workloads: readonly BenchWorkload[], world: CommandWorld, json: boolean) {
+    this.#engines = engines
+    this.#workloads = workloads
+    this.#world = world
+    this.#json = json
+    this.#nameWidth = 2 + maxOf(engines.map((name) => name.length))
+  }
+
+  async add(engine: number, measurement: Measurement): Promise<void> {
+    const { workload } = measurement
+    const isFirst = this.#measurements.size === 0
+    const row = this.#measurements.get(workload) ?? this.#engines.map(() => undefined)
+    this.#measurements.set(workload, row)
+    row[engine] = measurement
+    if (isFirst && !this.#json) {
+      const reference = `${this.#engines.at(-1) ?? ''} = 1`
+      await this.#write('', [
+        ['operations/s', SPEED_WIDTH],
+        [reference, Math.max(RATIO_WIDTH, reference.length + 2)],
+        ...['p50', 'p99', 'p99.9'].map((name) => [name, TIME_WIDTH] as const),
+        ['processor', PROCESSOR_WIDTH],
+      ])
+    }
+    const complete = row.filter((each) => each !== undefined)
+    if (complete.length < row.length) return
+    this.#last = speedFigures(complete)
+    this.#waitedShare = maxOf(
+      complete.map(({ waitedShare }) => waitedShare),
+      this.#waitedShare,
+    )
+    if (this.#json) {
+      const engines = this.#last.map((figure, index) => ({
+        engine: this.#engines[index],
+        ...figure,
+        rounds: complete[index]?.operationsPerSecond,
+      }))
+      await this.#world.output.write(jsonLine({ workload, engines }))
+      return
+    }
+    await this.#world.output.write(`${this.#title(workload)}\n`)
+    for (const [index, figure] of this.#last.entries()) await this.#write(this.#engines[index] ?? '', cellsOf(figure))
+  }
+
+  /** Prints the sizes of the engines' files. Call it after all workloads. */
+  async end(): Promise<void> {
+    if (this.#json) return
+    await this.#world.output.write('files, for each byte of keys and values\n')
+    for (const [index, { writtenPerByte, storedPerByte }] of this.#last.entries()) {
+      const written = writtenPerByte === undefined ? '' : `${writtenPerByte.toFixed(1)} written`
+      await this.#write(this.#engines[index] ?? '', [
+        [written, SPEED_WIDTH],
+        [`${storedPerByte.toFixed(1)} stored`, RATIO_WIDTH],
+      ])
+    }
+    if (this.#waitedShare < BUSY_SHARE) return
+    const share = `${String(Math.round(100 * this.#waitedShare))} %`
+    await this.#world.output.write(
+      `The machine was busy: an engine waited up to ${share} of the time for a processor. Trust the processor time most.\n`,
+    )
+  }
+
+  async #write(name: string, cells: ReadonlyArray<readonly [text: string, width: number]>): Promise<void> {
+    const line = cells.map(([text, width]) => text.padStart(width)).join('')
+    await this.#world.output.write(`  ${name.padEnd(this.#nameWidth)}${line}\n`)
+  }
+
+  #title(name: string): string {
+    const workload = this.#workloads.find((each) => each.name === name)
+    if (workload === undefined) return name
+    const { shares, sync, isLoad, records } = workload
+    if (isLoad) return `${name}: ${records.toLocaleString('en')} records, ${String(LOADED_AT_ONCE)} in each write`
+    const parts = workloadActions.map((action) => [action, Math.round(100 * shares[action])] as const)
+    const words = parts.filter(([, share]) => share > 0).map(([action, share]) => `${String(share)} % ${action}`)
+    return `${name}: ${words.join(', ')}${sync ? ', synced' : ''}`
+  }
+}
+
+function cellsOf({ operationsPerSecond, ratio, latencyUs, processorUs }: SpeedFigure) {
+  if (operationsPerSecond === undefined) return [['not supported', SPEED_WIDTH]] as const
+  const ratioText = ratio && `${formatFigure(ratio.median, 'en')} ±${String(Math.round(100 * ratio.spread))} %`
+  const times = [latencyUs?.p50, latencyUs?.p99, latencyUs?.p999].map((us) => [timeText(us), TIME_WIDTH] as const)
+  return [
+    [Math.round(operationsPerSecond).toLocaleString('en'), SPEED_WIDTH],
+    [ratioText ?? '', RATIO_WIDTH],
+    ...times,
+    [timeText(processorUs), PROCESSOR_WIDTH],
+  ] as const
+}
+
+/** `8.2 µs`, `120 µs`, `1.20 ms`. */
+function timeText(us: number | undefined): string {
+  if (us === undefined) return ''
+  const [value, unit] = us < 1000 ? [us, 'µs'] : us < 1e6 ? [us / 1000, 'ms'] : [us / 1e6, 's']
+  return `${value.toPrecision(value >= 100 ? 3 : 2)} ${unit}`
+}

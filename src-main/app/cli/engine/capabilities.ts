@@ -1,0 +1,47 @@
+import type { TestedEngineView } from '../../../tools/workbench/run-events'
+import { neededByCluster } from '../../../tools/workbench/run-events'
+import { textTable } from '../output/shapes'
+import { english, text } from '../../../words/text'
+
+type Capabilities = TestedEngineView['declared']
+
+/** Warns of declared names that the program does not know. */
+export const ignoredText = (names: readonly string[]): string =>
+  english(text('engines.ignoredCapabilities', { names: names.join(', ') }))
+
+/** A table of the declared and observed capabilities, and of those that a cluster needs. */
+export function capabilitiesText(engine: TestedEngineView): string {
+  const { name, declared, ignoredCapabilities = [], observed, notReopened, unconfined } = engine
+  const sources = [declared, observed, neededByCluster]
+  const row = (title: string, valueOf: (source: Capabilities) => string | undefined) => [
+    title,
+    ...sources.map((source) => valueOf(source) ?? ''),
+  ]
+  const flag = (title: string, capability: Exclude<keyof Capabilities, 'limits' | 'vary'>) =>
+    row(title, (source) => {
+      const value = source[capability]
+      return value === undefined ? undefined : value ? 'yes' : 'no'
+    })
+  const table = textTable(
+    [name, 'DECLARED', 'OBSERVED', 'NEEDED BY A CLUSTER'],
+    [
+      flag('keeps data when closed', 'persistent'),
+      flag('keeps data when killed', 'survivesProcessDeath'),
+      flag('synchronous writes', 'syncWrites'),
+      flag('locks its directory', 'locksDirectory'),
+      flag('deletes ranges', 'nativeDeleteRange'),
+      flag('verifies each read', 'verifiesReads'),
+      flag('reports a damaged log', 'reportsDamagedLog'),
+      row('bytes of a key', ({ limits }) => limits?.maxKeyBytes?.toLocaleString('en')),
+      row('bytes of a value', ({ limits }) => limits?.maxValueBytes?.toLocaleString('en')),
+    ].filter(([, ...cells]) => cells.some((cell) => cell !== '')),
+  )
+  const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)
+  return [
+    table,
+    ...(ignoredCapabilities.length === 0 ? [] : [ignoredText(ignoredCapabilities)]),
+    ...(varied.length === 0 ? [] : ['The tests vary these settings, unless you pass them with --set:', ...varied]),
+    ...(notReopened === undefined ? [] : [english(notReopened)]),
+    ...(unconfined === undefined ? [] : [`Its process can access all your files: ${english(unconfined)}`]),
+  ].join('\n')
+}

@@ -1,0 +1,83 @@
+import type { Command } from '../command'
+import { exitStatus, jsonLine } from '../command'
+import { refused } from '../options'
+import {
+  engineCommand,
+  engineWords,
+  namedEngine,
+  setOption,
+  timeLimit,
+  timeOption,
+  sharedEngineName,
+} from './engine-command'
+import { programCommand } from '../user-code/own-code'
+import type { SavedFinding } from './findings'
+import { resultText, saveFinding } from './findings'
+import { rawEngineFrom, refuseUnusedSettings } from '../cluster/engine-option'
+import { pushAll } from '../../../base/collections'
+import { english } from '../../../words/text'
+import { quoted } from '../../../base/strings/shell-words'
+import { resultInEnglish } from '../../../tools/workbench/run-events'
+
+const summaries = {
+  compare: 'the same random operations on both engines',
+  upgrade: 'data of the other version, opened with this one',
+} as const
+
+export const compareEnginesCommand: Command = engineCommand({
+  details:
+    `${engineWords} If both are versions of one engine, with the same name, the command also opens data that the other one ` +
+    'has written.',
+  options: [
+    { name: 'with', placeholder: 'ENGINE', help: 'the other engine, such as rocksdb or an older version of your own' },
+    { name: 'seed', placeholder: 'N', help: 'only the random operations with this number' },
+    timeOption,
+    setOption,
+    { name: 'json', help: 'print a line of JSON for each run' },
+  ],
+  async run(options, world) {
+    const [text = ''] = options.expectWords('ENGINE')
+    const otherText = options.text('with')
+    if (otherText === undefined) throw refused('--with is missing', 'Name the other engine: --with rocksdb')
+    const engine = namedEngine(text, options)
+    const other = rawEngineFrom(otherText, options.texts('set'))
+    refuseUnusedSettings(options, [engine.spec, other])
+    const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
+    const timeMs = timeLimit(options)
+    const areModules = typeof engine.spec === 'object' && typeof other === 'object'
+    const findings: SavedFinding[] = []
+    for (const kind of areModules ? (['compare', 'upgrade'] as const) : (['compare'] as const)) {
+      const result = await world.runEngine({
+        engine: engine.spec,
+        run: { kind, other },
+        seed,
+        timeMs,
+        keepsAllOutput: true,
+        onEvent: (event) => {
+          if (event.kind === 'progress') world.output.progress(`${summaries[kind]}: ${english(event.doing)}`)
+        },
+      })
+      const saved: SavedFinding[] = []
+      for (const finding of result.findings) {
+        const again = finding.seed === undefined ? '' : ` --seed ${String(finding.seed)}`
+        const repeat = `engine compare ${engine.words} --with ${quoted(otherText)}${again}`
+        const shared = programCommand(
+          world,
+          `engine compare ${engine.sharedWords} --with ${sharedEngineName(otherText)}${again}`,
+        )
+        saved.push(await saveFinding(world, kind, finding, () => programCommand(world, repeat), shared))
+      }
+      pushAll(findings, saved)
+      const whole = { ...result, findings: saved }
+      await world.output.write(
+        options.flag('json')
+          ? jsonLine({ run: kind, ...resultInEnglish(whole) })
+          : resultText(kind, summaries[kind], whole),
+      )
+    }
+    const [first] = findings
+    if (first === undefined) return exitStatus.ok
+    if (!options.flag('json')) await world.output.write(`Repeat it:\n${first.repeat}\n`)
+    return exitStatus.failed
+  },
+})

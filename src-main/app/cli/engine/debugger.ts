@@ -1,0 +1,46 @@
+import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
+import type { EngineRunner, EngineWork } from '../../../tools/workbench/process/run-engine-work'
+import type { RunPlace, RunResult } from '../../../tools/workbench/run-events'
+
+/** Says how to get from a finding to a debugger, above the command that repeats the finding. */
+export const DEBUG_HINT =
+  'To attach a debugger before the failing operation, add --wait to the command below.\nTo attach it before each opening, add --step --wait.'
+
+/** The commands that attach a debugger to the process of an engine. */
+export function attachCommands(engine: RawEngineSpec, pid: number): readonly string[] {
+  const native = `${process.platform === 'darwin' ? 'lldb' : 'gdb'} -p ${String(pid)}`
+  const isExecutable = typeof engine === 'object' && 'command' in engine
+  return isExecutable ? [native, `dlv attach ${String(pid)}`] : [`node inspect -p ${String(pid)}`, native]
+}
+
+/** The result of a replay, and where a debugger should begin. */
+export interface LocatedFailure {
+  readonly result: RunResult
+  /** Undefined if the engine fails before its first operation. */
+  readonly place: RunPlace | undefined
+}
+
+/**
+ * Repeats a finding with the usual limits, to learn which operation fails.
+ *
+ * @throws SandboxError of an engine that does not load; CANCELLED
+ */
+export async function locateFailure(runner: EngineRunner, work: EngineWork): Promise<LocatedFailure> {
+  // Among parallel operations, the wrong one need not be the last.
+  const takesFirst = typeof work.run === 'object' && work.run.kind === 'repeat' && work.run.run === 'concurrency'
+  let current: RunPlace | undefined
+  let failed: { readonly place: RunPlace | undefined } | undefined
+  const result = await runner.runEngine({
+    ...work,
+    debugging: { isUnlimited: false },
+    // With pauses, a crash is not repeated.
+    onPause: () => Promise.resolve(),
+    onEvent: (event) => {
+      if (event.kind === 'attempt') current = undefined
+      if (event.kind === 'reached' && (current === undefined || !takesFirst)) current = event.place
+      if (event.kind === 'attempt-failed' || event.kind === 'finding') failed ??= { place: current }
+      work.onEvent(event)
+    },
+  })
+  return { result, place: failed === undefined ? current : failed.place }
+}

@@ -1,0 +1,59 @@
+import { quoted } from '../../../base/strings/shell-words'
+import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
+import { rawEngineNames } from '../../../database/cluster/engines/raw-engine-registry'
+import type { Command } from '../command'
+import { rawEngineFrom } from '../cluster/engine-option'
+import type { Option, ParsedOptions } from '../options'
+import { ownCodeCommand } from '../user-code/own-code'
+import { isPlainCommand } from '../../../base/strings/command-name'
+import { EXECUTABLE } from '../../../database/cluster/engines/user-engine'
+
+export const setOption: Option = {
+  name: 'set',
+  placeholder: 'NAME=VALUE',
+  repeatable: true,
+  help: 'a setting, passed to your engine when it opens',
+}
+export const timeOption: Option = {
+  name: 'time',
+  placeholder: 'SECONDS',
+  help: 'the most for each run, without waits for a processor (default: 10, for "volume" 15, for "conformance" no limit)',
+}
+/** In ms. */
+export function timeLimit(options: ParsedOptions): number | undefined {
+  const seconds = options.wholeNumber('time', 1, 1_000_000)
+  return seconds && 1000 * seconds
+}
+
+export const engineWords = `ENGINE is the path of your module, such as ./my-engine.mjs, or one of: ${rawEngineNames.join(', ')}.`
+
+/** Adds the exit status of commands that run an engine. */
+export const engineCommand = (command: Command): Command => ownCodeCommand('engine', command)
+
+/** An engine as the user named it. */
+export interface NamedEngine {
+  readonly spec: RawEngineSpec
+  /** For commands that use it again, with its settings. */
+  readonly words: string
+  /** For assistants and reports: with placeholders for settings and arguments, which can be passwords. */
+  readonly sharedWords: string
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function namedEngine(text: string, options: ParsedOptions): NamedEngine {
+  const settings = options.texts('set')
+  const words = [text, ...settings.flatMap((setting) => ['--set', setting])].map(quoted).join(' ')
+  const code = sharedEngineName(text)
+  return {
+    spec: rawEngineFrom(text, settings),
+    words,
+    sharedWords: settings.length === 0 ? code : `${code} --set NAME=VALUE`,
+  }
+}
+
+/** Quotes an engine for a command that others read. A program with arguments becomes a placeholder. @throws SandboxError INVALID_ARGUMENT */
+export function sharedEngineName(text: string): string {
+  const spec = rawEngineFrom(text, [])
+  const isPlain = typeof spec === 'string' || 'module' in spec || isPlainCommand(spec.command)
+  return isPlain ? quoted(text) : `${EXECUTABLE}COMMAND`
+}

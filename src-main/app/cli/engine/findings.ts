@@ -1,0 +1,177 @@
+import { crc32c } from '../../../base/bytes/crc32c'
+import { counted } from '../../../base/strings/counted'
+import { OPERATIONS_ADDRESS, packLinked } from '../../../tools/lab/common/links'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { placeOutput, withOutputOnce } from '../../../tools/workbench/common/engine-output'
+import { explainFinding } from '../../../tools/workbench/common/finding-steps'
+import type { FindingStep } from '../../../tools/workbench/common/finding-steps'
+import { findingFile, settingsText } from '../../../tools/workbench/finding-file'
+import type { PowerLossRemains } from '../../../tools/workbench/power-loss-remains'
+import { callLines, remainsFolder, remainsNames } from '../../../tools/workbench/power-loss-remains'
+import type { Finding, RunResult } from '../../../tools/workbench/run-events'
+import { findingInEnglish } from '../../../tools/workbench/run-events'
+import type { CommandWorld } from '../command'
+import { linkToPage } from '../output/link-to-page'
+import { shortenedLine } from '../user-code/own-code'
+import { outputHeading, outputLines } from './printed-output'
+import { english, text } from '../../../words/text'
+
+/** Findings are saved to this folder in the working directory. */
+export const ENGINE_FAILURES = 'engine-failures'
+/** An engine without a working `get` fails in every test. */
+const MOST_SHOWN = 3
+const MOST_CALLS = 8
+/** Limits in characters. Terminals would wrap longer texts over many lines. */
+const LONGEST_ANSWER = 120
+const LONGEST_COMMENT = 500
+
+export interface SavedFinding extends Finding {
+  readonly file: string
+  /** The file with the full output of the engine. Undefined if it printed nothing. */
+  readonly outputFile?: string | undefined
+  /** The command that repeats the failure. */
+  readonly repeat: string
+}
+
+/**
+ * Saves a finding as a file that `engine replay` accepts. The same finding always gets the same name.
+ *
+ * @param run that found it
+ * @param repeat returns the command that repeats it
+ * @param sharedRepeat is written into the file, if the command does not name that. It has no settings: others read the file
+ */
+export async function saveFinding(
+  { createFile, replaceFile, replaceFolder }: Pick<CommandWorld, 'createFile' | 'replaceFile' | 'replaceFolder'>,
+  run: string,
+  finding: Finding,
+  repeat: (file: string) => string,
+  sharedRepeat?: string,
+): Promise<SavedFinding> {
+  const { title, expected, actual, details = [] } = findingInEnglish(finding)
+  const steps = (finding.steps ?? []).map((step) => `  ${findingStepLine(step)}`)
+  const lines = [
+    title,
+    ...(expected === undefined ? [] : comparison(expected, actual)),
+    ...(steps.length === 0 ? [] : ['after these steps:', ...steps]),
+    ...details,
+  ]
+  const comments = lines.flatMap((line) => line.split('\n')).map((line) => shortenedLine(line, LONGEST_COMMENT))
+  const content = findingFile(run, finding, comments)
+  const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(content)).toString(16).padStart(8, '0')}.ops`
+  const command = repeat(file)
+  const note = sharedRepeat === undefined ? '' : `# Repeat it: ${sharedRepeat}\n`
+  try {
+    await createFile(file, Buffer.from(content + note))
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
+  }
+  const outputFile = finding.allOutput === undefined ? undefined : file.replace(/\.ops$/, '.log')
+  if (outputFile !== undefined) await replaceFile(outputFile, Buffer.from(finding.allOutput ?? ''))
+  const saved = { ...finding, allOutput: undefined, file, outputFile, repeat: command }
+  if (finding.remains === undefined) return saved
+  const savedIn = file.replace(/\.ops$/, '')
+  await replaceFolder(savedIn, await remainsFolder(finding.remains))
+  return { ...saved, remains: { ...finding.remains, contents: undefined, savedIn } }
+}
+
+/**
+ * A link that shows a finding on the Workbench. It has no details or stack traces, which can quote code.
+ *
+ * @returns undefined if it is too long for a link
+ */
+export async function linkToFinding(run: string, finding: Finding): Promise<string | undefined> {
+  const { title, expected, actual } = findingInEnglish(finding)
+  const lines = [title, ...(expected === undefined ? [] : comparison(expected, actual))]
+  const comments = lines.map((line) => shortenedLine(line.replace(/\n[^]*/, ''), LONGEST_COMMENT))
+  const packed = await packLinked(findingFile(run, finding, comments))
+  return packed === undefined ? undefined : linkToPage(OPERATIONS_ADDRESS + packed)
+}
+
+/** @param summary what the run tries */
+export function resultText(
+  name: string,
+  summary: string,
+  {
+    findings,
+    checks,
+    notes,
+    skipped,
+    tookMs,
+    endedEarly,
+    leftOut = [],
+  }: Omit<RunResult, 'findings'> & { readonly findings: readonly SavedFinding[] },
+): string {
+  const verdict = findings.length > 0 ? 'FAILED' : endedEarly === true || leftOut.length > 0 ? 'partial' : 'passed'
+  const status = skipped === undefined ? verdict : 'skipped'
+  const seconds = `${(tookMs / 1000).toFixed(1)} s`
+  const words = (skipped && english(skipped)) ?? `${summary}: ${counted(checks, 'check')} in ${seconds}`
+  const repeated = findings.find(({ sameAs }) => sameAs !== undefined)
+  const more = [...notes.map(english), ...(repeated === undefined ? [] : [sameAsText(repeated)])]
+  const lines = [`${status.padEnd(8)} ${name.padEnd(13)} ${words}`, ...more.map((note) => `${' '.repeat(23)}${note}`)]
+  return `${lines.join('\n')}\n${findingsText(findings.filter(({ sameAs }) => sameAs === undefined))}`
+}
+
+const sameAsText = ({ sameAs, file }: SavedFinding): string =>
+  `Probably the defect that ${String(sameAs)} has found: correct that one first. Saved as ${file}`
+
+function findingsText(findings: readonly SavedFinding[]): string {
+  const shown = findings.slice(0, MOST_SHOWN).map(findingText)
+  const others = findings.length - shown.length
+  const more = others > 0 ? [`\n  ${counted(others, 'more defect')}: see ${ENGINE_FAILURES}/\n`] : []
+  return [...shown, ...more, ...(findings.length > 0 ? ['\n'] : [])].join('')
+}
+
+/** Begins and ends with a line break. */
+export function findingText({ file, outputFile, ...finding }: Finding & Partial<SavedFinding>): string {
+  const shown = withOutputOnce(finding)
+  const { steps, expected, actual, notes } = explainFinding(shown)
+  const operations = (finding.operations ?? '')
+    .split('\n')
+    .filter((line) => line !== '' && !/^(?:#|column-families )/.test(line))
+  const { beside, others } = placeOutput(operations, finding.output)
+  const stepLines = [
+    ...operations.flatMap((line, at) => [`  ${line}`, ...outputLines(beside.get(at))]),
+    ...steps.map((step) => `  ${findingStepLine(step)}`),
+  ]
+  const lines = [
+    english(shown.title),
+    ...(stepLines.length === 0 ? [] : ['', ...stepLines, '']),
+    ...(expected === undefined ? [] : comparison(english(expected), english(actual ?? 'nothing'))),
+    ...(finding.settings === undefined ? [] : [`with the settings ${settingsText(finding.settings)}`]),
+    ...notes.map(english),
+    ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),
+    ...(finding.remains === undefined ? [] : remainsLines(finding.remains)),
+    ...(file === undefined ? [] : [`saved as ${file}`]),
+    ...(outputFile === undefined ? [] : [`full output of the engine: ${outputFile}`]),
+  ]
+  const printed = lines.flatMap((line) => line.split('\n')).map((line) => `  ${shortenedLine(line)}`.trimEnd())
+  return `\n${printed.join('\n')}\n`
+}
+
+/** Returns a step with its answer, in one line. */
+export const findingStepLine = ({ operation, answer }: FindingStep): string =>
+  answer === undefined ? english(operation) : `${english(operation)}  -> ${english(answer)}`
+
+/** The last calls are those nearest to the power loss. */
+function remainsLines({ calls, savedIn }: PowerLossRemains): readonly string[] {
+  const lines: string[] = []
+  if (calls.length > 0) lines.push(english(text('engines.unsyncedCalls')))
+  if (calls.length > MOST_CALLS) lines.push(`  … ${counted(calls.length - MOST_CALLS, 'earlier call')}`)
+  for (const line of callLines(calls.slice(-MOST_CALLS))) lines.push(`  ${line}`)
+  if (savedIn !== undefined) {
+    lines.push(`The files left after the power loss are in ${savedIn}/${remainsNames.directory}/`)
+    if (calls.length > MOST_CALLS) lines.push(`All calls are in ${savedIn}/${remainsNames.calls}`)
+  }
+  return lines
+}
+
+/** Long answers begin where they differ. Errors can have several lines. */
+function comparison(expected: string, actual = 'nothing'): readonly string[] {
+  if (actual.includes('\n')) return [`expected ${expected}`, `got      ${actual}`]
+  let same = 0
+  while (same < expected.length && expected[same] === actual[same]) same += 1
+  const start = expected.lastIndexOf(' ', same) + 1
+  const shown = (answer: string) =>
+    shortenedLine(start <= LONGEST_ANSWER / 2 ? answer : `… ${answer.slice(start) || 'no more'}`, LONGEST_ANSWER)
+  return [`expected ${shown(expected)}`, `got      ${shown(actual)}`]
+}

@@ -1,0 +1,63 @@
+import type { TestResult } from '../../../tools/workbench/engine-tests'
+import { signatureOfFinding } from '../../../tools/workbench/finding-signature'
+import type { Finding, RunName } from '../../../tools/workbench/run-events'
+import { findingInEnglish, resultInEnglish } from '../../../tools/workbench/run-events'
+import { english } from '../../../words/text'
+import type { Baseline } from '../user-code/baseline'
+import { goneFromBaseline, isInBaseline } from '../user-code/baseline'
+import type { SavedFinding } from './findings'
+
+/** A run beside the baseline. Without one, all findings are new. */
+export interface ComparedRun {
+  /** With only the new findings. */
+  readonly result: TestResult<SavedFinding>
+  readonly known: readonly Finding[]
+  /** Titles. */
+  readonly gone: readonly string[]
+}
+
+/** Also if its operations fail in the same way, without any fault, in an earlier run that has only known defects. */
+export function isKnownFinding(
+  baseline: Baseline | undefined,
+  earlier: ReadonlyMap<RunName, ComparedRun>,
+  run: RunName,
+  finding: Finding,
+): boolean {
+  if (baseline === undefined) return false
+  const { sameAs, operations, crash } = finding
+  // For a crash, `sameAs` says only that the signal is the same.
+  const isRepeated = operations !== undefined && crash === undefined
+  const isConsequence = sameAs !== undefined && isRepeated && earlier.get(sameAs)?.result.findings.length === 0
+  return isConsequence || isInBaseline(baseline, run, signatureOfFinding(run, finding))
+}
+
+/** @param result its known findings have no file */
+export function compareEngineRun(
+  baseline: Baseline | undefined,
+  run: RunName,
+  result: TestResult<SavedFinding>,
+): ComparedRun {
+  const { findings, skipped, endedEarly, notes, leftOut = [] } = result
+  // Of `conformance`, a note says that rules were left out.
+  const isWhole = skipped === undefined && endedEarly !== true && (run !== 'conformance' || notes.length === 0)
+  const signatures = findings.map((finding) => signatureOfFinding(run, finding))
+  // A new finding must not point to a run that is shown as passed.
+  const fresh = findings
+    .filter(({ file }) => file !== '')
+    .map((each) => (baseline ? { ...each, sameAs: undefined } : each))
+  return {
+    result: { ...result, findings: fresh },
+    known: findings.filter(({ file }) => file === ''),
+    gone: isWhole ? goneFromBaseline(baseline, run, signatures, leftOut) : [],
+  }
+}
+
+/** The line of `--json`, which is also a line of the next baseline. */
+export function comparedRunJson(run: RunName, { result, known, gone }: ComparedRun, keepsGoing: boolean) {
+  const signed = (finding: Finding) => ({ signature: signatureOfFinding(run, finding) })
+  return {
+    ...{ run, ...resultInEnglish(result) },
+    findings: result.findings.map((finding) => ({ ...findingInEnglish(finding), ...signed(finding) })),
+    ...(keepsGoing && { known: known.map((finding) => ({ title: english(finding.title), ...signed(finding) })), gone }),
+  }
+}

@@ -1,0 +1,50 @@
+import { english } from '../../../words/text'
+import type { EngineOutput } from '../../../tools/workbench/common/engine-output'
+import { isSameOperation } from '../../../tools/workbench/common/engine-output'
+import type { Output } from '../command'
+
+/** Marks the lines that an engine has printed, to show them below an operation. */
+export const outputLines = (printed: string | undefined): readonly string[] =>
+  printed === undefined ? [] : printed.split(/\r?\n/).map((line) => `    | ${line}`)
+
+/** The line above output that is not shown in a list of operations. */
+export const outputHeading = ({ during }: EngineOutput): string =>
+  during === undefined ? 'The engine printed:' : `The engine printed during: ${english(during)}`
+
+/** Shows all output of an engine as it arrives, in whole lines. */
+export class LiveOutput {
+  readonly #output: Output
+  #last: EngineOutput | undefined
+  #unfinishedLine = ''
+
+  constructor(output: Output) {
+    this.#output = output
+  }
+
+  add(next: EngineOutput): void {
+    if (this.#last === undefined || !isSameOperation(this.#last, next)) {
+      this.flush()
+      this.#output.note(typeof next.during === 'string' ? next.during : outputHeading(next))
+    }
+    this.#last = next
+    const end = next.printed.lastIndexOf('\n')
+    if (end >= 0) {
+      this.#output.note(outputLines((this.#unfinishedLine + next.printed.slice(0, end)).trimEnd()).join('\n'))
+      this.#unfinishedLine = ''
+    }
+    this.#unfinishedLine += next.printed.slice(end + 1)
+  }
+
+  /** Whether the last lines are this operation and its output. */
+  isShowing(operation: string): boolean {
+    const during = this.#last?.during
+    return typeof during === 'string' && operation.startsWith(during)
+  }
+
+  /** Call it before other output, and at the end. */
+  flush(): void {
+    if (this.#unfinishedLine !== '') this.#output.note(outputLines(this.#unfinishedLine).join('\n'))
+    this.#unfinishedLine = ''
+    this.#last = undefined
+  }
+}

@@ -1,0 +1,305 @@
+import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
+import { counted } from '../../../base/strings/counted'
+import { exactTextOfFile } from '../../session/common/file-kind'
+import { withoutLastMessages } from '../../../tools/workbench/common/engine-output'
+import type { FindingStep } from '../../../tools/workbench/common/finding-steps'
+import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../../tools/workbench/finding-file'
+import type { EngineTask } from '../../../tools/workbench/process/engine-job'
+import type { EngineWork } from '../../../tools/workbench/process/run-engine-work'
+import { failsUnderStrace } from '../../../tools/workbench/common/fails-under-strace'
+import type { ProcessEvent, ReplayStep, RunResult } from '../../../tools/workbench/run-events'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, jsonLine } from '../command'
+import { engineOptionFrom, execOption, refuseUnusedSettings } from '../cluster/engine-option'
+import { refused } from '../options'
+import { programCommand, shortenedLine } from '../user-code/own-code'
+import type { LocatedFailure } from './debugger'
+import { attachCommands, DEBUG_HINT, locateFailure } from './debugger'
+import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
+import { findingText, findingStepLine } from './findings'
+import { LiveOutput } from './printed-output'
+import { english } from '../../../words/text'
+import { quoted } from '../../../base/strings/shell-words'
+import { resultInEnglish } from '../../../tools/workbench/run-events'
+
+export const replayCommand: Command = engineCommand({
+  details:
+    'FILE is a defect that "engine test" has saved, which is repeated as it was found, such as with a power loss. Or it is ' +
+    `a recording of "cluster --record DIR", or written by hand: see docs/engine-operations.md. ${engineWords}`,
+  options: [
+    { name: 'engine', placeholder: 'ENGINE', help: 'the engine, which starts without data' },
+    execOption,
+    {
+      name: 'step',
+      help: 'stop after each operation, and show its answer and the files that it has changed; there is no time limit',
+    },
+    {
+      name: 'wait',
+      help: "print the engine's pid, and wait for a debugger before the failing operation; with --step, in each new process",
+    },
+    setOption,
+    { name: 'json', help: 'print JSON instead of text' },
+  ],
+  async run(options, world) {
+    const [file = ''] = options.expectWords('FILE')
+    const name = engineOptionFrom(options)
+    const engine = namedEngine(name, options)
+    refuseUnusedSettings(options, [engine.spec])
+    options.refuseTogether('step', ['json'])
+    options.refuseTogether('wait', ['json'])
+    const waits = options.flag('wait')
+    const isOwn = typeof engine.spec !== 'string'
+    if (waits && !isOwn) throw refused(`--wait needs an engine of your own, not ${name}`)
+    const text = exactTextOfFile(await world.readFile(file))
+    const json = options.flag('json')
+    const found = readFoundBy(text)
+    // Only its test can repeat a finding without operations. The user then steps through the steps that the test recorded.
+    const isNoted = options.flag('step') && found !== undefined && !hasOperations(text)
+    const stepping = options.flag('step') && !isNoted
+    const { output } = world
+    const live = new LiveOutput(output)
+    let steps: Steps | undefined
+    try {
+      const run: EngineTask = stepping ? { kind: 'replay', operations: text, stepping } : fileTask(text).run
+      let work: EngineWork = {
+        engine: engine.spec,
+        run,
+        seed: found?.seed,
+        // A fault is judged by what the engine can do.
+        observed:
+          run.kind === 'repeat'
+            ? await world.observeEngine({ engine: engine.spec, onEvent: () => undefined })
+            : undefined,
+        onEvent: (event: ProcessEvent) => {
+          if (steps !== undefined) steps.onEvent(event)
+          else if (event.kind === 'progress') {
+            const length =
+              event.total === undefined ? '' : `${String(event.done)} of ${counted(event.total, 'operation')}: `
+            output.progress(`${length}${english(event.doing)}`)
+          }
+        },
+      }
+      const seeds = seedsToRepeat(run, found?.seed)
+      let located: LocatedFailure | undefined
+      for (const seed of waits && !stepping ? seeds : []) {
+        work = { ...work, seed }
+        located = await locateFailure(world, work)
+        if (isDecided(located.result)) break
+      }
+      const stop = waits ? (located?.place ?? 'each-process') : undefined
+      let result = located?.result
+      if (result === undefined || result.findings.length > 0) {
+        for (const first of result?.findings.slice(0, 1) ?? []) output.note(findingText(first))
+        steps = stepping || waits ? new Steps(world, engine.spec, live, stepping) : undefined
+        const replay = (seed: number | undefined) =>
+          world.runEngine({
+            ...work,
+            seed,
+            debugging: steps && { isUnlimited: true, stop },
+            onPause: steps?.next.bind(steps),
+            onOutput: (printed) => {
+              live.add(printed)
+            },
+            signal: steps?.signal,
+          })
+        result = await replay(work.seed)
+        for (const seed of steps === undefined ? seeds.slice(1) : []) {
+          if (isDecided(result)) break
+          result = await replay(seed)
+        }
+        live.flush()
+        if (waits && steps?.hasWaited === false) output.note(NOT_WAITED)
+        if (located !== undefined && result.findings.length === 0) {
+          await output.write(
+            'The defect appeared in the first replay, but not in this one: it may depend on timing. Try again.\n',
+          )
+          return exitStatus.failed
+        }
+      }
+      const { findings, checks, skipped } = result
+      if (run.kind === 'repeat' && (skipped !== undefined || (checks === 0 && findings.length === 0))) {
+        throw refused(
+          `${file} cannot be repeated: ${english(skipped ?? 'this version of the program has no such test')}`,
+        )
+      }
+      if (json) await output.write(jsonLine(resultInEnglish(result)))
+      else {
+        const [finding] = findings
+        if (isNoted && finding !== undefined) {
+          await steps?.close()
+          steps = new Steps(world, engine.spec, live, true)
+          await steps.showNoted(finding.steps ?? [])
+          if (steps.signal.aborted) return exitStatus.ok
+        }
+        const strict = fileSystemOf(text) === 'strict' ? ' --file-system strict' : ''
+        const test = programCommand(world, `engine test ${engine.words}${strict}`)
+        const offersWait = isOwn && !waits && !failsUnderStrace(found?.run, work.observed)
+        const repeat = programCommand(world, `engine replay ${quoted(file)} --engine ${engine.words}`)
+        await output.write(
+          finding === undefined
+            ? [...result.notes.map(english), rightText(result, text, run, { test, repeat })].join('\n')
+            : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat, offersWait)}`,
+        )
+      }
+      return findings.length === 0 ? exitStatus.ok : exitStatus.failed
+    } catch (thrown) {
+      if (steps?.signal.aborted === true) return exitStatus.ok
+      throw thrown
+    } finally {
+      live.flush()
+      await steps?.close()
+    }
+  },
+})
+
+const POWER_LOSS_SEEDS = 6
+
+/**
+ * A seed decides which sectors a power loss takes. After a small change of the engine or of the operations, the same seed takes
+ * others, so it alone could let a defect seem fixed.
+ */
+function seedsToRepeat(run: EngineTask, seed: number | undefined): ReadonlyArray<number | undefined> {
+  const isPowerLoss = run.kind === 'repeat' && run.run === 'power-loss' && run.operations !== undefined
+  return isPowerLoss && seed !== undefined ? Array.from({ length: POWER_LOSS_SEEDS }, (_, more) => seed + more) : [seed]
+}
+
+const isDecided = ({ findings, skipped }: RunResult): boolean => findings.length > 0 || skipped !== undefined
+
+const NOT_WAITED =
+  'The replay did not wait: the engine failed elsewhere, or while it ran under strace. Try again, or add --step.'
+
+function stillThereText(run: EngineTask, repeat: string, offersWait: boolean): string {
+  if (run.kind === 'replay' && run.stepping) return ''
+  const [doing, command] =
+    run.kind === 'replay' ? ['See each step', `${repeat} --step`] : ['Repeat it after a change', repeat]
+  return `\n${offersWait ? `${DEBUG_HINT}\n` : ''}The defect is still there. ${doing}:\n${command}\n`
+}
+
+function rightText(
+  { checks, tookMs }: Pick<RunResult, 'checks' | 'tookMs'>,
+  text: string,
+  run: EngineTask,
+  { test, repeat }: { readonly test: string; readonly repeat: string },
+): string {
+  const found = readFoundBy(text)
+  const isStepping = run.kind === 'replay' && run.stepping
+  if (found !== undefined && (!isStepping || found.run === 'differential')) {
+    const tried = seedsToRepeat(run, found.seed).length
+    const others = tried > 1 ? `The operations ran with ${counted(tried, 'seed')}.\n` : ''
+    return `${others}The defect no longer shows: perhaps it is fixed. Run all tests:\n${test}\n`
+  }
+  const right = `All answers to ${counted(checks, 'operation')} were right, in ${(tookMs / 1000).toFixed(1)} s.\n`
+  if (found !== undefined)
+    return `${right}The defect needs more than these operations. Repeat it without --step:\n${repeat}\n`
+  const comparison = /^# Repeat it: (.*)$/m.exec(text)?.[1]
+  return comparison === undefined ? right : `${right}To compare the two engines again:\n${comparison}\n`
+}
+
+/** Lets the user step through the operations, or attach a debugger. */
+class Steps {
+  readonly #world: CommandWorld
+  readonly #keys: AsyncIterator<string>
+  readonly #quit = new AbortController()
+  readonly #engine: RawEngineSpec
+  readonly #live: LiveOutput
+  readonly #isStepping: boolean
+  #isContinuing = false
+  #shownPid: number | undefined
+  #doing = 'its start'
+  #hasWaited = false
+
+  constructor(world: CommandWorld, engine: RawEngineSpec, live: LiveOutput, stepping: boolean) {
+    this.#world = world
+    this.#engine = engine
+    this.#live = live
+    this.#isStepping = stepping
+    this.#keys = world.readKeys()[Symbol.asyncIterator]()
+    if (stepping) world.output.note('Enter: next operation, c: continue to the end, q: quit\n')
+  }
+
+  /** Aborts when the user quits. */
+  get signal(): AbortSignal {
+    return this.#quit.signal
+  }
+
+  /** Whether the replay has waited for a debugger. */
+  get hasWaited(): boolean {
+    return this.#hasWaited
+  }
+
+  onEvent(event: ProcessEvent): void {
+    if (event.kind === 'step') this.#show(event.step)
+    if (event.kind === 'reached') this.#doing = event.place.doing
+    if (event.kind === 'process' && this.#isStepping) this.#showProcess(event.pid)
+    if (event.kind === 'waiting' && !this.#isContinuing) this.#showWait(event.pid)
+  }
+
+  /** Shows steps that have already happened, one per key press. */
+  async showNoted(noted: readonly FindingStep[]): Promise<void> {
+    for (const step of noted) {
+      if (this.signal.aborted) return
+      this.#note([findingStepLine(step)])
+      await this.next()
+    }
+  }
+
+  #showProcess(pid: number): void {
+    if (pid === this.#shownPid || typeof this.#engine === 'string') return
+    this.#shownPid = pid
+    this.#note([`The engine has pid ${String(pid)}. To debug it: ${attachCommands(this.#engine, pid).join(', or: ')}`])
+  }
+
+  #showWait(pid: number): void {
+    const isNew = this.#hasWaited && pid !== this.#shownPid
+    const isExecutable = typeof this.#engine === 'object' && 'command' in this.#engine
+    this.#hasWaited = true
+    this.#shownPid = pid
+    this.#note([
+      isNew
+        ? `The engine has a new process, with pid ${String(pid)}, and waits before it opens its files.`
+        : `The engine has pid ${String(pid)}, and waits before: ${this.#doing}`,
+      'Attach a debugger in another terminal (with sudo if needed):',
+      ...attachCommands(this.#engine, pid).map((command) => `  ${command}`),
+      ...(isExecutable && !isNew
+        ? ["To see all variables, build without optimization. In Go: -gcflags='all=-N -l'"]
+        : []),
+      'Set breakpoints, and let the debugger continue. There is no time limit.',
+      'Enter: continue, c: continue and do not wait again, q: quit',
+    ])
+  }
+
+  #show(step: ReplayStep): void {
+    const { operation, answer, expected, files } = step
+    this.#note([
+      ...(this.#live.isShowing(operation) ? [] : [operation]),
+      ...(answer === '' ? [] : [`    ${english(withoutLastMessages(answer))}`]),
+      ...(expected === undefined ? [] : [`    WRONG, expected ${english(expected)}`]),
+      ...files.map((line) => `    ${line}`),
+    ])
+  }
+
+  #note(lines: readonly string[]): void {
+    this.#live.flush()
+    if (lines.length > 0) this.#world.output.note(lines.map((line) => shortenedLine(line)).join('\n'))
+  }
+
+  async next(): Promise<void> {
+    while (!this.#isContinuing) {
+      const { done, value: key } = await this.#keys.next()
+      if (done === true || key === 'q' || key === '\u0003' || key === '\u0004') {
+        this.#quit.abort()
+        return
+      }
+      if (key === 'c') {
+        this.#isContinuing = true
+        // Ctrl+C is a signal again.
+        await this.close()
+      }
+      if (key === '\r' || key === '\n') return
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#keys.return?.()
+  }
+}

@@ -1,0 +1,92 @@
+import { counted } from '../../../base/strings/counted'
+import { exactTextOfFile } from '../../session/common/file-kind'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { english } from '../../../words/text'
+import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../../tools/workbench/finding-file'
+import { countOperations, withFinalScans } from '../../../tools/workbench/operations/operations-text'
+import type { Finding, RunName, RunResult } from '../../../tools/workbench/run-events'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus } from '../command'
+import { engineOptionFrom, execOption, refuseUnusedSettings } from '../cluster/engine-option'
+import { refused } from '../options'
+import { programCommand } from '../user-code/own-code'
+import type { NamedEngine } from './engine-command'
+import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
+import { findingText, saveFinding } from './findings'
+
+export const shrinkCommand: Command = {
+  ...engineCommand({
+    details:
+      'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
+      'limit. Interrupt it to get the shortest list so far. The result is saved in engine-failures/, and also printed: ' +
+      `"dingo-sandbox engine shrink long.ops --engine ./my-engine.mjs > short.ops". ${engineWords}`,
+    options: [{ name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' }, execOption, setOption],
+    async run(options, world) {
+      const [file = ''] = options.expectWords('FILE')
+      const name = engineOptionFrom(options)
+      const engine = namedEngine(name, options)
+      refuseUnusedSettings(options, [engine.spec])
+      const text = exactTextOfFile(await world.readFile(file))
+      const all = countOperations(text)
+      if (!hasOperations(text)) throw refused(`${file} has no operations to shorten`, 'Repeat it with "engine replay"')
+      const run = readFoundBy(text)?.run ?? 'differential'
+      const { shortest, result } = await shrink(world, engine, run, text)
+      const { output } = world
+      output.progress(undefined)
+      if (result?.skipped !== undefined) throw refused(`${file} cannot be repeated: ${english(result.skipped)}`)
+      const other = result?.findings.find(({ shortened }) => shortened === undefined)
+      if (shortest === undefined) {
+        if (other === undefined)
+          throw refused(`${file} shows no defect of this engine`, 'The defect may already be fixed')
+        throw refused(`${file} cannot be shortened: ${english(other.title)}`)
+      }
+      if (result === undefined) output.note('Interrupted. This is the shortest list so far.')
+      if (other !== undefined) output.note(`Another defect ended the search early: ${english(other.title)}`)
+      const saved = await saveFinding(world, run, shortest, (path) =>
+        programCommand(world, `engine replay ${path} --engine ${engine.words}`),
+      )
+      await output.write(await world.readFile(saved.file))
+      output.note(`${counted(all, 'operation')} became ${String(shortest.shortened?.left)}.`)
+      output.note(`${findingText(saved)}\nRepeat it:\n${saved.repeat}`)
+      return result === undefined ? exitStatus.interrupted : exitStatus.ok
+    },
+  }),
+  exitStatusHelp: '0 done, 2 wrong usage or no defect to shorten, 3 the engine does not load, 130 interrupted.',
+}
+
+interface Shrunk {
+  /** Undefined if the operations do not fail. */
+  readonly shortest: Finding | undefined
+  /** Undefined if the user has interrupted the search. */
+  readonly result: RunResult | undefined
+}
+
+async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, text: string): Promise<Shrunk> {
+  const operations = readFoundBy(text) === undefined ? withFinalScans(text) : text
+  const repeated = fileTask(text)
+  let shortest: Finding | undefined
+  try {
+    const result = await world.runEngine({
+      ...repeated,
+      engine: engine.spec,
+      run: { kind: 'repeat', run, rule: undefined, operations, isShortening: true, isThorough: true },
+      seed: repeated.seed ?? 1,
+      fileSystem: fileSystemOf(text),
+      keepsAllOutput: true,
+      observed: await world.observeEngine({ engine: engine.spec, onEvent: () => undefined }),
+      onEvent: (event) => {
+        if (event.kind !== 'finding' || event.finding.shortened === undefined) return
+        // After a crash, the search begins again.
+        if (event.finding.shortened.left > (shortest?.shortened?.left ?? Infinity)) return
+        shortest = event.finding
+        world.output.progress(`${counted(event.finding.shortened.left, 'operation')} left`)
+      },
+    })
+    // Only the findings of the result have the engine's output.
+    const withOutput = result.findings.findLast(({ operations: found }) => found === shortest?.operations)
+    return { shortest: shortest && (withOutput ?? shortest), result }
+  } catch (thrown) {
+    if (shortest === undefined || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
+    return { shortest, result: undefined }
+  }
+}

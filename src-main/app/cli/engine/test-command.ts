@@ -1,0 +1,287 @@
+import { codeFilesOf } from '../../../database/cluster/engines/user-engine'
+import { counted } from '../../../base/strings/counted'
+import type { FileSystem } from '../../../base/env/common/file-systems'
+import { fileSystems } from '../../../base/env/common/file-systems'
+import { effortToRead } from '../../../tools/workbench/clearest-findings'
+import { EngineTests } from '../../../tools/workbench/engine-tests'
+import type { TestEvent, TestResult } from '../../../tools/workbench/engine-tests'
+import { failsUnderStrace } from '../../../tools/workbench/common/fails-under-strace'
+import type { Finding, RunName, TestedEngineView } from '../../../tools/workbench/run-events'
+import { runNames } from '../../../tools/workbench/run-events'
+import type { Baseline } from '../user-code/baseline'
+import {
+  baselineLines,
+  baselineOption,
+  keepGoingOption,
+  keepsGoing,
+  knownOutcome,
+  readBaseline,
+} from '../user-code/baseline'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, jsonLine, reportInterruption } from '../command'
+import { engineTextFrom, execOption, refuseUnusedSettings } from '../cluster/engine-option'
+import type { JunitCase } from '../user-code/junit'
+import { junitOption } from '../user-code/junit'
+import { refused } from '../options'
+import { programCommand, testAtEachChange } from '../user-code/own-code'
+import type { TestReport } from '../user-code/test-summary'
+import { summaryOption, writeTestReports } from '../user-code/test-summary'
+import { capabilitiesText } from './capabilities'
+import { DEBUG_HINT } from './debugger'
+import type { NamedEngine } from './engine-command'
+import { engineCommand, engineWords, namedEngine, setOption, timeLimit, timeOption } from './engine-command'
+import type { SavedFinding } from './findings'
+import { ENGINE_FAILURES, findingText, linkToFinding, resultText, saveFinding } from './findings'
+import type { ComparedRun } from './known-findings'
+import { compareEngineRun, comparedRunJson, isKnownFinding } from './known-findings'
+import { english } from '../../../words/text'
+
+const summaries: Readonly<Record<RunName, string>> = {
+  conformance: 'the rules of each method',
+  differential: 'random operations, compared with a correct engine',
+  volume: 'many keys and long values',
+  'power-loss': 'power losses at every step',
+  'disk-faults': 'a full or failing disk',
+  corruption: 'damaged files',
+  concurrency: 'many calls at the same time',
+  resources: 'leaks and slow reads',
+}
+
+/** If a finding has more operations, the last lines suggest `engine shrink`. */
+const MOST_EASY_OPERATIONS = 10
+
+export const testCommand: Command = engineCommand({
+  details:
+    `${engineWords} It runs in a process of its own, with your permissions. Each defect is saved in engine-failures/, and the ` +
+    'last line is a command that repeats it.',
+  options: [
+    execOption,
+    { name: 'watch', help: 'test again whenever code in the folder of the engine changes, failed tests first' },
+    { name: 'only', placeholder: 'RUN,...', choices: runNames, help: `only some of: ${runNames.join(', ')}` },
+    { name: 'seed', placeholder: 'N', help: 'only the random operations with this number' },
+    timeOption,
+    {
+      name: 'file-system',
+      placeholder: 'KIND',
+      choices: fileSystems,
+      help: 'ext4 (default), or strict, where a power loss can lose any file name whose directory was not synced',
+    },
+    setOption,
+    { name: 'json', help: 'print a line of JSON for each run' },
+    junitOption,
+    summaryOption,
+    baselineOption,
+    keepGoingOption,
+  ],
+  async run(options, world) {
+    const text = engineTextFrom(options)
+    const only = options.text('only')?.split(',')
+    const unknown = only?.find((name) => !runNames.some((run) => run === name))
+    if (unknown !== undefined) throw refused(`There is no run "${unknown}"`, `Use some of: ${runNames.join(', ')}`)
+    const engine = namedEngine(text, options)
+    refuseUnusedSettings(options, [engine.spec])
+    const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
+    const timeMs = timeLimit(options)
+    if (seed !== undefined && timeMs !== undefined) {
+      throw refused('--time has no effect on a single seed', 'Omit --time or --seed')
+    }
+    const fileSystem = options.choice('file-system', fileSystems)
+    const selection =
+      (only === undefined ? '' : ` --only ${only.join(',')}`) + (fileSystem === 'strict' ? ' --file-system strict' : '')
+    const tests = new PrintedTests(world, {
+      keepsGoing: keepsGoing(options),
+      baseline: await readBaseline(world, options, 'engine', engine.words + selection),
+      engine,
+      runs: runNames.filter((run) => only?.includes(run) !== false),
+      ...{ seed, timeMs },
+      fileSystem,
+      json: options.flag('json'),
+    })
+    const { words, sharedWords } = engine
+    const report = {
+      suite: `engine ${words === sharedWords ? text : sharedWords}`,
+      folder: ENGINE_FAILURES,
+      words,
+      sharedWords,
+    }
+    const test = (signal?: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
+    if (!options.flag('watch')) return (await test()) ? exitStatus.ok : exitStatus.failed
+    if (typeof engine.spec === 'string') throw refused(`--watch needs an engine of your own, not ${engine.spec}`)
+    await testAtEachChange(world, { files: codeFilesOf(engine.spec), json: options.flag('json') }, test)
+    return exitStatus.ok
+  },
+})
+
+interface TestOptions {
+  readonly engine: NamedEngine
+  readonly runs: readonly RunName[]
+  readonly seed: number | undefined
+  readonly timeMs: number | undefined
+  readonly fileSystem: FileSystem | undefined
+  readonly json: boolean
+  readonly keepsGoing: boolean
+  readonly baseline: Baseline | undefined
+}
+
+/** Prints results, and saves defects. */
+class PrintedTests {
+  readonly #world: CommandWorld
+  readonly #options: TestOptions
+  readonly #tests: EngineTests<SavedFinding>
+  readonly #compared = new Map<RunName, ComparedRun>()
+  #observed: TestedEngineView | undefined
+
+  constructor(world: CommandWorld, options: TestOptions) {
+    this.#world = world
+    this.#options = options
+    this.#tests = new EngineTests(world, {
+      ...options,
+      engine: options.engine.spec,
+      keepsAllOutput: true,
+      keep: (run, finding) => this.#save(run, finding),
+      onEvent: (event) => this.#print(event),
+    })
+  }
+
+  async run(signal?: AbortSignal): Promise<TestReport> {
+    const { json, baseline } = this.#options
+    const first = await reportInterruption(this.#tests.run(signal), () => this.#interruptedText())
+    const compared = [...this.#compared]
+    // With JSON, each run has one line. Shortening all of many defects would take minutes.
+    const results = this.#options.keepsGoing
+      ? new Map(compared.map(([run, { result }]) => [run, result]))
+      : json
+        ? first
+        : await this.#tests.shorten(signal)
+    const findings = [...results].flatMap(([run, result]) => result.findings.map((finding) => ({ run, finding })))
+    const own = findings.filter(({ finding }) => finding.sameAs === undefined)
+    const shown = own.length > 0 ? own : findings
+    const endedEarly = compared.flatMap(([run, { result }]) => (result.endedEarly === true ? run : []))
+    const leftOut = compared.flatMap(([run, { result }]) =>
+      result.leftOut?.length ? `${result.leftOut.join(', ')} in ${run}` : [],
+    )
+    const notes = baselineLines(baseline, {
+      fresh: shown.length,
+      known: compared.flatMap(([, { known }]) => known).length,
+      gone: compared.flatMap(([, { gone }]) => gone),
+      endedEarly,
+      leftOut,
+    })
+    if (!json) await this.#world.output.write([...notes, this.#conclusion(results)].join('\n'))
+    return {
+      cases: [...results].map(([run, result]) => ({
+        name: run,
+        tookMs: result.tookMs,
+        outcome:
+          outcomeOf(run, result) ??
+          knownOutcome(this.#compared.get(run)?.known.length ?? 0, result.endedEarly === true, result.leftOut),
+      })),
+      defects: await Promise.all(
+        shown.map(async ({ run, finding }) => ({
+          ...{ title: `${run}: ${english(finding.title)}`, details: findingText(finding) },
+          ...{ file: finding.file, repeat: finding.repeat, link: await linkToFinding(run, finding) },
+        })),
+      ),
+      ...{ notes, hasBaseline: baseline !== undefined, isPartial: endedEarly.length + leftOut.length > 0 },
+    }
+  }
+
+  #interruptedText(): string {
+    const { runs } = this.#options
+    const left = runs.filter((run) => !this.#compared.has(run))
+    const howFar = `${String(runs.length - left.length)} of ${counted(runs.length, 'run')}`
+    return `The test was interrupted after ${howFar}. Not finished: ${left.join(', ')}.`
+  }
+
+  #save(run: RunName, finding: Finding): Promise<SavedFinding> {
+    const { words } = this.#options.engine
+    if (isKnownFinding(this.#options.baseline, this.#compared, run, finding))
+      return Promise.resolve({ ...finding, file: '', repeat: '' })
+    return saveFinding(this.#world, run, finding, (file) =>
+      programCommand(this.#world, `engine replay ${file} --engine ${words}`),
+    )
+  }
+
+  async #print(event: TestEvent<SavedFinding>): Promise<void> {
+    const { output } = this.#world
+    const { json, baseline } = this.#options
+    switch (event.kind) {
+      case 'observed':
+        this.#observed = event.engine
+        await output.write(json ? jsonLine({ engine: event.engine }) : `${capabilitiesText(event.engine)}\n\n`)
+        return
+      case 'begun':
+        if (event.run !== 'capabilities') output.progress(`${event.run}: ${summaries[event.run]}`)
+        return
+      case 'progress':
+        output.progress(`${event.run}: ${english(event.progress.doing)}`)
+        return
+      case 'fixed':
+        if (!json) await output.write(`fixed    ${event.finding.file}\n`)
+        return
+      case 'shortened':
+        await output.write(`${event.run} also fails with fewer operations:\n${findingText(event.finding)}\n`)
+        return
+      case 'ended': {
+        const { run } = event
+        const all = compareEngineRun(baseline, run, event.result)
+        // A single seed does not show that a defect is gone.
+        const compared = this.#options.seed === undefined ? all : { ...all, gone: [] }
+        this.#compared.set(run, compared)
+        await output.write(
+          json
+            ? jsonLine(comparedRunJson(run, compared, this.#options.keepsGoing))
+            : resultText(run, summaries[run], compared.result),
+        )
+      }
+    }
+  }
+
+  #conclusion(results: ReadonlyMap<RunName, TestResult<SavedFinding>>): string {
+    const own = [...results]
+      .flatMap(([run, { findings }]) =>
+        findings.map((finding) => ({ ...finding, run, effort: effortToRead(run, finding) })),
+      )
+      .filter(({ sameAs }) => sameAs === undefined)
+    const [clearest] = own.toSorted((left, right) => left.effort - right.effort)
+    if (clearest !== undefined) {
+      const words =
+        own.length === 1
+          ? 'One defect was found. Repeat it:'
+          : `${String(own.length)} defects were found. One mistake can cause several: begin with this one:`
+      const shrink = programCommand(
+        this.#world,
+        `engine shrink ${clearest.file} --engine ${this.#options.engine.words}`,
+      )
+      const isLong = (clearest.shortened?.left ?? 0) > MOST_EASY_OPERATIONS
+      const canWait = typeof this.#options.engine.spec !== 'string' && !failsUnderStrace(clearest.run, this.#observed)
+      const debug = canWait ? `${DEBUG_HINT}\n` : ''
+      return `${isLong ? `To shorten it further, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
+    }
+    if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
+    const { words } = this.#options.engine
+    const next = programCommand(this.#world, `cluster --ephemeral --engine ${words}`)
+    const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
+    const tried = results.get('volume')?.notes.map(english) ?? []
+    const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)
+    const rests = runNames.filter((run) => results.get(run)?.endedEarly === true).map((run) => `the rest of ${run}`)
+    const missing = [...runNames.filter(isMissing), ...rests, 'more data', 'hours of use'].join(', ')
+    return [
+      [`No defect was found in ${counted(checks, 'check')}.`, ...tried].join(' '),
+      `Not tried: ${missing}. A longer --time tries more.`,
+      `Run a cluster on this engine:\n${next}\n`,
+    ].join('\n')
+  }
+}
+
+function outcomeOf(run: RunName, result: TestResult<SavedFinding>): JunitCase['outcome'] {
+  const [first] = result.findings
+  if (first === undefined) {
+    return result.skipped === undefined ? undefined : { kind: 'skipped', message: english(result.skipped) }
+  }
+  return {
+    kind: 'failure',
+    message: english(first.title),
+    details: resultText(run, summaries[run], result) + first.repeat,
+  }
+}

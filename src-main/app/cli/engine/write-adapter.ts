@@ -1,0 +1,89 @@
+import { join, normalize } from 'node:path'
+import { quoted } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import { refused } from '../options'
+import { EXECUTABLE_ENDING } from '../user-code/own-code'
+import type { Commands } from './write-example'
+import { commandLines, createWithProtocol } from './write-example'
+
+interface Adapter extends Commands {
+  readonly protocol: string
+}
+
+const MINI_LSM = 'mini-lsm'
+const MINI_LSM_PROGRAM = 'dingo-engine'
+
+const inGo = (program: string): Adapter => ({
+  protocol: 'protocol.go',
+  build: [
+    ['go', 'mod', 'tidy'],
+    ['go', 'build', '-o', program + EXECUTABLE_ENDING],
+  ],
+  start: [`./${program}${EXECUTABLE_ENDING}`],
+})
+
+/** The command names the target folder, because the user's configuration of Cargo can move it. */
+const inRust = (program: string, target = './target'): Adapter => ({
+  protocol: 'protocol.rs',
+  build: [['cargo', 'build', '--bin', program, '--target-dir', target]],
+  start: [`${target}/debug/${program}${EXECUTABLE_ENDING}`],
+})
+
+/** The adapters, by the name of their folder in `resources/engines/for`. */
+const adapters = new Map<string, Adapter>([
+  ['pebble', inGo('pebble-engine')],
+  ['bbolt', inGo('bbolt-engine')],
+  ['fjall', inRust('fjall-engine')],
+  ['redb', inRust('redb-engine')],
+  ['sqlite', { protocol: 'protocol.py', build: [], start: ['python3', 'main.py'] }],
+  [MINI_LSM, inRust(MINI_LSM_PROGRAM, '../target')],
+])
+
+/** The engines for which there is an adapter. */
+export const adapterNames = [...adapters.keys()]
+
+/**
+ * Writes the adapter for a well-known engine, with its protocol file.
+ *
+ * @param given the folder that the user has named
+ * @returns lines that say what to do next
+ * @throws SandboxError INVALID_ARGUMENT if there is no such adapter or no solution of mini-lsm, or if a file exists
+ */
+export async function writeAdapter(
+  world: CommandWorld,
+  name: string,
+  given: string | undefined,
+): Promise<readonly string[]> {
+  const id = name.toLowerCase()
+  const adapter = adapters.get(id)
+  if (adapter === undefined) {
+    throw refused(
+      `There is no adapter for "${name}"`,
+      `Use ${adapterNames.join(', ')}, or write one: start with "engine new my-engine.rs", or .go, .py or .cpp`,
+    )
+  }
+  const files = new Map<string, Uint8Array>()
+  for (const file of await world.listExampleEngine(`for/${id}`))
+    files.set(file, await world.readExampleEngine(`for/${id}/${file}`))
+
+  const project = id === MINI_LSM ? await findSolution(world, given ?? '.') : normalize(given ?? `${id}-engine`)
+  const folder = id === MINI_LSM ? join(project, 'src', 'bin', MINI_LSM_PROGRAM) : project
+  await createWithProtocol(world, folder, files, adapter.protocol)
+  return [
+    `${folder} now contains the adapter for ${name}: ${[...files.keys(), adapter.protocol].join(', ')}.`,
+    adapter.build.length === 0 ? 'Test it:' : 'Build and test it:',
+    ...(project === '.' ? [] : [`cd ${quoted(project)}`]),
+    ...commandLines(world, adapter),
+  ]
+}
+
+/** Returns the folder of the student's crate. @param given that folder, or the course folder that contains it */
+async function findSolution(world: CommandWorld, given: string): Promise<string> {
+  for (const crate of [join(given, 'mini-lsm-starter'), normalize(given)]) {
+    if ((await world.listFolder(join(crate, 'src'))).includes('lsm_storage.rs')) return crate
+  }
+  throw refused(
+    `The folder "${given}" contains no solution of mini-lsm`,
+    'Pass the course folder, which contains mini-lsm-starter',
+  )
+}

@@ -1,0 +1,122 @@
+import { basename, dirname, extname, join } from 'node:path'
+import { quoted, quotedLine } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import { refused } from '../options'
+import { createExample, EXECUTABLE_ENDING, programCommand } from '../user-code/own-code'
+
+/** The words of the commands for an engine that is an executable. */
+export interface Commands {
+  readonly build: ReadonlyArray<readonly string[]>
+  readonly start: readonly string[]
+}
+
+interface Paths {
+  readonly file: string
+  readonly protocol: string
+  readonly program: string
+}
+
+/** The languages, by file extension. The builds include debugging information. */
+const languages: Readonly<Record<string, { readonly protocol: string; commands(paths: Paths): Commands }>> = {
+  '.rs': { protocol: 'protocol.rs', commands: rustCommands },
+  '.go': {
+    protocol: 'protocol.go',
+    commands: ({ file, protocol, program }) => ({
+      build: [['go', 'build', '-o', program, file, protocol]],
+      start: [program],
+    }),
+  },
+  '.py': { protocol: 'protocol.py', commands: ({ file }) => ({ build: [], start: ['python3', file] }) },
+  '.cpp': {
+    protocol: 'protocol.hpp',
+    commands: ({ file, program }) => ({
+      build: [['c++', '-std=c++17', '-g', '-O1', file, '-o', program]],
+      start: [program],
+    }),
+  },
+}
+
+/** The file extensions for which there is an example engine. */
+export const exampleEndings = ['.mjs', ...Object.keys(languages)]
+
+/**
+ * Writes an engine to start from, and its protocol file if it needs one.
+ *
+ * @returns lines that say what to do next
+ * @throws SandboxError INVALID_ARGUMENT if the language is unknown, or a file exists
+ */
+export async function writeExample(world: CommandWorld, file: string): Promise<readonly string[]> {
+  const ending = extname(file)
+  if (!exampleEndings.includes(ending)) throw refused(`"${file}" must end with ${exampleEndings.join(', ')}`)
+  const example = await world.readExampleEngine(`my-engine${ending}`)
+  const language = languages[ending]
+  if (language === undefined) {
+    const engine = await createExample(world, file, example)
+    return [
+      `${file} is a complete raw engine. Change it, and test it whenever you save it:`,
+      programCommand(world, `engine test ${quoted(engine)} --watch`),
+    ]
+  }
+
+  if (basename(file).toLowerCase() === language.protocol)
+    throw refused(`${language.protocol} is the name of the protocol file`, 'Choose another name')
+  await createWithProtocol(world, dirname(file), new Map([[basename(file), example]]), language.protocol)
+  const folder = /[/\\]/.test(file) ? file.slice(0, -basename(file).length) : './'
+  const commands = language.commands({
+    file: folder + basename(file),
+    protocol: folder + language.protocol,
+    program: folder + basename(file, ending) + EXECUTABLE_ENDING,
+  })
+  const cargoHint = `To use crates, run this in a Cargo package instead: ${programCommand(world, 'engine new examples/adapter/main.rs')}`
+  return [
+    `${file} is a complete raw engine. Change its functions, or make them call your own engine.`,
+    `${language.protocol} beside it describes them. Do not edit that file.`,
+    ...(commands.build[0]?.[0] === 'rustc' ? [cargoHint] : []),
+    commands.build.length === 0 ? 'Test it whenever you save it:' : 'Build it, and test it after each build:',
+    ...commandLines(world, commands, ' --watch'),
+  ]
+}
+
+/** Returns the lines that build and test an executable. @param options of the test, after a space */
+export const commandLines = (world: CommandWorld, { build, start }: Commands, options = ''): readonly string[] => [
+  ...build.map(quotedLine),
+  programCommand(world, `engine test --exec ${quoted(quotedLine(start))}${options}`),
+]
+
+/**
+ * Creates files and their protocol file in a folder. Several engines can share a protocol file.
+ *
+ * @throws SandboxError INVALID_ARGUMENT before anything is written, if one of the files or another protocol file exists
+ */
+export async function createWithProtocol(
+  world: CommandWorld,
+  folder: string,
+  files: ReadonlyMap<string, Uint8Array>,
+  protocolName: string,
+): Promise<void> {
+  const existing = await world.listFolder(folder)
+  const taken = existing.find((name) => files.has(name))
+  if (taken !== undefined) throw refused(`${join(folder, taken)} exists already`, 'Choose another name or folder')
+  const protocolPath = join(folder, protocolName)
+  const protocol = await world.readExampleEngine(protocolName)
+  if (!existing.includes(protocolName)) await createExample(world, protocolPath, protocol)
+  else if (Buffer.compare(await world.readFile(protocolPath), protocol) !== 0)
+    throw refused(`${protocolPath} exists already, with other content`, 'Choose another folder')
+  for (const [name, bytes] of files) await createExample(world, join(folder, name), bytes)
+}
+
+function rustCommands({ file, program }: Paths): Commands {
+  const [, example] = /^(?:\.[/\\])?examples[/\\]([\w-]+)[/\\]main\.rs$/.exec(file) ?? []
+  if (example !== undefined) {
+    return {
+      build: [['cargo', 'build', '--example', example, '--target-dir', 'target']],
+      start: [`./target/debug/examples/${example}${EXECUTABLE_ENDING}`],
+    }
+  }
+  // rustc names the crate after the file, and allows only these characters.
+  const crateName = /^[\w-]+$/.test(basename(file, '.rs')) ? [] : ['--crate-name', 'engine']
+  return {
+    build: [['rustc', '--edition', '2021', '-g', '-C', 'opt-level=1', ...crateName, file, '-o', program]],
+    start: [program],
+  }
+}

@@ -1,0 +1,90 @@
+import { program } from '../../database/cluster/program'
+import { helpColumns, helpParagraphs, optionsHelp, WIDEST_NAME, wrapHelp } from './common/help-layout'
+import { serverOptionsUsage, startOptionsUsage } from './common/start-options-usage'
+import type { Command } from './command'
+import type { ListedCommand } from './command-list'
+import { commands, commandTasks } from './command-list'
+import type { Option } from './options'
+
+const NAME = 'dingo-sandbox'
+
+/** The lines to print, if the arguments ask for the version or a list of commands. That needs no command's code. */
+export function helpOrVersion([first, second]: readonly string[], name = NAME): string | undefined {
+  if (first === '--version' || first === '-v') return `${program.title} ${program.version}\n`
+  if (isHelp(first) || (first === 'help' && second === undefined)) return `${programHelp(name)}\n`
+  const group = commandGroup(first)
+  const isCommand = commands.some(({ path }) => path.length === 1 && path[0] === first)
+  return group.length > 0 && !isCommand && isHelp(second) ? `${groupHelp(group, name)}\n` : undefined
+}
+
+const isHelp = (word: string | undefined): boolean => word === '--help' || word === '-h'
+
+/** Commands with this first word and another one. */
+export const commandGroup = (first: string | undefined): readonly ListedCommand[] =>
+  commands.filter(({ path }) => path.length > 1 && path[0] === first)
+
+/** Without a command, the program opens the screens. */
+export const screenOptions: readonly Option[] = [
+  { name: 'headless', help: 'serve the screens and print their address, but open nothing' },
+  ...startOptionsUsage,
+  ...serverOptionsUsage,
+]
+
+function programHelp(name: string): string {
+  return `A distributed key-value store in one program: clusters on this machine, and a
+client for any that speak its protocol.
+
+${wrapHelp(`${name} [options]`, 'Usage: ')}
+${wrapHelp(`${name} COMMAND [options]`, '       ')}
+
+${commandOverview(commands)}
+
+Without a command, it opens the screens in a window or a browser:
+${optionsHelp(screenOptions)}
+
+${helpColumns([
+  ['-v, --version', 'print the version'],
+  ['-h, --help', 'print this help, or the options of a command'],
+])}
+
+${wrapHelp(commonExitStatus, 'Exit status: ')}`
+}
+
+/** For commands with the same first word. */
+function groupHelp(commands: readonly ListedCommand[], name: string): string {
+  return `${wrapHelp(`${name} ${commands[0]?.path[0] ?? ''} COMMAND [options]`, 'Usage: ')}
+
+${helpColumns(overview(commands))}
+
+Add --help to a command to see its options.`
+}
+
+const overview = (commands: readonly ListedCommand[]) =>
+  commands.map(({ path, words, summary }) => [[...path, words].join(' ').trimEnd(), summary] as const)
+
+/** The text that `COMMAND --help` prints. @param name how the user starts the program */
+export function commandHelp(
+  { path, words, summary }: ListedCommand,
+  { details, options, exitStatusHelp = commonExitStatus }: Command,
+  name = NAME,
+): string {
+  return `${wrapHelp(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)}
+
+${wrapHelp([name, ...path, words, '[options]'].join(' '), 'Usage: ')}
+
+${optionsHelp(options)}${details === undefined ? '' : `\n\n${helpParagraphs(details)}`}
+
+${wrapHelp(exitStatusHelp, 'Exit status: ')}`
+}
+
+const commonExitStatus =
+  '0 done, 1 failed, 2 wrong usage, 3 not found, 4 a write whose outcome is unknown, 5 problems found, 130 interrupted.'
+
+/** Returns a line for each command with its summary, grouped by task. All groups have the same columns. */
+export const commandOverview = (listed: readonly ListedCommand[]): string =>
+  Object.entries(commandTasks)
+    .map(([task, heading]) => {
+      const rows = overview(listed.filter((command) => command.task === task))
+      return `${heading}:\n${helpColumns(rows, WIDEST_NAME)}`
+    })
+    .join('\n\n')

@@ -1,0 +1,59 @@
+import { minOf } from '../../../base/collections'
+import type { SeedOptions, TriedSeed } from '../../../tools/lab/lab-calls'
+import { LabThread } from '../../../tools/lab/lab-thread'
+import type { CommandWorld } from '../command'
+
+interface Search extends SeedOptions {
+  readonly first: number
+  readonly seeds: number
+  /** The number of events in each run. */
+  readonly events: number
+}
+
+/** A run that violates a rule. */
+interface FoundRun {
+  readonly seed: string
+  readonly result: TriedSeed
+  /** The text of the run. */
+  readonly run: string
+}
+
+/**
+ * Simulates one cluster per seed, on all processors.
+ *
+ * @returns the violation with the lowest seed, as if the seeds had run one after the other
+ * @throws SandboxError CANCELLED
+ */
+export async function searchSeeds(
+  { startLabThread, processors, signal }: Pick<CommandWorld, 'startLabThread' | 'processors' | 'signal'>,
+  { first, seeds, events, ...options }: Search,
+  onResult: (result: TriedSeed, seed: number) => void,
+): Promise<FoundRun | undefined> {
+  const threads = Array.from(
+    { length: Math.min(processors, seeds) },
+    // The pending call fails as well.
+    () => new LabThread(startLabThread, { failed: () => undefined }),
+  )
+  const close = async (): Promise<void> => void (await Promise.all(threads.map((thread) => thread.close())))
+  const stop = (): void => void close()
+  const found = new Map<number, FoundRun>()
+  let next = first
+  async function trySeeds(thread: LabThread): Promise<void> {
+    // Seeds that have begun may still find something earlier.
+    while (next < first + seeds && found.size === 0) {
+      const seed = next++
+      const result = await thread.call('trySeed', String(seed), events, options)
+      onResult(result, seed)
+      if (result.found !== undefined) found.set(seed, { seed: String(seed), result, run: result.found.text })
+    }
+  }
+  signal.addEventListener('abort', stop, { once: true })
+  if (signal.aborted) stop()
+  try {
+    await Promise.all(threads.map(trySeeds))
+    return found.get(minOf(found.keys()))
+  } finally {
+    signal.removeEventListener('abort', stop)
+    await close()
+  }
+}

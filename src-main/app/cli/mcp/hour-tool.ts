@@ -1,0 +1,136 @@
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import { OverviewReader } from '../../../tools/inspection/health/overview-reader'
+import { counted } from '../../../base/strings/counted'
+import { eventText } from '../../../tools/inspection/last-hour/common/hour-event-text'
+import type { HourEvent, LastHour } from '../../../tools/inspection/last-hour/common/last-hour'
+import { byWeight, HOUR_MS } from '../../../tools/inspection/last-hour/common/last-hour'
+import { wallTimeText } from '../../../database/model/keys/timestamp'
+import { english } from '../../../words/text'
+import { NodeNames } from '../../../database/model/node-names'
+import type { CommandWorld } from '../command'
+import { unlessInterrupted } from '../command'
+import { withClient } from '../connection'
+import type { ParsedOptions } from '../options'
+import { openSavedFile } from '../cluster/saved-file'
+import { clusterLink, marked } from './answer-text'
+import type { AssistantSettings } from './assistant-tool'
+import { assistantTool } from './assistant-tool'
+
+const POLL_SECONDS = 10
+const CHECK_TIMEOUT_MS = 3_000
+const MOST_EVENTS = 40
+
+/** Reads the cluster once more. */
+type Look = () => Promise<LastHour | undefined>
+
+/** Records the last hour of the cluster, as the window does, until the signal aborts. */
+export class HourWatch {
+  readonly #world: CommandWorld
+  readonly #options: ParsedOptions
+  #connected: Promise<Look> | undefined
+  /** Resolves when the connection is closed. */
+  ended: Promise<unknown> = Promise.resolve()
+  /** The names of the nodes at the last look. */
+  nodes = new NodeNames(false)
+
+  constructor(world: CommandWorld, options: ParsedOptions) {
+    this.#world = { ...world, output: { ...world.output, progress: () => undefined } }
+    this.#options = options
+  }
+
+  start(): void {
+    if (this.#options.text('saved') === undefined) void this.#poll()
+  }
+
+  /** @throws the errors of {@link withClient} if it has never reached the cluster */
+  async look(): Promise<LastHour | undefined> {
+    return (await (this.#connected ??= this.#connect()))()
+  }
+
+  async #poll(): Promise<void> {
+    const { env, signal } = this.#world
+    // Repeated logins that fail can lock an account.
+    const mayUseSsh = (this.#options.text('ssh') ?? this.#options.text('connection')) !== undefined
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
+      // The tool reports errors.
+      if (isFirst || !mayUseSsh || this.#connected !== undefined) await this.look().catch(() => undefined)
+      await env.clock.sleep(1000 * POLL_SECONDS, signal).catch(() => undefined)
+    }
+  }
+
+  #connect(): Promise<Look> {
+    const { signal } = this.#world
+    return new Promise((resolve, reject) => {
+      this.ended = withClient(this.#world, this.#options, 'reads', (client, { reader }) => {
+        const overviews = new OverviewReader(reader)
+        const answers = () =>
+          client.inspection.coordinatorMap({ signal, timeoutMs: CHECK_TIMEOUT_MS }).then(Boolean, () => false)
+        resolve(async () => {
+          if (await overviews.lastHour.checking(answers)) await overviews.read()
+          this.nodes = reader.nodeNames
+          return overviews.lastHour.view()
+        })
+        // The signal ends the connection.
+        return new Promise<never>(() => undefined)
+      }).catch((thrown: unknown) => {
+        this.#connected = undefined
+        reject(thrown as Error)
+      })
+    })
+  }
+}
+
+/** Failures and changes that this server has seen, or that a saved cluster contains. */
+export const lastHourTool = ({ options }: AssistantSettings, watch: HourWatch) =>
+  assistantTool({
+    name: 'last_hour',
+    title: 'What happened in the last hour?',
+    description:
+      'Lists failures and changes with their times: nodes that went down or restarted, new leaders, splits, moves, new tables. ' +
+      'The cluster keeps no history, so it knows only the time since this server began to watch, or what a saved cluster contains.',
+    input: {},
+    source: 'cluster',
+    async answer(_input, world) {
+      const file = options.text('saved')
+      const saved = file === undefined ? undefined : await openSavedFile(world, file)
+      const hour = saved === undefined ? await unlessInterrupted(watch.look(), world.signal) : saved.lastHour
+      const nodes = saved === undefined ? watch.nodes : new NodeNames(isSandboxVersion(saved.versionTag))
+      if (hour !== undefined)
+        return { lines: hourLines(hour).map(nodes.inText), next: file === undefined ? [] : [clusterLink('/overview')] }
+      return {
+        lines: ['This saved cluster has no recording of its last hour. Only the window records and saves one.'],
+        next: ['doctor shows the problems at the time it was saved.'],
+      }
+    },
+  })
+
+const dateText = (atMs: number): string => wallTimeText(atMs).replace(/\.\d+$/, '')
+const timeText = (atMs: number): string => dateText(atMs).slice(-8)
+
+function hourLines({ sinceMs, untilMs, events }: LastHour): readonly string[] {
+  const fromMs = Math.max(sinceMs, untilMs - HOUR_MS)
+  const seconds = Math.round((untilMs - fromMs) / 1000)
+  const length = seconds < 120 ? counted(seconds, 'second') : counted(Math.round(seconds / 60), 'minute')
+  // Gaps have priority: without them, the list would look complete.
+  const isGap = ({ kind }: HourEvent) => Number(kind === 'gap')
+  const shown = events.toSorted((one, other) => isGap(other) - isGap(one) || byWeight(one, other)).slice(0, MOST_EVENTS)
+  const rest = events.length - shown.length
+  return [
+    `Watched for ${length}, from ${dateText(fromMs)} to ${timeText(untilMs)} (UTC). Nothing is known about the time before.`,
+    ...(events.length === 0 ? ['No failure or change was seen.'] : []),
+    ...events.filter((event) => shown.includes(event)).map(eventLine),
+    ...(rest > 0 ? [`Left out: ${counted(rest, 'less serious event')}.`] : []),
+    `The cluster was read about every ${String(POLL_SECONDS)} s, so times can be late, and shorter failures can be missing.`,
+  ]
+}
+
+function eventLine(event: HourEvent): string {
+  const { subject, afterMs, fromMs, toMs, isLasting, times } = event
+  const words = english(eventText({ ...event, subject: /^\d{0,20}$/.test(subject) ? subject : marked(subject) }))
+  const end = isLasting ? ', ongoing' : toMs === undefined ? '' : ` to ${timeText(toMs)}`
+  const notes = [
+    ...(afterMs === undefined ? [' (already when watching began)'] : []),
+    ...(times > 1 ? [` (${String(times)} times)`] : []),
+  ]
+  return `${timeText(fromMs)}${end}: ${words}${notes.join('')}`
+}

@@ -1,0 +1,108 @@
+import { z } from 'zod'
+import { storyLines } from '../../../tools/lab/story-lines'
+import { counted } from '../../../base/strings/counted'
+import { addressOfRun } from '../../../tools/lab/common/links'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { ownNodeNames } from '../../../database/model/node-names'
+import { focuses } from '../../../tools/simulation/cluster/draw/draw-focus'
+import type { PlantedBugName } from '../../../tools/simulation/cluster/planted-bugs'
+import { formatRun, parseRun } from '../../../tools/simulation/cluster/run-file'
+import { patienceOf } from '../../../tools/simulation/cluster/shrink-attempt'
+import { replayRun } from '../../../tools/simulation/cluster/simulate-cluster'
+import type { CommandWorld } from '../command'
+import { programCommand } from '../user-code/own-code'
+import { searchSeeds } from '../lab/search-seeds'
+import { shrinkInThreads } from '../lab/shrink-in-threads'
+import { runLink } from './answer-text'
+import type { AssistantSettings } from './assistant-tool'
+import { assistantTool, withTimeLimit } from './assistant-tool'
+
+/** As in `lab search`, so that a seed is the same run. */
+const EVENTS = 20_000
+
+const bugs: Readonly<Record<PlantedBugName, string>> = {
+  'early-answers': 'stores confirm entries before they are on disk',
+  'early-results': 'stores answer writes before applying them',
+  'long-leases': 'a replaced leader still answers reads',
+  'lost-vectors': "a new leader's index lacks vectors",
+  'double-writes': 'stores apply commands twice',
+}
+const bugList = Object.entries(bugs).map(([name, effect]) => `${name}: ${effect}`)
+
+/** `lab search` and `lab shrink` in one call. */
+export const labTool = ({ website }: AssistantSettings) =>
+  assistantTool({
+    name: 'search_lab',
+    title: 'Search for a violation in the Lab',
+    description:
+      'Simulates clusters with random load, crashes and partitions until a rule breaks, shortens that run, and explains it step ' +
+      "by step. It never touches the user's cluster. Without a planted bug, it normally finds nothing.",
+    input: {
+      bug: z
+        .enum(Object.keys(bugs) as PlantedBugName[])
+        .optional()
+        .describe(`A bug to plant. ${bugList.join('; ')}`),
+      focus: z.enum(focuses).optional().describe('The main subject of the runs. Default: each in turn'),
+      seed: z.int().min(0).max(1e12).default(1).describe('The first seed. The same seed gives the same run'),
+      seconds: z.int().min(1).max(300).default(40).describe('The time limit for searching and shortening together'),
+    },
+    source: 'simulation',
+    async answer({ bug, focus, seed, seconds }, world) {
+      let tried = 0
+      const onResult = () => world.output.progress(`searching: ${counted((tried += 1), 'run')}`)
+      const search = { first: seed, seeds: 1e6, events: EVENTS, focus, bug }
+      const result = await withTimeLimit(world, 1000 * seconds, async (signal) => {
+        const found = await searchSeeds({ ...world, signal }, search, onResult).catch((thrown: unknown) => {
+          if (world.signal.aborted || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
+          return undefined
+        })
+        if (found === undefined) return undefined
+        const onShorter = (actions: number) => world.output.progress(`shortening: ${counted(actions, 'action')} left`)
+        const text = await shrinkInThreads({ ...world, signal }, found.run, onShorter)
+        return { seed: found.seed, text, isShortest: !signal.aborted }
+      })
+      if (result === undefined && tried === 0) {
+        return { lines: [`No run finished within ${String(seconds)} s.`], next: ['Try again with more seconds.'] }
+      }
+      if (result === undefined) {
+        return {
+          lines: [
+            `No rule was broken in ${counted(tried, 'run')} within ${String(seconds)} s. Rare bugs need more runs.`,
+          ],
+          next: [`To continue, use seed ${String(seed + tried)}, or more seconds.`],
+        }
+      }
+      const { lines, address } = await explain(world, result.text)
+      const given = `${bug === undefined ? '' : ` --bug ${bug}`}${focus === undefined ? '' : ` --focus ${focus}`}`
+      return {
+        lines: [
+          `Seed ${result.seed} breaks a rule${bug === undefined ? '' : `. The planted bug: ${bugs[bug]}`}.`,
+          ...lines,
+        ],
+        next: [
+          ...(result.isShortest
+            ? []
+            : [`Time ran out while shortening. For a shorter run, use seed ${result.seed} and more seconds.`]),
+          ...runLink(address, website),
+          `To save the whole run: ${programCommand(world, `lab search --seed ${result.seed}${given} > run.lab`)}`,
+        ],
+      }
+    },
+  })
+
+async function explain({ signal }: CommandWorld, text: string) {
+  const shortest = parseRun(text)
+  const { run, violation, events } = await replayRun(shortest, { untilMs: patienceOf(shortest), signal })
+  const position = { branch: 'main', event: events }
+  return {
+    lines: [
+      `The run has ${counted(run.actions.length, 'action')}.`,
+      ...(await storyLines(run, signal, Infinity)),
+      ...(violation === undefined
+        ? []
+        : [`The check ${violation.check} failed: ${ownNodeNames.inText(violation.message)}`]),
+    ],
+    // It fails only if the run is too long for a link.
+    address: await addressOfRun({ text: formatRun(run), position }).catch(() => undefined),
+  }
+}

@@ -1,0 +1,69 @@
+import { EXECUTABLE } from '../../../database/cluster/engines/user-engine'
+import { WEBSITE_URL } from '../../browser/common/website'
+import type { Command } from '../command'
+import { exitStatus } from '../command'
+import { namedEngine, setOption } from '../engine/engine-command'
+import { refuseUnusedSettings } from '../cluster/engine-option'
+import type { ParsedOptions } from '../options'
+import { clusterOptions, refused } from '../options'
+import type { NamedRaft } from '../raft/named-raft'
+import { namedRaft } from '../raft/named-raft'
+
+export const mcpCommand: Command = {
+  details: `Your assistant starts this command, and speaks the Model Context Protocol (MCP)
+on its standard input and output. It can then examine the cluster, search for
+bugs in the Lab, and test the engine or Raft that you name here. It cannot
+change anything, and cannot name a file or a command.
+
+Claude Code:
+  claude mcp add dingodb -- dingo-sandbox mcp
+Codex:
+  codex mcp add dingodb -- dingo-sandbox mcp
+Claude Desktop (claude_desktop_config.json), Cursor (.cursor/mcp.json), and
+Gemini CLI (.gemini/settings.json):
+  { "mcpServers": { "dingodb":
+    { "command": "dingo-sandbox", "args": ["mcp"] } } }
+VS Code (.vscode/mcp.json):
+  { "servers": { "dingodb":
+    { "type": "stdio", "command": "dingo-sandbox", "args": ["mcp"] } } }
+
+Add options after "mcp". Use absolute paths: it may start in any folder.
+In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
+  exitStatusHelp: '0 the assistant has disconnected, 2 wrong usage.',
+  options: [
+    ...clusterOptions.filter(({ name }) => name !== 'json'),
+    { name: 'rows', help: 'also return keys and values; text in them can mislead an assistant' },
+    { name: 'engine', placeholder: 'FILE', help: `the raw engine that it may test; also "${EXECUTABLE}COMMAND"` },
+    setOption,
+    { name: 'raft', placeholder: 'FILE', help: `the Raft that it may test; also "${EXECUTABLE}COMMAND"` },
+    { name: 'website', placeholder: 'URL', help: 'links to runs open this copy of the website, not the window' },
+  ],
+  async run(options, world) {
+    options.expectWords()
+    const engine = options.text('engine')
+    const settings = {
+      options,
+      showsRows: options.flag('rows'),
+      engine: engine === undefined ? undefined : namedEngine(engine, options),
+      raft: raftOf(options),
+      website: websiteOf(options),
+    }
+    refuseUnusedSettings(options, [settings.engine?.spec])
+    const { serveAssistant } = await import('./serve-assistant')
+    await serveAssistant(world, settings)
+    return exitStatus.ok
+  },
+}
+
+function raftOf(options: ParsedOptions): NamedRaft | undefined {
+  const given = options.text('raft')
+  if (given === undefined) return undefined
+  return namedRaft(given, given.startsWith(EXECUTABLE) ? given.slice(EXECUTABLE.length) : undefined)
+}
+
+function websiteOf(options: ParsedOptions): string | undefined {
+  const given = options.text('website')
+  if (given === undefined) return WEBSITE_URL
+  if (!/^https?:\/\/\S+$/.test(given)) throw refused(`--website must begin with https:// or http://, but is "${given}"`)
+  return given.replace(/#.*/, '')
+}

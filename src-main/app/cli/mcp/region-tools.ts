@@ -1,0 +1,343 @@
+import { z } from 'zod'
+import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import type { RaftLogEntryView } from '../../../tools/inspection/regions/raft-log'
+import { readLogPage } from '../../../tools/inspection/regions/raft-log'
+import type { RegionDetail, ReplicaFields, ReplicaView } from '../../../tools/inspection/regions/region-detail'
+import { readRegionDetail } from '../../../tools/inspection/regions/region-detail'
+import type { RegionFacts } from '../../../tools/inspection/regions/region-facts'
+import { ownTableIdOf } from '../../../tools/inspection/regions/region-map'
+import { regionRow } from '../../../tools/inspection/regions/region-row'
+import { isUnknownMethod } from '../../../database/rpc/errors/dingo-error'
+import { groupBy, maxOf } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '../../../database/model/store'
+import { isIndexConcern } from '../../../database/model/region-choices'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { wallTimeText } from '../../../database/model/keys/timestamp'
+import type { NodeNames } from '../../../database/model/node-names'
+import type { KeyRange } from '../../../database/model/key-range'
+import type { CommandWorld } from '../command'
+import { withExaminedCluster } from '../connection'
+import { examineRegion, glanceAtCluster, NOT_COMPARED } from '../doctor/examine'
+import { refused } from '../options'
+import { readRegions } from '../regions/read-regions'
+import { rangeTexts } from '../output/shapes'
+import { parseStore } from '../cluster/store-commands'
+import { clusterErrorText, clusterLink, compactTable, marked } from './answer-text'
+import type { AssistantSettings } from './assistant-tool'
+import { assistantTool } from './assistant-tool'
+import { findingLine, findingLines } from './doctor-tool'
+
+/** The maximum length of each list in an overview. */
+const MOST_LISTED = 20
+const id = z.int().min(1)
+/** `S1`, `store-1` or an id. */
+const storeInput = z.union([id, z.string().max(20)])
+const storeIdOf = (given: number | string | undefined) => (typeof given === 'string' ? parseStore(given) : given)
+const region = id.describe('The id of the region, from overview or doctor')
+
+const stateText = (state: string): string => state.replace(/^(?:STORE|REGION|STATE)_/, '').toLowerCase()
+const nameText = (name: string | undefined): string | undefined => (name === undefined ? undefined : marked(name))
+
+const keysText = (range: KeyRange | undefined, names: Catalogue): string =>
+  rangeTexts(range, names)
+    .map((end) => marked(end))
+    .join(' to ')
+
+/** For sorting: the SQL layer has about fifty tables of its own, which would fill the lists. */
+const ofUsers = (table: { readonly schema: string } | undefined): number =>
+  Number(table !== undefined && !/^(?:mysql|information_schema|meta)$/i.test(table.schema))
+
+function listed<Item>(noun: string, items: readonly Item[], table: (shown: readonly Item[]) => readonly string[]) {
+  const part = items.length > MOST_LISTED ? `, the first ${String(MOST_LISTED)}` : ''
+  return ['', `${counted(items.length, noun)}${part}`, ...table(items.slice(0, MOST_LISTED))]
+}
+
+/** Nodes, tables and regions, with their ids. */
+export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
+  assistantTool({
+    name: 'overview',
+    title: 'Nodes, tables and regions',
+    description:
+      'Lists the coordinators, stores, index nodes, document nodes, tables and regions with their ids, leaders and sizes. A region is a range ' +
+      'of keys with its own Raft group. Regions with problems come first, but only doctor finds all problems. ' +
+      'With a filter, it lists only regions.',
+    input: {
+      table: z
+        .string()
+        .max(200)
+        .optional()
+        .describe('Only regions of tables whose name contains this (case-insensitive)'),
+      store: storeInput.optional().describe('Only regions with a replica on this store, such as S1 or 20001'),
+      skip: z.int().min(0).optional().describe('Skip this many regions, to see the next page'),
+    },
+    source: 'cluster',
+    answer: ({ table, store, skip = 0 }, world) =>
+      withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
+        const { maps, regions } = await readRegions(reader, world.output)
+        const storeId = storeIdOf(store)
+        const { short } = reader.nodeNames
+        const wanted = table?.toLowerCase() ?? ''
+        const nameOf = ({ tableName, entry }: RegionFacts) => {
+          const listed = maps.names.table(ownTableIdOf(entry))
+          // The name of a table of another tenant already has its schema.
+          return tableName && listed && listed.tenant === undefined ? `${listed.schema}.${tableName}` : tableName
+        }
+        const isWanted = (facts: RegionFacts) =>
+          (nameOf(facts) ?? '').toLowerCase().includes(wanted) &&
+          (storeId === undefined || facts.storeIds.includes(storeId))
+        const weight = ({ concerns, entry }: RegionFacts) =>
+          concerns.includes('no-leader') ? 3 : concerns.length > 0 ? 2 : ofUsers(maps.names.table(ownTableIdOf(entry)))
+        const chosen = regions.filter(isWanted).sort((one, other) => weight(other) - weight(one))
+        const headings = ['region', 'table', 'leader', 'stores', 'state', 'bytes', 'problems']
+        const regionLines = listed(skip === 0 ? 'region' : 'more region', chosen.slice(skip), (shown) =>
+          compactTable(
+            [...headings, ...(showsRows ? ['keys'] : [])],
+            shown
+              .map((facts) => ({ ...regionRow(facts, maps.names), tableName: nameOf(facts), range: facts.entry.range }))
+              .map((row) => [
+                ...[
+                  row.regionId,
+                  nameText(row.tableName),
+                  row.leaderStoreId && short(row.leaderStoreId),
+                  row.storeIds.map(short).join(' '),
+                ],
+                ...[stateText(row.state), row.sizeBytes, row.concerns.join(', ') || undefined],
+                ...(showsRows ? [keysText(row.range, maps.names)] : []),
+              ]),
+          ),
+        )
+        const isFiltered = (table ?? store) !== undefined || skip > 0
+        const nextSkip = skip + MOST_LISTED
+        return {
+          lines: isFiltered
+            ? regionLines.slice(1)
+            : [...(await nodesAndTables(world, reader, regions)), ...regionLines],
+          next: [
+            ...(chosen.length > nextSkip ? [`For more regions, use a filter, or skip: ${String(nextSkip)}.`] : []),
+            clusterLink(isFiltered ? '/regions' : '/overview'),
+          ],
+        }
+      }),
+  })
+
+async function nodesAndTables(
+  world: CommandWorld,
+  reader: ClusterReader,
+  regions: readonly RegionFacts[],
+): Promise<readonly string[]> {
+  const { overview, namedFindings: findings } = await glanceAtCluster(world, reader)
+  const { coordinators, stores } = overview
+  const { tables, vectorTables } = await reader.catalogue()
+  const ofTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
+  const yes = (is: boolean) => (is ? 'yes' : 'no')
+  return [
+    `${reader.isSaved ? 'A saved cluster, as it was' : 'The cluster'} at ${wallTimeText(reader.nowMs)} (UTC).`,
+    ...findings.map(findingLine),
+    NOT_COMPARED,
+    ...listed('coordinator', coordinators, (shown) =>
+      compactTable(
+        ['address', 'leads', 'answers'],
+        shown.map(({ serverAddress, isLeader, answers }) => [marked(serverAddress), yes(isLeader), yes(answers)]),
+      ),
+    ),
+    ...storeRoles.flatMap((role) => {
+      const nodes = stores.filter((each) => roleOfStore(each) === role)
+      if (nodes.length === 0 && role !== 'store') return []
+      nodes.sort((one, other) => Number(one.answers) - Number(other.answers))
+      return listed(storeRoleNouns[role], nodes, (shown) =>
+        compactTable(
+          [storeRoleNouns[role], 'address', 'state', 'answers', 'replicas', 'leaders'],
+          shown.map((each) => [
+            each.name,
+            marked(each.serverAddress),
+            stateText(each.state),
+            yes(each.answers),
+            each.regionCount,
+            each.leaderCount,
+          ]),
+        ),
+      )
+    }),
+    ...listed(
+      'table',
+      [...tables, ...vectorTables.map((table) => ({ ...table, tableId: table.indexId }))].sort(
+        (one, other) => ofUsers(other) - ofUsers(one),
+      ),
+      (shown) =>
+        compactTable(
+          ['table', 'regions'],
+          shown.map(({ schema, name, tableId }) => [marked(`${schema}.${name}`), ofTable.get(tableId)?.length ?? 0]),
+        ),
+    ),
+  ]
+}
+
+async function readDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
+  const { regions } = await reader.maps()
+  if (regions.some(({ entry }) => entry.id === regionId)) return readRegionDetail(reader, regionId)
+  throw refused(`The coordinators have no region ${String(regionId)}`, 'The overview tool lists the ids')
+}
+
+/** `store`, `index node` or `document node`. */
+async function nodeNounOf(reader: ClusterReader, regionId: number): Promise<string> {
+  const { regions, stores } = await reader.maps()
+  const found = regions.find(({ entry }) => entry.id === regionId)
+  return storeRoleNouns[found === undefined ? 'store' : roleOfReplicas(found.entry, stores)]
+}
+
+const regionTitle = ({ row }: RegionDetail): string =>
+  `Region ${String(row.regionId)}${row.tableName === undefined ? '' : ` of table ${marked(row.tableName)}`}`
+
+/** The replicas of one region, side by side. */
+export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =>
+  assistantTool({
+    name: 'compare_replicas',
+    title: 'Compare the replicas of a region',
+    description:
+      'Asks each store of a region for its replica: Raft role, term, log positions, state, epoch, range and peers. Says where ' +
+      'they differ from each other or from the coordinators. It does not compare stored rows, but checks that a vector index has all vectors.',
+    input: { region },
+    source: 'cluster',
+    answer: (input, world) =>
+      withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
+        const detail = await readDetail(reader, input.region)
+        const { namedFindings: findings } = await examineRegion(world, reader, input.region)
+        const ofRegion = findings.filter(({ regionIds }) => regionIds.includes(input.region))
+        // They can stop a region whose replicas agree.
+        const ofCluster = findings.filter(({ regionIds, severity }) => regionIds.length === 0 && severity === 'error')
+        const { row, replicas, differing } = detail
+        const noun = await nodeNounOf(reader, row.regionId)
+        const nodes = reader.nodeNames
+        const problems = [
+          // The table of replicas says nothing about an index.
+          ...ofRegion.flatMap((found) =>
+            isIndexConcern(found.problem) ? findingLines(found, showsRows, nodes) : findingLine(found),
+          ),
+          ...(row.hasRaft && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
+            ? ['No replica that answers is the leader.']
+            : []),
+          ...replicas.flatMap((replica) => replicaProblem(replica, replicas, nodes, showsRows) ?? []),
+          ...differing.map((field) => differenceLine(field, detail, nodes, showsRows)),
+        ]
+        const table = compactTable(
+          [noun, 'member', 'role', 'term', 'last index', 'committed', 'applied', 'state', 'epoch'],
+          replicas.map(({ storeId, role, raft, fields }) => [
+            ...[nodes.short(storeId), role, raft && stateText(raft.state), raft?.term],
+            ...[raft?.lastIndex, raft?.committedIndex, raft?.appliedIndex, fields && stateText(fields.state)],
+            fields && `${String(fields.confVersion)}-${String(fields.version)}`,
+          ]),
+        )
+        const verdict = problems.length === 0 ? 'its replicas agree with each other and with the coordinators.' : ''
+        const maps = await reader.maps()
+        const range = maps.regions.find(({ entry }) => entry.id === row.regionId)?.entry.range
+        const keys = showsRows ? [`Keys: ${keysText(range, maps.names)}`] : []
+        return {
+          lines: [
+            `${regionTitle(detail)}: ${verdict}`.trimEnd(),
+            ...problems,
+            ...ofCluster.map(findingLine),
+            ...keys,
+            ...table,
+          ],
+          next: [
+            ...(problems.length > 0 ? ['This is a single sample. doctor reports only differences that persist.'] : []),
+            clusterLink(`/regions/${String(row.regionId)}`),
+          ],
+        }
+      }),
+  })
+
+function replicaProblem(
+  { storeId, error, fields, raft }: ReplicaView,
+  all: readonly ReplicaView[],
+  nodes: NodeNames,
+  showsRows: boolean,
+): string | undefined {
+  const store = nodes.inText(`Store ${String(storeId)}`)
+  if (error !== undefined) {
+    return `${store} gave no answer: ${nodes.inText(clusterErrorText(SandboxError.deserialize(error), showsRows))}`
+  }
+  if (fields === undefined) return `${store} does not have its replica.`
+  const committed = maxOf(all.map((each) => each.raft?.committedIndex ?? 0))
+  const behind = committed - (raft?.appliedIndex ?? committed)
+  return behind > 0 ? `${store} has not applied ${counted(behind, 'committed entry', 'committed entries')}.` : undefined
+}
+
+function differenceLine(
+  field: keyof ReplicaFields,
+  { coordinator, replicas }: RegionDetail,
+  nodes: NodeNames,
+  showsRows: boolean,
+) {
+  const sides = [
+    // They have other names for states.
+    ...(field === 'state' ? [] : [{ name: 'coordinators', value: coordinator[field] }]),
+    ...replicas.flatMap(({ storeId, fields }) => (fields ? { name: nodes.short(storeId), value: fields[field] } : [])),
+  ]
+  const isHidden = !showsRows && (field === 'startKey' || field === 'endKey')
+  const groups = [...groupBy(sides, ({ value }) => value)].map(([value = 'none'], place) => ({
+    names: sides.filter((side) => (side.value ?? 'none') === value).map(({ name }) => name),
+    shown: isHidden ? `hidden key ${String(place + 1)}` : typeof value === 'string' ? marked(value) : String(value),
+  }))
+  return `${field} differs: ${groups.map(({ names, shown }) => `${shown} (${names.join(', ')})`).join('; ')}`
+}
+
+/** Entries of one replica's Raft log. */
+export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
+  assistantTool({
+    name: 'region_log',
+    title: 'The Raft log of a region',
+    description:
+      "Lists entries of a region's Raft log with index, term and kind, by default the leader's newest. Only clusters of " +
+      `this program show their logs, DingoDB does not. ${showsRows ? 'Includes the first key and value of each entry.' : 'Keys and values are hidden.'}`,
+    input: {
+      region,
+      store: storeInput.optional().describe('The store whose replica to read, such as S1. Default: the leader'),
+      from: id.optional().describe('The index of the first entry. Default: the newest entries'),
+      limit: z.int().min(1).max(100).default(20).describe('The maximum number of entries'),
+    },
+    source: 'cluster',
+    answer: ({ region: regionId, store, from, limit }, world) =>
+      withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
+        const detail = await readDetail(reader, regionId)
+        const { storeId, raft } = replicaWithLog(detail, storeIdOf(store), reader.nodeNames)
+        const fromIndex = Math.max(raft.firstIndex, from ?? raft.lastIndex - limit + 1, 1)
+        const page = await readLogPage(reader, { regionId, storeId, fromIndex, limit }).catch((thrown: unknown) => {
+          if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
+          const what = reader.isSaved ? 'This saved cluster has no' : 'DingoDB stores do not expose their'
+          throw refused(`${what} log entries`, 'The compare_replicas tool shows the log positions')
+        })
+        const { firstIndex, lastIndex, committedIndex, appliedIndex } = page
+        const content = ({ key, value }: RaftLogEntryView) => (showsRows ? [nameText(key), nameText(value)] : [])
+        return {
+          lines: [
+            `${regionTitle(detail)} on ${reader.nodeNames.phrase(storeId)} (${stateText(raft.state)}, term ${String(raft.term)}).`,
+            `The log has entries ${String(firstIndex)} to ${String(lastIndex)}; committed: ${String(committedIndex)}, applied: ${String(appliedIndex)}.`,
+            ...compactTable(
+              ['index', 'term', 'kind', 'bytes', ...(showsRows ? ['first key', 'value'] : [])],
+              page.entries.map((entry) => [entry.index, entry.term, entry.kind, entry.dataBytes, ...content(entry)]),
+            ),
+          ],
+          next: [
+            ...(showsRows ? [] : ['Keys and values are hidden, because the server was started without --rows.']),
+            clusterLink(`/regions/${String(regionId)}`),
+          ],
+        }
+      }),
+  })
+
+/** @throws SandboxError INVALID_ARGUMENT */
+function replicaWithLog({ row, replicas }: RegionDetail, wanted: number | undefined, nodes: NodeNames) {
+  const name = `region ${String(row.regionId)}`
+  if (!row.hasRaft) throw refused(`There is no log, because ${name} does not use Raft`, 'Choose another region')
+  const answering = replicas.flatMap(({ storeId, raft }) => (raft === undefined ? [] : { storeId, raft }))
+  const chosen =
+    wanted === undefined
+      ? (answering.find(({ raft }) => raft.state === 'STATE_LEADER') ?? answering[0])
+      : answering.find(({ storeId }) => storeId === wanted)
+  if (chosen !== undefined) return chosen
+  const others = answering.map(({ storeId }) => nodes.short(storeId)).join(', ')
+  throw refused(`The replica of ${name} does not answer, or does not exist`, `Stores that answer: ${others || 'none'}`)
+}

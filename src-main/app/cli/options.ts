@@ -1,0 +1,209 @@
+import { parseArgs } from 'node:util'
+import type { OptionHelp } from './common/help-layout'
+import { SandboxError } from '../../base/errors/sandbox-error'
+
+export interface Option extends OptionHelp {
+  /** The values that Tab offers, if the placeholder does not list them as `on|off` does. */
+  readonly choices?: readonly string[]
+  readonly repeatable?: boolean
+  /** Still accepted, for scripts. */
+  readonly formerName?: string
+}
+
+export const helpOption: Option = { name: 'help', help: 'print this' }
+
+/** For commands that read from a cluster. */
+export const clusterOptions: readonly Option[] = [
+  {
+    name: 'coordinators',
+    placeholder: 'HOST:PORT,...',
+    help: 'the coordinators of the cluster; also: DINGO_SANDBOX_COORDINATORS (default: 127.0.0.1:22001)',
+  },
+  {
+    name: 'connection',
+    placeholder: 'NAME',
+    help: 'a connection that was saved in the window, instead of --coordinators',
+  },
+  {
+    name: 'ssh',
+    placeholder: 'HOST',
+    help: 'connect through this SSH host, a name or an alias of your SSH configuration',
+  },
+  {
+    name: 'address',
+    placeholder: 'HOST:PORT=HOST:PORT',
+    repeatable: true,
+    help: 'use another address for a node whose own address cannot be reached from here; also HOST=HOST for all ports, or HOST:FIRST-LAST=HOST:FIRST-LAST',
+  },
+  {
+    name: 'timeout',
+    placeholder: 'MS',
+    help: 'time limit in ms (default: 10000, or 30000 to create or drop something, or to read all regions)',
+  },
+  { name: 'saved', placeholder: 'FILE', help: 'read a file of "snapshot save" instead of a running cluster' },
+  { name: 'json', help: 'print JSON instead of text' },
+]
+
+/** For commands that can change a cluster. */
+export const writingOptions: readonly Option[] = clusterOptions.filter(
+  ({ name }) => name !== 'connection' && name !== 'saved',
+)
+
+export class ParsedOptions {
+  /** The arguments that are not options. */
+  readonly words: readonly string[]
+  readonly #values: ReadonlyMap<string, readonly string[]>
+
+  private constructor(words: readonly string[], values: ReadonlyMap<string, readonly string[]>) {
+    this.words = words
+    this.#values = values
+  }
+
+  /** @param takesWords whether an argument may look like an option @throws SandboxError INVALID_ARGUMENT */
+  static parse(args: readonly string[], options: readonly Option[], takesWords: boolean): ParsedOptions {
+    const known = new Map<string, Option>()
+    for (const option of options) {
+      known.set(option.name, option)
+      if (option.formerName !== undefined) known.set(option.formerName, option)
+    }
+    const { tokens } = parseArgs({
+      args: [...args],
+      options: Object.fromEntries(
+        [...known].map(([name, { placeholder }]) => [
+          name,
+          { type: placeholder === undefined ? 'boolean' : 'string' } as const,
+        ]),
+      ),
+      strict: false,
+      allowPositionals: true,
+      tokens: true,
+    })
+    const names = options.map(({ name }) => name)
+    const words: string[] = []
+    const values = new Map<string, string[]>()
+    for (const token of tokens) {
+      if (token.kind === 'positional') words.push(token.value)
+      if (token.kind !== 'option') continue
+      // The only short option.
+      const option = known.get(args[token.index] === '-h' ? 'help' : token.name)
+      if (option === undefined) throw unknownOption(token.rawName, names, takesWords)
+      const given = values.get(option.name) ?? []
+      values.set(option.name, given)
+      if (given.length > 0 && option.repeatable !== true) throw refused(`--${option.name} was given twice`)
+      if (option.placeholder === undefined) {
+        if (token.value !== undefined) throw refused(`--${option.name} takes no value`)
+        given.push('')
+      } else {
+        if (token.value === undefined) throw refused(`--${option.name} needs a value: ${option.placeholder}`)
+        given.push(token.value)
+      }
+    }
+    return new ParsedOptions(words, values)
+  }
+
+  flag(name: string): boolean {
+    return this.#values.has(name)
+  }
+
+  text(name: string): string | undefined {
+    return this.#values.get(name)?.[0]
+  }
+
+  texts(name: string): readonly string[] {
+    return this.#values.get(name) ?? []
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  choice<Text extends string>(name: string, choices: readonly Text[]): Text | undefined {
+    return this.choices(name, choices)[0]
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  choices<Text extends string>(name: string, choices: readonly Text[]): readonly Text[] {
+    return this.texts(name).map((text) => {
+      const choice = choices.find((each) => each === text)
+      if (choice === undefined) throw refused(`--${name} is ${either(choices)}, not "${text}"`)
+      return choice
+    })
+  }
+
+  /** Bounds are inclusive. @throws SandboxError INVALID_ARGUMENT */
+  wholeNumber(name: string, low: number, high: number): number | undefined {
+    const text = this.text(name)
+    if (text === undefined) return undefined
+    const number = Number(text)
+    if (!/^\d+$/.test(text) || number < low || number > high) {
+      throw refused(`--${name} is a whole number from ${String(low)} to ${String(high)}, not "${text}"`)
+    }
+    return number
+  }
+
+  /** Refuses other options that would have no effect beside this one. @throws SandboxError INVALID_ARGUMENT */
+  refuseTogether(name: string, others: readonly string[]): void {
+    const other = others.find((each) => this.flag(each))
+    if (this.flag(name) && other !== undefined) throw refused(`--${name} cannot be combined with --${other}`)
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if their number is wrong */
+  expectWords(...names: readonly string[]): readonly string[] {
+    const missing = names[this.words.length]
+    if (missing !== undefined) throw refused(`${missing} is missing`)
+    const surplus = this.words[names.length]
+    if (surplus !== undefined)
+      throw refused(`"${surplus}" is one argument too many: the command takes ${names.join(' ') || 'none'}`)
+    return this.words
+  }
+}
+
+/** @param what a sentence without its full stop */
+export function refused(what: string, advice = 'See --help'): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', `${what}. ${advice}.`)
+}
+
+function unknownOption(given: string, names: readonly string[], takesWords: boolean): SandboxError {
+  const nearest = nearestName(given.replace(/^-+/, ''), names)
+  const advice = nearest === undefined ? 'See --help' : `Did you mean --${nearest}? See --help`
+  const dashAdvice = takesWords
+    ? '. If it is not an option but an argument that starts with a dash, put -- before it'
+    : ''
+  return refused(`Unknown option ${given}`, `${advice}${dashAdvice}`)
+}
+
+const either = (choices: readonly string[]): string =>
+  choices.length < 2 ? choices.join('') : `${choices.slice(0, -1).join(', ')} or ${choices.at(-1) ?? ''}`
+
+/** Undefined if no name is similar. */
+export function nearestName(typed: string, names: readonly string[]): string | undefined {
+  let nearest: string | undefined
+  let nearestDistance = Math.max(1, Math.floor(typed.length / 2)) + 1
+  for (const name of names) {
+    const distance = name.startsWith(typed) ? 1 : editDistance(typed, name)
+    if (distance < nearestDistance) {
+      nearest = name
+      nearestDistance = distance
+    }
+  }
+  return nearest
+}
+
+/** Levenshtein distance, in which two swapped letters count once. */
+function editDistance(left: string, right: string): number {
+  let before: readonly number[] = []
+  let row = Array.from({ length: right.length + 1 }, (_, index) => index)
+  for (let i = 1; i <= left.length; i++) {
+    const next = [i]
+    for (let j = 1; j <= right.length; j++) {
+      const replaced = (row[j - 1] ?? 0) + (left[i - 1] === right[j - 1] ? 0 : 1)
+      const isSwap = i > 1 && j > 1 && left[i - 1] === right[j - 2] && left[i - 2] === right[j - 1]
+      const swapped = isSwap ? (before[j - 2] ?? 0) + 1 : Infinity
+      next.push(Math.min(replaced, swapped, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1))
+    }
+    before = row
+    row = next
+  }
+  return row[right.length] ?? 0
+}
+
+/** The value of `--timeout` in ms, at most a day. @throws SandboxError INVALID_ARGUMENT */
+export const givenTimeoutMs = (options: ParsedOptions): number | undefined =>
+  options.wholeNumber('timeout', 1, 86_400_000)

@@ -1,0 +1,6 @@
+import { LINK_SCHEME } from '../../../tools/lab/common/links'
+import { WEBSITE_URL } from '../../browser/common/website'
+
+/** To the website if it is published, otherwise to the desktop program. @param address within the page, such as `/live` */
+export const linkToPage = (address: string): string =>
+  WEBSITE_URL === undefined ? `${LINK_SCHEME}:/${address}` : `${WEBSITE_URL}#${address}`

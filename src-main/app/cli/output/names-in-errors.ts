@@ -1,0 +1,49 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import { mentionsNodes, ownNodeNames } from '../../../database/model/node-names'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { mentionsStoreKeys, withTableNames } from '../../../database/model/keys/store-key'
+import { tableLabel } from '../../../tools/inspection/common/table-label'
+import type { TableReader } from '../tables/find-table'
+
+/** In ms. The command has already failed, perhaps because the coordinators do not answer. */
+const PATIENCE_MS = 1_000
+
+interface KnownCluster {
+  readonly client: ClusterClient
+  /** Its version tag; undefined if the command has not asked for it. */
+  readonly tag: string | undefined
+  readonly tables: TableReader | undefined
+}
+
+/** Returns the error with `S1` for `store 20001` and `people/ada` for `r/1002/ada`, if the cluster answers in time. */
+export async function withReadableNames(
+  error: SandboxError,
+  cluster: KnownCluster,
+  signal: AbortSignal,
+): Promise<SandboxError> {
+  const { client, tag = '', tables } = cluster
+  const { code, details } = error
+  const ended = new AbortController()
+  const waiting = ended.signal
+  if (signal.aborted) ended.abort()
+  signal.addEventListener('abort', () => ended.abort(), { signal: waiting })
+  // Ids are correct, too, so a failure to read the names must not replace the error.
+  const soon = <Value>(answer: Promise<Value>) =>
+    Promise.race([answer, client.clock.sleep(PATIENCE_MS, waiting)]).catch(() => undefined)
+  let { message } = error
+  if (mentionsNodes(message)) {
+    const names = isSandboxVersion(tag) ? ownNodeNames : await soon(client.inspection.nodeNames({ signal: waiting }))
+    if (names) message = names.inText(message)
+  }
+  const catalogue = tables !== undefined && mentionsStoreKeys(message) && (await soon(tables.catalogue()))
+  if (catalogue) {
+    message = withTableNames(message, (partitionId) => {
+      const table = catalogue.tableOfPartition(partitionId)
+      return table && tableLabel(table)
+    })
+  }
+  ended.abort()
+  if (message === error.message) return error
+  return new SandboxError(code, error.text ?? message, { details, cause: error.cause, advice: error.advice, message })
+}

@@ -1,0 +1,120 @@
+import { maxOf } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import type { Store } from '../../../database/model/store'
+import { roleOfStore, storeRoleNouns, storeRoles } from '../../../database/model/store'
+import type { RangeDistribution } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { addressOf } from '../../../database/client/cluster-client'
+import type { TableNames } from '../../../tools/inspection/keys/key-view'
+import { keyViewOf } from '../../../tools/inspection/keys/key-view'
+import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
+import { tableRangeTexts } from '../../../tools/inspection/regions/region-keys'
+import type { RegionFacts } from '../../../tools/inspection/regions/region-facts'
+import { beginningOf, printableLine } from '../../../base/strings/visible-text'
+import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import type { Peer } from '../../../database/model/peer'
+import type { Epoch } from '../../../database/model/epoch'
+import type { KeyRange } from '../../../database/model/key-range'
+import type { RegionStateName } from '../../../database/model/region'
+import type { NodeLocation } from '../../../base/strings/host-port'
+import { textWidth } from './text-width'
+
+const MOST_KEY_BYTES = 48
+
+// The output of `--json` (docs/command-line.md). Ids and other 64-bit fields are strings there.
+
+export const rangeJson = (range: KeyRange | undefined) =>
+  range === undefined ? null : { start: bytesJson(range.start), end: bytesJson(range.end) }
+
+export const epochJson = (epoch: Epoch | undefined) =>
+  epoch === undefined ? null : { confVersion: String(epoch.confVersion), version: String(epoch.version) }
+
+export const addressJson = (location: NodeLocation | undefined): string | null => addressOf(location) ?? null
+
+const peerJson = (peer: Peer) => ({
+  storeId: String(peer.storeId),
+  role: peer.role.toUpperCase(),
+  server: addressJson(peer.serverLocation),
+  raft: addressJson(peer.raftLocation),
+})
+
+export const regionJson = ({ entry, leaderStoreId, concerns, figures, index }: RegionFacts) => ({
+  id: String(entry.id),
+  name: entry.name,
+  state: stateName(entry.state),
+  /** The command `doctor` uses the same names. */
+  problems: concerns,
+  epoch: epochJson(entry.epoch),
+  range: rangeJson(entry.range),
+  /** Null if its leader has not reported it. */
+  sizeBytes: figures?.sizeBytes ?? null,
+  keyCount: figures?.keyCount ?? null,
+  leaderStoreId: leaderStoreId === undefined ? null : String(leaderStoreId),
+  peers: entry.peers.map(peerJson),
+  schemaId: String(entry.schemaId),
+  tableId: String(entry.tableId),
+  partitionId: String(entry.partitionId),
+  /** Only for a region with vectors. */
+  ...(index && { index }),
+})
+
+/** `NORMAL` for REGION_NORMAL. */
+export const stateName = (state: RegionStateName): string => state.replace('REGION_', '')
+
+/** Removes leaders whose stores are down: coordinators keep the last leader of a region. */
+export function withLivingTableLeaders(
+  regions: readonly RangeDistribution[],
+  stores: readonly Store[],
+): readonly RangeDistribution[] {
+  const running = new Set(
+    stores.filter(({ state }) => state === 'STORE_NORMAL').map(({ serverLocation }) => addressOf(serverLocation)),
+  )
+  return regions.map(({ leader, ...region }) =>
+    leader !== undefined && running.has(addressOf(leader)) ? { ...region, leader } : region,
+  )
+}
+
+/** Start and end, in the notation of all screens and commands. */
+export function rangeTexts(range: KeyRange | undefined, names: Catalogue): readonly [start: string, end: string] {
+  if (range === undefined) return ['', '']
+  const [start, end] = tableRangeTexts(range, names) ?? []
+  const shown = (key: Uint8Array, text: string | undefined) =>
+    text === undefined || key.length > MOST_KEY_BYTES ? keyText(key, names) : text
+  return [shown(range.start, start), shown(range.end, end)]
+}
+
+function keyText(key: Uint8Array, names: TableNames): string {
+  const shown = beginningOf(key, MOST_KEY_BYTES)
+  return `${keyViewOf(shown, names).text}${shown.length < key.length ? '…' : ''}`
+}
+
+/** Right-aligns numbers. */
+export function textTable(headings: readonly string[], texts: ReadonlyArray<readonly string[]>): string {
+  // Before they are measured.
+  const rows = texts.map((row) => row.map(printableLine))
+  const columns = headings.map((heading, column) => {
+    const cells = rows.map((row) => row[column] ?? '')
+    const width = maxOf([heading, ...cells].map(textWidth))
+    const isNumeric = cells.length > 0 && cells.every((cell) => /^[\d.,-]+$/.test(cell))
+    return (cell: string) => {
+      const space = ' '.repeat(width - textWidth(cell))
+      return isNumeric ? space + cell : cell + space
+    }
+  })
+  return [headings, ...rows]
+    .map((row) =>
+      columns
+        .map((pad, column) => pad(row[column] ?? ''))
+        .join('  ')
+        .trimEnd(),
+    )
+    .join('\n')
+}
+
+/** Such as `3 stores`, or `4 stores, 3 index nodes, and 1 document node`. */
+export function nodeCountText(nodes: ReadonlyArray<{ readonly type?: string | undefined }>): string {
+  const parts = storeRoles.flatMap((role) => {
+    const { length } = nodes.filter((node) => roleOfStore(node) === role)
+    return length > 0 || role === 'store' ? counted(length, storeRoleNouns[role]) : []
+  })
+  return new Intl.ListFormat('en').format(parts)
+}

@@ -1,0 +1,89 @@
+import type { RequestTimes, TimePartId } from '../../../database/tracing/common/request-times'
+import {
+  engineStepText,
+  isNotableStep,
+  longestTimePart,
+  msFigure,
+  timeCallsNote,
+  timeParts,
+  timeSentence,
+} from '../../../database/tracing/common/request-times'
+import { english } from '../../../words/text'
+import { ownNodeNames } from '../../../database/model/node-names'
+import type { CommandWorld } from '../command'
+
+const COLUMNS = 80
+const BAR_COLUMNS = 62
+
+const CONNECTING =
+  'Each command is a new process, so its first call to a store includes connecting. A program that stays connected does that only once.'
+const CONNECTING_IN_SHELL = 'The shell stays connected, so only its first call to each store includes connecting.'
+
+type Caller = Pick<CommandWorld, 'keepsConnection'>
+
+/** Each part always has the same character, so that bars can be compared without colour. */
+const fills: Readonly<Record<TimePartId, string>> = {
+  lookup: '>',
+  timestamp: 't',
+  retry: 'x',
+  queue: '~',
+  confirm: '^',
+  read: '=',
+  prepare: '+',
+  commit: '#',
+  applyQueue: '-',
+  apply: 'o',
+  store: '*',
+  unexplained: '?',
+  outside: '.',
+}
+
+/** The bar, its parts and the sentence, in at most 80 columns. Only our own stores report which store a commit waited for. */
+export function timeLines(times: RequestTimes, caller: Caller = {}): readonly string[] {
+  const parts = timeParts(times)
+  let bar = ''
+  let passed = 0
+  for (const { id, share } of parts) {
+    passed += share
+    bar = bar.padEnd(Math.round(passed * BAR_COLUMNS), fills[id])
+  }
+  const legend = parts.map(({ id, name, ms, share }) => {
+    const percent = share < 0.005 ? '<1' : String(Math.round(share * 100))
+    return ` ${fills[id]} ${english(name).padEnd(24)}${msFigure(ms).padStart(9)} ms${percent.padStart(5)} %`
+  })
+  const steps = times.engineSteps.filter(isNotableStep)
+  return [
+    `[${bar.padEnd(BAR_COLUMNS)}] ${msFigure(times.totalMs)} ms`,
+    ...legend,
+    ...wrapped(sentenceOf(times, caller, ownNodeNames.phrase)),
+    ...wrapped(english(timeCallsNote(times) ?? [])),
+    ...(steps.length > 0 ? ['RocksDB statistics:'] : []),
+    ...steps.flatMap((step) => wrapped(english(engineStepText(step)))),
+  ]
+}
+
+/** For `--json`. */
+export const timesJson = (times: RequestTimes, caller: Caller = {}) => ({
+  ...times,
+  sentence: sentenceOf(times, caller),
+})
+
+function sentenceOf(
+  times: RequestTimes,
+  { keepsConnection = false }: Caller,
+  nameStore?: (storeId: number) => string,
+): string {
+  const sentence = english(timeSentence(times, nameStore))
+  if (times.wasPaused || longestTimePart(times)?.id !== 'outside') return sentence
+  return `${sentence} ${keepsConnection ? CONNECTING_IN_SHELL : CONNECTING}`
+}
+
+function wrapped(words: string): readonly string[] {
+  const lines: string[] = []
+  for (const word of words === '' ? [] : words.split(' ')) {
+    const last = lines.at(-1)
+    if (last !== undefined && last.length + word.length < COLUMNS) lines[lines.length - 1] = `${last} ${word}`
+    else lines.push(word)
+  }
+  return lines
+}

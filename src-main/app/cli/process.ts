@@ -1,0 +1,193 @@
+import { spawn } from 'node:child_process'
+import { dirname, join, resolve } from 'node:path'
+import type { Readable } from 'node:stream'
+import { addAbortSignal } from 'node:stream'
+import type { ReadStream } from 'node:tty'
+import { MOST_FILE_BYTES } from '../../tools/inspection/saved-cluster/file-limit'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { printableLine } from '../../base/strings/visible-text'
+import { toDiskPath } from '../../database/cluster/workspace/disk-path'
+import { CLEAR_LINE } from '../../base/env/real'
+import type { Clock, Disk } from '../../base/env'
+import type { Output } from './command'
+import { exitStatus } from './command'
+import { InputDecoder } from './input-text'
+import { KeySplitter } from './rows/key-splitter'
+
+/** Progress of shorter steps would only flicker. */
+const QUIET_MS = 1_000
+
+/** Progress is one line that overwrites itself. */
+export class ProcessOutput implements Output {
+  readonly #startedMs = Date.now()
+  readonly #isTerminal = process.stderr.isTTY
+  #progressShown = false
+
+  /** @param onReaderGone called when the reader, such as `head`, closes the pipe */
+  constructor(onReaderGone: () => void) {
+    process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+      // {@link write} reports other errors.
+      if (error.code === 'EPIPE') onReaderGone()
+    })
+    // There is nowhere left to report errors.
+    process.stderr.on('error', () => undefined)
+  }
+
+  /** @throws SandboxError DISK_FULL, DISK_IO */
+  async write(data: string | Uint8Array): Promise<void> {
+    this.#clearProgress()
+    const error = await new Promise<NodeJS.ErrnoException | null | undefined>((resolve) => {
+      process.stdout.write(data, resolve)
+    })
+    if (!error || error.code === 'EPIPE') return
+    const code = error.code === 'ENOSPC' ? 'DISK_FULL' : 'DISK_IO'
+    throw new SandboxError(code, `Cannot write to standard output: ${error.message}. Redirect it elsewhere.`, {
+      cause: error,
+    })
+  }
+
+  note(line: string): void {
+    this.#clearProgress()
+    process.stderr.write(`${line}\n`)
+  }
+
+  progress(line: string | undefined): void {
+    if (!this.#isTerminal || Date.now() - this.#startedMs < QUIET_MS) return
+    this.#clearProgress()
+    if (line === undefined) return
+    process.stderr.write(printableLine(line).slice(0, (process.stderr.columns || 80) - 1))
+    this.#progressShown = true
+  }
+
+  #clearProgress(): void {
+    if (this.#progressShown) process.stderr.write(CLEAR_LINE)
+    this.#progressShown = false
+  }
+}
+
+const POLL_INTERVAL_MS = 500
+/** The parent of orphaned processes. */
+const FIRST_PROCESS = 1
+/** npm's shell runs only this program, and waits for it. */
+const waitedFor = /^'?dingo-sandbox'?(?: [^&;|]*)?$/
+
+interface ParentWorld {
+  readonly environment: Readonly<Record<string, string | undefined>>
+  readonly clock: Pick<Clock, 'setTimer'>
+  /** The current parent process. */
+  parentId(): number
+}
+
+/**
+ * Calls back when the npm that started this program has ended. npm passes a signal only to its shell, so nothing would
+ * stop a cluster that was started with `npx . cluster &`. Other parents may end: a shell may start a service and exit.
+ * @returns stops watching
+ */
+export function watchNpm(world: ParentWorld, onGone: () => void): () => void {
+  if (!waitedFor.test(world.environment['npm_lifecycle_script'] ?? '')) return () => undefined
+  const parentId = world.parentId()
+  // In a container, npm may be the first process, which never ends before this one.
+  if (parentId === FIRST_PROCESS) return () => undefined
+  const check = () => {
+    if (world.parentId() !== parentId) onGone()
+    else timer = world.clock.setTimer(POLL_INTERVAL_MS, check)
+  }
+  let timer = world.clock.setTimer(POLL_INTERVAL_MS, check)
+  return () => {
+    timer.cancel()
+  }
+}
+
+/** Of a file or standard input. Saved clusters are the largest files that commands read. */
+const MOST_INPUT_BYTES = MOST_FILE_BYTES
+const MOST_LINE_CHARACTERS = 64 * 1024 * 1024
+
+/** @throws SandboxError CANCELLED, INVALID_ARGUMENT if there is too much; the errors of the stream */
+export async function readWhole(
+  input: Readable,
+  signal: AbortSignal,
+  mostBytes = MOST_INPUT_BYTES,
+): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = []
+  let bytes = 0
+  for await (const chunk of chunksOf(input, signal)) {
+    chunks.push(chunk)
+    bytes += chunk.length
+    if (bytes > mostBytes) throw tooLong('input', `${String(mostBytes)} bytes`)
+  }
+  if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the input was cancelled.')
+  return Buffer.concat(chunks)
+}
+
+const tooLong = (part: string, most: string): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', `The ${part} has more than ${most}. Shorten it.`)
+
+/** Yields each line as soon as it is complete. Invalid bytes are marked, as {@link InputDecoder} does it. */
+export async function* readLines(input: Readable, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
+  const decoder = new InputDecoder()
+  let rest = ''
+  for await (const chunk of chunksOf(input, signal)) {
+    const lines = (rest + decoder.decode(chunk)).split(/\r?\n/)
+    rest = lines.pop() ?? ''
+    if (rest.length > MOST_LINE_CHARACTERS) throw tooLong('line', `${String(MOST_LINE_CHARACTERS)} characters`)
+    yield* lines
+  }
+  rest += decoder.end()
+  if (rest !== '') yield rest
+}
+
+export type TerminalInput = Readable & Pick<ReadStream, 'isTTY' | 'setRawMode'>
+
+/** Yields each key, with all characters of its escape sequence. A terminal does not echo them meanwhile. */
+export async function* terminalKeys(
+  input: TerminalInput,
+  signal: AbortSignal,
+): AsyncGenerator<string, void, undefined> {
+  if (signal.aborted) return
+  const isTerminal = input.isTTY
+  if (isTerminal) input.setRawMode(true)
+  try {
+    const keys = new KeySplitter()
+    for await (const chunk of chunksOf(input, signal)) yield* keys.split(chunk).map(({ sequence }) => sequence)
+  } finally {
+    if (isTerminal) input.setRawMode(false)
+  }
+}
+
+/** Ends at the signal, which also closes the stream: it would keep the process alive. */
+async function* chunksOf(input: Readable, signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
+  try {
+    for await (const chunk of addAbortSignal(signal, input)) yield Buffer.from(chunk as Uint8Array)
+  } catch (thrown) {
+    if (!signal.aborted) throw thrown
+  }
+}
+
+/** Starts the program with its screens, as `npm start` does. It ends with this process. @returns its exit status */
+export function startProgram(args: readonly string[], signal: AbortSignal): Promise<number> {
+  const launcher = join(__dirname, '..', '..', 'src-main', 'app', 'launcher', 'start.mjs')
+  const child = spawn(process.execPath, [launcher, ...args], { stdio: 'inherit' })
+  signal.addEventListener('abort', () => child.kill('SIGTERM'))
+  return new Promise((end, fail) => {
+    child.once('error', fail)
+    child.once('close', (code) => {
+      end(code ?? exitStatus.interrupted)
+    })
+  })
+}
+
+/** Writes a file atomically, and creates its folder if that is missing. A relative path starts at the working directory. */
+export async function replaceFile(
+  disk: Pick<Disk, 'replaceFile' | 'makeDirectory'>,
+  path: string,
+  bytes: Uint8Array,
+): Promise<void> {
+  const write = () => disk.replaceFile(toDiskPath(resolve(path)), bytes)
+  try {
+    await write()
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'DISK_NOT_FOUND')) throw thrown
+    await disk.makeDirectory(toDiskPath(dirname(resolve(path))))
+    await write()
+  }
+}

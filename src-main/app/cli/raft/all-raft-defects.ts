@@ -1,0 +1,68 @@
+import type { RaftJob, RaftJobResult } from '../../../tools/own-raft/raft-job'
+import type { RaftRecording } from '../../../tools/own-raft/story/raft-recording'
+import { signatureOfRaftRun } from '../../../tools/own-raft/raft-signature'
+import { parseRaftRun } from '../../../tools/own-raft/run-text'
+import type { DefectSignature } from '../../../tools/user-code/common/defect-signature'
+import { explainsFailure, MOST_DEFECTS } from '../../../tools/user-code/common/defect-signature'
+
+type Search = RaftJob & { readonly kind: 'search' }
+
+/** A job whose run breaks a rule. */
+export interface RaftDefect {
+  readonly result: RaftJobResult
+  readonly recording: RaftRecording
+  readonly signature: DefectSignature
+  /** The saved run that still fails. */
+  readonly savedFile?: string | undefined
+  /** Of the random run. */
+  readonly seed?: number | undefined
+  /** The Raft's output during this run. */
+  readonly printed: string
+}
+
+/** A known defect ends a search if it ends or blocks the process, which can take 10 s each time. */
+const MOST_REPEATED = 3
+
+/** The different defects of one test. */
+export class RaftDefects {
+  readonly all: RaftDefect[] = []
+  /** Whether the search could not use its time. */
+  endedEarly = false
+
+  /** @returns whether the result has a defect that differs from all so far */
+  add(result: RaftJobResult, origin: Pick<RaftDefect, 'savedFile' | 'seed' | 'printed'>): boolean {
+    const { recording } = result
+    if (recording?.violation === undefined) return false
+    const run = recording.runText === undefined ? { steps: [] } : parseRaftRun(recording.runText)
+    const signature = signatureOfRaftRun(run, recording.violation)
+    if (this.all.some((each) => explainsFailure(each.signature, signature))) return false
+    this.all.push({ ...origin, result, recording, signature })
+    return true
+  }
+
+  /** Continues after each defect, with the time and the runs that are left. Shortening does not count. */
+  async search(
+    first: Search,
+    run: (job: Search) => Promise<{ readonly result: RaftJobResult; readonly printed: string }>,
+  ): Promise<RaftJobResult> {
+    let [runs, inputs, tookMs, searchedMs, repeated] = [0, 0, 0, 0, 0]
+    for (;;) {
+      const seed = first.seed + runs
+      const { result, printed } = await run({
+        ...{ ...first, seed, timeMs: first.timeMs - searchedMs, passedOver: this.all.map((each) => each.signature) },
+        mostRuns: first.mostRuns === undefined ? undefined : first.mostRuns - runs,
+      })
+      const { afterMs = result.tookMs, inRun = result.runs } = result.found ?? {}
+      const isNew = this.add(result, { seed: seed + inRun - 1, printed })
+      const isOver = result.recording === undefined
+      // The shortest run can be a later one, with another defect. So the first that has failed is tried again.
+      runs += isNew ? inRun - 1 : inRun
+      inputs += result.inputs
+      tookMs += result.tookMs
+      searchedMs += afterMs
+      if (!isNew && !isOver) repeated += 1
+      this.endedEarly = !isOver && (repeated >= MOST_REPEATED || this.all.length >= MOST_DEFECTS)
+      if (isOver || this.endedEarly) return { runs, inputs, tookMs, recording: undefined }
+    }
+  }
+}

@@ -1,0 +1,134 @@
+import { extname, resolve } from 'node:path'
+import { codeFilesOf, wordsOfCommand } from '../../../database/cluster/engines/user-engine'
+import { PYTHON, raftCompilers } from '../../../tools/own-raft/process/raft-languages'
+import type { RaftSource } from '../../../tools/own-raft/process/run-raft-job'
+import type { RunRaftJob } from '../../../tools/own-raft/raft-runner'
+import { isPlainCommand, nameOfCommand, withoutFolders } from '../../../base/strings/command-name'
+import type { RaftCheck } from '../../../tools/own-raft/common/raft-checks'
+import { raftChecks } from '../../../tools/own-raft/common/raft-checks'
+import { textOfFile } from '../../session/common/file-kind'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { quoted } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+
+export const raftExecOption: Option = {
+  name: 'exec',
+  placeholder: 'COMMAND',
+  help: 'instead of a file, an executable with its arguments that speaks JSON lines: "./my-raft --flag"',
+}
+const ignorableChecks = raftChecks.filter((check) => check !== 'node-failed')
+export const ignoreCheckOption: Option = {
+  name: 'ignore',
+  placeholder: 'CHECK',
+  choices: ignorableChecks,
+  repeatable: true,
+  help: 'leave out a check, such as liveness; docs/own-raft.md lists them',
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export const ignoredRaftChecks = (options: ParsedOptions): readonly RaftCheck[] =>
+  options.choices(ignoreCheckOption.name, ignorableChecks)
+
+/** The `--ignore` options for these checks, to append to a command. */
+export const ignoreWords = (checks: readonly RaftCheck[]): string =>
+  checks.map((check) => ` --ignore ${check}`).join('')
+
+const moduleEndings = ['.mjs', '.js', '.cjs']
+
+/** A Raft as the user named it. */
+export interface NamedRaft {
+  /** The file or command, as it was typed. */
+  readonly title: string
+  /** Without folders and code, for links. */
+  readonly name: string
+  /** A file that is not yet built has a compiler. */
+  readonly source: RaftSource | { readonly compiler: (executable: string) => readonly string[] }
+  /** Absolute paths, for watching and for quoting lines of code. */
+  readonly files: readonly string[]
+  /** For commands that use it again. */
+  readonly testWords: string
+  readonly replayWords: string
+  /** As `testWords`, for assistants and reports: without the arguments of a command, which can be passwords. */
+  readonly sharedWords: string
+}
+
+/** @param command of `--exec`, which replaces the file @throws SandboxError INVALID_ARGUMENT */
+export function namedRaft(file: string, command: string | undefined): NamedRaft {
+  if (command !== undefined) {
+    if (command.trim() === '') throw refused('--exec needs a command')
+    const [source, words] = [{ command: wordsOfCommand(command) }, `--exec ${quoted(command)}`]
+    // A command such as `go run .` names no file: its code is in the working directory.
+    const files = codeFilesOf(source).filter((path) => path !== resolve())
+    return {
+      title: command,
+      name: nameOfCommand(source.command),
+      source,
+      files: files.length > 0 ? files : [resolve('*')],
+      testWords: words,
+      replayWords: words,
+      sharedWords: isPlainCommand(source.command) ? words : '--exec COMMAND',
+    }
+  }
+  const [path, ending] = [resolve(file), extname(file)]
+  const named = {
+    title: file,
+    name: withoutFolders(file),
+    files: [path],
+    testWords: quoted(file),
+    sharedWords: quoted(file),
+    replayWords: `--raft ${quoted(file)}`,
+  }
+  const compiler = raftCompilers[ending]
+  if (compiler !== undefined) return { ...named, source: { compiler: (executable) => compiler(path, executable) } }
+  if (ending === '.py') return { ...named, source: { command: [PYTHON, path] } }
+  if (moduleEndings.includes(ending)) return { ...named, source: { module: path } }
+  const endings = [...moduleEndings, '.py', ...Object.keys(raftCompilers)].join(', ')
+  throw refused(`"${file}" must end with ${endings}`, `For an executable, use --exec ${quoted(quoted(file))}`)
+}
+
+/**
+ * Builds the Raft if it needs that, and lets `use` do jobs with it.
+ *
+ * @throws SandboxError with `doesNotLoad` in its details if it does not build, load or start
+ */
+export async function withNamedRaft<Result>(
+  world: CommandWorld,
+  { source, title }: NamedRaft,
+  signal: AbortSignal,
+  use: (run: RunRaftJob) => Promise<Result>,
+): Promise<Result> {
+  const runner =
+    (ready: RaftSource): RunRaftJob =>
+    (job, listeners) =>
+      world.runRaftJob(ready, job, listeners).catch(markNotLoaded)
+  if (!('compiler' in source)) return use(runner(source))
+  world.output.progress(`building ${title}`)
+  const program = await world.compileProgram(source.compiler, signal).catch(markNotLoaded)
+  try {
+    return await use(runner({ command: [program.path] }))
+  } finally {
+    await program.remove()
+  }
+}
+
+function markNotLoaded(thrown: unknown): never {
+  if (!SandboxError.is(thrown, 'INVALID_ARGUMENT')) throw thrown
+  throw new SandboxError(thrown.code, thrown.words, { details: { doesNotLoad: true }, cause: thrown })
+}
+
+/** Gives the line of code at a place such as `my-raft.mjs:58`, if it is in a file that the user has named. */
+export type CodeAtPlace = (place: string) => string | undefined
+
+export async function readRaftCode(world: CommandWorld, { files }: NamedRaft): Promise<CodeAtPlace> {
+  const linesByName = new Map<string, readonly string[]>()
+  for (const file of files.filter((path) => /\.(?:[cm]?js|py|go|rs)$/.test(path))) {
+    const bytes = await world.readFile(file).catch(() => new Uint8Array())
+    linesByName.set(withoutFolders(file), textOfFile(bytes).split('\n'))
+  }
+  return (place) => {
+    const [, file = '', line] = /^(.*):(\d+)$/.exec(place) ?? []
+    return linesByName.get(withoutFolders(file))?.[Number(line) - 1]?.trim() || undefined
+  }
+}

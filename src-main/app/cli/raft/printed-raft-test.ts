@@ -1,0 +1,283 @@
+import { impossibleRaftChecks } from '../../../tools/own-raft/common/impossible-checks'
+import type { RaftJob, RaftJobResult } from '../../../tools/own-raft/raft-job'
+import type { RaftRecording } from '../../../tools/own-raft/story/raft-recording'
+import type { RunRaftJob } from '../../../tools/own-raft/raft-runner'
+import { formatRaftRun } from '../../../tools/own-raft/run-text'
+import type { RaftSearchProgress } from '../../../tools/own-raft/search/search-raft'
+import { counted } from '../../../base/strings/counted'
+import type { RaftCheck } from '../../../tools/own-raft/common/raft-checks'
+import { raftChecks } from '../../../tools/own-raft/common/raft-checks'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isUnfitRun } from '../../../tools/own-raft/common/unfit-run'
+import { quoted } from '../../../base/strings/shell-words'
+import type { Baseline } from '../user-code/baseline'
+import { baselineLines, goneFromBaseline, isInBaseline, knownOutcome } from '../user-code/baseline'
+import type { CommandWorld } from '../command'
+import { jsonLine, reportInterruption } from '../command'
+import type { JunitCase } from '../user-code/junit'
+import { programCommand } from '../user-code/own-code'
+import type { ReportedDefect, TestReport } from '../user-code/test-summary'
+import type { RaftDefect } from './all-raft-defects'
+import { RaftDefects } from './all-raft-defects'
+import type { NamedRaft } from './named-raft'
+import { ignoreWords, readRaftCode, withNamedRaft } from './named-raft'
+import { linkToRaftRecording } from './raft-run-link'
+import { raftRecordingJson, raftRecordingText, raftVerdictTitle } from './recording-text'
+import { readSavedRaftRuns, saveRaftRun, wasSavedFor } from './saved-raft-runs'
+
+export interface RaftTestOptions {
+  readonly raft: NamedRaft
+  readonly search: RaftJob & { readonly kind: 'search' }
+  /** Whether to try the saved runs first. */
+  readonly triesSaved: boolean
+  readonly json: boolean
+  readonly keepsGoing: boolean
+  readonly baseline: Baseline | undefined
+}
+
+/** Shows which fields `show` has. */
+const HEALTHY_RUN = formatRaftRun({ nodes: 3, seed: 1, steps: [], isRepaired: true })
+
+/** The checks that need more fields in `show`, with these fields. */
+export async function uncheckedRaftRules(
+  run: RunRaftJob,
+  rules: RaftJob['rules'],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<RaftCheck, readonly string[]>> {
+  const { recording } = await run({ kind: 'replay', run: HEALTHY_RUN, rules }, { signal })
+  return recording === undefined ? new Map() : impossibleRaftChecks(recording)
+}
+
+/** A saved run that does not fail. */
+interface Replayed {
+  readonly file: string
+  readonly tookMs: number
+  /** Why that does not show a fix, as the rest of a sentence about the file. */
+  readonly doubt: string | undefined
+}
+
+/** The result of one test. */
+interface Outcome {
+  readonly replayed: readonly Replayed[]
+  /** Of the search, or of the saved run that still fails. */
+  readonly result: RaftJobResult
+  readonly defects: RaftDefects
+  readonly impossible?: ReadonlyMap<RaftCheck, readonly string[]>
+  readonly printed: string
+}
+
+interface DescribedDefect extends ReportedDefect {
+  readonly check: RaftCheck | undefined
+  readonly json: object
+}
+
+/** Tests a Raft again and again, while its author changes it. Prints results, and saves failing runs. */
+export class PrintedRaftTest {
+  readonly #world: CommandWorld
+  readonly #options: RaftTestOptions
+  /** Trying them at each change would take longer and longer. */
+  readonly #fixedRuns = new Set<string>()
+
+  constructor(world: CommandWorld, options: RaftTestOptions) {
+    this.#world = world
+    this.#options = options
+  }
+
+  /** @throws SandboxError of a Raft that does not load; CANCELLED */
+  async run(signal: AbortSignal): Promise<TestReport> {
+    const { raft, search, baseline, keepsGoing } = this.#options
+    const outcome = await withNamedRaft(this.#world, raft, signal, (run) => this.#test(run, signal))
+    const { all, endedEarly } = outcome.defects
+    const known = all.filter(({ signature }) => isInBaseline(baseline, '', signature))
+    const fresh: DescribedDefect[] = []
+    for (const defect of all) if (!known.includes(defect)) fresh.push(await this.#described(defect))
+    const signatures = all.map(({ signature }) => signature)
+    const gone = endedEarly ? [] : goneFromBaseline(baseline, '', signatures, search.rules?.ignoredChecks ?? [])
+    const notes = baselineLines(baseline, {
+      ...{ fresh: fresh.length, known: known.length, gone },
+      endedEarly: endedEarly ? ['the search'] : [],
+      leftOut: [],
+    })
+    const parts = fresh.length === 0 ? [this.#passedText(outcome)] : fresh.map(({ details }) => details)
+    await this.#write(outcome, [...parts, ...notes.map((note) => `${note}\n`)].join(''), {
+      ...{ notChecked: [...(outcome.impossible?.keys() ?? [])], finding: fresh[0]?.json ?? null },
+      ...(keepsGoing && { findings: fresh.map(({ json }) => json), known: known.map(knownJson), gone, endedEarly }),
+    })
+    const cases = this.#cases(outcome, (check) => {
+      const own = fresh.filter((each) => each.check === check)
+      const lacks = outcome.impossible?.get(check)?.join(', ')
+      if (own[0] !== undefined)
+        return { kind: 'failure', message: own[0].title, details: own.map(({ details }) => details).join('\n') }
+      if (all.length > 0 && !keepsGoing) return { kind: 'skipped', message: 'The test ends at the first broken rule.' }
+      if (lacks !== undefined) return { kind: 'skipped', message: `"show" lacks ${lacks}` }
+      return knownOutcome(known.filter(({ recording }) => recording.violation?.check === check).length, endedEarly)
+    })
+    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, isPartial: endedEarly }
+  }
+
+  async #test(run: RunRaftJob, signal: AbortSignal): Promise<Outcome> {
+    const { output } = this.#world
+    const { search, triesSaved, json, keepsGoing, baseline } = this.#options
+    const defects = new RaftDefects()
+    const replayed: Replayed[] = []
+    let printed = ''
+    const listeners = { signal, onOutput: (text: string) => (printed = text) }
+    for (const { file, text } of triesSaved ? await readSavedRaftRuns(this.#world) : []) {
+      if (this.#fixedRuns.has(text)) continue
+      output.progress(`replaying ${file}`)
+      try {
+        const result = await run({ kind: 'replay', run: text, rules: search.rules }, listeners)
+        const recording = result.recording as RaftRecording
+        if (recording.violation !== undefined) {
+          defects.add(result, { savedFile: file, printed })
+          if (!keepsGoing) return { replayed, result, defects, printed }
+          printed = ''
+          continue
+        }
+        const ignoresChecks = (search.rules?.ignoredChecks ?? []).length > 0
+        const whole = ignoresChecks ? await run({ kind: 'replay', run: text }, { signal }) : result
+        const doubt = doubtAbout(text, whole.recording as RaftRecording)
+        if (doubt === undefined) this.#fixedRuns.add(text)
+        replayed.push({ file, tookMs: result.tookMs, doubt })
+        const { skipped, steps } = recording
+        const count = skipped === 0 ? '' : ` Skipped: ${String(skipped)} of ${counted(skipped + steps, 'step')}.`
+        if (!json) await output.write(`${file} ${doubt ?? 'passes now'}.${count}\n`)
+      } catch (thrown) {
+        if (!SandboxError.is(thrown, 'RUN_FILE_INVALID')) throw thrown
+        output.note(`skipped ${file}: ${thrown.message}`)
+      }
+      printed = ''
+    }
+    // The search may not hit a rare defect again.
+    for (const { runText } of baseline?.defects ?? []) {
+      if (runText !== undefined)
+        defects.add(await run({ kind: 'replay', run: runText, rules: search.rules }, { signal }), { printed: '' })
+    }
+    const searchOnce = async (job: RaftTestOptions['search']) => {
+      printed = ''
+      let last: RaftSearchProgress | undefined
+      const onProgress = (progress: RaftSearchProgress) => {
+        last = progress
+        output.progress(progressLine(progress))
+      }
+      const result = await reportInterruption(run(job, { ...listeners, onProgress }), () =>
+        interruptedText(job.seed - search.seed + (last?.runs ?? 0), last?.found?.check, defects),
+      )
+      return { result, printed }
+    }
+    const result = keepsGoing ? await defects.search(search, searchOnce) : (await searchOnce(search)).result
+    if (defects.add(result, { seed: search.seed + (result.found?.inRun ?? 1) - 1, printed }))
+      return { replayed, result, defects, printed }
+    const impossible = await uncheckedRaftRules(run, search.rules, signal)
+    // The output belongs to the run that is shown.
+    if (defects.all.length > 0)
+      printed = defects.all.find(({ signature }) => !isInBaseline(baseline, '', signature))?.printed ?? ''
+    return { replayed, result, defects, printed, impossible }
+  }
+
+  #passedText(outcome: Outcome): string {
+    const { result, impossible = new Map<RaftCheck, readonly string[]>() } = outcome
+    const ignored = this.#options.search.rules?.ignoredChecks ?? []
+    const fields = [...new Set([...impossible.values()].flat())].join(', ')
+    const lines = [
+      `${outcome.defects.endedEarly ? 'partial' : 'passed '} ${outcome.defects.all.length === 0 ? 'No rule was broken' : 'No new defect was found'} in ${counted(result.runs, 'run')} with ${counted(result.inputs, 'input')}, in ${seconds(result.tookMs)}.`,
+      ...(impossible.size === 0
+        ? []
+        : [`Not checked, because "show" lacks ${fields}: ${[...impossible.keys()].join(', ')}.`]),
+      ...(ignored.length === 0 ? [] : [`Ignored: ${ignored.join(', ')}.`]),
+      'Rare mistakes need more runs: a longer --time tries more.\n',
+    ]
+    return lines.join('\n')
+  }
+
+  /** Also saves its run. */
+  async #described(defect: RaftDefect): Promise<DescribedDefect> {
+    const [world, { raft, search }] = [this.#world, this.#options]
+    const { savedFile, result, recording, signature, seed = search.seed } = defect
+    const { afterMs = 0 } = result.found ?? {}
+    const broken = recording.violation?.check
+    // One replay cannot show that two differ.
+    const file = savedFile ?? (broken === 'same-answers' ? undefined : await saveRaftRun(world, recording))
+    const ignored = ignoreWords(search.rules?.ignoredChecks ?? [])
+    const repeat = programCommand(
+      world,
+      file === undefined
+        ? `raft test ${raft.testWords} --seed ${String(seed)}${ignored}`
+        : `raft replay ${quoted(file)} ${raft.replayWords}${ignored} --step`,
+    )
+    const title = raftVerdictTitle(recording)
+    const isShortened = recording.violation?.isStuck !== true && file !== undefined
+    const where =
+      savedFile === undefined
+        ? `Found after ${seconds(afterMs)}; the ${isShortened ? 'shortest ' : ''}run has`
+        : `The saved run ${savedFile} still fails after`
+    const next =
+      file === undefined ? 'Try it again' : `${savedFile === undefined ? `Saved as ${file}. ` : ''}See each step`
+    const details = [
+      `FAILED  ${title}. ${where} ${counted(recording.steps, 'step')}:\n`,
+      raftRecordingText(recording, await readRaftCode(world, raft)),
+      `${next}:\n${repeat}\n`,
+    ].join('\n')
+    const link = await linkToRaftRecording(raft.name, recording)
+    const json = { ...raftRecordingJson(recording), file: file ?? null, repeat, signature }
+    return { check: broken, title, details, file, repeat, link, json }
+  }
+
+  async #write({ replayed, result, defects, printed }: Outcome, text: string, fields: object): Promise<void> {
+    const { output } = this.#world
+    const { inputs, tookMs, found } = result
+    // Later runs only look for a shorter one.
+    const runs = found?.inRun ?? result.runs
+    const when = defects.all.length === 0 ? 'at the beginning' : 'in the run that fails'
+    if (printed !== '') output.note(`The Raft has printed this ${when}:\n${printed.trimEnd()}\n`)
+    const fixed = replayed.flatMap(({ file, doubt }) => (doubt === undefined ? file : []))
+    const unproven = replayed.flatMap(({ file, doubt }) =>
+      doubt === undefined ? [] : { file, reason: `It ${doubt}.` },
+    )
+    const json = { fixed, unproven, runs, inputs, tookMs: Math.round(tookMs), ...fields }
+    await output.write(this.#options.json ? jsonLine(json) : text)
+  }
+
+  /** All checks run at once, so they share the time. */
+  #cases({ replayed, result }: Outcome, outcomeOf: (check: RaftCheck) => JunitCase['outcome']): readonly JunitCase[] {
+    const ignored = this.#options.search.rules?.ignoredChecks ?? []
+    return [
+      ...replayed.map(({ file, tookMs, doubt }) => ({
+        ...{ name: file, tookMs },
+        outcome: doubt === undefined ? undefined : { kind: 'skipped' as const, message: `It ${doubt}.` },
+      })),
+      ...raftChecks.map((check) => ({
+        ...{ name: check, tookMs: result.tookMs / raftChecks.length },
+        outcome: ignored.includes(check) ? { kind: 'skipped' as const, message: 'It is ignored.' } : outcomeOf(check),
+      })),
+    ]
+  }
+}
+
+const knownJson = ({ recording, signature }: RaftDefect) => ({
+  title: raftVerdictTitle(recording),
+  signature,
+  run: recording.runText,
+})
+
+/** @param recording of a saved run, without ignoring any check */
+function doubtAbout(runText: string, recording: RaftRecording): string | undefined {
+  if (recording.violation !== undefined) return `still breaks ${recording.violation.check}, which is ignored`
+  if (isUnfitRun(recording)) return 'no longer fits the code, and proves nothing'
+  const [check, fields] = [...impossibleRaftChecks(recording)].find(([each]) => wasSavedFor(runText, each)) ?? []
+  return fields && `proves nothing: "show" lacks ${fields.join(', ')} for ${String(check)}`
+}
+
+/** @param shortened the check that fails in the run that was being shortened */
+function interruptedText(runs: number, shortened: string | undefined, { all }: RaftDefects): string {
+  const during = shortened === undefined ? '' : `, while it shortened a run that breaks ${shortened}`
+  const found = all.length === 0 ? '' : ` It had found ${counted(all.length, 'defect')} before.`
+  return `The search was interrupted after ${counted(runs, 'run')}${during}.${found}`
+}
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
+
+const progressLine = ({ runs, inputs, found }: RaftSearchProgress): string =>
+  found === undefined
+    ? `searching: ${counted(runs, 'run')}, ${counted(inputs, 'input')}`
+    : `shortening a run that breaks ${found.check}: ${counted(found.steps, 'step')}`

@@ -1,0 +1,75 @@
+import { join } from 'node:path'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { quoted } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import { refused } from '../options'
+import { EXECUTABLE_ENDING, programCommand } from '../user-code/own-code'
+
+/** A test file, because only those can use `testing/synctest`. */
+export const MIT_ADAPTER_FILE = 'dingo_test.go'
+/** Without the name of the executable, which follows. */
+export const mitBuildCommand = 'go test -c -vet=off -tags dingo -ldflags=-checklinkname=0 -o'
+/** The lab is in `src/raft1` since 2025. */
+const MIT_FOLDERS = ['.', 'raft1', 'raft', 'src/raft1', 'src/raft']
+
+/**
+ * Puts the adapter beside a solution of MIT 6.5840.
+ *
+ * @param given the folder of `raft.go`, or that of the whole course
+ * @returns lines that say what to do next
+ * @throws SandboxError INVALID_ARGUMENT if there is no solution, or already an adapter
+ */
+export async function addMitAdapter(world: CommandWorld, given: string): Promise<readonly string[]> {
+  const firstWith = async (file: string, folders: readonly string[]) => {
+    const listed = await Promise.all(folders.map((folder) => world.listFolder(folder)))
+    return folders.find((_, place) => listed[place]?.includes(file))
+  }
+  const folder = await firstWith(
+    'raft.go',
+    MIT_FOLDERS.map((each) => join(given, each)),
+  )
+  if (folder === undefined)
+    throw refused(`${given} has no raft.go`, 'Name the folder of your solution, such as src/raft1')
+  const hasModule =
+    (await firstWith(
+      'go.mod',
+      ['.', '..', '../..'].map((up) => join(folder, up)),
+    )) !== undefined
+  const program = `dingo-raft${EXECUTABLE_ENDING}`
+  const path = join(folder, MIT_ADAPTER_FILE)
+  await copyAdapter(world, 'mit-adapter.go', path)
+  return [
+    `${path} runs your solution unchanged. Build it with Go 1.25 or later, and test it:`,
+    `cd ${quoted(folder)}`,
+    // The labs of 2020 import "../labrpc".
+    `${hasModule ? '' : 'GO111MODULE=off '}${mitBuildCommand} ${program}`,
+    programCommand(world, `raft test --exec ./${program}`),
+    'If you have written snapshots, test them, too:',
+    programCommand(world, `raft test --exec ${quoted(`./${program} --snapshots`)}`),
+  ]
+}
+
+/** Writes the adapter for etcd's Raft into a folder. Otherwise as {@link addMitAdapter}. */
+export async function addEtcdAdapter(world: CommandWorld, folder: string): Promise<readonly string[]> {
+  const hasModule = (await world.listFolder(folder)).includes('go.mod')
+  const program = `etcd-adapter${EXECUTABLE_ENDING}`
+  const path = join(folder, 'etcd-adapter.go')
+  await copyAdapter(world, 'etcd-adapter.go', path)
+  return [
+    `${path} runs etcd's Raft. Put your settings and your Ready loop into it, then build and test it:`,
+    `cd ${quoted(folder)}`,
+    ...(hasModule ? [] : ['go mod init etcd-adapter']),
+    'go mod tidy',
+    `go build -o ${program}`,
+    programCommand(world, `raft test --exec ./${program}`),
+  ]
+}
+
+async function copyAdapter(world: CommandWorld, adapter: string, path: string): Promise<void> {
+  try {
+    await world.createFile(path, await world.readExampleRaft(adapter))
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
+    throw refused(`${path} exists already`, 'Delete it to get a new one')
+  }
+}

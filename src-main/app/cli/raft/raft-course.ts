@@ -1,0 +1,134 @@
+import { resolve } from 'node:path'
+import type { RaftJobResult } from '../../../tools/own-raft/raft-job'
+import { counted } from '../../../base/strings/counted'
+import {
+  COURSE_FILE,
+  courseSolution,
+  givenCourseParts,
+  MOST_HINTS,
+  readCourseMarker,
+  shownCourseCode,
+  withCourseMarker,
+  withCourseStarter,
+} from '../../../tools/own-raft/common/course/course-code'
+import { COURSE_END, courseJob, courseSteps } from '../../../tools/own-raft/common/course/course-steps'
+import type { CourseTask } from '../../../words/raft-course/tasks'
+import { courseTasksEn } from '../../../words/raft-course/tasks-en'
+import { english, text } from '../../../words/text'
+import type { CommandWorld } from '../command'
+import { reportInterruption } from '../command'
+import type { NamedRaft } from './named-raft'
+import { readRaftCode, withNamedRaft } from './named-raft'
+import { raftRecordingText, raftVerdictTitle } from './recording-text'
+import { isWellFormed } from '../../../base/strings/well-formed-text'
+import { decodeInput } from '../input-text'
+import { refused } from '../options'
+
+// The course "Build your own Raft" for a file in the learner's editor. Its first line names the step.
+
+const encode = (code: string) => new TextEncoder().encode(code)
+const readTemplate = async (world: CommandWorld) => decodeInput(await world.readExampleRaft(COURSE_FILE))
+
+/** The file with which the course begins. */
+export async function firstCourseFile(world: CommandWorld): Promise<Uint8Array> {
+  const { code } = shownCourseCode(await readTemplate(world), 1, { bodies: {}, done: [] })
+  return encode(withCourseMarker(code, 1))
+}
+
+/** Empty if it cannot be read: its test then says why. */
+async function readModule(world: CommandWorld, { source }: NamedRaft): Promise<string> {
+  return 'module' in source ? await world.readFile(source.module).then(decodeInput, () => '') : ''
+}
+
+export const isCourseFile = async (world: CommandWorld, raft: NamedRaft): Promise<boolean> =>
+  readCourseMarker(await readModule(world, raft)) !== undefined
+
+/**
+ * Tests the step that the file names. If it passes, the file gets the starter of the next step. A file that has lost its
+ * first line gets the last test.
+ *
+ * @param options.advances false leaves the file as it is
+ * @returns whether it has passed
+ * @throws SandboxError of a Raft that does not load; CANCELLED
+ */
+export async function testCourseFile(
+  world: CommandWorld,
+  raft: NamedRaft,
+  signal: AbortSignal,
+  { advances = true } = {},
+): Promise<boolean> {
+  const { output } = world
+  const [template, code, module] = [await readTemplate(world), await readModule(world, raft), resolve(raft.title)]
+  const { step, hints } = readCourseMarker(code) ?? { step: COURSE_END, hints: 0 }
+  const methods = givenCourseParts(code)
+  const source = { module, borrowed: { code: template, methods } }
+  let tried = 0
+  const search = withNamedRaft(world, { ...raft, source }, signal, (run) =>
+    run(courseJob(step), {
+      signal,
+      onProgress: ({ runs }) => {
+        tried = runs
+        output.progress(`searching: ${counted(runs, 'run')}`)
+      },
+      onOutput: (printed) => output.note(`The Raft has printed this:\n${printed.trimEnd()}\n`),
+    }),
+  )
+  const result = await reportInterruption(search, () => `The search was interrupted after ${counted(tried, 'run')}.`)
+  const task = taskOf(step)
+  if (result.recording !== undefined) {
+    const run = raftRecordingText(result.recording, await readRaftCode(world, raft))
+    const asked =
+      task === undefined ? [] : [taskText(step, task), ...helpText(task, hints, courseSolution(template, step))]
+    await output.write([`FAILED  ${failureTitle(result)}:\n`, run, ...asked].join('\n'))
+    return false
+  }
+  const survived = english(text('raftCourse.survived', { runs: result.runs }))
+  if (task === undefined) {
+    const rest =
+      methods.length === 0
+        ? 'Delete its first line to test it like any other Raft.'
+        : `Still written for you: ${methods.join(', ')}.`
+    await output.write(`passed  ${english(text('raftCourse.end.passed'))}. ${survived}\n${rest}\n`)
+    return true
+  }
+  await output.write(`passed  Step ${String(step)} is done. ${survived}\n${wrapped(task.learned)}\n`)
+  // The learner may have saved again meanwhile.
+  if (!advances || signal.aborted || (await readModule(world, raft)) !== code) return true
+  if (!isWellFormed(code))
+    throw refused(`${raft.title} is not valid UTF-8, so the next step cannot be added`, 'Save it as UTF-8')
+  const next = `${raft.title} is now at step ${String(step + 1)}: ${taskOf(step + 1)?.title ?? 'the last test, a longer search'}.`
+  await output.write(`${next} Your code is unchanged; let your editor load the file again.\n`)
+  await world.replaceFile(module, encode(withCourseMarker(withCourseStarter(template, code, step + 1), step + 1)))
+  return true
+}
+
+function taskOf(step: number): CourseTask | undefined {
+  const id = courseSteps[step - 1]?.id
+  return id && courseTasksEn[id]
+}
+
+function failureTitle({ known, recording }: RaftJobResult): string {
+  if (recording?.violation?.check !== 'liveness' || known?.goal === undefined)
+    return recording ? raftVerdictTitle(recording) : ''
+  return english(known.goal.role === undefined ? text('raftCourse.noCommit') : text('raftCourse.noLeader'))
+}
+
+/** With a line break at the end. */
+const wrapped = (paragraph: string): string => paragraph.replace(/(\S.{0,99})(?: |$)/g, '$1\n')
+
+const taskText = (step: number, { title, about, task, tools }: CourseTask): string =>
+  [
+    `Step ${String(step)} of ${String(courseSteps.length)}: ${title}\n`,
+    ...[...about, task].map(wrapped),
+    tools.map((tool) => `- ${wrapped(tool).trimEnd().replaceAll('\n', '\n  ')}\n`).join(''),
+  ].join('\n')
+
+function helpText(task: CourseTask, hints: number, solution: string): readonly string[] {
+  const more = hints === MOST_HINTS - 1 ? 'the solution' : 'a hint'
+  return [
+    ...task.hints.slice(0, hints).map((hint, place) => wrapped(`Hint ${String(place + 1)}: ${hint}`)),
+    hints === MOST_HINTS
+      ? `The solution:\n${solution}\n`
+      : `For ${more}, write "hints ${String(hints + 1)}" in the first line of the file.\n`,
+  ]
+}

@@ -1,0 +1,184 @@
+import type { ShownState } from '../../../tools/own-raft/node-interface'
+import type { RaftMoment, RaftRecording, RecordedOutput } from '../../../tools/own-raft/story/raft-recording'
+import { maxOf } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import { english, text } from '../../../words/text'
+import { shortenedLine } from '../user-code/own-code'
+import { textTable } from '../output/shapes'
+import type { CodeAtPlace } from './named-raft'
+
+/** Of a run that could not be shortened, only the end is worth reading. */
+const MOST_SHOWN = 40
+/** After the repair, the same few things happen again and again. */
+const MOST_AFTER_REPAIR = 12
+const LONGEST_STEP = 160
+const MOST_TERMS = 20
+const MOST_PLACES = 5
+const MOST_SKIPPED = 10
+
+const noCode: CodeAtPlace = () => undefined
+
+/** Such as `Two nodes lead the same term`. Empty if the run breaks no rule. */
+export const raftVerdictTitle = ({ violation }: RaftRecording): string =>
+  violation === undefined ? '' : english(text(`ownRaft.title.${violation.check}`))
+
+/** The steps up to the broken rule, then the rule and what to change. Indented, and ends with a line break. */
+export function raftRecordingText(recording: RaftRecording, codeAt = noCode): string {
+  const parts = [stepLines(recording, codeAt), raftVerdictLines(recording, codeAt)].filter((lines) => lines.length > 0)
+  return parts.map((lines) => lines.map((line) => `${`  ${line}`.trimEnd()}\n`).join('')).join('\n')
+}
+
+/** The violation, its rule and the advice. None if the run breaks no rule. */
+export function raftVerdictLines({ violation, advice }: RaftRecording, codeAt = noCode): readonly string[] {
+  if (violation === undefined) return []
+  const codeLine = (place: string | undefined) =>
+    place === undefined ? [] : [`  ${place}   ${codeAt(place) ?? ''}`.trimEnd()]
+  const output = (violation.output ?? '').split('\n').filter((line) => line.trim() !== '')
+  return [
+    ...[
+      english(violation.text),
+      ...codeLine(violation.place),
+      ...output.map((line) => `  ${shortenedLine(line, 700)}`),
+    ],
+    violation.lesson === undefined
+      ? `The rule (${violation.check}): ${english(text(`ownRaft.rule.${violation.check}`))}`
+      : english(violation.lesson),
+    ...(advice === undefined ? [] : [`What to change: ${english(advice.text)}`, ...codeLine(advice.place)]),
+  ]
+}
+
+/** Names the steps of a replay that were not possible. Empty if there are none; otherwise it ends with a line break. */
+export function skippedStepsText({ skipped, skippedLines = [] }: RaftRecording): string {
+  if (skipped === 0) return ''
+  const lines = skippedLines.slice(0, MOST_SKIPPED).map((line) => shortenedLine(line, LONGEST_STEP))
+  const named = [...lines, ...(skippedLines.length > MOST_SKIPPED ? ['…'] : [])].map((line) => `  ${line}\n`)
+  return `Skipped ${counted(skipped, 'step')} that this code does not make possible:\n${named.join('')}`
+}
+
+/** Consecutive identical timer steps; only the last may change its node. Any other step is a group of one. */
+interface StepGroup {
+  readonly first: RaftMoment
+  last: RaftMoment
+  times: number
+}
+
+function stepLines({ moments, violation }: RaftRecording, codeAt: CodeAtPlace): readonly string[] {
+  const groups: StepGroup[] = []
+  for (const moment of moments.slice(1, violation && violation.at + 1)) {
+    const group = groups.at(-1)
+    if (group?.last.line === moment.line && group.last.isQuiet && /^\S+ timer /.test(moment.line)) {
+      group.last = moment
+      group.times += 1
+    } else groups.push({ first: moment, last: moment, times: 1 })
+  }
+  const end = groups.findLastIndex(({ first }) => first.number !== undefined) + 1 || groups.length
+  const shown = groups.slice(Math.max(0, end - MOST_SHOWN), end)
+  const earlier = groups.slice(0, end - shown.length).reduce((sum, { times }) => sum + times, 0)
+  const width = maxOf(
+    shown.map((group) => numbersOf(group).length),
+    0,
+  )
+  const indent = ' '.repeat(width + 2)
+  const later = groups.slice(end)
+  const breaking = violation && moments[violation.at]
+  return [
+    ...(earlier === 0 ? [] : [`… ${counted(earlier, 'earlier step')}`]),
+    ...shown.flatMap((group) => [
+      `${numbersOf(group).padStart(width)}  ${sentenceOf(group.last)}`,
+      ...[
+        ...lineOf(group),
+        ...cutLines(group.last, codeAt),
+        ...(group.last === breaking ? placeLines(breaking, codeAt) : []),
+      ].map((line) => indent + line),
+    ]),
+    ...later.slice(0, MOST_AFTER_REPAIR).map(({ last }) => indent + sentenceOf(last)),
+    ...(later.length > MOST_AFTER_REPAIR ? [`${indent}…`] : []),
+  ]
+}
+
+const numbersOf = ({ first, last, times }: StepGroup): string =>
+  first.number === undefined
+    ? ''
+    : times === 1
+      ? String(first.number)
+      : `${String(first.number)}-${String(last.number)}`
+
+const sentenceOf = (moment: RaftMoment): string => `${shortenedLine(english(moment.text))}.`
+
+/** What concerns all nodes has only its sentence. */
+function lineOf({ last: { line, node }, times }: Pick<StepGroup, 'last' | 'times'>): readonly string[] {
+  if (node === undefined || line === '') return []
+  const [step = '', cut = ''] = line.split(/(?= {2}power cut after \d+ outputs?$)/)
+  return [`  ${shortenedLine(step, LONGEST_STEP)}${cut}${times === 1 ? '' : ` ${String(times)} times`}`]
+}
+
+/** Where the outputs of a step come from, unless {@link cutLines} says so. */
+function placeLines({ outputs, cut }: RaftMoment, codeAt: CodeAtPlace): readonly string[] {
+  if (cut !== undefined) return []
+  const lineByPlace = new Map(
+    outputs.flatMap(({ place, line }) => (place === undefined ? [] : [[place, line] as const])),
+  )
+  const shown = [...lineByPlace].slice(0, MOST_PLACES)
+  const width = maxOf(shown.map(([place]) => place.length)) + 3
+  return shown.map(([place, line]) => `    ${place.padEnd(width)}${shortenedLine(codeAt(place) ?? line, LONGEST_STEP)}`)
+}
+
+function cutLines({ cut }: RaftMoment, codeAt: CodeAtPlace): readonly string[] {
+  if (cut === undefined) return []
+  const width = maxOf([cut.before, cut.after].map((output) => output?.place?.length ?? -3)) + 3
+  const side = (output: RecordedOutput | undefined) => {
+    if (output === undefined) return []
+    const { place = '', line } = output
+    return [`    ${place.padEnd(width)}${shortenedLine(codeAt(place) ?? line, LONGEST_STEP)}`]
+  }
+  return [...side(cut.before), `    ${' '.repeat(width)}-- power cut --`, ...side(cut.after)]
+}
+
+/** One position of a run: what happened, the outputs of the node, and the state of all nodes afterwards. */
+export function raftMomentText({ moments, names, steps }: RaftRecording, position: number): string {
+  const moment = moments[position] as RaftMoment
+  const { number, outputs, cut, nodes } = moment
+  const heading = number === undefined ? '' : `Step ${String(number)} of ${String(steps)}: `
+  const outputLine = ({ line, place }: RecordedOutput) =>
+    `    ${shortenedLine(line, LONGEST_STEP)}${place === undefined ? '' : `   (${place})`}`
+  const rows = nodes.map(({ isRunning, show: { role, term, votedFor, snapshot, log, commitIndex }, timers }, place) => [
+    ...[names[place] ?? '', isRunning ? (role ?? 'running') : 'down', String(term ?? ''), votedFor ?? ''],
+    ...[log === undefined ? '' : snapshotText(snapshot) + termsOf(log), String(commitIndex ?? ''), timers.join(' ')],
+  ])
+  const table = textTable(['node', 'role', 'term', 'voted for', 'terms in log', 'committed', 'timers'], rows)
+  return [
+    ...[heading + sentenceOf(moment), ...lineOf({ last: moment, times: 1 }), ...outputs.map(outputLine)],
+    ...(cut === undefined
+      ? []
+      : ['    -- power cut --', ...(cut.after ? [`${outputLine(cut.after)}   did not happen`] : [])]),
+    ...['', ...table.split('\n').map((line) => `  ${line}`), ''],
+  ].join('\n')
+}
+
+const snapshotText = (snapshot: ShownState['snapshot']): string =>
+  snapshot === undefined || snapshot.index === 0 ? '' : `snapshot to ${String(snapshot.index)}, `
+
+const termsOf = (log: ReadonlyArray<{ readonly term: number }>): string =>
+  `[${[...(log.length > MOST_TERMS ? ['…'] : []), ...log.slice(-MOST_TERMS).map(({ term }) => term)].join(' ')}]`
+
+/** For `--json` (docs/command-line.md). */
+export function raftRecordingJson(recording: RaftRecording) {
+  const { violation, advice, moments, runText, skipped, skippedLines = [] } = recording
+  return {
+    violation:
+      violation === undefined
+        ? null
+        : {
+            ...{ check: violation.check, title: raftVerdictTitle(recording), text: english(violation.text) },
+            ...{ place: violation.place ?? null, output: violation.output ?? null },
+          },
+    advice:
+      advice === undefined ? null : { kind: advice.kind, text: english(advice.text), place: advice.place ?? null },
+    steps: moments.flatMap(({ number, line, text: said, outputs, cut }) =>
+      number === undefined ? [] : { number, line, text: english(said), outputs, cut: cut ?? null },
+    ),
+    skipped,
+    skippedLines,
+    run: runText ?? null,
+  }
+}

@@ -1,0 +1,59 @@
+import type { RaftRecording } from '../../../tools/own-raft/story/raft-recording'
+import { maxOf } from '../../../base/collections'
+import { textOfFile } from '../../session/common/file-kind'
+import type { RaftCheck } from '../../../tools/own-raft/common/raft-checks'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { english, text as words } from '../../../words/text'
+import type { CommandWorld } from '../command'
+import { raftVerdictTitle } from './recording-text'
+
+/** In the working directory. */
+export const RAFT_FAILURES = 'raft-failures'
+
+export interface SavedRaftRun {
+  /** Such as `raft-failures/1.run`. */
+  readonly file: string
+  readonly text: string
+}
+
+/** The newest first. Users may add files with other names. */
+export async function readSavedRaftRuns(world: CommandWorld): Promise<readonly SavedRaftRun[]> {
+  const names = (await world.listFolder(RAFT_FAILURES)).filter((name) => name.endsWith('.run'))
+  const files = names.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }))
+  const runs: SavedRaftRun[] = []
+  for (const name of files)
+    runs.push({ file: `${RAFT_FAILURES}/${name}`, text: textOfFile(await world.readFile(`${RAFT_FAILURES}/${name}`)) })
+  return runs
+}
+
+/** Saves a run under the next number, unless a file has the same steps. @returns the file */
+export async function saveRaftRun(world: CommandWorld, recording: RaftRecording): Promise<string> {
+  const { runText = '' } = recording
+  const saved = await readSavedRaftRuns(world)
+  const same = saved.find(({ text }) => withoutComments(text) === withoutComments(runText))
+  if (same !== undefined) return same.file
+  const numbers = saved.map(({ file }) => Number(/\/(\d{1,9})\.run$/.exec(file)?.[1] ?? 0))
+  for (let number = maxOf(numbers, 0) + 1; ; number += 1) {
+    const file = `${RAFT_FAILURES}/${String(number)}.run`
+    try {
+      await world.createFile(file, Buffer.from(`${runText}# ${raftVerdictTitle(recording)}.\n`))
+      return file
+    } catch (thrown) {
+      // Another test may run in the same folder. If the folder is a file, no number helps.
+      const isTaken =
+        SandboxError.is(thrown, 'DISK_ALREADY_EXISTS') && (await world.listFolder(RAFT_FAILURES)).length > 0
+      if (!isTaken) throw thrown
+    }
+  }
+}
+
+/** Whether the comment of a saved run says that it has broken this rule. */
+export const wasSavedFor = (runText: string, check: RaftCheck): boolean =>
+  runText.includes(`\n# ${english(words(`ownRaft.title.${check}`))}.`)
+
+const withoutComments = (text: string): string =>
+  text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('#'))
+    .join('\n')

@@ -1,0 +1,46 @@
+import type { RaftRecording } from '../../../tools/own-raft/story/raft-recording'
+import type { CommandWorld } from '../command'
+import type { CodeAtPlace } from './named-raft'
+import { raftMomentText, raftVerdictLines } from './recording-text'
+
+/** Terminals have two sequences for each arrow key. They end with C for right and D for left. */
+const moves: Readonly<Record<string, number>> = {
+  '\r': 1,
+  '\n': 1,
+  ' ': 1,
+  '\u001b[C': 1,
+  '\u001bOC': 1,
+  b: -1,
+  '\u001b[D': -1,
+  '\u001bOD': -1,
+  c: Infinity,
+}
+const quitKeys = ['q', '\u0003', '\u0004']
+
+/** The user goes forth and back through a run, until they quit. */
+export async function stepThroughRaftRun(
+  world: Pick<CommandWorld, 'output' | 'readKeys'>,
+  recording: RaftRecording,
+  codeAt?: CodeAtPlace,
+): Promise<void> {
+  const { output } = world
+  const last = recording.moments.length - 1
+  let position = 0
+  const show = () => {
+    const lines = position === recording.violation?.at ? raftVerdictLines(recording, codeAt) : []
+    const verdict = lines.length === 0 ? '' : `\n${lines.map((line) => `  ${line}\n`).join('')}`
+    const end = position === last ? '\nThe run ends here.\n' : ''
+    return output.write(`\n${raftMomentText(recording, position)}${verdict}${end}`)
+  }
+  output.note('Enter or →: next step, b or ←: back, c: to the end, q: quit')
+  await show()
+  for await (const key of world.readKeys()) {
+    const move = moves[key] ?? 0
+    if (quitKeys.includes(key)) return
+    if (move > 0 && position === last) output.note('This is the last step. b or ←: back, q: quit')
+    const next = Math.min(last, Math.max(0, position + move))
+    if (next === position) continue
+    position = next
+    await show()
+  }
+}

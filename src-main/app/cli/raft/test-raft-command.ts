@@ -1,0 +1,90 @@
+import { baselineOption, keepGoingOption, keepsGoing, readBaseline } from '../user-code/baseline'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus } from '../command'
+import { junitOption } from '../user-code/junit'
+import type { ParsedOptions } from '../options'
+import { refused } from '../options'
+import { ownCodeCommand, testAtEachChange } from '../user-code/own-code'
+import { summaryOption, writeTestReports } from '../user-code/test-summary'
+import type { NamedRaft } from './named-raft'
+import { ignoreCheckOption, ignoredRaftChecks, ignoreWords, namedRaft, raftExecOption } from './named-raft'
+import { PrintedRaftTest } from './printed-raft-test'
+import { isCourseFile, testCourseFile } from './raft-course'
+import { RAFT_FAILURES } from './saved-raft-runs'
+
+const DEFAULT_SECONDS = 10
+const MOST_SECONDS = 1_000_000
+
+export const testRaftCommand: Command = ownCodeCommand('Raft', {
+  details:
+    'FILE is a JavaScript module, or one file of Python, Go or Rust, which is built first. It runs in a process of its own, ' +
+    'with your permissions. A failing run is saved in raft-failures/, and the next test begins with the saved runs. For a file of ' +
+    'the course ("raft new --course my.mjs"), it tests the step that the first line names; --watch is the only option then.',
+  options: [
+    raftExecOption,
+    { name: 'watch', help: 'test again whenever the code changes' },
+    {
+      name: 'time',
+      placeholder: 'SECONDS',
+      help: `how long to look for a failing run (default: ${String(DEFAULT_SECONDS)}, with --runs no limit)`,
+    },
+    { name: 'runs', placeholder: 'N', help: 'the most runs in which to look for a failing one' },
+    {
+      name: 'seed',
+      placeholder: 'N',
+      help: 'begin with the random run of this number, not with the saved runs (default: 1)',
+    },
+    ignoreCheckOption,
+    { name: 'json', help: 'print a line of JSON for each test' },
+    junitOption,
+    summaryOption,
+    baselineOption,
+    keepGoingOption,
+  ],
+  async run(options, world) {
+    const command = options.text(raftExecOption.name)
+    const [file = ''] = command === undefined ? options.expectWords('FILE') : options.expectWords()
+    const raft = namedRaft(file, command)
+    if (await isCourseFile(world, raft)) return testCourse(options, world, raft)
+    const mostRuns = options.wholeNumber('runs', 1, 1_000_000_000)
+    const seconds =
+      options.wholeNumber('time', 1, MOST_SECONDS) ?? (mostRuns === undefined ? DEFAULT_SECONDS : MOST_SECONDS)
+    const seed = options.wholeNumber('seed', 0, 1_000_000_000_000)
+    const json = options.flag('json')
+    const rules = { ignoredChecks: ignoredRaftChecks(options) }
+    const search = { kind: 'search', seed: seed ?? 1, timeMs: 1000 * seconds, mostRuns, rules } as const
+    const tests = new PrintedRaftTest(world, {
+      raft,
+      search,
+      triesSaved: seed === undefined,
+      json,
+      keepsGoing: keepsGoing(options),
+      baseline: await readBaseline(world, options, 'raft', raft.testWords + ignoreWords(rules.ignoredChecks)),
+    })
+    const { testWords: words, sharedWords } = raft
+    const report = {
+      suite: `Raft ${words === sharedWords ? raft.title : raft.name}`,
+      folder: RAFT_FAILURES,
+      words,
+      sharedWords,
+    }
+    const test = (signal: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
+    if (!options.flag('watch')) return (await test(world.signal)) ? exitStatus.ok : exitStatus.failed
+    await testAtEachChange(world, { files: raft.files, json }, test)
+    return exitStatus.ok
+  },
+})
+
+/** The step decides what is checked, and for how long. */
+async function testCourse(options: ParsedOptions, world: CommandWorld, raft: NamedRaft): Promise<number> {
+  const hasValue = ['time', 'runs', 'seed', junitOption.name, summaryOption.name, baselineOption.name].some(
+    (name) => options.text(name) !== undefined,
+  )
+  if (hasValue || keepsGoing(options) || options.flag('json') || ignoredRaftChecks(options).length > 0) {
+    throw refused(`${raft.title} is a file of the course, which has only the option --watch`)
+  }
+  const test = (signal: AbortSignal) => testCourseFile(world, raft, signal)
+  if (!options.flag('watch')) return (await test(world.signal)) ? exitStatus.ok : exitStatus.failed
+  await testAtEachChange(world, { files: raft.files, json: false }, test)
+  return exitStatus.ok
+}

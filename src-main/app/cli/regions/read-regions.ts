@@ -1,0 +1,26 @@
+import type { ClusterMaps, ClusterReader } from '../../../tools/inspection/cluster-reader'
+import type { RegionFacts } from '../../../tools/inspection/regions/region-facts'
+import { factsOfMaps } from '../../../tools/inspection/regions/region-facts'
+import { lacksKeys } from '../../../tools/inspection/regions/region-map'
+import { problemWords } from '../../../words/problems'
+import { counted } from '../../../base/strings/counted'
+import type { Output } from '../command'
+
+/** Says that a result is incomplete, unless `count` is 0. */
+export function noteLeftOut(output: Pick<Output, 'note'>, count = 0): void {
+  if (count === 0) return
+  output.note(`${problemWords.en['regions-left-out'].effect} Not read: ${counted(count, 'region')}.`)
+}
+
+/** All regions as the screens show them, without merged ones, which keep an empty range for a while. */
+export async function readRegions(
+  reader: ClusterReader,
+  output: Pick<Output, 'note'>,
+): Promise<{ readonly maps: ClusterMaps; readonly regions: readonly RegionFacts[] }> {
+  const maps = await reader.maps()
+  noteLeftOut(output, maps.regionsLeftOut)
+  if (maps.reports.tooLarge !== undefined) output.note(maps.reports.tooLarge.message)
+  const { facts } = await factsOfMaps(maps, reader.clock)
+  const regions = facts.filter(({ entry }) => !lacksKeys(entry))
+  return { maps, regions }
+}

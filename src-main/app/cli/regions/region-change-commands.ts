@@ -1,0 +1,285 @@
+import { counted } from '../../../base/strings/counted'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { english } from '../../../words/text'
+import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import type { RegionEntry } from '../../../database/model/region'
+import { storeIdsOf } from '../../../database/model/region'
+import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../../../database/model/store'
+import type { Job } from '../../../database/model/job'
+import { NodeNames } from '../../../database/model/node-names'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { changeReplicas } from '../../../tools/inspection/changes/change-replicas'
+import type { RegionChangeStep, RegionJob } from '../../../tools/inspection/changes/region-change'
+import { middleKeyOf, neighboursOf, regionChangeOf } from '../../../tools/inspection/changes/region-change'
+import { keyViewOf } from '../../../tools/inspection/keys/key-view'
+import { lacksKeys, readRegionMap } from '../../../tools/inspection/regions/region-map'
+import { requestSplit } from '../../../tools/inspection/changes/request-split'
+import { hexOption, keyOptions, keyWords } from '../rows/byte-arguments'
+import type { Command, CommandWorld } from '../command'
+import { printResult } from '../command'
+import { withClient } from '../connection'
+import { findTableToChange, vectorTableOption } from '../tables/find-table'
+import type { Option, ParsedOptions } from '../options'
+import { givenTimeoutMs, refused, writingOptions } from '../options'
+import { findRegion, parseRegionId } from './region-commands'
+import { readKeys } from '../rows/row-arguments'
+import { parseStore } from '../cluster/store-commands'
+import { readVectorId } from '../rows/vector-rows'
+
+const noWaitOption: Option = {
+  name: 'no-wait',
+  help: 'do not wait until the stores have made the change; "jobs" shows its progress',
+}
+
+const splitCommand: Command = {
+  details: `KEY becomes the first key of the second part, which keeps the region's id. The first part gets a new id.
+Clients keep working. With --table, KEY is a key of that table, as for "get"; in a vector table, an id.`,
+  options: [
+    { name: 'middle', placeholder: 'REGION', help: 'split this region so that each part has about half of the keys' },
+    ...keyOptions,
+    hexOption,
+    noWaitOption,
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    options.refuseTogether('middle', ['table', 'schema', 'hex'])
+    const middle = options.text('middle')
+    const regionId = middle === undefined ? undefined : parseRegionId(middle)
+    if (regionId !== undefined && options.words.length > 0) throw refused('Give either KEY or --middle, not both')
+    const keysOf = regionId === undefined ? await readKeys(options, world) : undefined
+    return withClient(world, options, 'writes', async (client, { reader }) => {
+      const { signal } = world
+      const names = await reader.catalogue()
+      const vectors = await vectorTableOption(reader, options, signal)
+      let key: Uint8Array
+      if (regionId !== undefined) {
+        key = await middleKeyOf(client, names, (await findRegion(client, regionId, signal)).entry, { signal })
+      } else if (vectors !== undefined) {
+        key = client.vectors.key(vectors, readVectorId(options))
+      } else {
+        const words = await keyWords(reader, options, signal, findTableToChange)
+        const [given = new Uint8Array()] = keysOf?.(words) ?? []
+        key = words.encode(given)
+      }
+      const newRegionId = await requestSplit(reader, key, waiting(options, world)).catch((thrown: unknown) => {
+        const [word = ''] = options.words
+        if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
+          throw thrown
+        throw refused(`No region contains the key ${word}`, `To split region ${word}, write --middle ${word}`)
+      })
+      const text = `${begun(options, 'Split', 'Splitting')} the region at ${keyViewOf(key, names).text}. Region ${String(newRegionId)} gets the keys before it.`
+      return printResult(world, options, { key: bytesJson(key), newRegionId, ...outcome(options) }, () => text)
+    })
+  },
+}
+
+const mergeCommand: Command = {
+  details: `Without TARGET, this is the neighbour with the next greater keys, or else the one before. REGION then no longer exists.
+Both must belong to the same partition and have their replicas on the same stores. Clients wait for a moment.`,
+  options: [noWaitOption, ...writingOptions],
+  async run(options, world) {
+    const [source = '', target] =
+      options.words.length > 1 ? options.expectWords('REGION', 'TARGET') : options.expectWords('REGION')
+    const sourceId = parseRegionId(source)
+    const given = target === undefined ? undefined : parseRegionId(target)
+    return withClient(world, options, 'writes', async (client) => {
+      if (given !== undefined) await Promise.all([sourceId, given].map((id) => findRegion(client, id, world.signal)))
+      const targetId = given ?? (await neighbourOf(client, sourceId, world.signal))
+      await client.regions.merge(sourceId, targetId, waiting(options, world))
+      const text = `${begun(options, 'Merged', 'Merging')} region ${String(sourceId)} into region ${String(targetId)}.`
+      return printResult(world, options, { sourceId, targetId, ...outcome(options) }, () => text)
+    })
+  },
+}
+
+const moveCommand: Command = {
+  details: `With --from and --to, the replica moves. With --to alone, the region gets one more; with --from alone, one fewer.
+STORE is a name or an id, such as S4, store-4 or 20004. Clients keep working.
+DingoDB needs two jobs for a move. The command waits for the first one, which adds the replica, even with --no-wait.`,
+  options: [
+    { name: 'from', placeholder: 'STORE', help: 'remove the replica on this store' },
+    { name: 'to', placeholder: 'STORE', help: 'add a replica on this store' },
+    noWaitOption,
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const [word = ''] = options.expectWords('REGION')
+    const regionId = parseRegionId(word)
+    const [typedFrom, typedTo] = [options.text('from'), options.text('to')]
+    if (typedFrom === undefined && typedTo === undefined) throw refused('Give --from, --to or both')
+    const [from, to] = [typedFrom, typedTo].map((text) => (text === undefined ? undefined : parseStore(text)))
+    return withClient(world, options, 'writes', async (client) => {
+      const { entry: region } = await findRegion(client, regionId, world.signal)
+      const before = storeIdsOf(region)
+      const nodes = await client.inspection.nodeNames({ signal: world.signal })
+      await checkMove(client, region, { from, to }, nodes, world.signal)
+      const storeIds = [...before.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
+      await changeReplicas(client, regionId, storeIds, waiting(options, world, nodes))
+      const verb = options.flag('no-wait') ? 'will have' : 'has'
+      const text = `Region ${String(regionId)} ${verb} ${counted(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
+      return printResult(world, options, { regionId, storeIds, ...outcome(options) }, () => text)
+    })
+  },
+}
+
+const transferCommand: Command = {
+  details: `STORE is a name or an id, such as S2, store-2 or 20002.
+Without --force, DingoDB refuses until the region has had no request for 6 seconds.`,
+  options: [
+    { name: 'force', help: 'transfer even if the region is in use; requests in flight may fail' },
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const [region = '', store = ''] = options.expectWords('REGION', 'STORE')
+    const regionId = parseRegionId(region)
+    const leaderStoreId = parseStore(store)
+    return withClient(world, options, 'writes', async (client) => {
+      const { entry: found, status } = await findRegion(client, regionId, world.signal)
+      const nodes = await client.inspection.nodeNames({ signal: world.signal })
+      const name = nodes.phrase(leaderStoreId)
+      if (!storeIdsOf(found).includes(leaderStoreId)) {
+        const present = `The replicas of region ${region} are on ${nodes.list(storeIdsOf(found))}`
+        const isKnown = (await storesForRegion(client, found, leaderStoreId, world.signal)).includes(leaderStoreId)
+        if (!isKnown) throw refused(`The cluster has no ${name}`, present)
+        const advice = `${present}. To get one there, see "region move"`
+        throw refused(`${capitalized(name)} has no replica of region ${region}`, advice)
+      }
+      // As a job, it is in the history of the region.
+      if (status.lastLeaderId !== leaderStoreId) {
+        const force = options.flag('force')
+        await client.regions.planTransfer(regionId, leaderStoreId, { signal: world.signal, wait: true, force })
+      }
+      const text = `${capitalized(name)} leads region ${region}.`
+      return printResult(world, options, { regionId, leaderStoreId }, () => text)
+    })
+  },
+}
+
+export const regionChangeCommands = {
+  split: splitCommand,
+  merge: mergeCommand,
+  move: moveCommand,
+  transfer: transferCommand,
+}
+
+const outcome = (options: ParsedOptions) => ({ done: !options.flag('no-wait') })
+
+const begun = (options: ParsedOptions, done: string, running: string): string =>
+  options.flag('no-wait') ? running : done
+
+/** Prints a line for each step when it begins. @param nodes only the steps of a move name stores */
+function waiting(options: ParsedOptions, { output, signal }: CommandWorld, nodes = new NodeNames(false)) {
+  let printed = 0
+  const wait = !options.flag('no-wait')
+  const onChange = ({ steps, error, isFinished }: RegionJob): void => {
+    const reached = steps.filter(({ state }) => state !== 'waiting')
+    // With JSON, standard error is for errors.
+    if (wait && !options.flag('json')) {
+      for (const [at, step] of reached.entries()) {
+        if (at >= printed) output.note(`${String(at + 1)} of ${String(steps.length)}: ${stepText(step, nodes)}`)
+      }
+    }
+    printed = Math.max(printed, reached.length)
+    if (!isFinished)
+      output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${nodes.inText(english(error))}`)
+  }
+  const timeoutMs = givenTimeoutMs(options)
+  const onProgress = (job: Job): void => onChange(regionChangeOf(job))
+  return { wait, onChange, onProgress, signal, timeoutMs }
+}
+
+function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep, nodes: NodeNames): string {
+  const [region, other] = [`region ${String(regionId)}`, `region ${String(otherRegionId)}`]
+  switch (kind) {
+    case 'split':
+      return `split ${region}, and choose a leader for ${other}`
+    case 'freeze':
+      return `stop requests to ${region} on all its stores`
+    case 'unfreeze':
+      return `undo: let ${region} accept requests again`
+    case 'merge':
+      return `give the keys to ${other}`
+    case 'create':
+      return `create an empty replica on ${nodes.list(storeIds)}`
+    case 'members':
+      return `copy missing data, then change the members of the Raft group to ${nodes.list(storeIds)}`
+    case 'delete':
+      return `delete the replica on ${nodes.list(storeIds)}`
+  }
+}
+
+const capitalized = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1)
+
+/**
+ * The ids of the nodes whose role lets them have the region.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if the wanted node has another role
+ */
+async function storesForRegion(
+  client: ClusterClient,
+  region: RegionEntry,
+  wantedId: number,
+  signal: AbortSignal,
+): Promise<readonly number[]> {
+  const nodes = await client.inspection.stores({ signal })
+  const role = roleOfReplicas(region, nodes)
+  const ids = nodes.filter((node) => roleOfStore(node) === role).map(({ id }) => id)
+  const wanted = nodes.find(({ id }) => id === wantedId)
+  if (wanted === undefined || ids.includes(wantedId)) return ids
+  const actual = roleOfStore(wanted)
+  const actualName = `${actual === 'index' ? 'an' : 'a'} ${storeRoleNouns[actual]}`
+  throw refused(
+    `Node ${String(wantedId)} is ${actualName}, but region ${String(region.id)} can only be on ${storeRoleNouns[role]}s`,
+    'See "status" for the nodes of each role',
+  )
+}
+
+async function neighbourOf(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<number> {
+  const [region, regions] = await Promise.all([findRegion(client, regionId, signal), readRegionMap(client, { signal })])
+  const { left, right } = neighboursOf(
+    region.entry,
+    regions.filter(({ entry }) => !lacksKeys(entry)),
+  )
+  const neighbour = right ?? left
+  if (neighbour !== undefined) return neighbour
+  throw refused(
+    `Region ${String(regionId)} has no neighbour in its partition, so it cannot be merged`,
+    'Only parts of a region that was split can be merged',
+  )
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+async function checkMove(
+  client: ClusterClient,
+  region: RegionEntry,
+  { from, to }: { readonly from: number | undefined; readonly to: number | undefined },
+  nodes: NodeNames,
+  signal: AbortSignal,
+): Promise<void> {
+  const present = storeIdsOf(region)
+  const place = `region ${String(region.id)}`
+  if (from !== undefined && !present.includes(from)) {
+    throw refused(
+      `${capitalized(nodes.phrase(from))} has no replica of ${place}`,
+      `Its replicas are on ${nodes.list(present)}`,
+    )
+  }
+  if (to === undefined) {
+    if (present.length > 1) return
+    throw refused(
+      `${capitalized(nodes.list(present))} has the only replica of ${place}`,
+      'Add another one first, with --to',
+    )
+  }
+  const free = (await storesForRegion(client, region, to, signal)).filter((storeId) => !present.includes(storeId))
+  if (free.includes(to)) return
+  const reason = present.includes(to)
+    ? `${capitalized(nodes.phrase(to))} already has a replica of ${place}`
+    : `The cluster has no ${nodes.phrase(to)}`
+  throw refused(
+    reason,
+    free.length === 0
+      ? 'No other store is free. Add one with: dingo-sandbox store add'
+      : `${capitalized(nodes.list(free))} ${free.length === 1 ? 'has' : 'have'} no replica of it yet`,
+  )
+}

@@ -1,0 +1,326 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
+import { mayHaveSqlLayer } from '../../../tools/inspection/tables/catalogue'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import { examineIndex } from '../../../tools/inspection/vectors/count-vectors'
+import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../../../tools/inspection/regions/orphan-regions'
+import { readRegionDetail } from '../../../tools/inspection/regions/region-detail'
+import type { RegionFacts } from '../../../tools/inspection/regions/region-facts'
+import { vectorIdRange } from '../../../tools/inspection/regions/region-keys'
+import { isPlanned, ownTableIdOf } from '../../../tools/inspection/regions/region-map'
+import type { IndexSummary } from '../../../database/model/index-summary'
+import { indexSummaryText, invalidVectorsText } from '../../../database/model/index-summary'
+import type { RegionConcern } from '../../../database/model/region-choices'
+import { regionConcerns } from '../../../database/model/region-choices'
+import { english, text } from '../../../words/text'
+import { epochText } from '../../../database/model/epoch'
+import type { Region, RegionEntry } from '../../../database/model/region'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import { problemWords } from '../../../words/problems'
+import { NodeNames } from '../../../database/model/node-names'
+import { formatBytes, formatCount } from '../../../base/strings/number-format'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isOfSqlCatalogue, isTransactionalKey } from '../../../database/model/keys/store-key'
+import { printableLine } from '../../../base/strings/visible-text'
+import { bytesOf, hexOption } from '../rows/byte-arguments'
+import type { Command } from '../command'
+import { printResult, unlessInterrupted } from '../command'
+import { withClient } from '../connection'
+import {
+  chooseReplicas,
+  engineOption,
+  readEngineOption,
+  readName,
+  readReplicas,
+  replicasOption,
+} from '../tables/creation-options'
+import { fullName } from '../tables/find-table'
+import { deletionDetails, dropAndReport, noDeletionWaitOption } from '../tables/deletion-wait'
+import type { ParsedOptions } from '../options'
+import { givenTimeoutMs, clusterOptions, refused, writingOptions } from '../options'
+import { readRegions } from './read-regions'
+import { recordsText, replicasJson, replicasText } from './replica-text'
+import { addressJson, rangeTexts, regionJson, stateName, textTable } from '../output/shapes'
+
+const listCommand: Command = {
+  options: clusterOptions,
+  async run(options, world) {
+    options.expectWords()
+    return withClient(world, options, 'reads', async (_client, { reader }) => {
+      const { regions, maps } = await readRegions(reader, world.output)
+      const headings = ['ID', 'NAME', 'STATE', 'PROBLEMS', 'EPOCH', 'LEADER', 'STORES', 'START', 'END']
+      if (regions.some(({ index }) => index !== undefined)) headings.push('INDEX')
+      const { short } = reader.nodeNames
+      const rowOf = ({ entry, concerns, leaderStoreId, storeIds, index }: RegionFacts) => [
+        String(entry.id),
+        entry.name,
+        stateName(entry.state),
+        concerns.join(' '),
+        epochText(entry.epoch),
+        leaderStoreId === undefined ? 'none' : short(leaderStoreId),
+        storeIds
+          .toSorted((one, other) => one - other)
+          .map(short)
+          .join(' '),
+        ...endsOf(entry, maps.names),
+        index === undefined ? '' : english(indexSummaryText(index)),
+      ]
+      const json = { regions: regions.map(regionJson) }
+      return printResult(world, options, json, () => textTable(headings, regions.map(rowOf)))
+    })
+  },
+}
+
+const showCommand: Command = {
+  details: `It asks the coordinators and each store of the region, and prints their states, the two versions of the epoch, and where
+they differ. A value that all of them share is printed once. "region compare" checks all regions.`,
+  options: [
+    { name: 'record', help: 'also print the record META_REGION_ID that each store has saved' },
+    ...clusterOptions,
+  ],
+  async run(options, world) {
+    const regionId = readRegionId(options)
+    return withClient(world, options, 'reads', async (client, { reader }) => {
+      const { regions, maps } = await readRegions(reader, world.output)
+      const planned = maps.regions.find(({ entry }) => entry.id === regionId && isPlanned(entry))?.entry
+      if (planned !== undefined) {
+        const jobId = (await runningSplits(client, { signal: world.signal })).get(regionId)
+        // The split may have ended after the map was read.
+        const isOrphan =
+          jobId === undefined && !(await askStores(client, planned, { signal: world.signal })).includes(true)
+        const json = { id: String(regionId), state: stateName(planned.state), isOrphan, jobId }
+        return printResult(world, options, json, () => plannedText(planned, jobId, isOrphan))
+      }
+      const found = regions.find(({ entry }) => entry.id === regionId)
+      if (found === undefined) throw regionNotFound(regionId)
+      const [{ index, isUncounted }, detail] = await Promise.all([
+        examineIndex(client, found, maps, world.signal),
+        unlessInterrupted(readRegionDetail(reader, regionId), world.signal),
+      ])
+      if (isUncounted) world.output.note(english(text('indexState.uncounted', { count: 1 })))
+      const facts = withIndex(found, index)
+      const nodes = new NodeNames(reader.hasOwnNodes, maps.stores)
+      const withRecords = options.flag('record')
+      const json = { ...regionJson(facts), ...replicasJson(detail, nodes, withRecords) }
+      return printResult(world, options, json, () =>
+        [
+          regionText(facts, maps.names),
+          replicasText(detail, nodes),
+          peersText(facts, nodes),
+          ...(withRecords ? [recordsText(detail, nodes)] : []),
+        ].join('\n\n'),
+      )
+    })
+  },
+}
+
+const createCommand: Command = {
+  details: `START and END must begin with the same namespace byte (r, t, w or x) and have at least 8 bytes, for instance:
+dingo-sandbox region create mine w0000001 w0000002`,
+  options: [
+    hexOption,
+    replicasOption,
+    engineOption,
+    { name: 'no-wait', help: 'do not wait for a leader' },
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const [word = '', start = '', end = ''] = options.expectWords('NAME', 'START', 'END')
+    const name = readName(word)
+    const range = {
+      start: bytesOf('START', start, options, world.output),
+      end: bytesOf('END', end, options, world.output),
+    }
+    const given = { replicas: readReplicas(options), engine: readEngineOption(options) }
+    return withClient(world, options, 'writes', async (client) => {
+      const replicas = await chooseReplicas(client, given, world)
+      const description = { name, range, replicas, engine: given.engine }
+      const regionId = await client.regions.create(description, {
+        wait: !options.flag('no-wait'),
+        signal: world.signal,
+        timeoutMs: givenTimeoutMs(options) ?? 30_000,
+        onProgress: ({ entry }) => {
+          world.output.progress(`Region ${String(entry.id)} is ${stateName(entry.state)}`)
+        },
+      })
+      const json = { id: String(regionId), name, replicas, created: true }
+      return printResult(world, options, json, () => `Created region ${String(regionId)}.`)
+    })
+  },
+}
+
+const dropCommand: Command = {
+  details: `"table drop" also drops the regions of the table. To drop one of them alone, add --force.
+An empty region that a cancelled or failed split has left behind needs no --force while all its stores answer.
+
+${deletionDetails}`,
+  options: [
+    { name: 'force', help: 'drop it even if it belongs to a table, which can then no longer store keys in that range' },
+    noDeletionWaitOption,
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const regionId = readRegionId(options)
+    return withClient(world, options, 'writes', async (client, { reader }) => {
+      const { signal } = world
+      const isForced = options.flag('force')
+      const { entry: region } = await findRegion(client, regionId, signal)
+      const dropped = { name: `region ${String(regionId)}`, json: { id: String(regionId) } }
+      return dropAndReport(client, options, world, dropped, async (waiting) => {
+        if (isPlanned(region) && !isForced) await dropOrphan(client, regionId, { signal })
+        else {
+          if (isPlanned(region)) await expectNoSplit(client, regionId, { signal })
+          if (!isForced) await expectNoTable(reader, region)
+          await client.regions.drop(regionId, { signal })
+        }
+        if (waiting.wait) await client.regions.awaitDeletion('region', [regionId], waiting)
+      })
+    })
+  },
+}
+
+export const regionCommands = { list: listCommand, show: showCommand, create: createCommand, drop: dropCommand }
+
+/** @throws SandboxError INVALID_ARGUMENT unless the region is known to belong to no table, index or SQL layer */
+async function expectNoTable(reader: ClusterReader, region: RegionEntry): Promise<void> {
+  const { id: regionId, tableId, indexId, range } = region
+  const names = await reader.catalogue()
+  const listed = names.table(indexId) ?? names.table(tableId)
+  const table = listed ?? names.vectorTables.find((each) => each.indexId === indexId)
+  if (table !== undefined) {
+    const isForeign = table.tenant !== undefined || listed?.isDocumentIndex === true
+    const ownTool = isForeign ? 'the program that created it' : '"table drop"'
+    const tool = (listed?.source ?? 'coordinator') === 'coordinator' ? ownTool : 'SQL'
+    throw refused(
+      `Region ${String(regionId)} belongs to the table ${fullName(table)}, which could no longer store keys in that range`,
+      `Drop the whole table with ${tool}, or add --force`,
+    )
+  }
+  if (indexId !== 0 || tableId !== 0) {
+    const owner = indexId === 0 ? `table with the id ${String(tableId)}` : `index with the id ${String(indexId)}`
+    throw refused(
+      `Region ${String(regionId)} belongs to the ${owner}, which this program cannot list`,
+      'To drop the region with its data, add --force',
+    )
+  }
+  if (region.type !== 'STORE_REGION' || region.tenantId !== 0 || region.partitionId !== 0) {
+    throw refused(
+      `Region ${String(regionId)} belongs to an index, a partition or a tenant that this program does not know`,
+      'To drop the region with its data, add --force',
+    )
+  }
+  if (isOfSqlCatalogue(range.start) || (isTransactionalKey(range.start) && mayHaveSqlLayer(names))) {
+    throw refused(
+      `Region ${String(regionId)} belongs to DingoDB's SQL layer, which could lose its tables`,
+      'To drop it anyway, add --force',
+    )
+  }
+}
+
+export function readRegionId(options: ParsedOptions): number {
+  const [word = ''] = options.expectWords('ID')
+  return parseRegionId(word)
+}
+
+/** @throws SandboxError CLIENT_NOT_FOUND, saying how to list the regions */
+export async function findRegion(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<MappedRegion> {
+  try {
+    return await client.regions.get(regionId, { signal })
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
+    throw regionNotFound(regionId, thrown)
+  }
+}
+
+/** CLIENT_NOT_FOUND, saying how to list the regions. */
+export function regionNotFound(regionId: number, cause?: SandboxError): SandboxError {
+  const message = `The cluster has no region ${String(regionId)}. See "region list".`
+  return new SandboxError('CLIENT_NOT_FOUND', message, { details: { regionId }, cause })
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function parseRegionId(word: string): number {
+  const regionId = Number(word)
+  if (/^\d+$/.test(word) && Number.isSafeInteger(regionId) && regionId > 0) return regionId
+  throw refused(`"${word}" is not a region id`, 'Give a whole number above 0; see "region list"')
+}
+
+/** For a vector region, these are ids. */
+function endsOf(region: Region, names: Catalogue): readonly [start: string, end: string] {
+  if (region.vectorIndex === undefined) return rangeTexts(region.range, names)
+  const { from, to } = vectorIdRange(region.range, names.table(ownTableIdOf(region))?.partitions ?? [])
+  return [`id ${from || '1'}`, to === '' ? 'the end' : `id ${to}`]
+}
+
+function withIndex(facts: RegionFacts, index: IndexSummary | undefined): RegionFacts {
+  const problem = index?.state === 'incomplete' ? 'index-incomplete' : undefined
+  const concerns = regionConcerns.filter((concern) => concern === problem || facts.concerns.includes(concern))
+  return { ...facts, index, concerns }
+}
+
+function indexLines({ entry, index }: RegionFacts): readonly string[] {
+  if (index === undefined) return []
+  const reason = index.failure === undefined ? [] : [`Reason: ${printableLine(index.failure)}`]
+  const cause = index.invalidIds === undefined ? [] : [english(invalidVectorsText(index.invalidIds))]
+  const isBroken = index.state === 'incomplete' || index.state.endsWith('failed')
+  const advice = isBroken ? [`To rebuild it: dingo-sandbox region rebuild-index ${String(entry.id)}`] : []
+  return [`Index: ${english(indexSummaryText(index))}`, ...reason, ...cause, ...advice]
+}
+
+const reportedConcerns: ReadonlySet<RegionConcern> = new Set(['degraded', 'replication-lag', 'other-epoch'])
+
+function regionText(facts: RegionFacts, names: Catalogue): string {
+  const { entry, concerns, leaderStoreId } = facts
+  const [start, end] = endsOf(entry, names)
+  const leader = leaderStoreId === undefined ? ', no leader' : ''
+  const problems = concerns.map((concern) => {
+    const source = reportedConcerns.has(concern)
+      ? ' (from the last reports to the coordinators; the answers below are newer)'
+      : ''
+    return `Problem: ${problemWords.en[concern].label}${source}`
+  })
+  return [
+    `Region ${String(entry.id)}: ${stateName(entry.state)}${leader}, epoch ${epochText(entry.epoch)}`,
+    `from ${start} up to ${end}`,
+    `Name: ${printableLine(entry.name)}`,
+    sizeText(facts),
+    ...indexLines(facts),
+    ...problems,
+  ].join('\n')
+}
+
+function peersText({ entry, leaderStoreId }: RegionFacts, nodes: NodeNames): string {
+  const peers = entry.peers
+    .toSorted((one, other) => one.storeId - other.storeId)
+    .map((peer) => [
+      nodes.short(peer.storeId),
+      peer.role.toUpperCase(),
+      addressJson(peer.serverLocation) ?? '',
+      addressJson(peer.raftLocation) ?? '',
+      peer.storeId === leaderStoreId ? 'leader' : '',
+    ])
+  return textTable(['STORE', 'ROLE', 'SERVER', 'RAFT', ''], peers)
+}
+
+/** @param jobId of its split, if that still runs */
+function plannedText({ id, state, name, epoch }: RegionEntry, jobId: number | undefined, isOrphan: boolean): string {
+  const afterSplit = isOrphan
+    ? `A split that was cancelled or failed has left this region behind. It has no keys. To drop it: dingo-sandbox region drop ${String(id)}`
+    : 'A split has just given it keys, which the coordinators learn within seconds. Run this command again.'
+  return [
+    `Region ${String(id)}: ${stateName(state)}, epoch ${epochText(epoch)}`,
+    `Name: ${printableLine(name)}`,
+    jobId === undefined
+      ? afterSplit
+      : `It has no keys yet: job ${String(jobId)} is still splitting another region. See "jobs".`,
+  ].join('\n')
+}
+
+function sizeText({ entry, figures }: RegionFacts): string {
+  const { sizeBytes, keyCount } = figures ?? {}
+  const unknown = 'not reported yet'
+  // DingoDB never counts these.
+  const uncounted = isTransactionalKey(entry.range.start) ? 'not counted' : unknown
+  const size = sizeBytes === undefined ? unknown : formatBytes(sizeBytes, 'en')
+  return `Size: ${size}, rows: ${keyCount === undefined ? uncounted : formatCount(keyCount, 'en')}`
+}

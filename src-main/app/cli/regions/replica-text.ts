@@ -1,0 +1,169 @@
+// The part of `region show` that compares the coordinators with the stores, as the tab Metadata does.
+import { plainMessage } from '../../../tools/inspection/plain-message'
+import type { RegionDetail, ReplicaView } from '../../../tools/inspection/regions/region-detail'
+import { endTexts } from '../../../tools/inspection/regions/region-keys'
+import { RegionSchema } from '../../../database/rpc/generated/dingodb/store_internal_pb'
+import { groupBy, maxOf } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { NodeNames } from '../../../database/model/node-names'
+import type {
+  MetadataCell,
+  MetadataNames,
+  MetadataRow,
+  MetadataStore,
+  RegionMetadata,
+} from '../../../tools/inspection/regions/common/region-metadata'
+import { regionMetadata } from '../../../tools/inspection/regions/common/region-metadata'
+import { printableLine } from '../../../base/strings/visible-text'
+import { english } from '../../../words/text'
+import { epochJson, textTable } from '../output/shapes'
+
+function metadataOf(detail: RegionDetail, names: NodeNames): RegionMetadata {
+  const { tableName } = detail.startKey
+  const keysText: MetadataNames['keys'] = (keys, { startKey, endKey }) => {
+    if (keys !== undefined && 'from' in keys && keys.areIds === true)
+      return `id ${keys.from || '1'} to ${keys.to || 'the end'}`
+    const ends = keys === undefined || tableName === undefined ? [startKey, endKey] : endTexts(tableName, keys)
+    return ends.join(' to ')
+  }
+  return regionMetadata(detail, { store: names.short, keys: keysText })
+}
+
+/** Returns the headline with its reason, and a table with the state and the fields of each node. */
+export function replicasText(detail: RegionDetail, names: NodeNames): string {
+  const metadata = metadataOf(detail, names)
+  const { headline, reason, fields, stores } = metadata
+  const hasDifference = fields.some(({ coordinator, stores }) => [coordinator, ...stores].some((cell) => cell?.differs))
+  const errors = detail.replicas.flatMap(({ storeId, error }, place) =>
+    error !== undefined && stores[place]?.answer === 'silent'
+      ? `${names.short(storeId)}: ${printableLine(error.message)}`
+      : [],
+  )
+  return [
+    `${printableLine(english(headline))}.`,
+    printableLine(english(reason)),
+    '',
+    fieldsTable(metadata, names),
+    ...keysLines(metadata, names),
+    ...indexLines(metadata, detail, names),
+    ...(hasDifference ? ['* differs'] : []),
+    ...errors,
+    ...sharedLines(metadata),
+    '',
+    'The epoch is the version of the peers (conf_version), then that of the range (version).',
+  ].join('\n')
+}
+
+const stateText = ({ state, answer }: MetadataStore): string =>
+  state ?? (answer === 'missing' ? 'no replica' : 'no answer')
+
+const cellText = (cell: MetadataCell | undefined): string =>
+  cell === undefined ? '-' : `${english(cell.value)}${cell.differs ? ' *' : ''}`
+
+/** Keys and states of an index are too long for a column. */
+const isInTable = ({ field }: MetadataRow): boolean => field !== 'index' && field !== 'keys'
+
+function fieldsTable({ coordinatorState, stores, fields }: RegionMetadata, names: NodeNames): string {
+  const unshared = fields.filter((row) => isInTable(row) && row.shared === undefined)
+  return textTable(
+    ['', 'COORDINATORS', ...stores.map(({ storeId }) => names.short(storeId))],
+    [
+      ['State', coordinatorState, ...stores.map(stateText)],
+      ...unshared.map(({ label, coordinator, stores }) => [
+        english(label),
+        cellText(coordinator),
+        ...stores.map(cellText),
+      ]),
+    ],
+  )
+}
+
+/** A value that all nodes share is printed once, and does not widen a column. */
+function sharedLines({ fields }: RegionMetadata): string[] {
+  const rows = fields
+    .filter(isInTable)
+    .flatMap(({ label, shared }) => (shared === undefined ? [] : { label: english(label), value: english(shared) }))
+  if (rows.length === 0) return []
+  const width = maxOf(rows.map(({ label }) => label.length))
+  const lines = rows.map(({ label, value }) => `  ${label.padEnd(width)}  ${printableLine(value)}`)
+  return ['', 'The same on all nodes that answer:', ...lines]
+}
+
+/** Empty if all nodes have the keys that the first lines of the command show. */
+function keysLines({ fields, stores }: RegionMetadata, names: NodeNames): string[] {
+  const row = fields.find(({ field }) => field === 'keys')
+  if (row === undefined || row.shared !== undefined) return []
+  const reported = stores.flatMap(({ storeId, answer }, place) =>
+    answer === 'answered' ? { storeId, keys: cellText(row.stores[place]) } : [],
+  )
+  const ofStores = Array.from(
+    groupBy(reported, ({ keys }) => keys),
+    ([keys, group]) => `Keys on ${names.list(group.map(({ storeId }) => storeId))}: ${keys}`,
+  )
+  return ['', `Keys in the coordinators: ${cellText(row.coordinator)}`, ...ofStores].map(printableLine)
+}
+
+/** Followers of DingoDB can have an index, too. */
+function indexLines({ fields, leaderStoreId }: RegionMetadata, { replicas }: RegionDetail, names: NodeNames): string[] {
+  const cells = fields.find(({ field }) => field === 'index')?.stores ?? []
+  return replicas.flatMap(({ storeId, index }, place) =>
+    storeId === leaderStoreId || index === undefined || index.state === 'absent'
+      ? []
+      : `Index on ${names.phrase(storeId)}: ${printableLine(cellText(cells[place]))}`,
+  )
+}
+
+/** Returns the record that each store has saved. Stores with the same bytes share one block. */
+export function recordsText({ replicas }: RegionDetail, names: NodeNames): string {
+  const alike = groupBy(replicas, ({ record }) => record && bytesToHex(record.bytes))
+  return Array.from(alike.values(), (group) => {
+    const stores = names.list(group.map(({ storeId }) => storeId))
+    const { record, recordEpoch } = group[0] ?? {}
+    if (record === undefined) return `No record from ${stores}. Only running stores of this program report theirs.`
+    const epoch = recordEpoch === undefined ? '' : `record epoch ${String(recordEpoch)}, `
+    const heading = `${record.key} on ${stores} (${epoch}${counted(record.bytes.length, 'byte')}):`
+    return [heading, ...fieldLines(recordContent(record), '  ')].map(printableLine).join('\n')
+  }).join('\n\n')
+}
+
+/** The JSON of a damaged record says why it cannot be read. */
+const recordContent = ({ bytes, json }: NonNullable<ReplicaView['record']>): object =>
+  plainMessage(RegionSchema.typeName, bytes) ?? (JSON.parse(json) as object)
+
+/** As in protobuf's text format, a repeated field appears once for each item. */
+function fieldLines(message: object, indent: string): string[] {
+  return Object.entries(message).flatMap(([name, value]: [string, unknown]) =>
+    [value]
+      .flat()
+      .flatMap((item) =>
+        typeof item === 'object' && item !== null
+          ? [`${indent}${name}:`, ...fieldLines(item, `${indent}  `)]
+          : [`${indent}${name}: ${String(item)}`],
+      ),
+  )
+}
+
+/** Returns the fields that the stores' answers add to the JSON of a region. Documented in docs/command-line.md. */
+export function replicasJson(detail: RegionDetail, names: NodeNames, withRecords: boolean) {
+  const { agrees, stores, fields } = metadataOf(detail, names)
+  const replicas = detail.replicas.map(({ storeId, fields: own, raft, record, recordEpoch }, place) => ({
+    storeId: String(storeId),
+    answer: stores[place]?.answer,
+    state: own?.state ?? null,
+    epoch: epochJson(own),
+    term: raft === undefined ? null : String(raft.term),
+    savedIndex: raft === undefined ? null : String(raft.savedIndex),
+    appliedIndex: raft === undefined ? null : String(raft.appliedIndex),
+    differs: fields.filter((row) => row.stores[place]?.differs).map(({ field }) => field),
+    ...(withRecords && { record: record === undefined ? null : recordJson(record, recordEpoch) }),
+  }))
+  return { agrees, replicas }
+}
+
+const recordJson = (record: NonNullable<ReplicaView['record']>, recordEpoch: number | undefined) => ({
+  key: record.key,
+  epoch: recordEpoch === undefined ? null : String(recordEpoch),
+  hex: bytesToHex(record.bytes),
+  content: recordContent(record),
+})

@@ -1,0 +1,233 @@
+import type { SchedulingClient } from '../../../database/client/scheduling-client'
+import type { RegionHistory, RegionHistoryEvent } from '../../../tools/inspection/regions/region-history'
+import { historyOf } from '../../../tools/inspection/regions/region-history'
+import { schedulingView } from '../../../tools/inspection/changes/scheduling-view'
+import type { SchedulingView } from '../../../tools/inspection/changes/scheduling-view'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { Decision } from '../../../database/rpc/generated/sandbox/scheduling_pb'
+import { counted } from '../../../base/strings/counted'
+import type { DecisionView } from '../../../words/decisions'
+import { decisionSentence, decisionWords, needsStore } from '../../../words/decisions'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { limitPresetNames, schedulerModes, schedulingSettings } from '../../../database/model/scheduling'
+import { wallTimeText } from '../../../database/model/keys/timestamp'
+import { ownNodeNames } from '../../../database/model/node-names'
+import type { Command } from '../command'
+import { printResult } from '../command'
+import { requireOwnCluster, withClient } from '../connection'
+import { refused, writingOptions } from '../options'
+import { parseRegionId } from './region-commands'
+import { textTable } from '../output/shapes'
+import { explainStore, parseStore } from '../cluster/store-commands'
+
+const LOOK_EVERY_MS = 1_000
+const SHOWN_CHANGES = 20
+
+const drainCommand: Command = {
+  details: `STORE is a name or an id, such as S1, store-1 or 20001. Clients keep working. The command waits until the store is empty.
+If you interrupt it, the cluster continues to drain the store, which gets no new replicas until you use --undo.
+DingoDB cannot drain a store: use "region move" there.`,
+  options: [{ name: 'undo', help: 'let the store get replicas again' }, ...writingOptions],
+  async run(options, world) {
+    const [typed = ''] = options.expectWords('STORE')
+    const storeId = parseStore(typed)
+    const store = ownNodeNames.phrase(storeId)
+    const word = ownNodeNames.short(storeId)
+    const { signal, output } = world
+    return withClient(world, options, 'writes', async ({ clock, scheduling }) => {
+      const isUndone = options.flag('undo')
+      await scheduling.setLeaving(storeId, !isUndone, { signal }).catch(explainStore(storeId))
+      if (isUndone)
+        return printResult(world, options, { storeId, leaving: false }, () => `${store} can get replicas again.`)
+      let printed = ''
+      for (;;) {
+        const decision = await nextMove(scheduling, signal)
+        if (decision === undefined) {
+          await clock.sleep(LOOK_EVERY_MS, signal)
+          continue
+        }
+        const replicas = decision.stores.find(({ storeId: id }) => Number(id) === storeId)?.replicas ?? 0
+        if (replicas === 0) break
+        const left = counted(replicas, 'replica')
+        const stuck = stuckReason(decision)
+        if (stuck !== undefined) {
+          const message = `${store} still has ${left}, because ${stuck}. To stop: dingo-sandbox drain ${word} --undo`
+          throw new SandboxError('STORE_IN_USE', message, { details: { nodeId: storeId, replicas } })
+        }
+        const reason = await waitingReason(scheduling, decision, signal)
+        const line = `${left} left on ${store}${reason === undefined ? '' : `: ${reason}`}`
+        // With JSON, standard error is for errors.
+        if (line !== printed && !options.flag('json')) output.note(line)
+        printed = line
+        await clock.sleep(LOOK_EVERY_MS, signal)
+      }
+      const text = `${store} is empty. To remove it: dingo-sandbox store remove ${word}`
+      return printResult(world, options, { storeId, leaving: true, replicas: 0 }, () => text)
+    })
+  },
+}
+
+const schedulersCommand: Command = {
+  details: `Schedulers split large regions, merge small ones, balance the stores, and replace the replicas of lost stores. With
+"suggest", they only show what they would do. docs/scheduling.md lists the settings.`,
+  options: [
+    { name: 'region', placeholder: 'REGION', help: 'show only the changes of this region, also those by users' },
+    {
+      name: 'limits',
+      placeholder: limitPresetNames.join('|'),
+      help: 'the sizes at which regions are split and merged: small ones, or those of DingoDB',
+    },
+    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'change one setting' },
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const [word] = options.words.length > 0 ? options.expectWords(schedulerModes.join(' or ')) : []
+    const mode = schedulerModes.find((each) => each === word)
+    if (word !== undefined && mode === undefined)
+      throw refused(`"${word}" is no mode of the schedulers`, `Write ${schedulerModes.join(', ')}`)
+    const region = options.text('region')
+    const regionId = region === undefined ? undefined : parseRegionId(region)
+    const typed = Object.fromEntries(options.texts('set').map(parseSetting))
+    const changed = {
+      ...schedulingSettings({ mode, limits: options.choice('limits', limitPresetNames) }),
+      ...typed,
+    }
+    const isChange = Object.keys(changed).length > 0
+    const { signal } = world
+    return withClient(world, options, isChange ? 'writes' : 'reads', async (client, { reader }) => {
+      const { scheduling, inspection } = client
+      // DingoDB has the same call for flags of its own, and would change them on one coordinator.
+      if (isChange) await requireOwnCluster(client, signal)
+      if (isChange) await scheduling.configure(changed, { signal })
+      const answer = await scheduling.read({ signal, ...(regionId !== undefined && { regionId }) })
+      const names = await reader.catalogue()
+      const view = schedulingView(answer, names)
+      const policy = view.settings['split_policy'] ?? 'KEYS'
+      // With JSON, standard error is for errors.
+      if ('split_keys_number' in typed && policy !== 'KEYS' && !options.flag('json')) {
+        world.output.note(
+          `split_keys_number splits no region while split_policy is ${policy}. To split by keys: dingo-sandbox schedulers --set split_policy=KEYS`,
+        )
+      }
+      if (regionId === undefined) return printResult(world, options, view, () => viewText(view))
+      const history = historyOf(await inspection.jobs({ finished: true, signal }), regionId, names)
+      const userChanges = userChangesOf(history, regionId, view)
+      return printResult(world, options, { ...view, userChanges }, () => regionText(regionId, view, userChanges))
+    })
+  },
+}
+
+export const schedulingCommands = { drain: drainCommand, schedulers: schedulersCommand }
+
+/** The next move, or what prevents it. Undefined while a new leader of the coordinators waits for the reports of the stores. */
+async function nextMove(scheduling: SchedulingClient, signal: AbortSignal): Promise<Decision | undefined> {
+  try {
+    return await scheduling.run('drain', { isDryRun: true, signal })
+  } catch (thrown) {
+    if (errnoOf(thrown) === Errno.ERETRY_LATER) return undefined
+    throw thrown
+  }
+}
+
+/** Why no replica will move until the user does something. */
+function stuckReason(decision: Decision): string | undefined {
+  const { reason, rejections } = decision
+  if (needsStore(decision))
+    return 'no other running store can take a replica. Start one that is offline, or add one: dingo-sandbox store add'
+  if (reason !== 'no-region-ready' || rejections.some((each) => each.reason !== 'not-replicated')) return undefined
+  const regions = rejections.map(({ regionId }) => `region ${String(regionId)}`)
+  return `regions without a Raft group cannot move: ${regions.join(', ')}. To drop one with its data: dingo-sandbox region drop ID`
+}
+
+/** Undefined while replicas move. */
+async function waitingReason(
+  scheduling: SchedulingClient,
+  { change, regionId, rejections }: Decision,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  if (change !== '') {
+    const { isResting } = await scheduling.read({ regionId: Number(regionId), signal })
+    return isResting ? 'the schedulers pause during breakpoints, steps and lessons' : undefined
+  }
+  const rejection = rejections.find(({ reason }) => reason !== 'being-changed')
+  if (rejection === undefined) return undefined
+  const texts: Readonly<Record<string, string>> = decisionWords.en.obstacle
+  return (texts[rejection.reason] ?? rejection.reason).replace('{region}', String(rejection.regionId))
+}
+
+function parseSetting(text: string): readonly [string, string] {
+  const [, name, value] = /^(\w+)=(.+)$/.exec(text) ?? []
+  if (name === undefined || value === undefined) throw refused(`"${text}" is no setting`, 'Write NAME=VALUE')
+  return [name, value]
+}
+
+function viewText(view: SchedulingView): string {
+  const settings = textTable(['SETTING', 'VALUE'], Object.entries(view.settings))
+  return [settings, '', ...nowLines(view), '', changesText(view)].join('\n')
+}
+
+/** Suggestions and obstacles, or the reason why there are none. */
+function nowLines({ mode, isResting, latest }: SchedulingView): readonly string[] {
+  const { calm, resting, off } = decisionWords.en
+  if (isResting) return [resting]
+  const open = latest.filter(({ jobId, reason }) => jobId === 0 && reason !== 'nothing-to-do')
+  if (open.length > 0) return open.map(sentence)
+  return [mode === 'off' ? off : calm]
+}
+
+function changesText({ decisions }: SchedulingView): string {
+  const shown = decisions.slice(0, SHOWN_CHANGES).reverse()
+  if (shown.length === 0) return 'The schedulers have changed nothing yet.'
+  return shown.map((decision) => changeLine(decision.atMs, sentence(decision))).join('\n')
+}
+
+const changeLine = (atMs: number, text: string): string => `${wallTimeText(atMs).slice(0, 19)}  ${text}`
+
+/** Splits, merges and moves that no scheduler has decided. */
+function userChangesOf(
+  history: RegionHistory,
+  regionId: number,
+  { decisions }: SchedulingView,
+): readonly RegionHistoryEvent[] {
+  const automatic = new Set(decisions.map(({ jobId }) => jobId))
+  return history.filter(({ jobId, state, kind, before, after, ...event }) => {
+    // The history also has earlier changes of the region that this one was split from.
+    const isOwn = [event.regionId, ...before.regionIds, ...after.regionIds].includes(regionId)
+    return isOwn && state !== 'failed' && kind !== 'create' && kind !== 'delete' && !automatic.has(jobId)
+  })
+}
+
+function regionText(
+  regionId: number,
+  { decisions }: SchedulingView,
+  userChanges: readonly RegionHistoryEvent[],
+): string {
+  const changes = [
+    ...decisions.map((decision) => ({ ...decision, text: sentence(decision) })),
+    ...userChanges.map((event) => ({ ...event, text: userSentence(event) })),
+  ]
+  if (changes.length === 0) return `The coordinators know of no split, merge or move of region ${String(regionId)}.`
+  const newest = changes.sort((left, right) => left.jobId - right.jobId).slice(-SHOWN_CHANGES)
+  return newest.map(({ atMs = 0, text }) => changeLine(atMs, text)).join('\n')
+}
+
+/** `A user moved a replica of region 80001 from S1 to S4 (job 7).` */
+function userSentence({ jobId, kind, regionId, before, after, key = '' }: RegionHistoryEvent): string {
+  const region = `region ${String(regionId)}`
+  const from = ownNodeNames.list(before.storeIds.filter((id) => !after.storeIds.includes(id)))
+  const to = ownNodeNames.list(after.storeIds.filter((id) => !before.storeIds.includes(id)))
+  const texts: Readonly<Record<typeof kind, string>> = {
+    split: `split ${region} at ${key} into ${after.regionIds.join(' and ')}`,
+    merge: `merged ${region} into region ${after.regionIds.join()}`,
+    move: `moved a replica of ${region} from ${from} to ${to}`,
+    add: `added a replica of ${region} on ${to}`,
+    remove: `removed the replica of ${region} from ${from}`,
+    leader: `made ${to} the leader of ${region} in place of ${from}`,
+    create: `created ${region}`,
+    delete: `deleted ${region}`,
+  }
+  return `A user ${texts[kind]} (job ${String(jobId)}).`
+}
+
+const sentence = (decision: DecisionView): string => decisionSentence(decision, 'en', ownNodeNames.phrase)

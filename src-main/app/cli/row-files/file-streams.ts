@@ -1,0 +1,93 @@
+import { createReadStream } from 'node:fs'
+import { open, realpath, rename, rm, stat } from 'node:fs/promises'
+import { addAbortSignal } from 'node:stream'
+import type { ErrorCode } from '../../../base/errors/error-codes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+
+/** A file that is written part by part. Every method throws SandboxError DISK_IO. */
+export interface FileWriter {
+  write(bytes: Uint8Array): Promise<void>
+  /** Gives the file its name. */
+  finish(): Promise<void>
+  /** Closes an incomplete file. @returns where it remains; undefined if it is empty */
+  abandon(): Promise<string | undefined>
+}
+
+/**
+ * The content of a file part by part, or of standard input for `-`.
+ *
+ * @throws SandboxError CANCELLED, DISK_NOT_FOUND, DISK_IO
+ */
+export async function* readParts(path: string, signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
+  const input = path === '-' ? process.stdin : createReadStream(path)
+  try {
+    for await (const part of addAbortSignal(signal, input)) yield part as Uint8Array
+  } catch (thrown) {
+    if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the file was interrupted.', { cause: thrown })
+    throw readableError(`read ${path}`, thrown)
+  }
+}
+
+/** Returns bytes, or undefined for `-`, pipes, devices, and a path that cannot be read, which {@link readParts} then reports. */
+export async function regularFileSize(path: string): Promise<number | undefined> {
+  // On macOS, a file that is opened as /dev/stdin or /dev/fd/N continues where it was left.
+  if (path === '-' || /^\/dev\/(?:stdin|fd\/)/.test(path)) return undefined
+  const found = await stat(path).catch(() => undefined)
+  return found?.isFile() === true ? found.size : undefined
+}
+
+/**
+ * Replaces an existing file when the new one is complete. Until then, its name ends with `.partial`.
+ *
+ * @throws SandboxError DISK_NOT_FOUND for a missing folder, DISK_IO
+ */
+export async function openWriter(path: string): Promise<FileWriter> {
+  const what = `write ${path}`
+  const existing = await stat(path).catch(() => undefined)
+  const isFile = existing?.isFile() ?? false
+  const final = isFile ? await withReadableError(what, realpath(path)) : path
+  // Pipes and devices cannot be replaced.
+  const written = isFile || existing === undefined ? `${final}.partial` : path
+  // Rows may be confidential.
+  const file = await withReadableError(what, open(written, 'w', 0o600))
+  let isEmpty = true
+  const finish = async () => {
+    if (written !== final) await file.sync()
+    await file.close()
+    if (written !== final) await rename(written, final)
+  }
+  const abandon = async () => {
+    await file.close()
+    if (written === final) return undefined
+    if (!isEmpty) return written
+    await rm(written)
+    return undefined
+  }
+  return {
+    write: (bytes) => {
+      isEmpty = false
+      // It continues where the last one has ended.
+      return withReadableError(what, file.writeFile(bytes))
+    },
+    finish: () => withReadableError(what, finish()),
+    abandon: () => withReadableError(what, abandon()),
+  }
+}
+
+const codes: Readonly<Record<string, ErrorCode>> = { ENOENT: 'DISK_NOT_FOUND', EEXIST: 'DISK_ALREADY_EXISTS' }
+
+/** @throws SandboxError DISK_NOT_FOUND, DISK_ALREADY_EXISTS, DISK_IO */
+export async function withReadableError<Result>(what: string, work: Promise<Result>): Promise<Result> {
+  try {
+    return await work
+  } catch (thrown) {
+    throw readableError(what, thrown)
+  }
+}
+
+function readableError(what: string, thrown: unknown): SandboxError {
+  if (SandboxError.is(thrown)) return thrown
+  const { code = '', message } = thrown as NodeJS.ErrnoException
+  const reason = code === 'ENOENT' ? 'there is no such file or folder' : message
+  return new SandboxError(codes[code] ?? 'DISK_IO', `Cannot ${what}: ${reason}.`, { cause: thrown })
+}

@@ -1,0 +1,35 @@
+import { MEBIBYTE } from '../../../base/budget'
+import type { PeekableFile } from '../../../tools/inspection/row-files/common/read-vectors'
+import type { CommandWorld } from '../command'
+import { refused } from '../options'
+
+const MOST_KEPT_MEBIBYTES = 512
+
+/** Reads a regular file twice. A pipe can be read only once, so the parts that were peeked at stay in memory. */
+export async function peekableFile(world: CommandWorld, path: string): Promise<PeekableFile> {
+  if ((await world.regularFileSize(path)) !== undefined) {
+    return { peek: () => world.readParts(path), read: () => world.readParts(path) }
+  }
+  const source = world.readParts(path)[Symbol.asyncIterator]()
+  const kept: Uint8Array[] = []
+  return {
+    async *peek() {
+      let bytes = 0
+      for (let part = await source.next(); part.done !== true; part = await source.next()) {
+        kept.push(part.value)
+        bytes += part.value.length
+        if (bytes > MOST_KEPT_MEBIBYTES * MEBIBYTE) {
+          throw refused(
+            `Choosing the types of the columns needs the whole input, but it has more than ${String(MOST_KEPT_MEBIBYTES)} MiB`,
+            'Save it as a file, or give each column a type when you create the table, with --column',
+          )
+        }
+        yield part.value
+      }
+    },
+    async *read() {
+      yield* kept.splice(0)
+      yield* { [Symbol.asyncIterator]: () => source }
+    },
+  }
+}

@@ -1,0 +1,45 @@
+import { counted } from '../../../base/strings/counted'
+import type { FeedResult } from '../../../tools/inspection/row-files/common/feed-batches'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { quotedLine } from '../../../base/strings/shell-words'
+import { english, text } from '../../../words/text'
+import type { CommandWorld } from '../command'
+import type { Option, ParsedOptions } from '../options'
+
+/** Adds the last finished line, and the command that continues after it, to the error of an import. */
+export function unfinishedImport(
+  error: SandboxError,
+  { accepted, refused, doneLine, sentLine }: FeedResult,
+  known: readonly Option[],
+  options: ParsedOptions,
+  world: CommandWorld,
+): SandboxError {
+  const fromLine = doneLine + 1
+  // That advice is for a single write.
+  const lines = [error.message.replaceAll(` ${english(text('advice.readKey'))}`, '')]
+  if (accepted + refused > 0) {
+    const done = `Wrote ${counted(accepted, 'row')}${refused > 0 ? `, ${counted(refused, 'row')} refused` : ''}.`
+    const upTo = `Every row up to line ${String(doneLine)} is written${refused > 0 ? ' or refused' : ''}`
+    lines.push(`${done} ${upTo}${sentLine > doneLine ? '' : ', and no later one'}.`)
+  } else if (sentLine === doneLine) lines.push('No row was written.')
+  if (sentLine > doneLine) {
+    const range = `${String(fromLine)} to ${String(sentLine)}`
+    const again = options.flag('replace') ? 'writes them again' : 'refuses them as duplicates'
+    lines.push(`Some rows in lines ${range} may have been written. Continuing ${again}.`)
+  }
+  const how = options.words[1] === '-' ? 'pass the same input to' : 'run'
+  lines.push(`To continue, ${how}: ${world.program} ${quotedLine(wordsFrom(fromLine, known, options))}`)
+  const details = { ...error.details, written: accepted, refused, fromLine, sentLine }
+  return new SandboxError(error.code, lines.join('\n'), { details, cause: error })
+}
+
+function wordsFrom(fromLine: number, known: readonly Option[], options: ParsedOptions): readonly string[] {
+  const given = known
+    .filter(({ name }) => name !== 'from-line')
+    .flatMap(({ name, placeholder }) =>
+      options.texts(name).flatMap((value) => (placeholder === undefined ? [`--${name}`] : [`--${name}`, value])),
+    )
+  given.push('--from-line', String(fromLine))
+  const looksLikeOption = options.words.some((word) => /^-./.test(word))
+  return ['table', 'import', ...(looksLikeOption ? [...given, '--', ...options.words] : [...options.words, ...given])]
+}

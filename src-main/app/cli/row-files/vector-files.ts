@@ -1,0 +1,62 @@
+// What `table export` and `table import` do with a vector table.
+import { mostVectorBytes } from '../../../database/model/vector-row'
+import { BATCHES_IN_FLIGHT } from '../../../tools/inspection/row-files/common/feed-batches'
+import { formatOfFile } from '../../../tools/inspection/row-files/common/file-table'
+import type {
+  FileVector,
+  PeekableFile,
+  VectorFileFormat,
+} from '../../../tools/inspection/row-files/common/read-vectors'
+import { readVectors } from '../../../tools/inspection/row-files/common/read-vectors'
+import { batchesWithin } from '../../../tools/inspection/row-files/common/row-batches'
+import { parseVectorId, vectorRowJson } from '../../../tools/inspection/row-files/common/vector-json'
+import { printableLine } from '../../../base/strings/visible-text'
+import type { VectorTable } from '../../../database/client/cluster-client'
+import type { CommandWorld } from '../command'
+import { exportFile } from './export-file'
+import type { TableReader } from '../tables/find-table'
+import { shortName } from '../tables/find-table'
+import type { ParsedOptions } from '../options'
+import { refused } from '../options'
+
+/** The leader adds a batch to its index before it answers, and must add all batches in flight within the time limit. */
+const BATCH_VECTORS = 256 / BATCHES_IN_FLIGHT
+
+/** The vectors of a file, in batches that fit into one call. */
+export async function* vectorBatches(
+  table: VectorTable,
+  format: VectorFileFormat,
+  file: PeekableFile,
+  options: ParsedOptions,
+  world: CommandWorld,
+): AsyncGenerator<readonly FileVector[], void, undefined> {
+  const vectors = readVectors(file, format, table, {
+    firstId: parseVectorId(options.text('first-id') ?? '1'),
+    noHeader: options.flag('no-header'),
+    onNote: (note) => world.output.note(printableLine(note)),
+  })
+  yield* batchesWithin(vectors, BATCH_VECTORS, ({ row }) => (row === undefined ? 0 : mostVectorBytes(row)))
+}
+
+/** Writes JSON lines, which keep every field that was read. @returns the exit status */
+export async function exportVectors(
+  reader: TableReader,
+  table: VectorTable,
+  options: ParsedOptions,
+  world: CommandWorld,
+): Promise<number> {
+  const path = options.text('output')
+  const format = options.text('format') ?? (/\.npy$/i.test(path ?? '') ? 'npy' : formatOfFile(path ?? ''))
+  if ((format ?? 'json') !== 'json')
+    throw refused('Vectors are exported as JSON lines', 'Name a file such as rows.jsonl')
+  if (table.withTableData !== true) {
+    world.output.note(
+      'The export has no ttl and no table_data. DingoDB does not return the ttl, and reading table_data can crash a node.',
+    )
+  }
+  const read = async (add: (row: string) => Promise<void>) => {
+    for await (const row of reader.client().vectors.scan(table, { signal: world.signal }))
+      await add(`${vectorRowJson(row)}\n`)
+  }
+  return exportFile(reader, { tableId: table.indexId, name: shortName(table), head: '', read }, options, world)
+}

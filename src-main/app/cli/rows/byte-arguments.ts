@@ -1,0 +1,119 @@
+import { counted } from '../../../base/strings/counted'
+import { hexToBytes } from '../../../base/bytes/hex'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { storeKeyText } from '../../../database/model/keys/store-key'
+import { beginningOf, textOfBytes } from '../../../base/strings/visible-text'
+import { expectNoDocuments } from '../../../database/client/document-indexes'
+import type { TableKeys } from '../../../database/client/cluster-client'
+import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
+import type { CommandWorld, Output } from '../command'
+import type { TableReader } from '../tables/find-table'
+import { findOwnTable } from '../tables/find-table'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+import { encodeExactly } from '../../../base/strings/well-formed-text'
+
+export const hexOption: Option = { name: 'hex', help: 'read and print keys and values in hex' }
+
+/** Arguments that may come from a file. */
+const fileOptions = { KEY: 'key-file', VALUE: 'value-file', ROW: 'value-file' } as const
+
+/**
+ * Reads arguments as text, as hex with `--hex`, from a file, or from standard input for `-`.
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export async function readBytes(
+  options: ParsedOptions,
+  world: CommandWorld,
+  ...names: ReadonlyArray<keyof typeof fileOptions>
+): Promise<readonly Uint8Array[]> {
+  const files = new Map(names.map((name) => [name, options.text(fileOptions[name])]))
+  const fromFile = names.find((name) => files.get(name) !== undefined)
+  if (fromFile !== undefined && options.words.length === names.length) {
+    throw refused(`${fromFile} was given twice, as a word and as a file`)
+  }
+  const words = [...options.expectWords(...names.filter((name) => files.get(name) === undefined))]
+  const sources = names.map((name) => {
+    const file = files.get(name)
+    return { name, file, text: file ?? words.shift() ?? '' }
+  })
+  // It can be read only once.
+  if (sources.filter(({ text }) => text === '-').length > 1) {
+    throw refused(`${names.join(' and ')} cannot both be standard input`)
+  }
+  const found: Uint8Array[] = []
+  for (const { name, file, text } of sources) {
+    if (text === '-') found.push(await world.readStandardInput())
+    else found.push(file === undefined ? bytesOf(name, text, options, world.output) : await world.readFile(file))
+  }
+  return found
+}
+
+/** Prints a note if a text looks like hex. @throws SandboxError INVALID_ARGUMENT */
+export function bytesOf(what: string, word: string, options: ParsedOptions, output: Output): Uint8Array {
+  if (!options.flag('hex')) {
+    if (/^[0\\]x(?:[0-9a-f]{2})+$/i.test(word) && !options.flag('json')) {
+      output.note(`${what} "${word}" is read as text. Add --hex if it is hex.`)
+    }
+    return encodeExactly(word)
+  }
+  const bytes = hexToBytes(word)
+  if (bytes === undefined) {
+    throw refused(`${what} "${word}" is not hex`, 'Hex needs two digits per byte, for instance 72000a')
+  }
+  return bytes
+}
+
+export const keyOptions: readonly Option[] = [
+  {
+    name: 'table',
+    placeholder: 'NAME',
+    help: 'the table of the keys, as NAME or SCHEMA.NAME; without it they are whole keys of the store, namespace byte included',
+  },
+  { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' },
+]
+
+/** Converts between the user's keys and the store's. */
+export interface KeyWords {
+  encode(key: Uint8Array): Uint8Array
+  decode(key: Uint8Array): Uint8Array
+  /** Undefined without `--table`, like {@link table}. */
+  readonly keys: TableKeys | undefined
+  readonly table: CatalogueTable | undefined
+}
+
+/**
+ * @param find whether the table may belong to the SQL layer
+ * @throws SandboxError CLIENT_NOT_FOUND, INVALID_ARGUMENT, CANCELLED
+ */
+export async function keyWords(
+  reader: TableReader,
+  options: ParsedOptions,
+  signal: AbortSignal,
+  find = findOwnTable,
+): Promise<KeyWords> {
+  const name = options.text('table')
+  if (name === undefined) {
+    if (options.text('schema') !== undefined) throw refused('--schema needs --table')
+    return { encode: (key) => key, decode: (key) => key, keys: undefined, table: undefined }
+  }
+  const table = await find(reader, name, options.text('schema'), signal)
+  expectNoDocuments(table)
+  const keys = reader.client().tables.keys(table)
+  return { encode: (key) => keys.encode(key), decode: (key) => keys.decode(key) ?? key, keys, table }
+}
+
+/** Suggests `--table` if it was omitted and no region contains the key. */
+export function explainMissingRegion(thrown: unknown, options: ParsedOptions): unknown {
+  if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined) return thrown
+  const { code, details } = thrown
+  const key = storeKeyText(Buffer.from(String(details['key']), 'hex'))
+  const sentence = `No region contains the key ${key}. If it is a key of a table, add --table NAME. Otherwise create a region for it first.`
+  return new SandboxError(code, sentence, { details, cause: thrown })
+}
+
+/** On one line, shortened to `mostBytes`. */
+export function readable(bytes: Uint8Array, mostBytes = 120): string {
+  const text = textOfBytes(beginningOf(bytes, mostBytes))
+  return bytes.length <= mostBytes ? text : `${text}… (${counted(bytes.length, 'byte')})`
+}

@@ -1,0 +1,209 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
+import { checkMayChange } from '../../../tools/inspection/keys/changeable-key'
+import { keyWithValue, readValue } from '../../../tools/inspection/keys/scan-pairs'
+import { deletePair, writePair } from '../../../tools/inspection/keys/write-pair'
+import type { KeyWords } from './byte-arguments'
+import { hexOption, keyOptions, keyWords, readable } from './byte-arguments'
+import type { Command } from '../command'
+import { exitStatus, jsonLine } from '../command'
+import { withTable } from '../connection'
+import { findTable, vectorTableOption } from '../tables/find-table'
+import type { Option, ParsedOptions } from '../options'
+import { clusterOptions, refused, writingOptions } from '../options'
+import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
+import { isRaw, readKeys, readPair, readRowArgument } from './row-arguments'
+import type { NamedCells } from '../tables/table-rows'
+import { rowJson, shortCell, shownRow } from '../tables/table-rows'
+import { requestTimer, runAndPrintTimes, showTimeOption } from './time-option'
+
+/** Loaded lazily, because most tables have no vectors. */
+const vectorRows = () => import('./vector-rows')
+
+const keyFileOption: Option = {
+  name: 'key-file',
+  placeholder: 'FILE',
+  help: 'read the key from this file; - for standard input',
+}
+
+const putCommand: Command = {
+  details: `Use --value-file in place of VALUE to read it from a file. A - reads it from standard input.
+A table with columns takes a ROW, in the JSON that get and scan print: put '{"id": 7, "name": "Ada"}' --table people.
+In a vector table, a ROW is {"id": 7, "vector": [0.5, 1], "name": "Ada"}; other members than id and vector are its scalar values.
+If the answer is lost, the exit status is 4, because the value may or may not have been written.`,
+  options: [
+    ...keyOptions,
+    keyFileOption,
+    { name: 'value-file', placeholder: 'FILE', help: 'read the value from this file' },
+    hexOption,
+    {
+      name: 'ttl',
+      placeholder: 'MS',
+      help: 'milliseconds after which the value expires (default: never, even if the old value would expire)',
+    },
+    {
+      name: 'retry-unknown',
+      help: 'write again if the answer is lost; this may overwrite a newer value of another client',
+    },
+    showTimeOption,
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const row = await readRowArgument(options, world)
+    const pairOf = await readPair(options, world, row)
+    const ttlMs = options.wholeNumber('ttl', 1, Number.MAX_SAFE_INTEGER)
+    return withTable(world, options, 'writes', async (client, { tables }) => {
+      const vectors = await vectorTableOption(tables, options, world.signal)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined) {
+        const { putVector } = await vectorRows()
+        return runAndPrintTimes(timer, (timed) => putVector(row, timed, vectors, options, world))
+      }
+      const words = await keyWords(tables, options, world.signal)
+      const { keys, value } = pairOf(words)
+      const names = await tables.catalogue()
+      await checkMayChange(tables, words.encode(keys[0] ?? noBytes), { signal: world.signal })
+      const storeKey = await timer.run(async () => {
+        const chosen = await keyWithValue(timer.client, names, keys.map(words.encode), { signal: world.signal })
+        await writePair(timer.client, chosen, value, { ttlMs, signal: world.signal })
+        return chosen
+      })
+      if (options.flag('json')) {
+        await world.output.write(
+          jsonLine({ key: bytesJson(words.decode(storeKey)), storeKey: bytesJson(storeKey), written: true }),
+        )
+      }
+      await timer.print()
+      return exitStatus.ok
+    })
+  },
+}
+
+const getCommand: Command = {
+  details: `Exits with 3 if the key has no value. The value is printed with a newline, except to --output.
+In a table with columns, KEY is the value of its key column, or one value for each: "get 7 --table SHOP.ORDERS".
+In a vector table, KEY is the id, and the vector is printed as JSON.`,
+  options: [
+    ...keyOptions,
+    keyFileOption,
+    hexOption,
+    {
+      name: 'output',
+      placeholder: 'FILE',
+      help: 'write the exact bytes of the value to this file; - for standard output',
+    },
+    scalarsOption,
+    showTimeOption,
+    ...clusterOptions,
+  ],
+  async run(options, world) {
+    const file = options.text('output')
+    if (file === '-' && options.flag('json')) throw refused('--output - cannot be combined with --json')
+    const keysOf = await readKeys(options, world)
+    return withTable(world, options, 'reads', async (client, { tables }) => {
+      const vectors = await vectorTableToRead(tables, options.text('table'), 'printed', options, world)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined) {
+        const { getVector } = await vectorRows()
+        return runAndPrintTimes(timer, (timed) => getVector(timed, vectors, options, world))
+      }
+      const words = await keyWords(tables, options, world.signal, findTable)
+      const names = await tables.catalogue()
+      const { key, storeKey, value } = await timer.run(() =>
+        readFirst(timer.client, names, words, keysOf(words), world.signal),
+      )
+      const found = value !== undefined
+      const row = found && words.table && !isRaw(options) ? shownRow(words.table, storeKey, value) : undefined
+      if (found && file !== undefined) {
+        if (file === '-') await world.output.write(value)
+        else await world.writeFile(file, value)
+      }
+      if (options.flag('json')) {
+        const content = row === undefined ? { value: bytesJson(value ?? noBytes) } : { row: rowJson(row) }
+        const shown = found && file === undefined ? content : {}
+        await world.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(storeKey), found, ...shown }))
+      } else if (found && file === undefined) {
+        if (row !== undefined) await world.output.write(await rowText(row))
+        else await world.output.write(options.flag('hex') ? bytesToHex(value) : value)
+        await world.output.write('\n')
+      } else if (!found) {
+        world.output.note(`The key ${shownKey(options, key)} has no value.`)
+      }
+      await timer.print()
+      return found ? exitStatus.ok : exitStatus.notFound
+    })
+  },
+}
+
+async function rowText(row: NamedCells): Promise<string> {
+  // Its Unicode tables would add a tenth to the time of every put and get.
+  const { textTable } = await import('../output/shapes')
+  return textTable(['COLUMN', 'VALUE'], row.map(cellTexts))
+}
+
+const cellTexts = ([name, cell]: NamedCells[number]): readonly string[] => [name, shortCell(cell)]
+
+const shownKey = (options: ParsedOptions, key: Uint8Array): string =>
+  isRaw(options) ? readable(key) : options.words.join(', ')
+
+interface ReadPair {
+  readonly key: Uint8Array
+  readonly storeKey: Uint8Array
+  readonly value: Uint8Array | undefined
+}
+
+/** The first of the keys that has a value, or else the last. */
+async function readFirst(
+  client: ClusterClient,
+  names: Catalogue,
+  words: KeyWords,
+  keys: readonly Uint8Array[],
+  signal: AbortSignal,
+) {
+  let last: ReadPair = { key: noBytes, storeKey: noBytes, value: undefined }
+  for (const key of keys) {
+    const storeKey = words.encode(key)
+    last = { key, storeKey, value: await readValue(client, names, storeKey, { signal }) }
+    if (last.value !== undefined) break
+  }
+  return last
+}
+
+const deleteCommand: Command = {
+  details: `Exits with 0 even if the key had no value; --json shows whether it had one.
+In a table with columns, KEY is the value of its key column, or one value for each. In a vector table, it is the id.`,
+  options: [...keyOptions, keyFileOption, hexOption, showTimeOption, ...writingOptions],
+  async run(options, world) {
+    const keysOf = await readKeys(options, world)
+    return withTable(world, options, 'writes', async (client, { tables }) => {
+      const vectors = await vectorTableOption(tables, options, world.signal)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined) {
+        const { deleteVector } = await vectorRows()
+        return runAndPrintTimes(timer, (timed) => deleteVector(timed, vectors, options, world))
+      }
+      const words = await keyWords(tables, options, world.signal)
+      // eslint-disable-next-line no-useless-assignment -- the compiler does not know that there is always a key
+      let key: Uint8Array = noBytes
+      let existed = false
+      for (key of keysOf(words)) {
+        const storeKey = words.encode(key)
+        await checkMayChange(tables, storeKey, { signal: world.signal })
+        ;({ existed } = await timer.run(() => deletePair(timer.client, storeKey, { signal: world.signal })))
+        if (existed) break
+      }
+      if (options.flag('json')) {
+        await world.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(words.encode(key)), existed }))
+      } else if (!existed) {
+        world.output.note(`The key ${shownKey(options, key)} had no value.`)
+      }
+      await timer.print()
+      return exitStatus.ok
+    })
+  },
+}
+
+export const kvCommands = { put: putCommand, get: getCommand, delete: deleteCommand }

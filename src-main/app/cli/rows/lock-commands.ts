@@ -1,0 +1,206 @@
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import { endTransaction, planEnd } from '../../../tools/inspection/transactions/end-transaction'
+import type { KeyView } from '../../../tools/inspection/keys/key-view'
+import type { LockHolder, LocksView } from '../../../tools/inspection/transactions/locks'
+import { readLocks } from '../../../tools/inspection/transactions/locks'
+import { lacksKeys, readRegionMap } from '../../../tools/inspection/regions/region-map'
+import { groupBy } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import { fill } from '../common/fill-text'
+import { lockWords } from '../../../words/locks'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { wallTimeText } from '../../../database/model/keys/timestamp'
+import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { NodeNames } from '../../../database/model/node-names'
+import { hexOption, keyOptions, keyWords, readable } from './byte-arguments'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withClient } from '../connection'
+import { findTable, findTableToChange } from '../tables/find-table'
+import { clusterOptions, writingOptions } from '../options'
+import { noteLeftOut } from '../regions/read-regions'
+import { readKeys } from './row-arguments'
+import { textTable } from '../output/shapes'
+
+const DEFAULT_LIMIT = 1_000
+
+const listCommand: Command = {
+  details: `Changes nothing, not even expired locks. The state of a transaction is "running", "expired" if its client has probably
+ended, or "ended" if it was committed or rolled back; the next transaction that meets its locks removes them. It is "unknown" if a
+node does not answer.
+
+Then lists the transactions that wait for these, if the stores are those of this program: DingoDB's do not know them. In a
+deadlock, transactions wait for each other until one of their clients reaches its time limit and rolls back.`,
+  options: [
+    { name: 'table', placeholder: 'NAME', help: 'only this table and its indexes; also SCHEMA.NAME' },
+    { name: 'region', placeholder: 'ID', help: 'only this region' },
+    { name: 'limit', placeholder: 'N', help: `list at most N locks (default: ${String(DEFAULT_LIMIT)})` },
+    ...clusterOptions,
+  ],
+  async run(options, world) {
+    options.expectWords()
+    const name = options.text('table')
+    const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
+    const limit = options.wholeNumber('limit', 1, 100_000) ?? DEFAULT_LIMIT
+    return withClient(world, options, 'reads', async (client, { reader }) => {
+      const table = name === undefined ? undefined : await findTable(reader, name, undefined, world.signal)
+      const onLeftOut = (count: number) => {
+        noteLeftOut(world.output, count)
+      }
+      const regions = (await readRegionMap(client, { signal: world.signal, onLeftOut })).filter(
+        ({ entry }) => !lacksKeys(entry),
+      )
+      if (regionId !== undefined && regions.every(({ entry }) => entry.id !== regionId)) {
+        throw new SandboxError('CLIENT_NOT_FOUND', `The cluster has no region ${String(regionId)}. See "region list".`)
+      }
+      const isWanted = ({ entry }: MappedRegion): boolean => {
+        const isOfTable = table === undefined || entry.tableId === table.tableId
+        return isOfTable && (regionId === undefined || entry.id === regionId)
+      }
+      const names = await reader.catalogue()
+      const { holders, hasMore, failures } = await readLocks(client, regions, isWanted, names, limit)
+      const json = { transactions: holders.map(holderJson), hasMore, failures }
+      const status = await printResult(world, options, json, () =>
+        locksText(holders, world.env.clock.wallTimeMs(), failures.length === 0 && !hasMore),
+      )
+      if (options.flag('json')) return failures.length > 0 ? exitStatus.failed : status
+      if (hasMore) world.output.note('There may be more locks. Choose a table or region, or raise --limit.')
+      for (const line of failureLines(failures, regions, reader.nodeNames)) world.output.note(line)
+      return failures.length > 0 ? exitStatus.failed : status
+    })
+  },
+}
+
+const resolveCommand: Command = {
+  details: `For locks that stay although their client is gone. A transaction that has committed at its primary key stays committed. Any
+other is rolled back, even if it still looks alive. The command first says what will happen, and asks.
+KEY is as for "get", or in hex as "doctor" and "lock list --json" print it.`,
+  options: [...keyOptions, hexOption, { name: 'yes', help: 'do not ask' }, ...writingOptions],
+  async run(options, world) {
+    const keysOf = await readKeys(options, world)
+    return withClient(world, options, 'writes', async (_client, { reader }) => {
+      const words = await keyWords(reader, options, world.signal, findTableToChange)
+      const { key, plan } = await firstPlan(
+        reader,
+        keysOf(words).map((each) => words.encode(each)),
+      )
+      const { startTs, effect, rowCount, hasMore } = plan
+      const rows = `${hasMore ? 'at least ' : ''}${counted(rowCount, 'row')}`
+      world.output.note(fill(lockWords.en[effect], { transaction: String(startTs), rows }))
+      if (!options.flag('yes') && !(await isConfirmed(world))) {
+        world.output.note('Nothing was changed. Add --yes to skip the question.')
+        return exitStatus.failed
+      }
+      const hasCommitted = await endTransaction(reader, key, startTs)
+      const result = { transaction: startTs, outcome: hasCommitted ? 'committed' : 'rolled back', rows: rowCount }
+      return printResult(world, options, result, () =>
+        hasCommitted
+          ? `Transaction ${String(startTs)} had already committed. Its locks are removed.`
+          : `Transaction ${String(startTs)} is rolled back. Its locks are removed.`,
+      )
+    })
+  },
+}
+
+/** A row can have several keys, such as one for each codec version. Returns the plan for the first one that is locked. */
+async function firstPlan(reader: ClusterReader, keys: readonly Uint8Array[]) {
+  let missing: unknown
+  for (const key of keys) {
+    try {
+      return { key, plan: await planEnd(reader, key) }
+    } catch (thrown) {
+      if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
+      missing ??= thrown
+    }
+  }
+  throw missing
+}
+
+async function isConfirmed(world: CommandWorld): Promise<boolean> {
+  world.output.note('Continue? Type "yes":')
+  for await (const line of world.readLines()) return /^y(?:es)?$/i.test(line.trim())
+  return false
+}
+
+export const lockCommands = { list: listCommand, resolve: resolveCommand }
+
+const holderJson = ({ primaryKey, executorId, blockedReaderAtMs, waiters, rows, ...holder }: LockHolder) => ({
+  startTs: holder.startTs,
+  startedAtMs: holder.startedAtMs,
+  state: holder.state,
+  primaryKey: bytesJson(primaryKey.bytes),
+  executorId: executorId ?? null,
+  blockedReaderAtMs: blockedReaderAtMs ?? null,
+  waiters: waiters?.map(({ key, ...waiter }) => ({ ...waiter, key: bytesJson(key.bytes) })) ?? null,
+  locks: rows.map(({ key, tableName, regionId, operation, expiresAtMs }) => ({
+    key: bytesJson(key.bytes),
+    table: tableName ?? null,
+    regionId,
+    operation,
+    expiresAtMs: expiresAtMs ?? null,
+  })),
+})
+
+/** One line for each store that does not answer, and for each other failure. */
+function failureLines(
+  failures: LocksView['failures'],
+  regions: readonly MappedRegion[],
+  nodes: NodeNames,
+): readonly string[] {
+  const leaders = new Map(regions.map(({ entry, status }) => [entry.id, status.lastLeaderId]))
+  const groups = groupBy(failures, ({ regionId, error }) => {
+    const leader = leaders.get(regionId)
+    return error.code === 'CLIENT_TIMED_OUT' && leader !== undefined
+      ? nodes.inText(`Store ${String(leader)}`)
+      : `Region ${String(regionId)}`
+  })
+  return [...groups].map(([place, [first, ...others]]) => {
+    if (first === undefined || place.startsWith('Region')) return `${place}: ${first?.error.message ?? ''}`
+    return others.length === 0
+      ? `${place} does not answer, so the locks of region ${String(first.regionId)} are missing.`
+      : `${place} does not answer, so the locks of ${counted(others.length + 1, 'region')} are missing. --json lists them.`
+  })
+}
+
+/** `42s`, `5m`, `18h`, `3d`. */
+function ageText(ageMs: number): string {
+  const seconds = Math.max(0, Math.floor(ageMs / 1_000))
+  if (seconds < 60) return `${String(seconds)}s`
+  if (seconds < 3_600) return `${String(Math.floor(seconds / 60))}m`
+  return seconds < 172_800 ? `${String(Math.floor(seconds / 3_600))}h` : `${String(Math.floor(seconds / 86_400))}d`
+}
+
+const rowText = ({ parts, bytes }: KeyView): string =>
+  parts.find(({ kind }) => kind === 'user')?.text ?? readable(bytes, 48)
+
+function locksText(holders: readonly LockHolder[], nowMs: number, isComplete: boolean): string {
+  if (holders.length === 0)
+    return isComplete ? 'There are no locks.' : 'No locks were found in the regions that were read.'
+  const rows = holders.flatMap(({ startTs, startedAtMs, state, executorId, rows: locked }) =>
+    locked.map(({ key, tableName, operation, expiresAtMs }) => [
+      tableName ?? '',
+      rowText(key),
+      operation,
+      String(startTs),
+      executorId ?? '',
+      wallTimeText(startedAtMs),
+      ageText(nowMs - startedAtMs),
+      state,
+      expiresAtMs === undefined ? 'never' : wallTimeText(expiresAtMs),
+    ]),
+  )
+  const times = ['SINCE (UTC)', 'AGE', 'STATE', 'EXPIRES (UTC)']
+  const locks = textTable(['TABLE', 'KEY', 'OPERATION', 'TRANSACTION', 'SQL EXECUTOR', ...times], rows)
+  const waits = holders.flatMap(({ startTs: holder, waiters = [] }) =>
+    waiters.map(({ startTs, key, waitingMs, isDeadlock }) => [
+      String(startTs),
+      String(holder),
+      rowText(key),
+      ageText(waitingMs),
+      isDeadlock ? 'deadlock' : 'waiting',
+    ]),
+  )
+  if (waits.length === 0) return locks
+  return `${locks}\n\n${textTable(['TRANSACTION', 'WAITS FOR', 'KEY', 'TIME', 'STATE'], waits)}`
+}

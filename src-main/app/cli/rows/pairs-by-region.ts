@@ -1,0 +1,91 @@
+import { Budget } from '../../../base/budget'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../../database/model/key-range'
+import { intersectRanges } from '../../../database/model/key-range'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { RegionRoute } from '../../../database/client/regions/region-route'
+import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
+import type { RegionFailure } from '../../../tools/inspection/regions/region-reads'
+import { RegionReads } from '../../../tools/inspection/regions/region-reads'
+import { scanPairs } from '../../../tools/inspection/keys/scan-pairs'
+
+interface ReadingOptions {
+  /** Default: no limit. */
+  readonly limit?: number
+  readonly keysOnly?: boolean
+  readonly signal: AbortSignal
+  onRegion(regionId: number): Promise<void> | void
+  /** Without it, a region of index nodes or document nodes ends the reading with an error. */
+  readonly onIndexRegion?: (route: RegionRoute) => void
+}
+
+/**
+ * Reads the pairs of the ranges region by region. If one does not answer, the others are still read.
+ *
+ * @returns the regions that could not be read; see {@link incomplete}
+ */
+export async function readByRegion(
+  client: ClusterClient,
+  names: Catalogue,
+  ranges: readonly KeyRange[],
+  { limit = Infinity, keysOnly = false, signal, onRegion, onIndexRegion }: ReadingOptions,
+  each: (pair: KeyValue) => Promise<void>,
+): Promise<readonly RegionFailure[]> {
+  const reads = new RegionReads()
+  const failures: RegionFailure[] = []
+  const budget = new Budget('regions')
+  let count = 0
+  for (const { regionId, leader, range } of await partsOf(client, ranges, { signal, budget })) {
+    if (count >= limit) break
+    await onRegion(regionId)
+    const failure = await reads.read(regionId, leader, async () => {
+      const options = { limit: limit - count, keysOnly, signal, onIndexRegion }
+      for await (const pair of scanPairs(client, names, range, options)) {
+        count += 1
+        await each(pair)
+      }
+    })
+    if (failure === undefined) continue
+    budget.take(failure.message.length)
+    failures.push({ regionId, error: failure })
+  }
+  return failures
+}
+
+interface RegionPart {
+  readonly regionId: number
+  readonly leader: string | undefined
+  readonly range: KeyRange
+}
+
+async function partsOf(
+  client: ClusterClient,
+  ranges: readonly KeyRange[],
+  options: OperationOptions,
+): Promise<readonly RegionPart[]> {
+  const parts: RegionPart[] = []
+  for (const wanted of ranges) {
+    const regions = await client.regions.scan(wanted, options)
+    regions.sort((left, right) => compareBytes(left.range.start, right.range.start))
+    let { start } = wanted
+    for (const { id: regionId, leader, range: own } of regions) {
+      const range = intersectRanges({ start, end: wanted.end }, own)
+      if (range === undefined) continue
+      parts.push({ regionId, leader, range })
+      // If regions overlap, their rows would be read twice.
+      start = range.end
+    }
+  }
+  return parts
+}
+
+/** The error for a result that lacks some regions. */
+export function incomplete(failures: readonly RegionFailure[]): SandboxError {
+  const [{ code, message } = { code: 'INTERNAL', message: '' } as const] = failures.map(({ error }) => error)
+  const regionIds = failures.map(({ regionId }) => regionId)
+  const regions = `${regionIds.length === 1 ? 'region' : 'the regions'} ${regionIds.join(', ')}`
+  const text = `The result is incomplete, because ${regions} could not be read. ${message}`
+  return new SandboxError(code, text, { details: { regionIds } })
+}

@@ -1,0 +1,161 @@
+import { noBytes, endOfPrefix } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { counted } from '../../../base/strings/counted'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { KeyRange } from '../../../database/model/key-range'
+import { possibleKeyStarts } from '../../../database/model/rows/possible-keys'
+import { printableLine } from '../../../base/strings/visible-text'
+import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import { codecForNewRows } from '../../../database/client/table-description'
+import type { RegionRoute } from '../../../database/client/regions/region-route'
+import type { RegionFailure } from '../../../tools/inspection/regions/region-reads'
+import type { KeyWords } from './byte-arguments'
+import { hexOption, keyOptions, keyWords, readable, bytesOf } from './byte-arguments'
+import type { Command, Output } from '../command'
+import { exitStatus, jsonLine, WRITE_CHARACTERS } from '../command'
+import { withTable } from '../connection'
+import { findTable } from '../tables/find-table'
+import type { ParsedOptions } from '../options'
+import { clusterOptions, refused } from '../options'
+import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
+import { incomplete, readByRegion } from './pairs-by-region'
+import type { NamedCells } from '../tables/table-rows'
+import { expectColumns, keysFrom, rowJson, shortCell, shownRow, textOrderNote } from '../tables/table-rows'
+import { requestTimer, runAndPrintTimes, showTimeOption } from './time-option'
+import { listVectors } from './vector-rows'
+
+/** Sorts after every key, because stores accept none of this length. */
+const endOfKeys = new Uint8Array(64 * 1024).fill(0xff)
+
+export const scanCommand: Command = {
+  details: `With --table, START and END default to the start and end of the table. Pairs are printed in key order; in a table that is
+partitioned by hash, one partition after the other. With --json, each pair is one line. Without --json and --hex, keys and
+values above 120 bytes are shortened, and a backslash begins an escape:
+\\n, \\u{200b} for an invisible character, and \\x00ff for bytes that are not text.
+Rows of a table with columns are printed with their values, separated by tabs. START and END are then values of the first
+key column: "scan 100 200 --table SHOP.ORDERS --limit 20". --prefix is its value, or the beginning of a text.
+In a vector table, START and END are ids.`,
+  options: [
+    ...keyOptions,
+    { name: 'prefix', placeholder: 'KEY', help: 'all keys that begin with this; replaces START and END' },
+    hexOption,
+    { name: 'limit', placeholder: 'N', help: 'print at most this many pairs' },
+    { name: 'keys', help: 'print keys without values' },
+    { name: 'count', help: 'print only the number of pairs' },
+    scalarsOption,
+    showTimeOption,
+    ...clusterOptions,
+  ],
+  async run(options, world) {
+    const { output, signal } = world
+    options.refuseTogether('count', ['keys'])
+    options.refuseTogether('scalars', ['keys', 'count'])
+    const limit = options.wholeNumber('limit', 0, Number.MAX_SAFE_INTEGER) ?? Infinity
+    return withTable(world, options, 'reads', async (client, { tables }) => {
+      const scalars = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'
+      const vectors = await vectorTableToRead(tables, options.text('table'), scalars, options, world)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined)
+        return runAndPrintTimes(timer, (timed) => listVectors(limit, timed, vectors, options, world))
+      const words = await keyWords(tables, options, signal, findTable)
+      // With --hex, rows are pairs as well.
+      const table = options.flag('hex') ? undefined : words.table
+      if (table !== undefined) expectColumns(table)
+      const keysOnly = options.flag('keys') || options.flag('count')
+      let count = 0
+      let lines = ''
+      let hasHeadings = options.flag('json')
+      const names = await tables.catalogue()
+      const print = async ({ key, value: whole }: KeyValue): Promise<void> => {
+        count++
+        if (options.flag('count')) {
+          if (count % 1_000 === 0) output.progress(counted(count, 'pair'))
+          return
+        }
+        const value = keysOnly ? undefined : whole
+        const row = table && shownRow(table, key, value)
+        if (row !== undefined && !hasHeadings) {
+          lines += `${row.map(([name]) => printableLine(name)).join('\t')}\n`
+          hasHeadings = true
+        }
+        lines += row === undefined ? pairLine(words.decode(key), value, options) : rowLine(row, options)
+        if (lines.length >= WRITE_CHARACTERS) await flush()
+      }
+      const flush = async (): Promise<void> => {
+        const text = lines
+        lines = ''
+        if (text !== '') await output.write(text)
+      }
+      let failures: readonly RegionFailure[]
+      try {
+        const onRegion = async (regionId: number) => {
+          // A store that does not answer takes ten seconds.
+          await flush()
+          output.progress(`Reading region ${String(regionId)}`)
+        }
+        const onIndexRegion = ({ id, type }: RegionRoute) => {
+          const content = type === 'INDEX_REGION' ? 'vectors' : 'documents'
+          // With JSON, standard error is for errors.
+          if (!options.flag('json'))
+            output.note(`Region ${String(id)} is left out: it has ${content}, not key-value pairs.`)
+        }
+        const ranges = scanRanges(options, words, output)
+        failures = await timer.run(() =>
+          readByRegion(timer.client, names, ranges, { limit, keysOnly, signal, onRegion, onIndexRegion }, print),
+        )
+      } finally {
+        // Also what was read before an error.
+        await flush()
+      }
+      if (options.flag('count')) await output.write(options.flag('json') ? jsonLine({ count }) : `${String(count)}\n`)
+      await timer.print()
+      if (failures.length > 0) throw incomplete(failures)
+      return exitStatus.ok
+    })
+  },
+}
+
+/** One per partition of a table. */
+function scanRanges(options: ParsedOptions, { keys, table }: KeyWords, output: Output): readonly KeyRange[] {
+  const [startWord, endWord, surplus] = options.words
+  if (surplus !== undefined) throw refused(`"${surplus}" is one argument too many: the command takes START and END`)
+  const prefixWord = options.text('prefix')
+  if (prefixWord !== undefined && startWord !== undefined)
+    throw refused('--prefix cannot be combined with START and END')
+  const rows = options.flag('hex') ? undefined : table?.rows
+  if (prefixWord !== undefined) {
+    const starts =
+      table === undefined || rows === undefined
+        ? [bytesOf('--prefix', prefixWord, options, output)]
+        : possibleKeyStarts(rows, prefixWord, codecForNewRows(table.definition))
+    return starts.flatMap((start) => rangesBetween(keys, start, endOfPrefix(start)))
+  }
+  const boundary = (what: string, word: string) =>
+    table === undefined || rows === undefined ? bytesOf(what, word, options, output) : keysFrom(table, rows, word)
+  const start = startWord === undefined ? noBytes : boundary('START', startWord)
+  const end = endWord === undefined || endWord === '' ? undefined : boundary('END', endWord)
+  const order = table && startWord !== undefined ? textOrderNote(table, rows) : undefined
+  if (order !== undefined) output.note(`${order} START and END follow this order.`)
+  if (keys === undefined && end === undefined) throw missingRange()
+  return rangesBetween(keys, start, end)
+}
+
+/** @param end undefined for the end of the table, or of all keys */
+function rangesBetween(keys: KeyWords['keys'], start: Uint8Array, end: Uint8Array | undefined): readonly KeyRange[] {
+  if (keys !== undefined) return keys.ranges(start, end)
+  if (start.length === 0) throw missingRange()
+  return [{ start, end: end ?? endOfKeys }]
+}
+
+const missingRange = () => refused('The range is missing', 'Give START and END, --prefix or --table')
+
+function pairLine(key: Uint8Array, value: Uint8Array | undefined, options: ParsedOptions): string {
+  if (options.flag('json')) {
+    return jsonLine({ key: bytesJson(key), ...(value === undefined ? {} : { value: bytesJson(value) }) })
+  }
+  const show = options.flag('hex') ? bytesToHex : (bytes: Uint8Array) => readable(bytes)
+  return value === undefined ? `${show(key)}\n` : `${show(key)}\t${show(value)}\n`
+}
+
+const rowLine = (row: NamedCells, options: ParsedOptions): string =>
+  options.flag('json') ? jsonLine({ row: rowJson(row) }) : `${row.map(([, cell]) => shortCell(cell)).join('\t')}\n`

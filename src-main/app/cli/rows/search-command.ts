@@ -1,0 +1,154 @@
+import { jsonText } from '../../../base/strings/exact-json'
+import type { ScalarCells, VectorRow } from '../../../database/model/vector-row'
+import { WATCH_LIMITS } from '../../../database/model/watched-search'
+import { declaredType, isExactIndex } from '../../../database/model/vector-index'
+import { parseScalarWord, typeOfWord } from '../../../tools/inspection/row-files/common/scalar-words'
+import {
+  parseVectorId,
+  parseVectorValues,
+  scalarCellsJson,
+} from '../../../tools/inspection/row-files/common/vector-json'
+import { printableLine } from '../../../base/strings/visible-text'
+import { shortFloat } from '../../../base/strings/short-float'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ClusterClient, VectorTable } from '../../../database/client/cluster-client'
+import { MOST_NEAREST } from '../../../database/client/vectors/vector-reads'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import { unanswered } from '../../../tools/inspection/health/read-conditions'
+import { readRegionFacts } from '../../../tools/inspection/regions/region-facts'
+import type { Command } from '../command'
+import { exitStatus, jsonLine } from '../command'
+import { requireOwnCluster, withClient } from '../connection'
+import { explainedSearchText } from './explain-search'
+import { findTable, shortName } from '../tables/find-table'
+import type { ParsedOptions } from '../options'
+import { clusterOptions, refused } from '../options'
+import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
+import { textTable } from '../output/shapes'
+import { requestTimer, showTimeOption } from './time-option'
+
+export const searchCommand: Command = {
+  details: `Prints the nearest first. A smaller distance is always nearer: l2 is the square of the distance, inner-product and cosine are
+1 minus the dot product. An HNSW index may miss some vectors; --exact finds out which. On clusters of this program, --ef is 200 by default.`,
+  options: [
+    { name: 'like', placeholder: 'ID', help: 'find vectors similar to the one with this id, excluding itself' },
+    { name: 'vector', placeholder: 'LIST', help: "search for these numbers, such as '[0.5, 1]'; - for standard input" },
+    { name: 'limit', placeholder: 'N', help: 'how many vectors to find (default: 10)' },
+    {
+      name: 'where',
+      placeholder: 'NAME=VALUE',
+      repeatable: true,
+      help: 'only vectors with this scalar value; put a string that looks like a number in double quotes',
+    },
+    { name: 'exact', help: 'compare with all vectors instead of using the index' },
+    { name: 'ef', placeholder: 'N', help: 'candidates that HNSW keeps (efSearch): higher is slower but misses fewer' },
+    { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it missed' },
+    { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' },
+    scalarsOption,
+    showTimeOption,
+    ...clusterOptions,
+  ],
+  async run(options, world) {
+    const { signal, output } = world
+    const [name = ''] = options.expectWords('TABLE')
+    const [like, list] = [options.text('like'), options.text('vector')]
+    if ((like === undefined) === (list === undefined)) throw refused('Give either --like ID or --vector LIST')
+    const likeId = like === undefined ? undefined : parseVectorId(like)
+    const words = list === '-' ? new TextDecoder().decode(await world.readStandardInput()) : (list ?? '')
+    const explains = options.flag('explain')
+    options.refuseTogether('explain', ['exact', 'where', 'time'])
+    options.refuseTogether('exact', ['ef'])
+    const limit = options.wholeNumber('limit', 1, explains ? WATCH_LIMITS.count : MOST_NEAREST - 1) ?? 10
+    const efSearch = options.wholeNumber('ef', 1, 1_024)
+    if (efSearch !== undefined && options.flag('connection')) throw refused('--ef cannot be combined with --connection')
+    // DingoDB's own nodes keep efSearch for later searches, so the guard counts it as a change.
+    return withClient(world, options, efSearch === undefined ? 'reads' : 'writes', async (client, { reader }) => {
+      const table = await vectorTableToRead(reader, name, options.flag('where') ? 'needed' : 'printed', options, world)
+      if (table === undefined) {
+        const other = await findTable(reader, name, options.text('schema'), signal)
+        throw refused(`${shortName(other)} is not a vector table`, 'Create one with "table create NAME --vector N"')
+      }
+      if (efSearch !== undefined && table.index.type !== 'hnsw') {
+        throw refused(`--ef needs an HNSW index, but that of ${name} is exact`)
+      }
+      if (efSearch !== undefined || explains) await requireOwnCluster(client, signal)
+      const row = likeId === undefined ? undefined : await rowOf(client, table, likeId, signal)
+      const values = row?.values ?? parseVectorValues(table.index, words)
+      if (explains) {
+        const wanted = { signal, efSearch, isWide: true, isRequested: true, count: limit, like: row }
+        const watched = await client.vectors.watch(table, values, wanted)
+        await output.write(options.flag('json') ? jsonLine(watched) : `${explainedSearchText(watched)}\n`)
+        return exitStatus.ok
+      }
+      const timer = await requestTimer(client, options, world)
+      const found = await timer.run(() =>
+        timer.client.vectors.search(table, values, {
+          signal,
+          efSearch,
+          isWide: true,
+          isRequested: true,
+          withoutValues: true,
+          count: limit,
+          except: likeId,
+          isExact: options.flag('exact'),
+          where: readFilter(table, options),
+        }),
+      )
+      if (found.length === 0 && !options.flag('exact')) await expectFilledIndexes(reader, table)
+      const isApproximate = !options.flag('exact') && !isExactIndex(table.index)
+      const rows = found.map(
+        ({ id, distance, scalars }) => [String(id), String(shortFloat(distance)), scalarCellsJson(scalars)] as const,
+      )
+      if (options.flag('json')) {
+        const results = found.map(
+          ({ id, distance, scalars }) =>
+            `{"id":"${String(id)}","distance":${jsonText(shortFloat(distance))},"scalars":${scalarCellsJson(scalars)}}`,
+        )
+        await output.write(`{"results":[${results.join()}],"approximate":${String(isApproximate)}}\n`)
+      } else if (rows.length === 0) output.note(nothingFound(readFilter(table, options)))
+      else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows)}\n`)
+      if (isApproximate && !options.flag('json'))
+        output.note('The answer is approximate: the index may miss some of the nearest vectors.')
+      await timer.print()
+      return exitStatus.ok
+    })
+  },
+}
+
+async function rowOf(client: ClusterClient, table: VectorTable, id: bigint, signal: AbortSignal): Promise<VectorRow> {
+  const [row] = await client.vectors.get(table, [id], { signal })
+  if (row !== undefined) return row
+  const message = `${shortName(table)} has no vector ${String(id)}. Find its ids with "scan".`
+  throw new SandboxError('CLIENT_NOT_FOUND', message, { details: { id: String(id) } })
+}
+
+/** DingoDB answers from an index that has lost all its vectors as from an empty table. @throws SandboxError DINGODB_ERROR */
+async function expectFilledIndexes(reader: ClusterReader, table: VectorTable): Promise<void> {
+  const { facts = [] } = (await readRegionFacts(reader).catch(unanswered)) ?? {}
+  const emptied = facts.find(({ entry, index }) => entry.indexId === table.indexId && index?.state === 'incomplete')
+  if (emptied === undefined) return
+  const regionId = emptied.entry.id
+  const message = `Region ${String(regionId)} of ${shortName(table)} has vectors, but its index is empty, so searches find none. Run "region rebuild-index ${String(regionId)}".`
+  throw new SandboxError('DINGODB_ERROR', message, { details: { regionId } })
+}
+
+function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells {
+  const cells = options.texts('where').map((given) => {
+    const [, key, word = ''] = /^([^=]+)=(.*)$/s.exec(given) ?? []
+    if (key === undefined) throw refused(`--where "${given}" has no value`, 'Give NAME=VALUE, such as colour=red')
+    return [
+      key,
+      /^"(.*)"$/s.exec(word)?.[1] ?? parseScalarWord(key, word, declaredType(index, key) ?? typeOfWord(word)),
+    ] as const
+  })
+  const filter = Object.fromEntries(cells)
+  if (Object.keys(filter).length < cells.length) throw refused('--where names a scalar value twice')
+  return filter
+}
+
+/** Shows the filter as JSON, because a value with another type is the usual reason. */
+function nothingFound(filter: ScalarCells): string {
+  if (Object.keys(filter).length === 0) return 'No vector was found.'
+  const values = printableLine(scalarCellsJson(filter))
+  return `No vector was found with ${values}. Types must match, too: 2 is a whole number, 2.0 is not, and '"2"' is a text.`
+}

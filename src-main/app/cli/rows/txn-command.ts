@@ -1,0 +1,302 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { Transaction } from '../../../database/client/transactions/transaction'
+import { checkMayChange } from '../../../tools/inspection/keys/changeable-key'
+import { Budget } from '../../../base/budget'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { noBytes } from '../../../base/bytes/bytes'
+import { jsonText } from '../../../base/strings/exact-json'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { shortWords } from '../../../tools/inspection/row-files/common/row-json'
+import type { Statement } from '../../../tools/simulation/common/statements'
+import { parseStatement } from '../../../tools/simulation/common/statements'
+import { wordsOfLine } from '../../../base/strings/words-of-line'
+import type { KeyWords } from './byte-arguments'
+import { bytesOf, hexOption, keyOptions, keyWords, readable } from './byte-arguments'
+import type { Command, CommandWorld } from '../command'
+import { errorLine, exitStatus, jsonLine } from '../command'
+import { withTable } from '../connection'
+import type { TableReader } from '../tables/find-table'
+import type { ParsedOptions } from '../options'
+import { refused, writingOptions } from '../options'
+import type { RequestTimer } from './time-option'
+import { requestTimer, showTimeOption } from './time-option'
+import { decodeInput } from '../input-text'
+
+const forms = [
+  'begin',
+  /** Locks rows as it writes them. */
+  'begin pessimistic',
+  'get KEY',
+  'put KEY VALUE',
+  'insert KEY VALUE',
+  'delete KEY',
+  'lock KEY',
+  'scan',
+  'commit',
+  'rollback',
+] as const
+type TransactionStatement = Statement<(typeof forms)[number]>
+
+type StatementResult =
+  | { readonly key: Uint8Array; readonly value: Uint8Array | undefined }
+  | { readonly rows: readonly KeyValue[] }
+  | { readonly outcome: 'committed' | 'rolled back' }
+
+/** Of a scan, which is printed only when it is complete. */
+const MOST_ROWS = 500_000
+
+const help = `Reads lines from FILE, or from standard input:
+
+  begin             or "begin pessimistic", which locks rows as it writes them
+  get KEY           put KEY VALUE      insert KEY VALUE, if there is no such row
+  scan              delete KEY         lock KEY, and print its newest value
+  commit            rollback
+
+Quote words as in a shell: put greeting 'hello world'.
+To see how transactions affect each other, give them names: "a: begin", "b: begin", "a: put x 1", "b: get x".
+A line that fails does not end the command; its exit status is then 1. The transaction that the line belongs to cannot be
+committed any more: commit rolls it back. So does the end of the lines.
+With --json, each get, lock, scan, commit and rollback prints one line.
+--time shows the times of each transaction when it ends, without the time between its lines.
+The table must be for transactions:
+
+  dingo-sandbox table create accounts --namespace x`
+
+export const txnCommand: Command = {
+  details: help,
+  options: [...keyOptions, hexOption, showTimeOption, ...writingOptions],
+  async run(options, world) {
+    const [file] = options.words.length > 0 ? options.expectWords('FILE') : []
+    const lines = file === undefined ? world.readLines() : linesOf(await world.readFile(file))
+    return withTable(world, options, 'writes', async (_client, { tables }) => {
+      const words = await keyWords(tables, options, world.signal)
+      if (words.table !== undefined && !isTransactionalKey(words.encode(noBytes))) {
+        const advice = 'Create one that is: dingo-sandbox table create NAME --namespace x'
+        throw refused(`The table ${words.table.name} is not for transactions`, advice)
+      }
+      const session = new TransactionSession(tables, words, options, world)
+      let status: number = exitStatus.ok
+      let number = 0
+      let open: number
+      try {
+        for await (const line of lines) {
+          number += 1
+          if (line.trim() === '' || line.startsWith('#')) continue
+          const [name] = partsOf(line)
+          try {
+            const result = await session.run(line)
+            if (result !== undefined) await world.output.write(resultLine(name, result, options))
+            await session.printTimes(line)
+          } catch (thrown) {
+            if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
+            const place = [...(file === undefined ? [] : [`line ${String(number)}`]), ...(name === '' ? [] : [name])]
+            const { code, message, details } = SandboxError.from(thrown).serialize()
+            const json = { line: number, transaction: name || undefined, error: { code, message, details } }
+            world.output.note(options.flag('json') ? jsonText(json) : [...place, errorLine(thrown, false)].join(': '))
+            status = exitStatus.failed
+          }
+        }
+      } finally {
+        open = await session.end()
+      }
+      if (open === 0) return status
+      return world.signal.aborted ? exitStatus.interrupted : exitStatus.failed
+    })
+  },
+}
+
+/** The name of the transaction, and the statement. */
+function partsOf(line: string): readonly [name: string, text: string] {
+  const [, name = '', text = line] = /^(\w+):\s*(.*)$/s.exec(line.trim()) ?? []
+  return [name, text]
+}
+
+/** Splits a line as a shell does, but refuses JSON such as `{"a":1}`, from which a shell removes the quotation marks. */
+function wordsOfStatement(line: string): readonly string[] {
+  const words = wordsOfLine(line)
+  const isUnchanged = (word: string) => line.includes(word) || line.includes(JSON.stringify(word))
+  const changed = words.find((word) => /^[{[]/.test(word) && !isUnchanged(word))
+  if (changed === undefined) return words
+  throw refused(`This JSON would be stored as ${shortWords(changed)}`, 'Put it in single quotes')
+}
+
+/** The transactions of one script, by name. */
+class TransactionSession {
+  readonly #tables: TableReader
+  readonly #words: KeyWords
+  readonly #options: ParsedOptions
+  readonly #world: CommandWorld
+  readonly #open = new Map<string, Transaction>()
+  /** From `begin` until the times are printed. */
+  readonly #timers = new Map<string, RequestTimer>()
+  /** Names of transactions with a line that failed. To commit the other lines could lose half of a transfer. */
+  readonly #failed = new Set<string>()
+  readonly #finishing: Array<Promise<void>> = []
+  /** Commits without an outcome, or with locks that are not removed yet. */
+  #unfinished = 0
+
+  constructor(tables: TableReader, words: KeyWords, options: ParsedOptions, world: CommandWorld) {
+    this.#tables = tables
+    this.#words = words
+    this.#options = options
+    this.#world = world
+    const explain = (): void => {
+      if (this.#unfinished > 0) world.output.note('Finishing the commit. Press Ctrl+C again to quit at once.')
+    }
+    world.signal.addEventListener('abort', explain, { once: true })
+  }
+
+  /** @returns what to print */
+  async run(line: string): Promise<StatementResult | undefined> {
+    const [name, text] = partsOf(line)
+    try {
+      const statement = parseStatement(forms, {}, text, wordsOfStatement)
+      const timer =
+        (this.#open.has(name) ? this.#timers.get(name) : undefined) ??
+        (await requestTimer(this.#tables.client(), this.#options, this.#world))
+      this.#timers.set(name, timer)
+      return await timer.run(() => this.#perform(name, statement, timer.client))
+    } catch (thrown) {
+      this.#failed.add(name)
+      throw thrown
+    }
+  }
+
+  /** Call it after a line has succeeded. Prints the times of its transaction if that has ended. */
+  async printTimes(line: string): Promise<void> {
+    const [name] = partsOf(line)
+    if (this.#open.has(name)) return
+    await this.#timers.get(name)?.print()
+    this.#timers.delete(name)
+  }
+
+  /** Rolls back what is open and says so, and waits until locks are removed. @returns how many were open */
+  async end(): Promise<number> {
+    const released = await Promise.all([...this.#open.values()].map((transaction) => transaction.rollback()))
+    await Promise.all(this.#finishing)
+    const open = released.length
+    if (open === 0) return 0
+    const [which, whose] = open === 1 ? ['this transaction', 'Its'] : ['these transactions', 'Their']
+    const locked = released.includes(false) ? ` ${whose} rows stay locked for some seconds.` : ''
+    const message = `The lines ended before "commit". Nothing of ${which} was written.${locked}`
+    this.#world.output.note(
+      this.#options.flag('json') ? errorLine(new SandboxError('INVALID_ARGUMENT', message), true) : message,
+    )
+    return open
+  }
+
+  async #perform(
+    name: string,
+    { form, values }: TransactionStatement,
+    client: ClusterClient,
+  ): Promise<StatementResult | undefined> {
+    const [first = '', second = ''] = values
+    if (form === 'begin' || form === 'begin pessimistic') {
+      if (this.#open.has(name)) throw refused('The transaction has begun already', 'Write commit or rollback first')
+      const isPessimistic = form === 'begin pessimistic'
+      this.#open.set(name, await client.transactions.begin({ isPessimistic, signal: this.#world.signal }))
+      this.#failed.delete(name)
+      return undefined
+    }
+    const hasKey = form.includes('KEY')
+    const key = hasKey ? this.#words.encode(this.#bytesOf('KEY', first)) : noBytes
+    // With --table, the table was checked when it was found.
+    if (this.#words.table === undefined && hasKey && form !== 'get KEY') {
+      await checkMayChange(this.#tables, key, { signal: this.#world.signal })
+    }
+    const transaction = this.#open.get(name)
+    if (transaction === undefined) throw refused('No transaction has begun', 'Write begin first')
+    switch (form) {
+      case 'get KEY':
+      case 'lock KEY': {
+        const value = await (form === 'get KEY' ? transaction.get(key) : transaction.lock(key))
+        return { key: this.#words.decode(key), value }
+      }
+      case 'put KEY VALUE':
+        await transaction.put(key, this.#bytesOf('VALUE', second))
+        return undefined
+      case 'insert KEY VALUE':
+        await transaction.insert(key, this.#bytesOf('VALUE', second))
+        return undefined
+      case 'delete KEY':
+        await transaction.delete(key)
+        return undefined
+      case 'scan':
+        return { rows: await this.#scan(transaction) }
+      case 'commit':
+        this.#open.delete(name)
+        if (this.#failed.has(name)) {
+          await transaction.rollback()
+          throw refused(
+            'The transaction is rolled back, because one of its lines failed',
+            'Correct the line and run it again',
+          )
+        }
+        await this.#commit(transaction)
+        return { outcome: 'committed' }
+      case 'rollback':
+        this.#open.delete(name)
+        await transaction.rollback()
+        return { outcome: 'rolled back' }
+    }
+  }
+
+  async #commit(transaction: Transaction): Promise<void> {
+    this.#unfinished += 1
+    try {
+      await transaction.commit()
+    } finally {
+      const finished = transaction.finished.then(() => {
+        this.#unfinished -= 1
+      })
+      this.#finishing.push(finished)
+    }
+  }
+
+  async #scan(transaction: Transaction): Promise<readonly KeyValue[]> {
+    const ranges = this.#words.keys?.ranges(noBytes, undefined)
+    if (ranges === undefined) throw refused('A scan needs --table')
+    const rows: KeyValue[] = []
+    const budget = new Budget('rows', { entries: MOST_ROWS })
+    for (const range of ranges) {
+      for await (const { key, value } of transaction.scan(range)) {
+        budget.take(key.length + value.length)
+        rows.push({ key: this.#words.decode(key), value })
+      }
+    }
+    return rows
+  }
+
+  #bytesOf(what: string, word: string): Uint8Array {
+    return bytesOf(what, word, this.#options, this.#world.output)
+  }
+}
+
+/** @param name of the transaction; may be empty */
+function resultLine(name: string, result: StatementResult, options: ParsedOptions): string {
+  if (options.flag('json')) return jsonLine({ transaction: name || undefined, ...resultJson(result) })
+  const text = resultText(result, options.flag('hex') ? bytesToHex : readable)
+  return name === '' ? `${text}\n` : `${name}: ${text}\n`
+}
+
+function resultJson(result: StatementResult): object {
+  if ('outcome' in result) return result
+  if ('rows' in result)
+    return { rows: result.rows.map(({ key, value }) => ({ key: bytesJson(key), value: bytesJson(value) })) }
+  const { key, value } = result
+  return { key: bytesJson(key), found: value !== undefined, value: value && bytesJson(value) }
+}
+
+function resultText(result: StatementResult, show: (bytes: Uint8Array) => string): string {
+  if ('outcome' in result) return result.outcome
+  if ('rows' in result)
+    return result.rows.map(({ key, value }) => `${show(key)}  ${show(value)}`).join('\n') || '(no rows)'
+  return result.value === undefined ? '(no row)' : show(result.value)
+}
+
+async function* linesOf(file: Uint8Array): AsyncGenerator<string> {
+  yield* decodeInput(file).split('\n')
+}

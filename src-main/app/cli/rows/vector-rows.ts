@@ -1,0 +1,114 @@
+// What put, get, delete and scan do with a vector table.
+import { counted } from '../../../base/strings/counted'
+import { invalidVectorsText } from '../../../database/model/index-summary'
+import type { VectorRow } from '../../../database/model/vector-row'
+import {
+  parseVectorId,
+  parseVectorRow,
+  scalarCellsJson,
+  vectorRowJson,
+  vectorValuesJson,
+} from '../../../tools/inspection/row-files/common/vector-json'
+import { printableLine } from '../../../base/strings/visible-text'
+import { english, text } from '../../../words/text'
+import type { ClusterClient, VectorTable } from '../../../database/client/cluster-client'
+import type { CommandWorld } from '../command'
+import { exitStatus, jsonLine, WRITE_CHARACTERS } from '../command'
+import { shortName } from '../tables/find-table'
+import type { ParsedOptions } from '../options'
+import { refused } from '../options'
+
+type VectorWork = readonly [client: ClusterClient, table: VectorTable, options: ParsedOptions, world: CommandWorld]
+
+const SHOWN_NUMBERS = 8
+
+/** @throws SandboxError INVALID_ARGUMENT if one of these options was given */
+export function refuseForVectors(options: ParsedOptions, ...names: readonly string[]): void {
+  const given = names.find((name) => options.flag(name))
+  if (given !== undefined) throw refused(`--${given} does not work with a vector table`)
+}
+
+/** The only argument, as the id of a vector. @throws SandboxError INVALID_ARGUMENT */
+export function readVectorId(options: ParsedOptions): bigint {
+  refuseForVectors(options, 'hex', 'key-file')
+  return parseVectorId(options.expectWords('ID')[0] ?? '')
+}
+
+/** @param json the argument ROW; undefined if there are others */
+export async function putVector(json: string | undefined, ...[client, table, options, world]: VectorWork) {
+  refuseForVectors(options, 'hex', 'key-file', 'ttl')
+  if (json === undefined) {
+    const example = `Give one ROW, such as '{"id": 7, "vector": [0.5, 1], "name": "Ada"}'`
+    throw refused(`${shortName(table)} is a vector table, so it needs a row instead of KEY and VALUE`, example)
+  }
+  const row = parseVectorRow(table.index, json)
+  client.vectors.check(table, row)
+  await client.vectors.put(table, [row], { signal: world.signal })
+  if (options.flag('json')) await world.output.write(jsonLine({ id: row.id, written: true }))
+  return exitStatus.ok
+}
+
+/** Prints the vector as JSON that `put` accepts. */
+export async function getVector(...[client, table, options, { output, signal }]: VectorWork) {
+  refuseForVectors(options, 'output')
+  const id = readVectorId(options)
+  const [row] = await client.vectors.get(table, [id], { signal })
+  if (row !== undefined) {
+    const json = vectorRowJson(row)
+    if (row.hasBadDimension === true && !options.flag('json')) output.note(english(invalidVectorsText([String(id)])))
+    await output.write(
+      options.flag('json') ? `{"id":"${String(id)}","found":true,"row":${json}${markJson(row)}}\n` : `${json}\n`,
+    )
+    return exitStatus.ok
+  }
+  if (options.flag('json')) await output.write(jsonLine({ id, found: false }))
+  else output.note(`There is no vector ${String(id)}.`)
+  return exitStatus.notFound
+}
+
+/** Succeeds even if there was none. */
+export async function deleteVector(...[client, table, options, { output, signal }]: VectorWork) {
+  const id = readVectorId(options)
+  const [existed = false] = await client.vectors.delete(table, [id], { signal })
+  if (options.flag('json')) await output.write(jsonLine({ id, existed }))
+  else if (!existed) output.note(`There was no vector ${String(id)}.`)
+  return exitStatus.ok
+}
+
+/** START and END are ids. */
+export async function listVectors(limit: number, ...[client, table, options, { output, signal }]: VectorWork) {
+  refuseForVectors(options, 'hex', 'prefix')
+  if (options.words.length > 2) options.expectWords('START', 'END')
+  const [start, end] = options.words.map((word) => (word === '' ? undefined : word === '0' ? 0n : parseVectorId(word)))
+  if (options.flag('count')) {
+    const count = Math.min(limit, await client.vectors.count(table, { start, end, signal, isRequested: true }))
+    await output.write(options.flag('json') ? jsonLine({ count }) : `${String(count)}\n`)
+    return exitStatus.ok
+  }
+  let lines = options.flag('json') ? '' : options.flag('keys') ? 'id\n' : 'id\tvector\tscalars\n'
+  try {
+    for await (const row of client.vectors.scan(table, { start, end, limit, signal, idsOnly: options.flag('keys') })) {
+      lines += vectorLine(row, options)
+      if (lines.length < WRITE_CHARACTERS) continue
+      const full = lines
+      lines = ''
+      await output.write(full)
+    }
+  } finally {
+    // Also what was read before an error.
+    if (lines !== '') await output.write(lines)
+  }
+  return exitStatus.ok
+}
+
+const markJson = ({ hasBadDimension }: VectorRow): string => (hasBadDimension === true ? ',"hasBadDimension":true' : '')
+
+function vectorLine(row: VectorRow, options: ParsedOptions): string {
+  const { id, values, scalars } = row
+  if (options.flag('keys')) return options.flag('json') ? jsonLine({ row: { id } }) : `${String(id)}\n`
+  if (options.flag('json')) return `{"row":${vectorRowJson(row)}${markJson(row)}}\n`
+  const more = values.length > SHOWN_NUMBERS ? `,… (${counted(values.length, 'number')})]` : ']'
+  const shown = vectorValuesJson(values.subarray(0, SHOWN_NUMBERS)).replace(']', more)
+  const mark = row.hasBadDimension === true ? ` (${english(text('indexState.invalidMark'))})` : ''
+  return `${String(id)}\t${shown}${mark}\t${printableLine(scalarCellsJson(scalars))}\n`
+}

@@ -1,0 +1,126 @@
+import { setMaxListeners } from 'node:events'
+import { createReadStream } from 'node:fs'
+import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
+import { availableParallelism } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { connectToCluster } from '../../database/client/connect'
+import { joinDiskPath, toDiskPath } from '../../database/cluster/workspace/disk-path'
+import { hostEnv, userDataPath } from '../../database/cluster/host-env'
+import { escapeOutput, watchCode } from '../../base/env/real'
+import { startNodeThread } from '../../tools/lab/start-node-thread'
+import { signalHandler } from './common/signal-handler'
+import type { CommandWorld } from './command'
+import { COMPLETE, exitStatus } from './command'
+import { openWriter, readParts, regularFileSize, withReadableError } from './row-files/file-streams'
+import { ProcessOutput, readLines, readWhole, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
+import { run } from './run'
+import { programName } from './program-name'
+import { markReplaced } from './input-text'
+
+const LAB_WORKER = join(__dirname, 'lab-worker.cjs')
+const PROGRAM_FOLDER = join(__dirname, '..', '..')
+const ENGINE_PROCESS = join(__dirname, 'engine-process.cjs')
+const RAFT_PROCESS = join(__dirname, 'raft-process.cjs')
+
+/** Runs a command with the real disk, network and terminal. Loads what few commands need at its first use. @returns the exit status */
+export async function runInProcess(args: readonly string[]): Promise<number> {
+  escapeOutput()
+  const interrupt = new AbortController()
+  // One listener per call is not a leak.
+  setMaxListeners(0, interrupt.signal)
+  const onSignal = signalHandler(hostEnv().clock, interrupt, () => process.exit(exitStatus.interrupted))
+  // SIGHUP: its terminal was closed.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal)
+  // Not a signal: npm may end before this process handles the signal of its group.
+  const parentWorld = { environment: process.env, clock: hostEnv().clock, parentId: () => process.ppid }
+  const stopWatching = watchNpm(parentWorld, () => {
+    interrupt.abort()
+  })
+  const engines = async (signal: AbortSignal) =>
+    (await import('../../tools/workbench/process/run-engine-work')).engineRunner(ENGINE_PROCESS, signal)
+  // `head` has seen enough.
+  const output = new ProcessOutput(() => process.exit(exitStatus.ok))
+  const worldWith = (signal: AbortSignal): CommandWorld => ({
+    environment: process.env,
+    program: programName(process.env, PROGRAM_FOLDER, process.cwd()),
+    output,
+    // A pseudo-terminal without a window has 0 columns.
+    terminalColumns: () =>
+      process.stdout.isTTY && process.stderr.isTTY ? process.stdout.columns || undefined : undefined,
+    clock: hostEnv().clock,
+    readFile: (path) => withReadableError(`read ${path}`, readWhole(createReadStream(path), signal)),
+    // Values and traces may be confidential.
+    writeFile: (path, bytes) => withReadableError(`write ${path}`, writeFile(path, bytes, { mode: 0o600 })),
+    appendFile: (path, bytes) => withReadableError(`write ${path}`, appendToFile(path, bytes)),
+    replaceFile: (path, bytes) => replaceFile(hostEnv().disk, path, bytes),
+    createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
+    replaceFolder: async (path, tree) =>
+      (await import('../../tools/workbench/recording/file-tree')).writeTree(
+        hostEnv().disk,
+        toDiskPath(resolve(path)),
+        tree,
+      ),
+    listFolder: (path) => readdir(path).catch(() => []),
+    readParts: (path) => readParts(path, signal),
+    regularFileSize,
+    openWriter,
+    env: hostEnv(),
+    startProgram: (args) => startProgram(args, signal),
+    readStandardInput: () => readWhole(process.stdin, signal),
+    readLines: () => readLines(process.stdin, signal),
+    connect: (options) => connectToCluster(hostEnv(), options),
+    access: hostEnv().remoteAccess,
+    savedConnections,
+    openStepping: async (options) => {
+      const { openRemoteStepping } = await import('../../tools/stepping/remote-stepping')
+      const { grpcTransport } = await import('../../database/rpc/grpc/grpc-transport')
+      return openRemoteStepping(hostEnv(), grpcTransport, options)
+    },
+    observeEngine: async (work) => (await engines(signal)).observeEngine(work),
+    runEngine: async (work) => (await engines(signal)).runEngine(work),
+    readExampleEngine: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'engines', file)),
+    listExampleEngine: (folder) => readdir(join(PROGRAM_FOLDER, 'resources', 'engines', folder)),
+    readExampleRaft: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'raft', file)),
+    runRaftJob: async (source, job, listeners) =>
+      (await import('../../tools/own-raft/process/run-raft-job')).raftJobRunner(source, RAFT_PROCESS)(job, listeners),
+    compileProgram: async (commandFor, signal) =>
+      (await import('../../base/env/real/processes/compile-program')).compileProgram(commandFor, signal),
+    watchCode,
+    startLabThread: (listener) => startNodeThread(LAB_WORKER, listener),
+    processors: availableParallelism(),
+    readKeys: () => terminalKeys(process.stdin, signal),
+    signal,
+    runShell: async (options) => {
+      const { runShell } = await import('./shell/run-shell')
+      const { openProcessTerminal } = await import('./shell/terminal')
+      const terminal = await openProcessTerminal(joinDiskPath(userDataPath(), 'shell-history'), signal)
+      return runShell(options, { ...worldWith(signal), withSignal: worldWith }, terminal)
+    },
+  })
+  const status = await run(args.map(markReplaced), worldWith(interrupt.signal)).finally(stopWatching)
+  // Work that takes no signal would keep the process alive.
+  if (interrupt.signal.aborted || args[0] === COMPLETE) process.exit(status)
+  return status
+}
+
+async function savedConnections() {
+  const { SavedConnections } = await import('../session/connections/saved-connections')
+  const saved = new SavedConnections({
+    ...hostEnv(),
+    path: joinDiskPath(userDataPath(), 'connections.json'),
+    onDamage: ({ message }) => {
+      console.error(message)
+    },
+  })
+  return saved.list()
+}
+
+async function appendToFile(path: string, bytes: Uint8Array): Promise<void> {
+  await mkdir(dirname(path), { recursive: true })
+  await appendFile(path, bytes)
+}
+
+async function createFile(path: string, bytes: Uint8Array): Promise<void> {
+  await mkdir(dirname(path), { recursive: true })
+  await writeFile(path, bytes, { flag: 'wx' })
+}

@@ -1,0 +1,87 @@
+import type { Command, CommandWorld } from './command'
+import { COMPLETE, exitStatus, exitStatusOf, errorLine } from './command'
+import type { ListedCommand } from './command-list'
+import { commands } from './command-list'
+import { fittedOutput } from './output/fit-lines'
+import { commandHelp, commandGroup, helpOrVersion } from './help'
+import { nearestName, helpOption, ParsedOptions, refused } from './options'
+import { isWellFormed } from '../../base/strings/well-formed-text'
+
+/** Prints errors to standard error. @returns the exit status */
+export async function run(args: readonly string[], given: CommandWorld): Promise<number> {
+  const world = fittedWorld(args, given)
+  try {
+    return await runCommand(args, world)
+  } catch (thrown) {
+    world.output.note(errorLine(thrown, args.includes('--json')))
+    return exitStatusOf(thrown)
+  }
+}
+
+function fittedWorld(args: readonly string[], world: CommandWorld): CommandWorld {
+  const columns = world.terminalColumns()
+  if (columns === undefined || args.includes('--json') || args[0] === COMPLETE) return world
+  const listed = commands.findLast(({ path }) => path.every((word, place) => word === args[place]))
+  return { ...world, output: fittedOutput(world.output, columns, listed?.printsData === true) }
+}
+
+async function runCommand(args: readonly string[], world: CommandWorld): Promise<number> {
+  const [first, second, ...more] = args
+  if (first === COMPLETE) return (await import('./completion/answer-shell')).answerShell(args.slice(1), world)
+  if (first === 'help' && second !== undefined) return runCommand([second, ...more, '--help'], world)
+  const text = helpOrVersion(args, world.program)
+  if (text !== undefined) {
+    await world.output.write(text)
+    return exitStatus.ok
+  }
+  const { listed, command, options } = await parseCommand(args)
+  if (options.flag('help')) {
+    await world.output.write(
+      `${commandHelp(listed, { ...command, options: [...command.options, helpOption] }, world.program)}\n`,
+    )
+    return exitStatus.ok
+  }
+  return command.run(options, world)
+}
+
+/** Checks the names of the command and its options; the command checks their values. @throws SandboxError INVALID_ARGUMENT */
+export async function parseCommand(
+  args: readonly string[],
+): Promise<{ readonly listed: ListedCommand; readonly command: Command; readonly options: ParsedOptions }> {
+  const damaged = args.findIndex((word) => !isWellFormed(word))
+  if (damaged >= 0) {
+    throw refused(
+      `Word ${String(damaged + 1)} of the command is not valid UTF-8, or has the replacement character U+FFFD`,
+      'Convert it to UTF-8. For keys and values with other bytes, use --hex, --key-file or --value-file',
+    )
+  }
+  const listed = findCommand(args)
+  const command = await listed.load()
+  const known = [...command.options, helpOption]
+  return { listed, command, options: ParsedOptions.parse(args.slice(listed.path.length), known, listed.words !== '') }
+}
+
+/** @throws SandboxError INVALID_ARGUMENT, suggesting a similar command */
+function findCommand(args: readonly string[]): ListedCommand {
+  const found = commands.filter(({ path }) => path.every((word, index) => args[index] === word))
+  // `store add` before `store`.
+  const [command] = found.sort((one, other) => other.path.length - one.path.length)
+  if (command !== undefined) return command
+  const [first] = args
+  if (first === undefined) throw refused('No command was given')
+  const group = commandGroup(first)
+  if (group.length > 0) {
+    const given = args[1] === undefined || args[1].startsWith('-') ? 'needs another word' : `has no "${args[1]}"`
+    const meant = nearestName(
+      args[1] ?? '-',
+      group.map(({ path }) => path[1] ?? ''),
+    )
+    const question = meant === undefined ? '' : `Did you mean "${first} ${meant}"? `
+    throw refused(`"${first}" ${given}`, `${question}Use one of: ${group.map(({ path }) => path.join(' ')).join(', ')}`)
+  }
+  const nearest = nearestName(first, [...new Set(commands.map(({ path }) => path[0] ?? ''))])
+  throw refused(
+    `Unknown command "${first}"`,
+    nearest === undefined ? 'See --help' : `Did you mean "${nearest}"? See --help`,
+  )
+}

@@ -1,0 +1,64 @@
+import { appendFile, chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { printableLine } from '../../../base/strings/visible-text'
+import { quoted } from '../../../base/strings/shell-words'
+import type { Command } from '../command'
+import type { ParsedOptions } from '../options'
+import { EXECUTABLE } from '../../../database/cluster/engines/user-engine'
+
+export const MOST_HISTORY_LINES = 1_000
+
+/** Lines from earlier sessions, newest first. None if the file cannot be used: a shell also works without it. */
+export async function readHistory(path: string): Promise<string[]> {
+  try {
+    await chmod(path, 0o600)
+    const lines = (await readFile(path, 'utf8')).split('\n').filter((line) => line !== '')
+    const kept = lines.slice(-MOST_HISTORY_LINES)
+    if (lines.length > 2 * MOST_HISTORY_LINES) await writeFile(path, `${kept.join('\n')}\n`)
+    return kept.filter((line, index) => line !== kept[index - 1] && line === printableLine(line)).reverse()
+  } catch {
+    return []
+  }
+}
+
+/** Appends, so that shells which run at the same time keep each other's lines. */
+export async function addToHistory(path: string, line: string): Promise<void> {
+  if (line !== printableLine(line)) return
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+    .then(() => appendFile(path, `${line}\n`, { mode: 0o600 }))
+    .catch(() => undefined)
+}
+
+/** Placeholders of options that take numbers, names, addresses or keys. Any other option may take a secret. */
+const harmlessPlaceholders: ReadonlySet<string> = new Set(
+  'ADDRESS CHECK DIR E ENGINE FILE HOST ID KEY KIND MS N NAME PORT REGION RUN S SECONDS SIZE STORE TIME TYPE'.split(
+    ' ',
+  ),
+)
+const isHarmless = (placeholder: string): boolean =>
+  placeholder.match(/[A-Z]+/g)?.every((part) => harmlessPlaceholders.has(part)) ?? true
+/** A row that lacks its quotes becomes several words, and the first of them looks like a key. */
+const plainKey = /^[\p{L}\p{N}_:./@ -]+$/u
+
+/** Returns the line without its comment, which can contain anything. */
+export const withoutComment = (line: string, words: readonly string[]): string =>
+  line.includes('#') ? words.map(quoted).join(' ') : line
+
+/**
+ * Reduces a command to what is known to be harmless, or returns undefined if all of it is. Call it only for a command that
+ * has succeeded: in any other, a value may be in the place of a name.
+ */
+export function withoutSecrets(path: readonly string[], command: Command, options: ParsedOptions): string | undefined {
+  const used = command.options.filter(({ name }) => options.flag(name))
+  const texts = [...options.words, ...used.flatMap(({ name }) => options.texts(name))]
+  const isKnown = used.every(({ placeholder = '' }) => isHarmless(placeholder))
+  if (!isKnown || options.flag('help') || texts.some((text) => text.startsWith(EXECUTABLE))) return path.join(' ')
+  if (path.at(-1) !== 'put') return undefined
+  // Without its options, the recalled line would write to another cluster, table or key.
+  const given = used.flatMap(({ name, placeholder }) =>
+    options.texts(name).flatMap((value) => (placeholder === undefined ? [`--${name}`] : [`--${name}`, value])),
+  )
+  // A single word is a row or a value.
+  const key = options.words.length === 2 ? options.words.slice(0, 1).filter((word) => plainKey.test(word)) : []
+  return `${[...path, ...given, ...key].map(quoted).join(' ')} `
+}

@@ -1,0 +1,46 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { Tunnel } from '../../../base/env'
+import type { CommandWorld } from '../command'
+
+/** Keeps a client and its SSH tunnel open from one command to the next. */
+export class KeptConnection {
+  readonly #world: CommandWorld
+  #route: string | undefined
+  #tunnel: Tunnel | undefined
+  /** By the options that a client cannot change later. */
+  readonly #clients = new Map<string, ClusterClient>()
+
+  constructor(world: CommandWorld) {
+    this.#world = world
+  }
+
+  /** @param route the options that choose the cluster. Changing them closes the connection */
+  async lend(route: string): Promise<Pick<CommandWorld, 'connect' | 'access' | 'keepsConnection'>> {
+    if (route !== this.#route) await this.close()
+    this.#route = route
+    const { access } = this.#world
+    return {
+      keepsConnection: true,
+      connect: (options) => {
+        const key = JSON.stringify([options.coordinators, options.timeoutMs, options.retryUnknown])
+        const client = this.#clients.get(key) ?? this.#world.connect(options)
+        this.#clients.set(key, client)
+        client.isReadOnly = options.readOnly
+        return client
+      },
+      access: access && {
+        openTunnel: (sshHost) => (this.#tunnel ??= access.openTunnel(sshHost)),
+        firstBytes: (...request) => access.firstBytes(...request),
+        page: (...request) => access.page(...request),
+      },
+    }
+  }
+
+  /** Also ends the calls that an interrupted command has left behind. The next command connects again. */
+  async close(): Promise<void> {
+    const open = [...this.#clients.values(), ...(this.#tunnel === undefined ? [] : [this.#tunnel])]
+    this.#clients.clear()
+    this.#tunnel = undefined
+    for (const each of open) await each.close()
+  }
+}

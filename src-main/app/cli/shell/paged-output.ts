@@ -1,0 +1,74 @@
+import { decodeText, printableText, textOfBytes } from '../../../base/strings/visible-text'
+import type { Output } from '../command'
+import type { Pager, ShellTerminal } from './shell-world'
+
+/** Buffers output until it is complete or exceeds the screen. In the latter case, a pager shows it. */
+export class PagedOutput implements Output {
+  readonly #output: Output
+  readonly #terminal: ShellTerminal
+  readonly #onQuit: () => void
+  #held = ''
+  #mayPage = true
+  #pager: Pager | undefined
+  /** They would corrupt the pager's screen. */
+  readonly #notes: string[] = []
+
+  /** @param onQuit called when the user has left the pager before the end of the answer */
+  constructor(output: Output, terminal: ShellTerminal, onQuit: () => void) {
+    this.#output = output
+    this.#terminal = terminal
+    this.#onQuit = onQuit
+  }
+
+  async write(data: string | Uint8Array): Promise<void> {
+    if (!this.#mayPage) return this.#output.write(data)
+    this.#held += printableText(typeof data === 'string' ? data : (decodeText(data) ?? textOfBytes(data)))
+    if (this.#pager === undefined) {
+      const { rows, columns } = this.#terminal.size()
+      if (screenLines(this.#held, columns).length < rows) return
+      this.#output.progress(undefined)
+      this.#pager = this.#terminal.openPager()
+    }
+    if (!(await this.#pager.write(this.#take()))) this.#onQuit()
+  }
+
+  note(line: string): void {
+    if (this.#pager !== undefined) this.#notes.push(line)
+    else {
+      this.#flush()
+      this.#output.note(line)
+    }
+  }
+
+  progress(line: string | undefined): void {
+    if (this.#pager === undefined) this.#output.progress(line)
+  }
+
+  /** For an interactive command. */
+  stopPaging(): void {
+    this.#mayPage = this.#pager !== undefined
+    this.#flush()
+  }
+
+  /** Resolves when the user has seen the answer. */
+  async end(): Promise<void> {
+    if (this.#held !== '') await this.#output.write(this.#take())
+    await this.#pager?.end()
+    for (const line of this.#notes) this.#output.note(line)
+  }
+
+  #flush(): void {
+    // If the terminal is gone, the next prompt ends the shell.
+    if (this.#held !== '') this.#output.write(this.#take()).catch(() => undefined)
+  }
+
+  #take(): string {
+    const held = this.#held
+    this.#held = ''
+    return held
+  }
+}
+
+/** Splits a text where a terminal begins a new line. The parts keep their line ends. */
+export const screenLines = (text: string, columns: number): readonly string[] =>
+  text.match(new RegExp(`[^\\n]{1,${String(columns)}}\\n?|\\n`, 'gu')) ?? []

@@ -1,0 +1,67 @@
+import { spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { CLEAR_LINE } from '../../../base/env/real'
+import { screenLines } from './paged-output'
+import type { Pager, ShellTerminal } from './shell-world'
+
+/** The user's pager, or `less`. Undefined if there is neither. */
+export function pagerCommand({ PAGER, PATH = '' }: NodeJS.ProcessEnv): string | undefined {
+  if (PAGER !== undefined) return PAGER.trim() === '' ? 'cat' : PAGER
+  return PATH.split(delimiter).some((folder) => existsSync(join(folder, 'less'))) ? 'less' : undefined
+}
+
+/** Starts a pager, which has the terminal until `onEnd`. */
+export function programPager(command: string, onEnd: () => void): Pager {
+  // Ctrl+C is meant for the pager, but the terminal sends it to this process, too.
+  const listeners = process.listeners('SIGINT')
+  const ignore = () => undefined
+  process.on('SIGINT', ignore)
+  for (const listener of listeners) process.off('SIGINT', listener)
+  // As git sets it: the answer stays on the screen afterwards.
+  const env = { LESS: 'FX', ...process.env }
+  const child = spawn(command, { shell: true, env, stdio: ['pipe', 'inherit', 'inherit'] })
+  const ended = new Promise((resolve) => child.once('close', resolve).once('error', resolve)).then(() => {
+    for (const listener of listeners) process.on('SIGINT', listener)
+    process.off('SIGINT', ignore)
+    onEnd()
+  })
+  // `write` reports it.
+  child.stdin.on('error', ignore)
+  return {
+    write: (text) =>
+      new Promise((resolve) => {
+        child.stdin.write(text, (error) => {
+          resolve(!error)
+        })
+      }),
+    end: () => {
+      child.stdin.end()
+      return ended
+    },
+  }
+}
+
+/** A pager like `more`. */
+export function simplePager(terminal: Pick<ShellTerminal, 'size' | 'draw' | 'readKey'>, signal: AbortSignal): Pager {
+  let room = terminal.size().rows - 1
+  let hasQuit = false
+  return {
+    async write(text) {
+      for (const line of screenLines(text, terminal.size().columns)) {
+        if (room <= 0 && !hasQuit) {
+          terminal.draw('-- More: Space for a page, Enter for a line, q to quit --')
+          const key = await terminal.readKey(signal)
+          terminal.draw(CLEAR_LINE)
+          hasQuit = key === undefined || key === 'q'
+          room = key === ' ' ? terminal.size().rows - 1 : 1
+        }
+        if (hasQuit) return false
+        terminal.draw(line.endsWith('\n') ? line : `${line}\n`)
+        room--
+      }
+      return true
+    },
+    end: () => Promise.resolve(),
+  }
+}

@@ -1,0 +1,61 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { CommandWorld, Output } from '../command'
+import { exitStatus } from '../command'
+import { DEFAULT_COORDINATORS } from '../connection'
+import type { ParsedOptions } from '../options'
+import { routeArguments } from './shell-defaults'
+import { ShellSession } from './shell-session'
+import type { ShellTerminal, ShellWorld } from './shell-world'
+
+/** So that `put` and `begin` work at once in a new cluster. */
+const FIRST_TABLE = 'demo'
+
+/** Runs `shell`, and closes the terminal. @param terminal undefined to read standard input without prompts @returns the exit status */
+export async function runShell(
+  options: ParsedOptions,
+  world: ShellWorld,
+  terminal: ShellTerminal | undefined,
+): Promise<number> {
+  const session = new ShellSession(world, options, terminal)
+  let status: number
+  let clusterStatus: number
+  try {
+    const stays = terminal === undefined || (await greet(session, terminal, options, world))
+    status = stays ? await session.readAndRun() : exitStatus.ok
+  } finally {
+    terminal?.close()
+    clusterStatus = await session.close()
+  }
+  return status === exitStatus.ok ? clusterStatus : status
+}
+
+/** @returns false if the user leaves @throws the errors of the connection, if the user has named a cluster */
+async function greet(session: ShellSession, terminal: ShellTerminal, options: ParsedOptions, world: CommandWorld) {
+  const { output, environment, signal } = world
+  try {
+    const coordinators = await session.connect()
+    output.note(`Connected to ${options.text('saved') ?? coordinators.join(',')}.`)
+  } catch (thrown) {
+    const isNamed = routeArguments(options).length > 0 || Boolean(environment['DINGO_SANDBOX_COORDINATORS'])
+    if (isNamed || !SandboxError.is(thrown, 'COORDINATOR_NOT_REACHED')) throw thrown
+    output.note(`No cluster is running at ${DEFAULT_COORDINATORS}.`)
+    const answer = await terminal.readLine('Start one? Its data is deleted when you leave. [Y/n] ', signal)
+    if (!signal.aborted && /^(?:exit|quit|\\q)$/i.test(answer?.trim() ?? 'exit')) return false
+    if (answer !== undefined && /^(?:y|yes|)$/i.test(answer.trim())) await startWithTable(session, output)
+    else output.note('To start one later, type "cluster". To use another, start the shell with --coordinators.')
+  }
+  output.note('Type "help" for help, or "exit" to leave. Press Tab to complete.')
+  return true
+}
+
+async function startWithTable(session: ShellSession, output: Output): Promise<void> {
+  if ((await session.execute(['cluster', '--ephemeral'])) !== exitStatus.ok) return
+  const notes: string[] = []
+  const quiet: Output = { write: () => Promise.resolve(), note: (line) => notes.push(line), progress: () => undefined }
+  if ((await session.execute(['table', 'create', FIRST_TABLE, '--namespace', 'x'], quiet)) !== exitStatus.ok) {
+    for (const line of notes) output.note(line)
+    return
+  }
+  await session.execute(['use', FIRST_TABLE])
+  output.note(`It has an empty table ${FIRST_TABLE}. Try "put ada Lovelace", and then "get ada".`)
+}

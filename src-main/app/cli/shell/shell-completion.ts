@@ -1,0 +1,67 @@
+import { typedWords } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import type { NameLookup } from '../completion/complete-words'
+import { completeWords } from '../completion/complete-words'
+import { lookUpNames } from '../completion/look-up-names'
+import type { ParsedOptions } from '../options'
+import { ourLine, ourWords, watchPrefix } from './other-tools'
+import type { ShellDefaults } from './shell-defaults'
+import { clusterChoices } from './shell-defaults'
+import { shellCommandNames } from './shell-help'
+import type { LineCompleter } from './shell-world'
+
+/** Completes the last word of a line, in the shell's cluster and table. */
+export async function completeLine(
+  line: string,
+  defaults: ShellDefaults,
+  world: CommandWorld,
+): ReturnType<LineCompleter> {
+  const { words, lastWordAt } = typedWords(line)
+  const raw = line.slice(lastWordAt)
+  const typed = raw === '' ? '' : (words.at(-1) ?? '')
+  const before = wordsBefore(line.slice(0, lastWordAt))
+  const table =
+    defaults.table === undefined || words.some((word) => /^--table(?:=|$)/.test(word))
+      ? []
+      : [`--table=${defaults.table}`]
+  const { candidates, paths } = await completeWords([...before, typed], lookUpIn(defaults.options, world), table)
+  const names = [
+    ...candidates.map(({ word }) => word),
+    ...(before.length === 0 ? shellCommandNames : []),
+    ...(paths === undefined ? [] : await fileNames(typed, world)),
+  ].filter((name) => name.startsWith(typed))
+  const quote = /^['"]/.exec(raw)?.[0] ?? ''
+  const end = names.length === 1 && !names[0]?.endsWith('/') ? `${quote} ` : ''
+  // Readline only appends, so the typed part keeps its quoting.
+  return [names.map((name) => raw + escaped(name.slice(typed.length), quote) + end), raw]
+}
+
+/** As the command outside of the shell that takes the same arguments. */
+function wordsBefore(start: string): readonly string[] {
+  const { words } = typedWords(ourLine(start.replace(watchPrefix, '')))
+  if (words.length === 0) return []
+  const ours = ourWords(words)
+  const takesTable = ours[0] === 'use' || (words.length === 1 && ours.join(' ') === 'table list')
+  return takesTable ? ['table', 'show', ...words.slice(1)] : ours
+}
+
+function escaped(text: string, quote: string): string {
+  if (quote === "'") return text.replaceAll("'", "'\\''")
+  return text.replace(quote === '"' ? /["\\]/g : /[\s'"\\|<>;#~]/g, '\\$&')
+}
+
+async function fileNames(typed: string, world: CommandWorld): Promise<readonly string[]> {
+  const folder = typed.slice(0, typed.lastIndexOf('/') + 1)
+  const names = (await world.listFolder(folder || '.')).map((name) => folder + name)
+  const fitting = names.filter((name) => name.startsWith(typed) && !/\p{C}/u.test(name))
+  const [only] = fitting
+  const isFolder = only !== undefined && fitting.length === 1 && (await world.listFolder(only)).length > 0
+  return isFolder ? [`${only}/`] : fitting
+}
+
+const lookUpIn =
+  (options: ParsedOptions, world: CommandWorld): NameLookup =>
+  async (question) => {
+    if (clusterChoices.some((choice) => question.options.flag(choice))) return []
+    return lookUpNames(world, options, question)
+  }

@@ -1,0 +1,55 @@
+import { pushAll } from '../../../base/collections'
+import type { Command } from '../command'
+import type { ParsedOptions } from '../options'
+import { clusterOptions, refused } from '../options'
+import { parseCommand } from '../run'
+
+/** Each of them names a cluster. */
+export const clusterChoices = ['coordinators', 'connection', 'saved']
+const routeOptions = [...clusterChoices, 'ssh', 'address']
+const takeKeys = /^(?:put|get|delete|scan|txn|trace \w+|lock resolve|region split)$/
+
+/** Not `cluster`, whose `--coordinators` is a number. */
+export const usesCluster = ({ options }: Command): boolean =>
+  options.some((option) => option.name === 'coordinators' && clusterOptions.includes(option))
+
+/** The options that say which cluster is meant and how to reach it, as arguments. */
+export const routeArguments = (options: ParsedOptions): readonly string[] =>
+  routeOptions.flatMap((name) => options.texts(name).flatMap((value) => [`--${name}`, value]))
+
+/** The settings that a shell gives to its commands. */
+export interface ShellDefaults {
+  readonly options: ParsedOptions
+  /** Of `use`. */
+  readonly table: string | undefined
+}
+
+/** Adds the shell's options that a command takes and does not have. @throws SandboxError INVALID_ARGUMENT */
+export async function withDefaults(args: readonly string[], defaults: ShellDefaults): Promise<readonly string[]> {
+  const { listed, command, options } = await parseCommand(args)
+  if (!usesCluster(command) || options.flag('help')) return args
+  const name = listed.path.join(' ')
+  const isElsewhere = clusterChoices.some((choice) => options.flag(choice))
+  const added: string[] = []
+  for (const option of clusterOptions) {
+    if (!defaults.options.flag(option.name) || options.flag(option.name)) continue
+    if (isElsewhere && routeOptions.includes(option.name)) continue
+    if (command.options.some((each) => each.name === option.name)) {
+      const values = defaults.options.texts(option.name)
+      pushAll(
+        added,
+        values.map((value) => `--${option.name}${option.placeholder === undefined ? '' : `=${value}`}`),
+      )
+    } else if (routeOptions.includes(option.name)) {
+      // Without the option, the command would go to the cluster at the default address.
+      throw refused(`With --${option.name}, the shell is read-only`, `For ${name}, start it with --coordinators`)
+    }
+  }
+  const needsTable = takeKeys.test(name) && !options.flag('table') && !options.flag('middle')
+  if (needsTable && defaults.table !== undefined) added.push(`--table=${defaults.table}`)
+  return [...listed.path, ...added, ...args.slice(listed.path.length)]
+}
+
+/** Whether the command has keys, but no table for them. */
+export const lacksTable = (path: readonly string[], options: ParsedOptions): boolean =>
+  takeKeys.test(path.join(' ')) && !options.flag('table')

@@ -1,0 +1,352 @@
+import { setMaxListeners } from 'node:events'
+import { untilAborted } from '../../../base/env/until-aborted'
+import { printableLine } from '../../../base/strings/visible-text'
+import { typedWords } from '../../../base/strings/shell-words'
+import type { CommandWorld, Output } from '../command'
+import { errorLine, exitStatus, exitStatusOf } from '../command'
+import { commands } from '../command-list'
+import { withClient } from '../connection'
+import { findTable, findVectorTable, shortName } from '../tables/find-table'
+import { commandOverview, helpOrVersion } from '../help'
+import { clusterOptions, nearestName, ParsedOptions, refused } from '../options'
+import { parseCommand, run } from '../run'
+import { ShellCommandOutput } from './command-output'
+import { withoutComment, withoutSecrets } from './history-file'
+import { KeptConnection } from './kept-connection'
+import { ourLine, ourWords } from './other-tools'
+import type { ShellCluster } from './own-cluster'
+import { startShellCluster } from './own-cluster'
+import { PagedOutput } from './paged-output'
+import { completeLine } from './shell-completion'
+import { lacksTable, routeArguments, usesCluster, withDefaults } from './shell-defaults'
+import { shellCommandNames, shellHelp } from './shell-help'
+import type { LineSource } from './shell-input'
+import { beginStatement, commandInput, transactionLines } from './shell-input'
+import type { ShellTerminal, ShellWorld } from './shell-world'
+
+type Words = readonly string[]
+
+const CLEAR_SCREEN = '\u001b[H\u001b[2J'
+const commandNames = [...new Set(commands.map(({ path }) => path[0] ?? ''))]
+/** After these, the connection may be broken, or calls may still be running. */
+const reconnectAfter: readonly number[] = [exitStatus.failed, exitStatus.outcomeUnknown, exitStatus.interrupted]
+/** They need the terminal or the process for themselves. */
+const onlyOutside = /^(?:shell|mcp|store|coordinator)$/
+
+/** Reads commands and runs them, with one connection. */
+export class ShellSession {
+  readonly #world: ShellWorld
+  /** Undefined if the commands come from a pipe. */
+  readonly #terminal: ShellTerminal | undefined
+  readonly #read: LineSource
+  readonly #connection: KeptConnection
+  #options: ParsedOptions
+  #table: string | undefined
+  #cluster: ShellCluster | undefined
+  /** An open pipe would keep the process alive. */
+  readonly #closeInput: () => Promise<unknown>
+  /** The current line, redacted for the history file. Undefined until it is known to be a command. */
+  #harmless: ((line: string) => string) | undefined
+
+  constructor(world: ShellWorld, options: ParsedOptions, terminal: ShellTerminal | undefined) {
+    this.#world = world
+    this.#options = options
+    this.#terminal = terminal
+    this.#connection = new KeptConnection(world)
+    let piped: AsyncIterator<string, unknown> | undefined
+    this.#read = async (prompt, signal) => {
+      if (terminal !== undefined) return terminal.readLine(prompt, signal)
+      const next = await (piped ??= world.readLines()[Symbol.asyncIterator]()).next()
+      return next.done === true ? undefined : next.value
+    }
+    this.#closeInput = async () => piped?.return?.()
+  }
+
+  /** @returns the addresses of the coordinators @throws the errors of {@link withClient} */
+  async connect(): Promise<readonly string[]> {
+    return this.#interruptible(async (signal) => {
+      const world = await this.#connected(this.#world.withSignal(signal), this.#options)
+      return withClient(world, this.#options, 'reads', async (_client, { connection }) => connection.coordinators)
+    })
+  }
+
+  /** Runs lines until the input ends, or a line of a pipe fails. @returns the exit status */
+  async readAndRun(): Promise<number> {
+    let status: number = exitStatus.ok
+    for (let line = await this.#nextLine(); line !== undefined; line = await this.#nextLine()) {
+      const words = this.#wordsOf(line)
+      if (typeof words !== 'number' && words[0] === 'exit') break
+      this.#harmless = undefined
+      const result = typeof words === 'number' ? words : await this.execute(words)
+      await this.#remember(line)
+      if (result === exitStatus.ok) continue
+      if (this.#terminal === undefined) status = result
+      // Later lines may depend on this one, as those of a transaction do. A missing value is an answer, though.
+      if (result === exitStatus.notFound && typeof words !== 'number' && words[0] === 'get') continue
+      if (this.#terminal === undefined) break
+      if (this.#terminal.discardInput()) this.#world.output.note('The lines after it were not run.')
+    }
+    return this.#world.signal.aborted ? exitStatus.interrupted : status
+  }
+
+  /** Runs one command, which Ctrl+C can end. Prints its errors. @returns its exit status */
+  async execute(words: Words, output = this.#world.output): Promise<number> {
+    const [interrupt, abandon] = [new AbortController(), new AbortController()]
+    setMaxListeners(0, interrupt.signal)
+    const abort = () => {
+      interrupt.abort()
+    }
+    this.#world.signal.addEventListener('abort', abort)
+    if (this.#terminal) this.#terminal.onInterrupt = () => (interrupt.signal.aborted ? abandon : interrupt).abort()
+    const abandoned = untilAborted(abandon.signal).then(() => exitStatus.interrupted)
+    const running = this.#dispatch(words, { ...this.#world.withSignal(interrupt.signal), output }, abort)
+    const status = await Promise.race([running.catch((thrown: unknown) => this.#report(thrown)), abandoned])
+    if (this.#terminal) this.#terminal.onInterrupt = undefined
+    this.#world.signal.removeEventListener('abort', abort)
+    if (interrupt.signal.aborted || reconnectAfter.includes(status)) await this.#connection.close()
+    return status
+  }
+
+  /** Disconnects, and stops the cluster that the shell has started. @returns the exit status of that cluster */
+  async close(): Promise<number> {
+    await this.#closeInput()
+    await this.#connection.close()
+    return (await this.#cluster?.stop()) ?? exitStatus.ok
+  }
+
+  async #remember(line: string): Promise<void> {
+    if (this.#harmless !== undefined && !line.startsWith(' ')) await this.#terminal?.remember(this.#harmless(line))
+  }
+
+  /** @param work its signal aborts at Ctrl+C, and with that of the shell */
+  async #interruptible<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const interrupt = new AbortController()
+    const abort = () => {
+      interrupt.abort()
+    }
+    this.#world.signal.addEventListener('abort', abort)
+    if (this.#world.signal.aborted) abort()
+    if (this.#terminal) this.#terminal.onInterrupt = abort
+    try {
+      return await work(interrupt.signal)
+    } finally {
+      if (this.#terminal) this.#terminal.onInterrupt = undefined
+      this.#world.signal.removeEventListener('abort', abort)
+    }
+  }
+
+  /** Joins lines until all quotes are closed. */
+  async #nextLine(): Promise<string | undefined> {
+    const { signal } = this.#world
+    const terminal = this.#terminal
+    const prompt = this.#table === undefined ? 'dingo> ' : `dingo:${printableLine(this.#table)}> `
+    const complete = async (start: string) =>
+      completeLine(
+        start,
+        { options: this.#options, table: this.#table },
+        await this.#connected(this.#world, this.#options),
+      )
+    let line = await (terminal === undefined ? this.#read(prompt, signal) : terminal.readLine(prompt, signal, complete))
+    if (line === undefined) return undefined
+    let last = typedWords(line)
+    while (last.isUnfinished) {
+      const [more, cancel] = await this.#interruptible(
+        async (each) => [await this.#read('quote> ', each), each] as const,
+      )
+      if (more === undefined) return cancel.aborted ? '' : line
+      line += `\n${more}`
+      // To split all lines again would take quadratic time for a long value.
+      last = typedWords(last.openQuote + more)
+    }
+    return line
+  }
+
+  /** @returns an exit status if there is nothing to run */
+  #wordsOf(line: string): Words | number {
+    try {
+      const { words, isUnfinished, operator } = typedWords(ourLine(line), { home: this.#world.environment['HOME'] })
+      if (isUnfinished) throw refused('A quotation mark is not closed', 'Close it, or put a backslash before it')
+      if (operator !== undefined) {
+        const advice = `If ${operator} is part of a word, quote the word. Otherwise, run the command outside this shell`
+        throw refused('The shell runs one command per line, without pipes or redirections', advice)
+      }
+      const command = words[0] === 'dingo-sandbox' ? words.slice(1) : words
+      return command.length === 0 ? exitStatus.ok : ourWords(command)
+    } catch (thrown) {
+      return this.#report(thrown)
+    }
+  }
+
+  #report(thrown: unknown): number {
+    this.#world.output.note(errorLine(thrown, this.#options.flag('json')))
+    return exitStatusOf(thrown)
+  }
+
+  async #dispatch(words: Words, world: CommandWorld, abort: () => void): Promise<number> {
+    const [name = '', ...rest] = words
+    if (shellCommandNames.includes(name) && name !== 'watch') this.#harmless = () => name
+    if (name === 'use') return this.#use(rest, world)
+    if (name === 'watch') return this.#watch(rest, world)
+    if (name === 'clear') {
+      this.#terminal?.draw(CLEAR_SCREEN)
+      return exitStatus.ok
+    }
+    if (name === 'begin') {
+      const begin = beginStatement(rest)
+      if (this.#table === undefined) throw refused('A transaction needs a table', 'Select one with: use TABLE')
+      return this.#runCommand(['txn'], world, undefined, begin)
+    }
+    const paged = this.#terminal && new PagedOutput(world.output, this.#terminal, abort)
+    const pagedWorld = { ...world, output: paged ?? world.output }
+    try {
+      if (name === 'help' && (rest[0] === undefined || shellCommandNames.includes(rest[0]))) {
+        const listed = commands.filter(({ path }) => !onlyOutside.test(path.join(' ')))
+        await pagedWorld.output.write(`${shellHelp}\n${rest.length > 0 ? '' : `\n${commandOverview(listed)}\n`}`)
+        return exitStatus.ok
+      }
+      if (name === 'help' || helpOrVersion(words) !== undefined) return await run(words, pagedWorld)
+      return await this.#runCommand(words, pagedWorld, paged)
+    } finally {
+      await paged?.end()
+    }
+  }
+
+  /** @param begin the first line of a transaction */
+  async #runCommand(words: Words, world: CommandWorld, paged?: PagedOutput, begin?: string): Promise<number> {
+    const [first = ''] = words
+    if (!commandNames.includes(first)) {
+      const nearest = nearestName(first, [...commandNames, ...shellCommandNames])
+      throw refused(
+        `Unknown command "${first}"`,
+        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}See help`,
+      )
+    }
+    const typed = await parseCommand(words)
+    const { path } = typed.listed
+    this.#harmless = () => begin ?? path.join(' ')
+    const status = await this.#runParsed(words, typed, world, paged, begin)
+    const isAnswer = status === exitStatus.notFound && first === 'get' && typed.options.words.length === 1
+    if (begin === undefined && (status === exitStatus.ok || isAnswer))
+      this.#harmless = (line) => withoutSecrets(path, typed.command, typed.options) ?? withoutComment(line, words)
+    return status
+  }
+
+  async #runParsed(
+    words: Words,
+    typed: Awaited<ReturnType<typeof parseCommand>>,
+    world: CommandWorld,
+    paged?: PagedOutput,
+    begin?: string,
+  ): Promise<number> {
+    const [first = ''] = words
+    const { path } = typed.listed
+    if (typed.options.flag('help')) return run(words, world)
+    if (onlyOutside.test(path.join(' ')))
+      throw refused(`${first} cannot run in the shell`, 'Run it in another terminal')
+    // Other commands report as they work.
+    if (!usesCluster(typed.command)) paged?.stopPaging()
+    if (first === 'cluster') return this.#startCluster(words, world)
+    const args = await withDefaults(words, { options: this.#options, table: this.#table })
+    const { options } = await parseCommand(args)
+    const output = new ShellCommandOutput(world)
+    const input = commandInput({ ...world, output }, this.#read, this.#terminal, () => paged?.stopPaging())
+    if (first === 'txn' && options.words.length === 0) {
+      paged?.stopPaging()
+      if (begin === undefined && this.#terminal)
+        output.note('Type begin, then get, put or delete, then commit. To leave, type exit.')
+      input.readLines = () => transactionLines(this.#read, world.signal, begin)
+    }
+    const connected = usesCluster(typed.command) ? await this.#connected(world, options) : world
+    const status = await run(args, { ...connected, ...input, output }).finally(() => output.end())
+    if (this.#terminal === undefined) return status
+    if (status === exitStatus.ok && output.isEmpty && first !== 'txn')
+      output.note(first === 'scan' ? noRows(options) : 'OK')
+    const isRefused = status === exitStatus.usage || status === exitStatus.notFound
+    if (isRefused && lacksTable(path, options))
+      output.note('No table is selected. List the tables with \\dt, and select one with: use TABLE')
+    return status
+  }
+
+  async #connected(world: CommandWorld, options: ParsedOptions): Promise<CommandWorld> {
+    return { ...world, ...(await this.#connection.lend(JSON.stringify(routeArguments(options)))) }
+  }
+
+  async #use([name, surplus]: Words, world: CommandWorld): Promise<number> {
+    if (surplus !== undefined) throw refused('use takes one table', 'Usage: use TABLE')
+    const connected = await this.#connected(world, this.#options)
+    const find = (wanted: string) =>
+      withClient(connected, this.#options, 'reads', async (_client, { tables }) => {
+        const search = [tables, wanted, undefined, world.signal] as const
+        return shortName((await findVectorTable(...search)) ?? (await findTable(...search)))
+      })
+    this.#table = name === undefined ? undefined : await find(name)
+    if (name !== undefined) this.#harmless = (line) => withoutComment(line, ['use', name])
+    return exitStatus.ok
+  }
+
+  async #watch(args: Words, world: CommandWorld): Promise<number> {
+    const [option = '', given = '2'] = /^-n ?(\S*)/.exec(args.slice(0, 2).join(' ')) ?? []
+    const words = args.slice(option === '' ? 0 : option.split(' ').length)
+    const seconds = Number(given)
+    if (!(seconds >= 0.1 && seconds <= 86_400)) throw refused(`-n is 0.1 to 86400 seconds, not "${given}"`, 'See help')
+    if (words.length === 0) throw refused('The command is missing', 'Usage: watch [-n SECONDS] COMMAND')
+    const repeated = ourWords(words)
+    const [name = ''] = repeated
+    if (shellCommandNames.includes(name)) throw refused(`${name} cannot be repeated`, 'See help')
+    while (!world.signal.aborted) {
+      // The old answer stays until the new one begins, so that the screen does not flicker.
+      let heading: string | undefined =
+        `Every ${given} s: ${words.join(' ')}    ${new Date().toLocaleTimeString()}    Ctrl+C ends it`
+      const output = (): Output => {
+        if (heading !== undefined) this.#terminal?.draw(`${CLEAR_SCREEN}${printableLine(heading)}\n\n`)
+        heading = undefined
+        return world.output
+      }
+      const status = await this.#runCommand(repeated, {
+        ...world,
+        output: {
+          write: (data) => output().write(data),
+          note: (line) => output().note(line),
+          progress: () => undefined,
+        },
+      })
+      if (status === exitStatus.usage) return status
+      if (reconnectAfter.includes(status)) await this.#connection.close()
+      await pause(world, seconds * 1_000)
+    }
+    return exitStatus.ok
+  }
+
+  async #startCluster(words: Words, world: CommandWorld): Promise<number> {
+    if (this.#cluster !== undefined) throw refused('This shell already runs a cluster', 'It stops when you leave')
+    const started = await startShellCluster(words, { ...this.#world, ...world })
+    if (typeof started === 'number') return started
+    this.#cluster = started
+    this.#table = undefined
+    const json = this.#options.flag('json') ? ['--json'] : []
+    this.#options = ParsedOptions.parse(['--coordinators', started.coordinators, ...json], clusterOptions, false)
+    world.output.note(
+      `Started a cluster at ${started.coordinators}.\nCommands now go to it. It stops when you leave the shell.`,
+    )
+    return exitStatus.ok
+  }
+}
+
+/** Users of SQL take the word after `scan` for a table. */
+const noRows = ({ words: [start] }: ParsedOptions): string =>
+  start === undefined
+    ? '(no rows)'
+    : `(no rows) "${start}" is the first key to read. For a table, write: scan --table NAME`
+
+function pause({ clock, signal }: CommandWorld, delayMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    const end = () => {
+      timer.cancel()
+      signal.removeEventListener('abort', end)
+      resolve()
+    }
+    const timer = clock.setTimer(delayMs, end)
+    signal.addEventListener('abort', end)
+    if (signal.aborted) end()
+  })
+}

@@ -1,0 +1,210 @@
+import { createInterface } from 'node:readline'
+import { PassThrough } from 'node:stream'
+import { setImmediate } from 'node:timers/promises'
+import { WriteStream } from 'node:tty'
+import type { TerminalKey } from '../rows/key-splitter'
+import { KeySplitter } from '../rows/key-splitter'
+import { addToHistory, MOST_HISTORY_LINES, readHistory } from './history-file'
+import { pagerCommand, programPager, simplePager } from './pagers'
+import type { LineCompleter, Pager, ShellTerminal } from './shell-world'
+
+const CTRL_C = '\u0003'
+const ESCAPE = '\u001b'
+const STANDARD_OUTPUT = 1
+const controlCharacter = /\p{Cc}/u
+
+/** Takes over the terminal of this process. Undefined unless both standard input and output are a terminal. */
+export async function openProcessTerminal(
+  historyPath: string,
+  signal: AbortSignal,
+): Promise<ShellTerminal | undefined> {
+  if (!process.stdin.isTTY || !process.stdout.isTTY) return undefined
+  return new ProcessTerminal(historyPath, await readHistory(historyPath), signal)
+}
+
+/** Stays in raw mode while commands run. As a signal, Ctrl+C would also end `npx` and `ssh`. */
+class ProcessTerminal implements ShellTerminal {
+  onInterrupt: (() => void) | undefined
+  readonly #historyPath: string
+  readonly #signal: AbortSignal
+  /** `process.stdout` would escape the sequences that move the cursor. */
+  readonly #screen = new WriteStream(STANDARD_OUTPUT)
+  #history: string[]
+  /** Input that has not been read yet: keys, and the runs of text between them. */
+  #typed: Array<TerminalKey | string> = []
+  /** Input that came together with the last line. It is for the next prompt: a pager would take its letters for keys. */
+  #pasted: Array<TerminalKey | string> = []
+  #hasEnded = false
+  #wake = (): void => undefined
+
+  constructor(historyPath: string, history: string[], signal: AbortSignal) {
+    this.#historyPath = historyPath
+    this.#history = history
+    this.#signal = signal
+    const end = () => {
+      this.#hasEnded = true
+      this.#wake()
+    }
+    this.#screen.on('error', end)
+    const resize = () => {
+      Object.assign(this.#screen, this.size()).emit('resize')
+    }
+    process.stdout.on('resize', resize)
+    resize()
+    const splitter = new KeySplitter()
+    process.stdin.on('end', end).on('error', end)
+    process.stdin.on('data', (bytes: Buffer) => {
+      const keys = splitter.split(bytes)
+      for (const key of keys) this.#receive(key, key === keys.at(-1))
+      this.#wake()
+    })
+    this.#listen(true)
+  }
+
+  async readLine(prompt: string, signal: AbortSignal, completer?: LineCompleter): Promise<string | undefined> {
+    this.#typed = this.#pasted.splice(0).concat(this.#typed)
+    let completing: Promise<void> | undefined
+    const editor = createInterface({
+      input: new PassThrough(),
+      output: this.#screen,
+      terminal: true,
+      prompt,
+      history: this.#history,
+      historySize: MOST_HISTORY_LINES,
+      completer: (line: string, done: (error: null, result: [string[], string]) => void) => {
+        const answer = (result: [string[], string] = [[], line]) => {
+          if (!ended.signal.aborted) done(null, result)
+        }
+        completing = Promise.resolve(completer?.(line)).then(answer, () => {
+          answer()
+        })
+      },
+    })
+    const ended = new AbortController()
+    const end = () => {
+      ended.abort()
+    }
+    let line: string | undefined
+    editor.once('close', end).once('line', (text) => {
+      line = text
+      end()
+    })
+    editor.on('history', (history) => (this.#history = history))
+    editor.on('SIGINT', () => {
+      const hint = editor.line === '' ? ' (to leave, type exit or press Ctrl+D)' : ''
+      editor.write(null, { ctrl: true, name: 'e' })
+      this.draw(`^C${hint}\n`)
+      line = CTRL_C
+      end()
+    })
+    editor.on('SIGTSTP', () => {
+      if (process.platform === 'win32') return
+      this.#listen(false)
+      // The whole process group, as the terminal would do it. The call returns after `fg`.
+      process.kill(0, 'SIGTSTP')
+      this.#listen(true)
+      editor.prompt(true)
+    })
+    signal.addEventListener('abort', end, { signal: ended.signal })
+    if (signal.aborted) end()
+    else editor.prompt()
+    while (await this.#hasInput(ended.signal)) {
+      // Not through `input`: Node 20 appends characters that arrive together to the line, regardless of the cursor position.
+      const next = this.#typed.shift() ?? ''
+      if (typeof next === 'string') editor.write(next)
+      else editor.write(next.sequence.startsWith(ESCAPE) ? '' : next.sequence, next)
+      // Only the editor knows whether the line has ended: it ignores Alt+Enter, for example.
+      await setImmediate()
+      await completing
+    }
+    end()
+    editor.close()
+    this.#pasted = this.#typed.splice(0)
+    if (line === undefined && !signal.aborted) this.draw('\n')
+    return line === CTRL_C ? this.readLine(prompt, signal, completer) : line
+  }
+
+  async readKey(signal: AbortSignal): Promise<string | undefined> {
+    if (!(await this.#hasInput(signal))) return undefined
+    const next = this.#typed.shift() ?? ''
+    if (typeof next !== 'string') return next.sequence
+    const [key = ''] = next
+    if (next !== key) this.#typed.unshift(next.slice(key.length))
+    return key
+  }
+
+  discardInput(): boolean {
+    const discarded = [...this.#pasted.splice(0), ...this.#typed.splice(0)]
+    return discarded.some((part) => typeof part === 'string' && part.trim() !== '')
+  }
+
+  remember(line: string): Promise<void> {
+    return addToHistory(this.#historyPath, line)
+  }
+
+  size() {
+    // A terminal that does not know its size reports 0.
+    return { rows: process.stdout.rows || 24, columns: process.stdout.columns || 80 }
+  }
+
+  draw(text: string): void {
+    this.#screen.write(text)
+  }
+
+  openPager(): Pager {
+    const command = pagerCommand(process.env)
+    if (command === undefined) {
+      const interrupted = new AbortController()
+      const { onInterrupt } = this
+      this.onInterrupt = () => {
+        interrupted.abort()
+        onInterrupt?.()
+      }
+      this.#signal.addEventListener('abort', () => interrupted.abort(), { signal: interrupted.signal })
+      return simplePager(this, interrupted.signal)
+    }
+    this.#listen(false)
+    return programPager(command, () => {
+      this.#listen(true)
+    })
+  }
+
+  close(): void {
+    this.#listen(false)
+  }
+
+  /** @param isLast whether no other key came together with it. Otherwise a tab is pasted text, and completes nothing */
+  #receive(key: TerminalKey, isLast: boolean): void {
+    const { sequence } = key
+    if (this.onInterrupt !== undefined && sequence.includes(CTRL_C)) {
+      this.discardInput()
+      this.draw('^C\n')
+      this.onInterrupt()
+      return
+    }
+    const isText = sequence === '\t' ? !isLast : !controlCharacter.test(sequence)
+    const before = this.#typed.at(-1)
+    if (!isText) this.#typed.push(key)
+    else if (typeof before === 'string') this.#typed[this.#typed.length - 1] = before + sequence
+    else this.#typed.push(sequence)
+  }
+
+  #listen(listens: boolean): void {
+    if (this.#hasEnded) return
+    process.stdin.setRawMode(listens)
+    if (listens) process.stdin.resume()
+    else process.stdin.pause()
+  }
+
+  /** Waits for input. False at the end of input, or if the signal aborts. */
+  async #hasInput(signal: AbortSignal): Promise<boolean> {
+    while (this.#typed.length === 0 && !this.#hasEnded && !signal.aborted) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve
+        signal.addEventListener('abort', this.#wake)
+      })
+      signal.removeEventListener('abort', this.#wake)
+    }
+    return this.#typed.length > 0 && !signal.aborted
+  }
+}

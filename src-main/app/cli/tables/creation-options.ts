@@ -1,0 +1,69 @@
+import { counted } from '../../../base/strings/counted'
+import type { StorageEngineName } from '../../../database/model/rows/table-description'
+import { storageEngineNames } from '../../../database/model/rows/table-description'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { CommandWorld } from '../command'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+
+const USUAL_REPLICAS = 3
+
+export const replicasOption: Option = {
+  name: 'replicas',
+  placeholder: 'N',
+  help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with --engine rocks or memory)',
+}
+
+export const engineOption: Option = {
+  name: 'engine',
+  placeholder: 'raft|rocks|memory',
+  help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts',
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function readName(word: string): string {
+  if (word === '') throw refused('NAME is empty')
+  return word
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function readReplicas(options: ParsedOptions): number | undefined {
+  const replicas = options.wholeNumber('replicas', 1, 9)
+  const engine = readEngineOption(options) ?? 'raft'
+  if (replicas !== undefined && replicas !== 1 && engine !== 'raft') {
+    throw refused(
+      `--engine ${engine} has a single replica, not ${String(replicas)}`,
+      'Omit --replicas, or use --engine raft',
+    )
+  }
+  return replicas
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function readEngineOption(options: ParsedOptions): StorageEngineName | undefined {
+  // DingoDB's protocol calls it STORE_ENG_MONO_STORE.
+  if (options.text('engine') === 'mono') return 'rocks'
+  return options.choice('engine', storageEngineNames)
+}
+
+/** The given number, or the default, with a note if it is lower because there are few stores. */
+export async function chooseReplicas(
+  client: ClusterClient,
+  given: { readonly replicas: number | undefined; readonly engine: StorageEngineName | undefined },
+  { output, signal }: CommandWorld,
+): Promise<number> {
+  if (given.replicas !== undefined) return given.replicas
+  const engine = given.engine ?? 'raft'
+  const onWait = () => {
+    output.progress('Waiting for stores that may still be starting')
+  }
+  const replicas = await client.regions.replicasToCreate(engine, { signal, onWait })
+  output.progress(undefined)
+  if (engine === 'raft' && replicas < USUAL_REPLICAS) {
+    const replicaCount = counted(replicas, 'replica')
+    output.note(
+      `The cluster has ${counted(replicas, 'store')}, so each region gets ${replicaCount} instead of ${String(USUAL_REPLICAS)}.`,
+    )
+  }
+  return replicas
+}

@@ -1,0 +1,51 @@
+import { english } from '../../../words/text'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import type { DeletionOptions } from '../../../database/client/regions/region-deletions'
+import { DELETION_TIMEOUT_MS, deletionCountText } from '../../../database/client/regions/region-deletions'
+import type { CommandWorld } from '../command'
+import { printResult } from '../command'
+import type { Option, ParsedOptions } from '../options'
+import { givenTimeoutMs } from '../options'
+
+export const noDeletionWaitOption: Option = { name: 'no-wait', help: 'do not wait until the stores have deleted it' }
+
+/** The part of the help that `table drop` and `region drop` share. */
+export const deletionDetails = `The command waits until more than half of the stores of each region have deleted it. If the time runs out, the
+exit status is 4, and the cluster continues. DingoDB does not wait for its stores, so there the command returns at once.`
+
+/**
+ * Runs a drop and prints its result, which says whether the stores have confirmed it.
+ *
+ * @param dropped names what is dropped, such as `table people`, and has the fields for `--json`
+ * @param drop waits for the stores if its argument says so
+ * @returns the exit status
+ */
+export async function dropAndReport(
+  client: ClusterClient,
+  options: ParsedOptions,
+  world: CommandWorld,
+  dropped: { readonly name: string; readonly json: object },
+  drop: (waiting: DeletionOptions & { readonly wait: boolean }) => Promise<void>,
+): Promise<number> {
+  const { signal, output } = world
+  const isOwn = isSandboxVersion(await client.inspection.versionTag({ signal }))
+  const wait = isOwn && !options.flag('no-wait')
+  await drop({
+    wait,
+    signal,
+    timeoutMs: givenTimeoutMs(options) ?? DELETION_TIMEOUT_MS,
+    onProgress: ({ left, count }) => {
+      const regions = left.length > 1 ? `${String(left.length)} regions are left. In the slowest, ` : ''
+      output.progress(count && regions + english(deletionCountText(count)))
+    },
+  })
+  const line = isOwn && !wait ? `Started deleting ${dropped.name}.` : `Dropped ${dropped.name}.`
+  const status = await printResult(world, options, { ...dropped.json, dropped: true, confirmed: wait }, () => line)
+  if (!isOwn && !options.flag('json')) {
+    output.note(
+      'DingoDB deletes the data later, and does not wait for its stores. To list those that have not finished, run: dingo-sandbox jobs',
+    )
+  }
+  return status
+}

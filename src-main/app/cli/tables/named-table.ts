@@ -1,0 +1,43 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
+import { catalogueOf } from '../../../tools/inspection/tables/catalogue'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { DEFAULT_SCHEMA } from '../../../database/model/rows/table-description'
+import type { ParsedOptions } from '../options'
+
+/**
+ * Asks for the table of `--table` by its name, which saves listing all schemas and tables.
+ *
+ * @returns a catalogue with only this table. Undefined if the whole catalogue is needed: for other schemas, tables of the
+ *   SQL layer, and names that are not exact
+ * @throws the errors of the client, except DINGODB_ERROR
+ */
+export async function readNamedTable(
+  client: ClusterClient,
+  options: ParsedOptions,
+  signal: AbortSignal,
+): Promise<Catalogue | undefined> {
+  const name = nameInDefaultSchema(options)
+  if (name === undefined) return undefined
+  const table = await client.tables.findInDefaultSchema(name, { signal }).catch((thrown: unknown) => {
+    // The list of all tables may still have it, or a similar one.
+    if (SandboxError.is(thrown, 'DINGODB_ERROR')) return undefined
+    throw thrown
+  })
+  if (table?.name !== name) return undefined
+  const catalogue = catalogueOf([{ schemas: [], tables: [{ ...table, source: 'coordinator', indexes: [] }] }], 'UTC', {
+    unreadableEntries: 0,
+    sqlError: undefined,
+  })
+  // Their time zone is that of the SQL layer, if it has tables.
+  const hasTimestamps = catalogue.tables[0]?.rows?.types.some((type) => type?.kind === 'timestamp') ?? false
+  return hasTimestamps ? undefined : catalogue
+}
+
+function nameInDefaultSchema(options: ParsedOptions): string | undefined {
+  const given = options.text('table') ?? ''
+  const schema = options.text('schema')
+  const fullName = schema === undefined && given.includes('.') ? given : `${schema ?? DEFAULT_SCHEMA}.${given}`
+  const [schemaName, name, ...more] = fullName.split('.')
+  return schemaName === DEFAULT_SCHEMA && name !== '' && more.length === 0 ? name : undefined
+}

@@ -1,0 +1,152 @@
+import type { TableDescription } from '../../../database/model/rows/table-description'
+import { DEFAULT_SCHEMA } from '../../../database/model/rows/table-description'
+import { partitionBoundary } from '../../../database/model/rows/table-rows'
+import type { ClusterClient, DefinedTable, VectorTableDescription } from '../../../database/client/cluster-client'
+import type { CreateTableOptions } from '../../../database/client/table-client'
+import { bytesOf, hexOption } from '../rows/byte-arguments'
+import type { CommandWorld, Output } from '../command'
+import {
+  chooseReplicas,
+  engineOption,
+  readEngineOption,
+  readName,
+  readReplicas,
+  replicasOption,
+} from './creation-options'
+import { shortName } from './find-table'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+import { readVectorTable, vectorOptions } from './vector-tables'
+
+export const schemaOption: Option = {
+  name: 'schema',
+  placeholder: 'NAME',
+  help: 'the schema of the table (default: DINGO)',
+}
+
+/** The options that describe a new table. */
+export const newTableOptions: readonly Option[] = [
+  schemaOption,
+  {
+    name: 'column',
+    placeholder: 'NAME:TYPE',
+    repeatable: true,
+    help: 'a column, for instance id:BIGINT; the first one is the key unless you set --key',
+  },
+  { name: 'key', placeholder: 'NAME,...', help: 'the columns of the key' },
+  { name: 'partitions', placeholder: 'N', help: 'number of partitions; the hash of a key selects one (default: 1)' },
+  {
+    name: 'split-at',
+    placeholder: 'KEY',
+    repeatable: true,
+    help: 'start a partition at this key, or at this value of the first key column; replaces --partitions',
+  },
+  hexOption,
+  replicasOption,
+  engineOption,
+  { name: 'namespace', placeholder: 'r|w|x', help: 'the first byte of the keys (default: r); x is for transactions' },
+  ...vectorOptions,
+]
+
+/** Creates a table with a client that is not the command's own. */
+type CreateWith = (client: ClusterClient, options: CreateTableOptions) => Promise<unknown>
+
+/**
+ * Reads {@link newTableOptions} for `trace create`.
+ *
+ * @returns a function that checks the table against the cluster, as `table create` does
+ */
+export function readNewTable(
+  name: string,
+  options: ParsedOptions,
+  world: CommandWorld,
+): (client: ClusterClient) => Promise<CreateWith> {
+  const vectors = readVectorTable(name, readColumnOptions(options), options)
+  if (vectors !== undefined) {
+    return async (client) => {
+      const checked = await checkedVectorTable(client, vectors, world)
+      return (creator, how) => creator.vectors.create(checked, how)
+    }
+  }
+  const description = readTableOptions(name, options, world.output)
+  return async (client) => {
+    const checked = await checkedTable(client, description, world)
+    return (creator, how) => creator.tables.create(checked, how)
+  }
+}
+
+/** Adds the number of replicas, and refuses a name that a vector table has. */
+export async function checkedTable(
+  client: ClusterClient,
+  description: ReturnType<typeof readTableOptions>,
+  world: CommandWorld,
+) {
+  const replicas = await chooseReplicas(client, description, world)
+  const schema = description.schema ?? DEFAULT_SCHEMA
+  expectFreeName(await client.vectors.list({ schema, signal: world.signal }), description.name)
+  return { ...description, replicas }
+}
+
+/** Adds the number of replicas, and refuses a name that another kind of table has. */
+export async function checkedVectorTable(
+  client: ClusterClient,
+  description: VectorTableDescription,
+  world: CommandWorld,
+) {
+  const replicas = await chooseReplicas(client, { replicas: description.replicas, engine: 'raft' }, world)
+  const schema = description.schema ?? DEFAULT_SCHEMA
+  expectFreeName(await client.tables.list({ schema, signal: world.signal }), description.name)
+  return { ...description, replicas }
+}
+
+/** The coordinators allow a table and a vector table with the same name, but commands could not name the second. */
+function expectFreeName(ofOtherKind: ReadonlyArray<Pick<DefinedTable, 'schema' | 'name'>>, name: string): void {
+  const taken = ofOtherKind.find((table) => table.name === name)
+  if (taken !== undefined) throw refused(`There is already a table ${shortName(taken)}`, 'Choose another name')
+}
+
+/** Reads the options for a table without vectors. @throws SandboxError INVALID_ARGUMENT */
+export function readTableOptions(name: string, options: ParsedOptions, output: Output) {
+  const splitAt = options.texts('split-at')
+  const count = options.wholeNumber('partitions', 1, 1_024)
+  if (splitAt.length > 0 && count !== undefined) throw refused('--split-at cannot be combined with --partitions')
+  if (splitAt.length === 0 && options.flag('hex')) throw refused('--hex needs --split-at')
+  const columns = readColumnOptions(options)
+  const keyColumns = options.text('key')?.split(',')
+  expectNoneTwice('--key', keyColumns ?? [])
+  const table = {
+    name: readName(name),
+    schema: options.text('schema'),
+    ...(columns.length > 0 ? { columns } : {}),
+    keyColumns,
+    partitions: count,
+    replicas: readReplicas(options),
+    engine: readEngineOption(options),
+    namespace: options.choice('namespace', ['r', 'w', 'x'] as const),
+  } satisfies TableDescription
+  if (splitAt.length === 0) return table
+  const isEncoded = columns.length === 0 || options.flag('hex')
+  const boundaries = splitAt.map((key) =>
+    isEncoded ? bytesOf('--split-at', key, options, output) : partitionBoundary(table, key),
+  )
+  return { ...table, partitions: { boundaries } }
+}
+
+/** Reads `--column`. @throws SandboxError INVALID_ARGUMENT */
+export function readColumnOptions(options: ParsedOptions) {
+  const columns = options.texts('column').map((text) => {
+    const [, column = '', sqlType = ''] = /^([^:]+):(.+)$/.exec(text) ?? []
+    if (column === '') throw refused(`--column "${text}" has no type`, 'Give NAME:TYPE, such as id:BIGINT')
+    return { name: column, sqlType }
+  })
+  expectNoneTwice(
+    '--column',
+    columns.map((column) => column.name),
+  )
+  return columns
+}
+
+function expectNoneTwice(option: string, names: readonly string[]): void {
+  const twice = names.find((name, index) => names.indexOf(name) !== index)
+  if (twice !== undefined) throw refused(`${option} names the column "${twice}" twice`)
+}

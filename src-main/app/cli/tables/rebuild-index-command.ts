@@ -1,0 +1,124 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { NodeInspection } from '../../../database/client/inspection-client'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import { askIndexes } from '../../../tools/inspection/vectors/ask-indexes'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import { examineIndex, leaderNodeOf } from '../../../tools/inspection/vectors/count-vectors'
+import type { RegionFacts } from '../../../tools/inspection/regions/region-facts'
+import { factsOfMaps } from '../../../tools/inspection/regions/region-facts'
+import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { counted } from '../../../base/strings/counted'
+import type { IndexSummary } from '../../../database/model/index-summary'
+import { indexSummaryText, invalidVectorsText } from '../../../database/model/index-summary'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { printableLine } from '../../../base/strings/visible-text'
+import { english, text } from '../../../words/text'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withClient } from '../connection'
+import { givenTimeoutMs, refused, writingOptions } from '../options'
+import { parseRegionId, regionNotFound } from '../regions/region-commands'
+
+const POLL_MS = 500
+/** A large index takes minutes. */
+const BUILD_TIMEOUT_MS = 600_000
+
+/** The command `region rebuild-index`. */
+export const rebuildIndexCommand: Command = {
+  details: `The leader builds a new index while the old one keeps answering searches, so it needs memory for both.
+The command waits up to ten minutes, then counts the vectors. The exit status is 5 if the build fails, or the new index lacks vectors.`,
+  options: [{ name: 'no-wait', help: 'do not wait for the build; "region show" shows the index' }, ...writingOptions],
+  async run(options, world) {
+    const [word = ''] = options.expectWords('REGION')
+    const regionId = parseRegionId(word)
+    return withClient(world, options, 'writes', async (client, { reader }) => {
+      const { signal } = world
+      const { facts, maps } = await readRegion(reader, regionId)
+      const name = `region ${String(regionId)}`
+      if (facts.entry.vectorIndex === undefined) {
+        throw refused(`Region ${String(regionId)} has no vector index`, 'See the INDEX column of "region list"')
+      }
+      const node = leaderNodeOf(client, facts, maps)
+      if (node === undefined) throw refused(`No store leads ${name}, and only a leader has an index`, 'Run "doctor"')
+      const ended = await watchBuilds(client, node, facts, signal)
+      await node.rebuildIndex(regionId, { signal })
+      const json = { regionId, storeId: facts.leaderStoreId }
+      if (options.flag('no-wait')) {
+        return printResult(world, options, { ...json, done: false }, () => `Rebuilding the index of ${name}.`)
+      }
+      const failure = await awaitBuild(world, reader, facts, ended, givenTimeoutMs(options) ?? BUILD_TIMEOUT_MS)
+      const examined = failure ? undefined : await examineIndex(client, { ...facts, index: READY }, maps, signal)
+      if (examined?.isUncounted === true) world.output.note(english(text('indexState.uncounted', { count: 1 })))
+      const index = examined?.index ?? failure ?? READY
+      const done = index.state === 'ready' || index.state === 'rebuilding'
+      await printResult(world, options, { ...json, done, index }, () => resultText(name, index, done))
+      return done ? exitStatus.ok : exitStatus.findings
+    })
+  },
+}
+
+/** Replaces the last report, which can still have the failure of an earlier build. */
+const READY: IndexSummary = { state: 'ready' }
+
+const hasFailed = (index: IndexSummary | undefined): boolean => index?.state.endsWith('failed') === true
+
+async function readRegion(reader: ClusterReader, regionId: number) {
+  const { facts, maps } = await factsOfMaps(await reader.maps(), reader.clock)
+  const found = facts.find(({ entry }) => entry.id === regionId)
+  if (found === undefined) throw regionNotFound(regionId)
+  return { facts: found, maps }
+}
+
+/** Call it before the build starts. The returned function gives the index once the build has ended, and undefined until then. */
+async function watchBuilds(client: ClusterClient, node: NodeInspection, { entry }: RegionFacts, signal: AbortSignal) {
+  // DingoDB does not report a running build, but gives each new index a higher version.
+  const version = async () => {
+    const { vectorIndexMetrics } = await node.debug(DebugType.INDEX_VECTOR_INDEX_METRICS, [entry.id], { signal })
+    return vectorIndexMetrics?.entries[0]?.version ?? -1n
+  }
+  const before = isSandboxVersion(await client.inspection.versionTag({ signal })) ? undefined : await version()
+  return async (): Promise<IndexSummary | undefined> => {
+    if (before !== undefined) return (await version()) > before ? READY : undefined
+    const index = (await askIndexes(node, [entry], { signal })).get(entry.id)
+    return index?.state === 'ready' || hasFailed(index) ? index : undefined
+  }
+}
+
+/** @returns the index if the build has failed. @throws SandboxError CLIENT_TIMED_OUT, CLIENT_OUTCOME_UNKNOWN */
+async function awaitBuild(
+  { output, signal }: CommandWorld,
+  reader: ClusterReader,
+  before: RegionFacts,
+  ended: () => Promise<IndexSummary | undefined>,
+  timeoutMs: number,
+): Promise<IndexSummary | undefined> {
+  const { clock } = reader
+  const regionId = String(before.entry.id)
+  const store = reader.nodeNames.phrase(before.leaderStoreId ?? 0)
+  const untilMs = clock.monotonicMs() + timeoutMs
+  while (clock.monotonicMs() < untilMs) {
+    const index = await ended()
+    if (index !== undefined) return hasFailed(index) ? index : undefined
+    const { facts } = await readRegion(reader, before.entry.id)
+    if (facts.leaderStoreId !== before.leaderStoreId) {
+      const message = `During the build, ${store} stopped leading region ${regionId}. Check the index with "region show ${regionId}".`
+      throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', message)
+    }
+    // DingoDB mentions a failure only in its report, and keeps that of an earlier build there.
+    if (hasFailed(facts.index) && !hasFailed(before.index)) return facts.index
+    output.progress(`Waiting for ${store} to build the index`)
+    await clock.sleep(POLL_MS, signal)
+  }
+  const waited = counted(Math.ceil(timeoutMs / 1_000), 'second')
+  const message = `After ${waited}, ${store} has no new index for region ${regionId}. It may still be building: see its log, and "region show ${regionId}".`
+  throw new SandboxError('CLIENT_TIMED_OUT', message)
+}
+
+function resultText(name: string, index: IndexSummary, isDone: boolean): string {
+  const state = english(indexSummaryText(index))
+  if (isDone) return `Rebuilt the index of ${name}: ${state}.`
+  const reason =
+    index.failure === undefined ? 'Look for the reason in the log of its leader.' : printableLine(index.failure)
+  const cause = index.invalidIds === undefined ? reason : english(invalidVectorsText(index.invalidIds))
+  return `The index of ${name} is not repaired. Index: ${state}.\n${cause}`
+}

@@ -1,0 +1,296 @@
+import { counted } from '../../../base/strings/counted'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { breaksSqlLayer } from '../../../database/model/rows/row-columns'
+import { describedRows } from '../../../database/model/rows/table-rows'
+import { printableLine } from '../../../base/strings/visible-text'
+import type { RangeDistribution } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { PartitionStrategy } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { keyRangeOf } from '../../../database/rpc/messages/region'
+import type { DefinedTable, RegionProgress, VectorTableDescription } from '../../../database/client/cluster-client'
+import { storageEngineName } from '../../../database/client/cluster-client'
+import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
+import type { Command, CommandWorld } from '../command'
+import { printResult } from '../command'
+import { withClient } from '../connection'
+import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion-wait'
+import { findTable, findTableToDrop, findVectorTable, fullName, shortName } from './find-table'
+import {
+  checkedTable,
+  checkedVectorTable,
+  newTableOptions,
+  readColumnOptions,
+  readTableOptions,
+  schemaOption,
+} from './new-table'
+import type { ParsedOptions } from '../options'
+import { givenTimeoutMs, clusterOptions, writingOptions } from '../options'
+import { withLivingTableLeaders, rangeJson, rangeTexts, textTable } from '../output/shapes'
+import { distributionCells, distributionJson, readTableRanges, storeNameAt } from './table-regions'
+import { textOrderNote } from './table-rows'
+import { indexSummary, readVectorTable, vectorTableJson, vectorTableText } from './vector-tables'
+
+const nameDetails = 'NAME can also be SCHEMA.NAME. For a table of another tenant, it is TENANT/SCHEMA.NAME.'
+
+const createCommand: Command = {
+  details: `Without --column a table has the columns key and value. If you interrupt the wait, the cluster still
+creates the table.
+
+Types: VARCHAR, CHAR, VARBINARY and BINARY, also with a length as in VARCHAR(40); BIGINT, INTEGER, BOOLEAN,
+DOUBLE, FLOAT, DECIMAL(10,2), DATE, TIME and TIMESTAMP; lists such as "INTEGER ARRAY".
+
+With --vector, each row has an id, a vector and any scalar values. --column then fixes the type of one of them: VARCHAR,
+BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
+  options: [
+    ...newTableOptions,
+    { name: 'no-wait', help: 'do not wait for the regions of the table' },
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    const vectors = readVectorTable(name, readColumnOptions(options), options)
+    if (vectors !== undefined) return createVectorTable(vectors, options, world)
+    const description = readTableOptions(name, options, world.output)
+    return withClient(world, options, 'writes', async (client) => {
+      const table = await client.tables.create(
+        await checkedTable(client, description, world),
+        waitingForTable(options, world),
+      )
+      const regions = await client.tables.regions(table, { signal: world.signal })
+      const status = await printResult(
+        world,
+        options,
+        tableJson(table, regions),
+        () =>
+          `Created table ${printableLine(fullName(table))} (${String(table.tableId)}) with ${counted(regions.length, 'region')}.`,
+      )
+      if (!options.flag('json') && table.name !== table.name.toUpperCase()) {
+        world.output.note(
+          "DingoDB's Java client finds only tables whose names are in capitals, so it will not find this one.",
+        )
+      }
+      const small = description.columns?.find(({ sqlType }) => breaksSqlLayer(sqlType))
+      if (!options.flag('json') && small !== undefined) {
+        world.output.note(
+          `DingoDB's SQL layer cannot load its tables if one has a ${small.sqlType} column. Drop this one, and create it with INTEGER for ${small.name}.`,
+        )
+      }
+      const order = options.flag('json') ? undefined : textOrderNote(table, describedRows(description))
+      if (order !== undefined) {
+        world.output.note(
+          `${order} To sort them by number, create the table with the digits in the type, such as DECIMAL(10,2).`,
+        )
+      }
+      return status
+    })
+  },
+}
+
+async function createVectorTable(description: VectorTableDescription, options: ParsedOptions, world: CommandWorld) {
+  const { signal } = world
+  return withClient(world, options, 'writes', async (client) => {
+    const table = await client.vectors.create(
+      await checkedVectorTable(client, description, world),
+      waitingForTable(options, world),
+    )
+    const regions = await client.vectors.regions(table, { signal })
+    const created = `${printableLine(fullName(table))} (${String(table.indexId)}) with ${counted(regions.length, 'region')}`
+    return printResult(
+      world,
+      options,
+      vectorTableJson(table, regions),
+      () => `Created vector table ${created}: ${indexSummary(table.index)}.`,
+    )
+  })
+}
+
+const waitingForTable = (options: ParsedOptions, world: CommandWorld) => ({
+  wait: !options.flag('no-wait'),
+  signal: world.signal,
+  timeoutMs: givenTimeoutMs(options) ?? 30_000,
+  onProgress: ({ ready, total }: RegionProgress) => {
+    world.output.progress(`${String(ready)} of ${counted(total, 'region')} ready`)
+  },
+})
+
+const listCommand: Command = {
+  options: [{ ...schemaOption, help: 'only tables of this schema' }, ...clusterOptions],
+  async run(options, world) {
+    options.expectWords()
+    return withClient(world, options, 'reads', async (_client, { reader }) => {
+      const catalogue = await reader.catalogue()
+      const schema = options.text('schema')
+      if (schema !== undefined && !catalogue.schemas.some(({ name }) => name === schema)) {
+        throw new SandboxError('CLIENT_NOT_FOUND', `The cluster has no schema ${schema}.`, { details: { schema } })
+      }
+      const tables = catalogue.tables.filter((table) => schema === undefined || table.schema === schema)
+      const { sqlError, unreadableEntries } = catalogue
+      if (sqlError !== undefined) {
+        world.output.note(
+          `The SQL layer's list of tables could not be read, so only the names of its tables are known: ${sqlError.message}`,
+        )
+      }
+      if (unreadableEntries > 0) {
+        const entries = counted(unreadableEntries, 'entry', 'entries')
+        world.output.note(`${entries} in the SQL layer's list of tables could not be read.`)
+      }
+      const rows = tables.map((table) => [
+        String(table.tableId),
+        table.schema,
+        table.name,
+        String(table.definition.tablePartition?.partitions.length ?? 0),
+        String(table.definition.replica),
+        ...(table.isDocumentIndex === true ? ['document index'] : []),
+      ])
+      const vectorTables = catalogue.vectorTables.filter((table) => schema === undefined || table.schema === schema)
+      for (const table of vectorTables) {
+        const counts = [table.partitions.length, table.replicas].map(String)
+        rows.push([String(table.indexId), table.schema, table.name, ...counts, indexSummary(table.index)])
+      }
+      const lastHeading = tables.some(({ isDocumentIndex }) => isDocumentIndex) ? 'INDEX' : 'VECTORS'
+      const headings = [
+        'ID',
+        'SCHEMA',
+        'NAME',
+        'PARTITIONS',
+        'REPLICAS',
+        ...(vectorTables.length > 0 || lastHeading === 'INDEX' ? [lastHeading] : []),
+      ]
+      const json = {
+        tables: [...tables.map((table) => tableJson(table)), ...vectorTables.map((table) => vectorTableJson(table))],
+      }
+      return printResult(world, options, json, () => textTable(headings, rows))
+    })
+  },
+}
+
+const showCommand: Command = {
+  details: nameDetails,
+  options: [schemaOption, ...clusterOptions],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    return withClient(world, options, 'reads', async (client, { reader }) => {
+      const vectors = await findVectorTable(reader, name, options.text('schema'), world.signal)
+      if (vectors !== undefined) {
+        const { signal } = world
+        const [listed, stores] = await Promise.all([
+          client.vectors.regions(vectors, { signal }),
+          client.inspection.stores({ signal }),
+        ])
+        const regions = withLivingTableLeaders(listed, stores)
+        const json = { ...vectorTableJson(vectors, regions), indexes: [] }
+        return printResult(world, options, json, () =>
+          vectorTableText(vectors, regions, storeNameAt(stores, reader.nodeNames)),
+        )
+      }
+      const table = await findTable(reader, name, options.text('schema'), world.signal)
+      const [listed, stores, names] = await Promise.all([
+        readTableRanges(client, table, world.signal),
+        client.inspection.stores({ signal: world.signal }),
+        reader.catalogue(),
+      ])
+      const regions = withLivingTableLeaders(listed, stores)
+      const indexes = table.indexes.map((index) => ({
+        id: String(index.tableId),
+        name: index.name,
+        columns: index.definition.columns
+          .filter(({ indexOfKey }) => indexOfKey >= 0)
+          .sort((left, right) => left.indexOfKey - right.indexOfKey)
+          .map((column) => column.name),
+      }))
+      const json = { ...tableJson(table, regions), indexes }
+      return printResult(world, options, json, () =>
+        tableText(table, regions, names, indexes, storeNameAt(stores, reader.nodeNames)),
+      )
+    })
+  },
+}
+
+const dropCommand: Command = {
+  details: `${nameDetails}
+
+${deletionDetails}`,
+  options: [schemaOption, noDeletionWaitOption, ...writingOptions],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    return withClient(world, options, 'writes', async (client, { reader }) => {
+      const table = await findTableToDrop(reader, name, options.text('schema'), world.signal)
+      const dropped = { name: `table ${printableLine(shortName(table))}`, json: { table: shortName(table) } }
+      return dropAndReport(client, options, world, dropped, (waiting) =>
+        'indexId' in table ? client.vectors.drop(table, waiting) : client.tables.drop(table, waiting),
+      )
+    })
+  },
+}
+
+export const tableCommands = { create: createCommand, list: listCommand, show: showCommand, drop: dropCommand }
+
+function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) {
+  const { definition } = table
+  return {
+    id: String(table.tableId),
+    name: table.name,
+    schema: table.schema,
+    schemaId: String(table.schemaId),
+    ...(table.tenant !== undefined && { tenant: table.tenant }),
+    ...(table.isDocumentIndex === true && { documentIndex: true }),
+    replicas: definition.replica,
+    engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
+    partitionStrategy: strategyName(definition.tablePartition?.strategy),
+    columns: definition.columns.map((column) => ({
+      name: column.name,
+      type: column.sqlType,
+      nullable: column.nullable,
+      keyPosition: column.indexOfKey < 0 ? null : column.indexOfKey,
+    })),
+    partitions: (definition.tablePartition?.partitions ?? []).map((partition) => ({
+      id: partition.id?.entityId ?? 0n,
+      name: partition.name,
+      range: rangeJson(partition.range && keyRangeOf(partition.range)),
+    })),
+    ...(regions === undefined ? {} : { regions: regions.map(distributionJson) }),
+  }
+}
+
+interface ShownIndex {
+  readonly id: string
+  readonly name: string
+  /** Of its key: those of the table's key come last. */
+  readonly columns: readonly string[]
+}
+
+function tableText(
+  table: DefinedTable,
+  regions: readonly RangeDistribution[],
+  names: Catalogue,
+  indexes: readonly ShownIndex[],
+  nameAt: (address: string) => string,
+): string {
+  const { definition } = table
+  const columns = definition.columns.map((column) => [
+    column.name,
+    column.sqlType,
+    column.indexOfKey < 0 ? '' : `key ${String(column.indexOfKey + 1)}`,
+    column.nullable ? 'nullable' : '',
+  ])
+  const rows = regions.map((region) => [
+    ...distributionCells(region, nameAt),
+    ...rangeTexts(region.range && keyRangeOf(region.range), names),
+  ])
+  return [
+    `${printableLine(fullName(table))} (${String(table.tableId)}), ${counted(definition.replica, 'replica')}, partitioned by ${strategyName(definition.tablePartition?.strategy)}`,
+    '',
+    table.isDocumentIndex === true ? 'This is a document index.' : textTable(['COLUMN', 'TYPE', 'KEY', ''], columns),
+    '',
+    ...(indexes.length === 0 ? [] : [indexesText(indexes), '']),
+    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'START', 'END'], rows),
+  ].join('\n')
+}
+
+const indexesText = (indexes: readonly ShownIndex[]): string =>
+  textTable(
+    ['INDEX', 'ID', 'KEY'],
+    indexes.map(({ id, name, columns }) => [name, id, columns.join(', ')]),
+  )
+
+const strategyName = (strategy: PartitionStrategy | undefined): string =>
+  strategy === PartitionStrategy.PT_STRATEGY_HASH ? 'hash' : 'range'

@@ -1,0 +1,68 @@
+import { create } from '@bufbuild/protobuf'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { addressOf } from '../../../database/client/cluster-client'
+import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
+import { RegionState } from '../../../database/rpc/generated/dingodb/common_pb'
+import type { RangeDistribution } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { RangeDistributionSchema } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { enumName } from '../../../database/rpc/messages/enums'
+import { lenient } from '../../../database/rpc/messages/lenient'
+import { epochOf, keyRangeOf } from '../../../database/rpc/messages/region'
+import { Budget } from '../../../base/budget'
+import { Slots } from '../../../base/queues'
+import type { Store } from '../../../database/model/store'
+import type { NodeNames } from '../../../database/model/node-names'
+import { epochJson, rangeJson, stateName } from '../output/shapes'
+
+const PARALLEL_READS = 8
+
+/** The regions of a table. The coordinators find those of the SQL layer's tables only by their keys. */
+export async function readTableRanges(
+  client: ClusterClient,
+  table: CatalogueTable,
+  signal: AbortSignal,
+): Promise<readonly RangeDistribution[]> {
+  if (table.source === 'coordinator') return client.tables.regions(table, { signal })
+  const partitions = table.definition.tablePartition?.partitions ?? []
+  const slots = new Slots(PARALLEL_READS)
+  const budget = new Budget('regions')
+  const regions = partitions.map(async ({ id, range }) => {
+    const found = range && (await slots.run(() => client.inspection.scanRegions(keyRangeOf(range), { signal, budget })))
+    return (found ?? []).map(({ regionId, leader, regionEpoch, status, voters, range: own }) =>
+      create(RangeDistributionSchema, {
+        id: { entityId: regionId, parentEntityId: id?.entityId ?? 0n },
+        status: { state: status?.state ?? 0 },
+        voters,
+        ...(leader && { leader }),
+        ...(regionEpoch && { regionEpoch }),
+        ...(own && { range: own }),
+      }),
+    )
+  })
+  return (await Promise.all(regions)).flat()
+}
+
+/** A region of a table, for `--json`. */
+export const distributionJson = (region: RangeDistribution) => ({
+  id: region.id?.entityId ?? 0n,
+  partitionId: region.id?.parentEntityId ?? 0n,
+  state: stateName(enumName(RegionState, region.status?.state ?? 0)),
+  range: rangeJson(region.range && keyRangeOf(region.range)),
+  epoch: epochJson(region.regionEpoch && lenient(epochOf)(region.regionEpoch)),
+  leader: addressOf(region.leader) ?? null,
+  voters: region.voters.map((voter) => addressOf(voter) ?? null),
+})
+
+/** Returns a function that names the store at an address. Tables list their leaders by address. */
+export const storeNameAt =
+  (stores: readonly Store[], nodes: NodeNames) =>
+  (address: string): string => {
+    const store = stores.find(({ serverLocation }) => addressOf(serverLocation) === address)
+    return store === undefined ? address : nodes.short(store.id)
+  }
+
+/** The columns REGION, PARTITION, STATE and LEADER. */
+export function distributionCells(region: RangeDistribution, nameAt: (address: string) => string): string[] {
+  const { id, partitionId, state, leader } = distributionJson(region)
+  return [String(id), String(partitionId), state, leader === null ? 'none' : nameAt(leader)]
+}

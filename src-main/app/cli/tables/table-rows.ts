@@ -1,0 +1,76 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { cellJson } from '../../../tools/inspection/row-files/common/row-json'
+import type { Cell } from '../../../database/model/rows/cells'
+import { cellText } from '../../../database/model/rows/cells'
+import { decodeRowKey } from '../../../database/model/rows/decode-row'
+import { encodeKeyPrefix } from '../../../database/model/rows/encode-row'
+import { possibleRowKeys } from '../../../database/model/rows/possible-keys'
+import type { RowFormat } from '../../../database/model/rows/row-columns'
+import { isShown, isSortedAsText } from '../../../database/model/rows/row-columns'
+import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
+import { rowView } from '../../../tools/inspection/keys/row-view'
+import type { DefinedTable } from '../../../database/client/cluster-client'
+import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../../../database/client/table-description'
+import { readable } from '../rows/byte-arguments'
+import { fullName } from './find-table'
+import { refused } from '../options'
+
+/** The cells of a row that users see, with the names of their columns. */
+export type NamedCells = ReadonlyArray<readonly [column: string, cell: Cell]>
+
+/**
+ * The keys that a row can have, without namespace and partition id.
+ *
+ * @param values of the key columns, as text
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function rowKeys(table: CatalogueTable, rows: RowFormat, values: readonly string[]): readonly Uint8Array[] {
+  const names = rows.keyColumns.map((index) => rows.columns[index]?.name ?? '')
+  if (values.length !== names.length) {
+    throw refused(`The key of ${fullName(table)} is ${names.join(', ')}`, 'Give one value for each column')
+  }
+  const cells: Cell[] = []
+  for (const [place, index] of rows.keyColumns.entries()) cells[index] = values[place] ?? null
+  return possibleRowKeys(rows, cells, codecForNewRows(table.definition))
+}
+
+/** The start of all keys whose first column has this value. @throws SandboxError INVALID_ARGUMENT */
+export const keysFrom = ({ definition }: CatalogueTable, rows: RowFormat, value: string): Uint8Array =>
+  encodeKeyPrefix(rows, [value], codecForNewRows(definition))
+
+/** Undefined if the keys are in the order of their values. */
+export const textOrderNote = (table: DefinedTable, rows: RowFormat | undefined): string | undefined =>
+  isSortedAsText(rows, codecForNewRows(table.definition))
+    ? `DingoDB sorts the keys of ${fullName(table)} as text, so 10.00 comes before 5.00.`
+    : undefined
+
+/** @throws SandboxError CLIENT_NOT_FOUND if the columns of the table cannot be read */
+export function expectColumns(table: CatalogueTable, advice = 'Add --hex to use its keys and values as bytes.'): void {
+  if (table.source !== 'regions') return
+  const message = `The columns of ${fullName(table)} cannot be read, because the stores with the SQL layer's list of tables do not answer. ${advice}`
+  throw new SandboxError('CLIENT_NOT_FOUND', message)
+}
+
+/** @param value undefined for the columns of the key alone @returns undefined for a pair that is not a row */
+export function shownRow(
+  table: CatalogueTable,
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+): NamedCells | undefined {
+  const { rows } = table
+  if (rows === undefined) return undefined
+  if (value === undefined) {
+    const cells = decodeRowKey(rows, key.subarray(PARTITION_PREFIX_LENGTH))
+    return cells && rows.keyColumns.map((index, place) => [rows.columns[index]?.name ?? '', cells[place] ?? null])
+  }
+  const cells = rowView(table, key, value)?.cells
+  return (
+    cells &&
+    rows.columns.flatMap((column, index) => (isShown(column) ? [[column.name, cells[index] ?? null] as const] : []))
+  )
+}
+
+/** A cell as a short text on one line. */
+export const shortCell = (cell: Cell): string => readable(new TextEncoder().encode(cellText(cell)))
+
+export const rowJson = (row: NamedCells) => Object.fromEntries(row.map(([name, cell]) => [name, cellJson(cell)]))

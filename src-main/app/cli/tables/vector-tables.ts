@@ -1,0 +1,139 @@
+// The parts of the table commands for vector tables.
+import { counted } from '../../../base/strings/counted'
+import type { ScalarColumn, VectorIndexDefinition } from '../../../database/model/vector-index'
+import { isBinaryIndex, MAX_VECTOR_DIMENSION } from '../../../database/model/vector-index'
+import { parseVectorId } from '../../../tools/inspection/row-files/common/vector-json'
+import type { ColumnDescription } from '../../../database/model/rows/table-description'
+import { VECTOR_ID_END, vectorIdsOf } from '../../../database/model/keys/vector-key'
+import { printableLine } from '../../../base/strings/visible-text'
+import type { RangeDistribution } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { keyRangeOf } from '../../../database/rpc/messages/region'
+import type { VectorTable, VectorTableDescription } from '../../../database/client/cluster-client'
+import { readName, readReplicas } from './creation-options'
+import { fullName } from './find-table'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+import { rangeJson, textTable } from '../output/shapes'
+import { distributionCells, distributionJson } from './table-regions'
+import { refuseForVectors } from '../rows/vector-rows'
+
+const METRICS = ['l2', 'inner-product', 'cosine', 'hamming'] as const
+
+/** Options of `table create`. All others need the first. */
+export const vectorOptions: readonly Option[] = [
+  { name: 'vector', placeholder: 'N', help: 'create a vector table, whose vectors have this many numbers' },
+  {
+    name: 'distance',
+    placeholder: 'NAME',
+    choices: METRICS,
+    help: 'l2, inner-product, cosine, or hamming for binary vectors (default: l2)',
+  },
+  { name: 'index', placeholder: 'hnsw|flat', help: 'hnsw is fast and may miss vectors; flat is exact (default: hnsw)' },
+  { name: 'links', placeholder: 'N', help: 'neighbours of a vector in HNSW, nlinks (default: 16)' },
+  { name: 'ef-construction', placeholder: 'N', help: 'candidates for these neighbours (default: 100)' },
+]
+
+const SCALAR_TYPES: ReadonlyMap<string, ScalarColumn['type']> = new Map([
+  ['VARCHAR', 'STRING'],
+  ['BIGINT', 'INT64'],
+  ['DOUBLE', 'DOUBLE'],
+  ['BOOLEAN', 'BOOL'],
+] as const)
+
+/** Undefined without `--vector`. @param columns become the scalar schema @throws SandboxError INVALID_ARGUMENT */
+export function readVectorTable(
+  name: string,
+  columns: readonly ColumnDescription[],
+  options: ParsedOptions,
+): VectorTableDescription | undefined {
+  const dimension = options.wholeNumber('vector', 1, MAX_VECTOR_DIMENSION)
+  if (dimension === undefined) {
+    const given = vectorOptions.find((option) => options.flag(option.name))
+    if (given !== undefined) throw refused(`--${given.name} needs --vector`)
+    return undefined
+  }
+  refuseForVectors(options, 'key', 'engine', 'hex')
+  if (options.flag('partitions')) throw refused('A vector table is partitioned by its ids', 'Use --split-at ID')
+  const metric = options.choice('distance', METRICS) ?? 'l2'
+  const type = options.choice('index', ['hnsw', 'flat'] as const) ?? (metric === 'hamming' ? 'flat' : 'hnsw')
+  if (metric === 'hamming' && type === 'hnsw') throw refused('--distance hamming needs --index flat')
+  const forGraph = ['links', 'ef-construction'].find((option) => options.flag(option))
+  if (forGraph !== undefined && type !== 'hnsw') throw refused(`--${forGraph} needs --index hnsw`)
+  return {
+    name: readName(name),
+    schema: options.text('schema'),
+    dimension,
+    metric,
+    type: metric === 'hamming' ? 'binary-flat' : type,
+    hnsw: {
+      nlinks: options.wholeNumber('links', 2, 4_096),
+      efConstruction: options.wholeNumber('ef-construction', 1, 65_536),
+    },
+    scalarSchema: columns.map(scalarColumnOf),
+    boundaries: options.texts('split-at').map(parseVectorId),
+    replicas: readReplicas(options),
+    namespace: options.choice('namespace', ['r', 'w'] as const),
+  }
+}
+
+function scalarColumnOf({ name, sqlType }: ColumnDescription): ScalarColumn {
+  const type = SCALAR_TYPES.get(sqlType.toUpperCase())
+  if (type !== undefined) return { key: name, type, isSpedUp: false }
+  throw refused(`A vector table has no columns of the type ${sqlType}`, `Use ${[...SCALAR_TYPES.keys()].join(', ')}`)
+}
+
+/** Such as `64 numbers, cosine, hnsw`. */
+export const indexSummary = (index: VectorIndexDefinition): string =>
+  `${counted(index.dimension, isBinaryIndex(index) ? 'bit' : 'number')}, ${index.metric}, ${index.type}`
+
+/** As for other tables, with `vectors` in addition. */
+export function vectorTableJson(table: VectorTable, regions?: readonly RangeDistribution[]) {
+  const { dimension, metric, type, hnsw, scalarSchema } = table.index
+  return {
+    id: String(table.indexId),
+    name: table.name,
+    schema: table.schema,
+    schemaId: String(table.schemaId),
+    replicas: table.replicas,
+    engine: 'raft',
+    partitionStrategy: 'range',
+    vectors: { dimension, distance: metric, index: type, ...hnsw },
+    columns: scalarSchema.map((column) => ({
+      name: column.key,
+      type: column.type,
+      nullable: !column.isSpedUp,
+      keyPosition: null,
+    })),
+    partitions: table.partitions.map(({ partitionId, range }) => ({
+      id: String(partitionId),
+      name: '',
+      range: rangeJson(range),
+    })),
+    ...(regions === undefined ? {} : { regions: regions.map(distributionJson) }),
+  }
+}
+
+/** For `table show`. */
+export function vectorTableText(
+  table: VectorTable,
+  regions: readonly RangeDistribution[],
+  nameAt: (address: string) => string,
+): string {
+  const { hnsw, scalarSchema } = table.index
+  const graph = hnsw && ` with ${String(hnsw.nlinks)} links and efConstruction ${String(hnsw.efConstruction)}`
+  const columns = scalarSchema.map(({ key, type, isSpedUp }) => [key, type, isSpedUp ? '' : 'nullable'])
+  const rows = regions.map((region) => {
+    const { start, end } = vectorIdsOf(keyRangeOf(region.range))
+    // Each partition's keys reach to the largest id, but the next partition gets those from its own first id.
+    const next = table.partitions.map(({ range }) => vectorIdsOf(range).start).find((id) => id > start) ?? end
+    const last = (next < end ? next : end) - 1n
+    return [...distributionCells(region, nameAt), String(start || 1n), last === VECTOR_ID_END - 1n ? '' : String(last)]
+  })
+  return [
+    `${printableLine(fullName(table))} (${String(table.indexId)}), ${counted(table.replicas, 'replica')}, partitioned by range`,
+    `Vectors: ${indexSummary(table.index)}${graph ?? ''}`,
+    '',
+    ...(columns.length === 0 ? [] : [textTable(['COLUMN', 'TYPE', ''], columns), '']),
+    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'FIRST ID', 'LAST ID'], rows),
+  ].join('\n')
+}

@@ -1,0 +1,123 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Timer } from '../../../base/env'
+import type { StepKind } from '../../../database/tracing/breakpoint'
+import type { TracingControl, PausedOperation } from '../../../database/tracing/tracing-views'
+import type { CommandWorld } from '../command'
+import type { TraceNames } from './trace-output'
+import { stageText } from './trace-output'
+
+const steps: ReadonlyMap<string, StepKind> = new Map<string, StepKind>([
+  ['\r', 'over'],
+  ['\n', 'over'],
+  ['o', 'over'],
+  ['i', 'into'],
+  ['u', 'out'],
+  ['c', 'continue'],
+])
+/** q, Ctrl+C and Ctrl+D. */
+const quitKeys: ReadonlySet<string> = new Set(['q', '\u0003', '\u0004'])
+
+export const stepKeysHelp = 'Enter or o: step over, i: step into, u: step out, c: continue to the end, q: quit stepping'
+
+/** Steps with the user's keys, and resumes at the end. */
+export async function stepWalk(
+  tracing: TracingControl,
+  traceId: string,
+  names: TraceNames,
+  world: CommandWorld,
+): Promise<void> {
+  const keys = world.readKeys()[Symbol.asyncIterator]()
+  world.output.note(stepKeysHelp)
+  try {
+    for (let before: string | undefined; ;) {
+      const pause = await nextPause(tracing, traceId, before, world.signal)
+      if (pause === undefined) return
+      before = pause.pauseId
+      world.output.note(stageText(tracing.stage(traceId, pause.stageId), names))
+      if (!(await takeStep(tracing, pause, keys))) return
+    }
+  } finally {
+    await keys.return?.()
+    await tracing.continueAll()
+  }
+}
+
+/** @returns false if the user quits */
+async function takeStep(
+  tracing: TracingControl,
+  { pauseId }: PausedOperation,
+  keys: AsyncIterator<string>,
+): Promise<boolean> {
+  for (;;) {
+    const { done, value: key } = await keys.next()
+    if (done === true || quitKeys.has(key)) return false
+    const kind = steps.get(key)
+    if (kind === undefined) continue
+    try {
+      await tracing.step(pauseId, kind)
+    } catch (thrown) {
+      // Its node has ended.
+      if (!SandboxError.is(thrown, 'PAUSED_REQUEST_NOT_FOUND')) throw thrown
+    }
+    return true
+  }
+}
+
+/** Undefined when the operation has ended. */
+function nextPause(
+  tracing: TracingControl,
+  traceId: string,
+  before: string | undefined,
+  signal: AbortSignal,
+): Promise<PausedOperation | undefined> {
+  return new Promise((resolve) => {
+    const check = () => {
+      const { pauses, traces } = tracing.state
+      const pause = pauses.find((each) => each.traceId === traceId && each.pauseId !== before)
+      const state = traces.find((trace) => trace.traceId === traceId)?.state
+      const isOver = pause === undefined && state !== 'running' && state !== 'held'
+      if (pause === undefined && !isOver && !signal.aborted) return
+      stop()
+      signal.removeEventListener('abort', check)
+      resolve(signal.aborted ? undefined : pause)
+    }
+    const stop = tracing.onState(check)
+    signal.addEventListener('abort', check)
+    check()
+  })
+}
+
+/** Followers apply the entry later, or never if they are down. */
+const FOLLOWERS_WITHIN_MS = 1_000
+
+/** Resolves when the operation has ended and its stages have arrived. */
+export function untilWhole(
+  tracing: TracingControl,
+  traceId: string,
+  { clock, signal }: Pick<CommandWorld, 'clock' | 'signal'>,
+): Promise<void> {
+  return new Promise((resolve) => {
+    let timer: Timer | undefined
+    const done = () => {
+      timer?.cancel()
+      stop()
+      signal.removeEventListener('abort', done)
+      resolve()
+    }
+    const check = () => {
+      const { summary, stages, ahead } = tracing.trace(traceId)
+      if (summary.state === 'running' || summary.state === 'held') return
+      timer ??= clock.setTimer(FOLLOWERS_WITHIN_MS, done)
+      // The controller predicts stages only while the operation runs.
+      const count = (stage: string) => stages.filter((event) => event.stage === stage).length
+      // `log.record` comes later, when the record is durable.
+      const isRecorded = count('log.record') === count('log.append')
+      const isApplied = isRecorded && count('rawEngine.write') > count('raft.send')
+      const isRead = count('rawEngine.get') > 0 && count('service.respond') > 0
+      if (ahead.length === 0 && (isApplied || isRead)) done()
+    }
+    const stop = tracing.onState(check)
+    signal.addEventListener('abort', done)
+    check()
+  })
+}

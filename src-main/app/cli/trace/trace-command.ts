@@ -1,0 +1,270 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import { getRequest, putRequest } from '../../../tools/stepping/common/composed-request'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { isRead } from '../../../database/tracing/common/request-steps'
+import { nodeNameOf, shortNodeName } from '../../../database/model/node-number'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import { secretFile } from '../../../database/cluster/workspace/secret-file'
+import { KvGetResponseSchema, TxnGetResponseSchema } from '../../../database/rpc/generated/dingodb/store_pb'
+import type { ComposedRequest, TraceView } from '../../../database/tracing/tracing-views'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { addressOf } from '../../../database/client/cluster-client'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import type { TableNames } from '../../../tools/inspection/keys/key-view'
+import { keyWithValue } from '../../../tools/inspection/keys/scan-pairs'
+import type { ClusterStepping } from '../../../tools/stepping/cluster-stepping'
+import type { RemoteNodeAddress } from '../../../tools/stepping/remote-stepping'
+import type { KeyWords } from '../rows/byte-arguments'
+import { hexOption, keyOptions, keyWords, readable } from '../rows/byte-arguments'
+import type { Command, CommandWorld } from '../command'
+import { exitStatus, jsonLine, unlessInterrupted } from '../command'
+import { requireOwnCluster, withClient } from '../connection'
+import { findTableToDrop } from '../tables/find-table'
+import { newTableOptions, readNewTable, schemaOption } from '../tables/new-table'
+import type { Option, ParsedOptions } from '../options'
+import { givenTimeoutMs, refused, writingOptions } from '../options'
+import { readKeys, readPair } from '../rows/row-arguments'
+import { stepKeysHelp, stepWalk, untilWhole } from './step-walk'
+import { traceJson, traceTree } from './trace-output'
+
+const traceOptions: readonly Option[] = [
+  { name: 'step', help: 'pause at every stage and step with keys; time is paused on all nodes meanwhile' },
+  { name: 'otlp', placeholder: 'FILE', help: 'also write the trace as OTLP JSON' },
+  { name: 'mermaid', placeholder: 'FILE', help: 'also write it as a Mermaid sequence diagram' },
+  {
+    name: 'secret-file',
+    placeholder: 'FILE',
+    help: 'needed for nodes that another account or machine runs: joined copies of the file "secret" in their folders',
+  },
+  ...writingOptions,
+]
+
+const exportFormats = ['otlp', 'mermaid'] as const
+
+const details = `With --step, the command waits for keys. ${stepKeysHelp}.
+All nodes resume when the command ends.`
+
+const tracePutCommand: Command = {
+  details,
+  options: [...keyOptions, hexOption, ...traceOptions],
+  async run(options, world) {
+    const pairOf = await readPair(options, world)
+    return traceKey(options, world, async (words, client, names) => {
+      const { keys, value } = pairOf(words)
+      const key = await keyWithValue(client, names, keys.map(words.encode), { signal: world.signal })
+      return { key: words.decode(key), request: putRequest({ key, value }) }
+    })
+  },
+}
+
+const traceGetCommand: Command = {
+  details,
+  options: [...keyOptions, hexOption, ...traceOptions],
+  async run(options, world) {
+    const keysOf = await readKeys(options, world)
+    return traceKey(options, world, async (words, client, names) => {
+      const key = await keyWithValue(client, names, keysOf(words).map(words.encode), { signal: world.signal })
+      return { key: words.decode(key), request: getRequest(key) }
+    })
+  },
+}
+
+const currentValue = (client: ClusterClient, key: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> =>
+  isTransactionalKey(key)
+    ? client.transactions.run((transaction) => transaction.get(key), { signal })
+    : client.kv.get(key, { signal })
+
+const traceCreateCommand: Command = {
+  details: `It creates the table as "table create" does.\n\n${details}`,
+  options: [...newTableOptions, ...traceOptions],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    const check = readNewTable(name, options, world)
+    return trace(options, world, async (client) => {
+      const create = await check(client)
+      return tracedTable('CreateTable', name, options, create)
+    })
+  },
+}
+
+const traceDropCommand: Command = {
+  details: `It waits as "table drop" does, until more than half of the stores of each region have deleted it.\n\n${details}`,
+  options: [schemaOption, ...traceOptions],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    return trace(options, world, async (_client, reader) => {
+      const table = await findTableToDrop(reader, name, options.text('schema'), world.signal)
+      return tracedTable('DropTable', table.name, options, (client, how) =>
+        'indexId' in table ? client.vectors.drop(table, how) : client.tables.drop(table, how),
+      )
+    })
+  },
+}
+
+export const traceCommands = {
+  put: tracePutCommand,
+  get: traceGetCommand,
+  create: traceCreateCommand,
+  drop: traceDropCommand,
+}
+
+interface TracedOperation {
+  /** The key or the table, as the headline shows it. */
+  readonly subject: string
+  readonly start: (stepping: ClusterStepping, step: boolean) => Promise<{ readonly traceId: string }>
+  /** Only for a read: its key in the store. */
+  readonly readKey?: Uint8Array | undefined
+}
+
+/** @param work gets the client whose time stops while the request is paused */
+function tracedTable(
+  operation: 'CreateTable' | 'DropTable',
+  name: string,
+  options: ParsedOptions,
+  work: (client: ClusterClient, how: OperationOptions & { readonly wait: true }) => Promise<unknown>,
+): TracedOperation {
+  const timeoutMs = givenTimeoutMs(options)
+  return {
+    subject: name,
+    start: (stepping, step) =>
+      stepping.traceTable(operation, { name, keys: [] }, step, async (traceId) => {
+        await work(stepping.client, { traceId, timeoutMs, wait: true })
+      }),
+  }
+}
+
+/** @returns the exit status */
+function traceKey(
+  options: ParsedOptions,
+  world: CommandWorld,
+  requestOf: (
+    words: KeyWords,
+    client: ClusterClient,
+    names: TableNames,
+  ) => Promise<{ readonly key: Uint8Array; readonly request: ComposedRequest }>,
+): Promise<number> {
+  return trace(options, world, async (client, reader) => {
+    const words = await keyWords(reader, options, world.signal)
+    const { key, request } = await requestOf(words, client, await reader.catalogue())
+    return {
+      subject: readable(key),
+      start: (stepping, step) => stepping.run(request, { step }),
+      readKey: isRead(request.operation) ? words.encode(key) : undefined,
+    }
+  })
+}
+
+/** @returns the exit status */
+function trace(
+  options: ParsedOptions,
+  world: CommandWorld,
+  prepare: (client: ClusterClient, reader: ClusterReader) => Promise<TracedOperation>,
+): Promise<number> {
+  const isStepped = options.flag('step')
+  options.refuseTogether('step', ['json'])
+  for (const format of exportFormats) {
+    if (options.text(format) === '-')
+      throw refused(`--${format} needs a file, because the trace is printed to standard output`)
+  }
+  return withClient(world, options, 'writes', async (client, { connection, reader }) => {
+    const file = options.text('secret-file')
+    const secrets = file === undefined ? undefined : secretFile(world, file)
+    await requireOwnCluster(client, world.signal)
+    const { subject, start, readKey } = await prepare(client, reader)
+    const nodes = await nodesOf(client, world.signal)
+    const { coordinators, addressMap } = connection
+    const withSecrets = await Promise.all(
+      nodes.map(async (node) => ({ ...node, secret: await secrets?.find(node.serverAddress) })),
+    )
+    const describeKey = () => Promise.resolve(subject)
+    const opening = world.openStepping({ coordinators, nodes: withSecrets, addressMap, describeKey })
+    const remote = await unlessInterrupted(opening, world.signal)
+    const { controller } = remote.stepping
+    const names = new Map([[0, 'client'], ...nodes.map(({ nodeId, name }) => [nodeId, name] as const)])
+    const nameOf = (nodeId: number) => names.get(nodeId) ?? `node ${String(nodeId)}`
+    const shownName = (nodeId: number) => shortNodeName(nameOf(nodeId))
+    const byAddress = new Map(nodes.map(({ nodeId, serverAddress }) => [serverAddress, shownName(nodeId)]))
+    const shownNames = { nameOf: shownName, byAddress }
+    try {
+      const stopWatching = controller.watch()
+      const { traceId } = await start(remote.stepping, isStepped)
+      if (isStepped) await stepWalk(controller, traceId, shownNames, world)
+      await untilWhole(controller, traceId, world)
+      stopWatching()
+      const view = controller.trace(traceId)
+      const hasRead = readKey !== undefined && view.summary.state === 'done'
+      const value = hasRead ? await tracedValue(client, readKey, view, world.signal) : undefined
+      if (options.flag('json')) {
+        const read = hasRead ? { found: value !== undefined, value: value === undefined ? null : bytesJson(value) } : {}
+        await world.output.write(jsonLine({ ...traceJson(view, nameOf), ...read }))
+      } else {
+        const shown = value === undefined ? undefined : options.flag('hex') ? bytesToHex(value) : readable(value)
+        const found = shown === undefined ? `The key ${subject} has no value.` : `The value is ${shown}`
+        await world.output.write(
+          `${traceTree(view, shownNames, world.terminalColumns(), hasRead ? found : undefined)}\n`,
+        )
+      }
+      for (const format of exportFormats) {
+        const file = options.text(format)
+        if (file === undefined) continue
+        await world.writeFile(file, new TextEncoder().encode(controller.export(traceId, format)))
+      }
+      return hasRead && value === undefined ? exitStatus.notFound : statusOf(view.summary.state)
+    } finally {
+      await remote.close()
+    }
+  })
+}
+
+function statusOf(state: string): number {
+  if (state === 'done') return exitStatus.ok
+  return state === 'unknown' ? exitStatus.outcomeUnknown : exitStatus.failed
+}
+
+/** Running nodes, coordinators first, by id. */
+async function nodesOf(client: ClusterClient, signal: AbortSignal): Promise<readonly RemoteNodeAddress[]> {
+  const [coordinatorMap, allStores] = await Promise.all([
+    client.inspection.coordinatorMap({ signal }),
+    client.inspection.stores({ signal }),
+  ])
+  const stores = allStores.flatMap(({ id, serverLocation }) => {
+    const serverAddress = addressOf(serverLocation)
+    return serverAddress === undefined ? [] : [{ nodeId: id, serverAddress }]
+  })
+  const addresses = coordinatorMap.coordinatorLocations.flatMap((location) => addressOf(location) ?? [])
+  const coordinators = await Promise.all(addresses.map((address) => coordinatorAt(client, address, signal)))
+  return [...byId(coordinators.filter((node) => node !== undefined)), ...byId(stores)]
+}
+
+async function coordinatorAt(client: ClusterClient, serverAddress: string, signal: AbortSignal) {
+  try {
+    const info = await client.inspection.node(serverAddress).nodeInfo({ signal, timeoutMs: COORDINATOR_WITHIN_MS })
+    return info === undefined ? undefined : { nodeId: info.id, serverAddress }
+  } catch {
+    // The coordinator is down.
+    return undefined
+  }
+}
+
+const COORDINATOR_WITHIN_MS = 2_000
+
+const byId = (nodes: ReadonlyArray<Omit<RemoteNodeAddress, 'name'>>): RemoteNodeAddress[] =>
+  nodes.toSorted((one, other) => one.nodeId - other.nodeId).map((node) => ({ ...node, name: nodeNameOf(node.nodeId) }))
+
+/** The value that a traced request has read. */
+async function tracedValue(
+  client: ClusterClient,
+  storeKey: Uint8Array,
+  { stages }: TraceView,
+  signal: AbortSignal,
+): Promise<Uint8Array | undefined> {
+  const answer = stages.find(({ stage }) => stage === 'client.result')?.before[0]
+  if (answer !== undefined && answer.bytes.length === answer.length) {
+    const schema = isTransactionalKey(storeKey) ? TxnGetResponseSchema : KvGetResponseSchema
+    const { value } = fromBinary(schema, answer.bytes)
+    if (value.length > 0) return value
+  }
+  // The trace cuts long answers, and an empty one does not show whether there is a value.
+  return currentValue(client, storeKey, signal)
+}

@@ -1,0 +1,192 @@
+import { counted } from '../../../base/strings/counted'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { stageId } from '../../../database/tracing/common/trace-order'
+import { nameNodes } from '../../../words/name-nodes'
+import { english } from '../../../words/text'
+import type { Text } from '../../../words/text'
+import { ownNodeNames } from '../../../database/model/node-names'
+import { printableLine } from '../../../base/strings/visible-text'
+import type { StageEvent, StageDatum } from '../../../database/tracing/stage-event'
+import type { TraceView } from '../../../database/tracing/tracing-views'
+import { plainMessage } from '../../../tools/inspection/plain-message'
+import { readable } from '../rows/byte-arguments'
+import { NARROWEST_COLUMN } from '../output/fit-lines'
+import { textTable } from '../output/shapes'
+
+/** Returns the name of a node, or `client` for the id 0. */
+export type NameOf = (nodeId: number) => string
+
+/** How the text of a trace names its nodes. */
+export interface TraceNames {
+  readonly nameOf: NameOf
+  /** The name of the node at each `host:port`. */
+  readonly byAddress: ReadonlyMap<string, string>
+}
+
+function causeText(cause: Text, { nameOf, byAddress }: TraceNames): string {
+  const { id, parameters } = nameNodes(cause, nameOf)
+  const { address } = parameters
+  const name = typeof address === 'string' ? byAddress.get(address) : undefined
+  return english({ id, parameters: name === undefined ? parameters : { ...parameters, address: name } })
+}
+
+const partOf = /^(?:log\.record|rawEngine\.columnFamily)$/
+const milliseconds = (ms: number) => ms.toFixed(2)
+
+/**
+ * In the order of time; a star marks the critical path.
+ *
+ * @param columns the width of the terminal, if there is one
+ * @param outcome a line to add to the headline
+ */
+export function traceTree(
+  { summary, stages, criticalPath }: TraceView,
+  names: TraceNames,
+  columns: number | undefined,
+  outcome?: string,
+): string {
+  const { nameOf } = names
+  const critical = new Set(criticalPath)
+  const depths = depthsOf(stages)
+  const rows = stages.map((event) => [
+    milliseconds(event.startedAtMs - summary.startedAtMs),
+    milliseconds(ownMs(event, stages)),
+    critical.has(stageId(event)) ? '*' : '',
+    `${'  '.repeat(depthOf(event, depths))}${nameOf(event.nodeId)} ${event.stage}${event.fate === undefined ? '' : ` (${event.fate})`}`,
+    event.error === undefined
+      ? causeText(event.cause, names)
+      : `${event.error.code}: ${ownNodeNames.inText(event.error.message)}`,
+  ])
+  const isHeld = stages.some(({ heldMs }) => heldMs > 0)
+  const head = [headline(summary, isHeld), ...(outcome === undefined ? [] : [outcome])]
+  return [...head, '', stageTable(rows, columns), '', '* The answer waited for this stage (the critical path).'].join(
+    '\n',
+  )
+}
+
+/** If the terminal has no room for the column WHY, each reason goes below its stage. */
+function stageTable(rows: ReadonlyArray<readonly string[]>, columns = Infinity): string {
+  const wide = textTable(['AT MS', 'TOOK MS', '', 'STAGE', 'WHY'], rows)
+  if (wide.indexOf('WHY') + NARROWEST_COLUMN <= columns) return wide
+  const [heading = '', ...lines] = textTable(['AT MS', 'TOOK MS', '', 'STAGE, AND WHY'], rows).split('\n')
+  const withReasons = rows.flatMap(([, , , stage = '', why = ''], place) => {
+    const indent = heading.indexOf('STAGE') + stage.search(/\S/) + 2
+    return [lines[place] ?? '', ' '.repeat(indent) + printableLine(why)]
+  })
+  return [heading, ...withReasons].join('\n')
+}
+
+/** @param wasHeld whether it was paused */
+function headline(summary: TraceView['summary'], wasHeld: boolean): string {
+  const { operation, key, regionId, durationMs, state, error } = summary
+  const where = regionId === undefined ? '' : ` in region ${String(regionId)}`
+  const took =
+    durationMs === undefined ? '' : ` after ${milliseconds(durationMs)} ms${wasHeld ? ', not counting pauses' : ''}`
+  const words = {
+    done: 'done',
+    failed: 'failed',
+    unknown: 'outcome unknown',
+    running: 'running',
+    held: 'paused',
+  }
+  const reason = error === undefined ? '' : ` (${error.code}: ${ownNodeNames.inText(error.message)})`
+  return `${operation ?? 'An operation'} of ${key}${where}: ${words[state]}${took}${reason}`
+}
+
+/** 1 for the node that the client calls, 2 for its followers, or for the stores that a coordinator commands. */
+function depthsOf(stages: readonly StageEvent[]): ReadonlyMap<number, number> {
+  const depths = new Map([[0, 0]])
+  for (const { nodeId, stage } of stages) {
+    if (!depths.has(nodeId)) depths.set(nodeId, /^(?:raft|region)\./.test(stage) ? 2 : 1)
+  }
+  return depths
+}
+
+const depthOf = ({ nodeId, stage }: StageEvent, depths: ReadonlyMap<number, number>) =>
+  (depths.get(nodeId) ?? 1) + (partOf.test(stage) ? 1 : 0)
+
+/** Documented in docs/command-line.md. */
+export const traceJson = ({ summary, stages, criticalPath }: TraceView, nameOf: NameOf) => ({
+  traceId: summary.traceId,
+  operation: summary.operation ?? null,
+  key: summary.key,
+  regionId: summary.regionId === undefined ? null : String(summary.regionId),
+  state: summary.state,
+  durationMs: summary.durationMs ?? null,
+  error: summary.error ?? null,
+  criticalPath,
+  stages: stages.map((event) => stageJson(event, stages, nameOf, summary.startedAtMs)),
+})
+
+const stageJson = (event: StageEvent, stages: readonly StageEvent[], nameOf: NameOf, originMs: number) => ({
+  id: stageId(event),
+  node: nameOf(event.nodeId),
+  stage: event.stage,
+  atMs: event.startedAtMs - originMs,
+  tookMs: ownMs(event, stages),
+  heldMs: event.heldMs,
+  entry: event.entry ?? null,
+  fate: event.fate ?? null,
+  peer: event.peerId === undefined ? null : nameOf(event.peerId),
+  cause: causeJson(event.cause, nameOf),
+  before: event.before.map(datumJson),
+  after: event.after.map(datumJson),
+  error: event.error ?? null,
+})
+
+const causeJson = (cause: Text, nameOf: NameOf) => ({
+  code: cause.id.slice('causes.'.length),
+  parameters: cause.parameters,
+  sentence: english(nameNodes(cause, nameOf)),
+})
+
+const datumJson = ({ name, type, bytes, length, json }: StageDatum) => ({
+  name,
+  type,
+  length,
+  hex: bytesToHex(bytes),
+  content: json === undefined ? (plainMessage(type, bytes) ?? null) : (JSON.parse(json) as unknown),
+})
+
+const MOST_LINES = 24
+
+export function stageText(event: StageEvent, names: TraceNames): string {
+  const { stage, nodeId, entry, cause, before, after } = event
+  const where =
+    entry === undefined
+      ? ''
+      : `  region ${String(entry.regionId)}, term ${String(entry.term)}, index ${String(entry.index)}`
+  return [
+    `── ${stage} on ${names.nameOf(nodeId)}${where}`,
+    `   ${causeText(cause, names)}`,
+    ...before.flatMap((datum) => datumLines('takes', datum)),
+    ...after.flatMap((datum) => datumLines('makes', datum)),
+  ].join('\n')
+}
+
+function datumLines(verb: string, { name, type, bytes, length, json }: StageDatum): string[] {
+  const message = json === undefined ? plainMessage(type, bytes) : (JSON.parse(json) as unknown)
+  const size = length > 0 ? `, ${counted(length, 'byte')}` : ''
+  if (message === undefined) return [`   ${verb} ${name} (${type}${size}): ${readable(bytes)}`]
+  const lines = JSON.stringify(message, null, 2).split('\n')
+  const rest = lines.length - MOST_LINES
+  const shown = rest > 0 ? [...lines.slice(0, MOST_LINES), `… ${String(rest)} more lines`] : lines
+  return [`   ${verb} ${name} (${type}${size}):`, ...shown.map((line) => `     ${line}`)]
+}
+
+type StageTime = Pick<StageEvent, 'nodeId' | 'startedAtMs' | 'endedAtMs' | 'heldMs'>
+
+/** The duration of a stage in ms, without the time that its node was paused. @param stages all stages of the trace */
+export function ownMs({ nodeId, startedAtMs, endedAtMs }: StageTime, stages: readonly StageTime[]): number {
+  const pauses = stages.filter((other) => other.nodeId === nodeId && other.heldMs > 0)
+  pauses.sort((one, other) => one.startedAtMs - other.startedAtMs)
+  let ownMs = endedAtMs - startedAtMs
+  // Pauses that overlap count once.
+  let countedToMs = startedAtMs
+  for (const pause of pauses) {
+    const heldToMs = Math.min(pause.startedAtMs + pause.heldMs, endedAtMs)
+    ownMs -= Math.max(0, heldToMs - Math.max(pause.startedAtMs, countedToMs))
+    countedToMs = Math.max(countedToMs, heldToMs)
+  }
+  return Math.max(0, ownMs)
+}

@@ -1,0 +1,179 @@
+import { counted } from '../../../base/strings/counted'
+import type { DefectSignature } from '../../../tools/user-code/common/defect-signature'
+import { explainsFailure } from '../../../tools/user-code/common/defect-signature'
+import { textOfFile } from '../../session/common/file-kind'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { quoted } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import type { JunitCase } from './junit'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+import { programCommand, shortenedLine } from './own-code'
+
+export const keepGoingOption: Option = { name: 'keep-going', help: 'continue after a defect to find different ones' }
+export const baselineOption: Option = {
+  name: 'baseline',
+  placeholder: 'FILE',
+  help: 'report only defects that are not in FILE, the output of an earlier test with --keep-going --json',
+}
+
+/** A finding of a baseline. */
+export interface KnownDefect {
+  /** The run of `engine test`; empty for a Raft. */
+  readonly group: string
+  readonly title: string
+  readonly signature: DefectSignature
+  /** The steps that break a Raft. */
+  readonly runText: string | undefined
+}
+
+/** The defects that an earlier test has found. */
+export interface Baseline {
+  readonly file: string
+  readonly defects: readonly KnownDefect[]
+  /** That test stopped at a first defect, so it may have missed others. */
+  readonly isPartial: boolean
+  /** The command that writes it again. */
+  readonly update: string
+}
+
+type Fields = Readonly<Record<string, unknown>>
+const fieldsOf = (value: unknown): Fields => Object(value) as Fields
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
+
+/**
+ * Reads the file of `--baseline`, if there is one.
+ *
+ * @param words of the command after `engine test` or `raft test`
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export async function readBaseline(
+  world: CommandWorld,
+  options: ParsedOptions,
+  subject: 'engine' | 'raft',
+  words: string,
+): Promise<Baseline | undefined> {
+  const file = options.text(baselineOption.name)
+  if (file === undefined) return undefined
+  const update = programCommand(world, [subject, 'test', words, '--keep-going --json >', quoted(file)].join(' '))
+  const unusable = (why: string) => new SandboxError('INVALID_ARGUMENT', `${why} To create one, run:\n${update}`)
+  const bytes = await world.readFile(file).catch((thrown: unknown) => {
+    throw SandboxError.is(thrown, 'DISK_NOT_FOUND') ? unusable(`The baseline ${file} does not exist.`) : thrown
+  })
+  const text = textOfFile(bytes).trim()
+  if (text === '') throw unusable(`The baseline ${file} is empty.`)
+  const results = jsonValues(text)
+    .map(fieldsOf)
+    .filter((each) => (subject === 'engine' ? 'run' in each && 'findings' in each : 'finding' in each))
+  const defects = results.flatMap((result) =>
+    [...listOf(result['findings'] ?? [result['finding'] ?? []].flat()), ...listOf(result['known'])].map((finding) =>
+      knownDefect(result['run'], fieldsOf(finding)),
+    ),
+  )
+  if (results.length === 0 || defects.includes(undefined)) {
+    throw unusable(`The baseline ${file} is not JSON output from this version of "${subject} test"..`)
+  }
+  const isPartial = defects.length > 0 && results.some((result) => !('known' in result))
+  return { file, defects: defects.filter((each) => each !== undefined), isPartial, update }
+}
+
+/** A formatter may have spread a single value over many lines. */
+function jsonValues(text: string): readonly unknown[] {
+  const parsed = (json: string): readonly unknown[] | undefined => {
+    try {
+      return [JSON.parse(json)].flat()
+    } catch {
+      return undefined
+    }
+  }
+  return parsed(text) ?? text.split('\n').flatMap((line) => parsed(line) ?? [])
+}
+
+function knownDefect(group: unknown, finding: Fields): KnownDefect | undefined {
+  const { symptom, needs } = fieldsOf(finding['signature'])
+  const title = finding['title'] ?? fieldsOf(finding['violation'])['title']
+  if (typeof symptom !== 'string' || typeof title !== 'string' || !Array.isArray(needs)) return undefined
+  return {
+    ...{ group: typeof group === 'string' ? group : '', title, signature: { symptom, needs: needs.map(String) } },
+    runText: typeof finding['run'] === 'string' ? finding['run'] : undefined,
+  }
+}
+
+/** Whether the baseline has a defect that explains a finding. */
+export const isInBaseline = (baseline: Baseline | undefined, group: string, signature: DefectSignature): boolean =>
+  baseline?.defects.some((known) => known.group === group && explainsFailure(known.signature, signature)) === true
+
+/**
+ * The titles of the known defects of a group whose symptom no finding has.
+ *
+ * @param leftOut the checks and kinds of operations that the test has not tried
+ */
+export const goneFromBaseline = (
+  baseline: Baseline | undefined,
+  group: string,
+  found: readonly DefectSignature[],
+  leftOut: readonly string[],
+): readonly string[] =>
+  (baseline?.defects ?? [])
+    .filter(({ group: its, signature }) => its === group && !found.some((each) => isRelated(each, signature)))
+    .filter(({ signature }) => ![signature.symptom, ...signature.needs].some((each) => leftOut.includes(each)))
+    .map(({ title }) => (group === '' ? title : `${group}: ${title}`))
+
+const isRelated = (one: DefectSignature, other: DefectSignature): boolean =>
+  explainsFailure(one, other) || explainsFailure(other, one)
+
+/** How a test compares with its baseline. */
+export interface BaselineComparison {
+  readonly fresh: number
+  readonly known: number
+  readonly gone: readonly string[]
+  /** The searches that could not continue after a defect. */
+  readonly endedEarly: readonly string[]
+  /** One entry for each search that skipped operations, such as `scan, flush in volume`. */
+  readonly leftOut: readonly string[]
+}
+
+const ENDED_EARLY = 'Ended early, so other defects may be hidden'
+const LEFT_OUT = 'Left out after a crash, so other defects may be hidden'
+
+/** Of a case without new defects. JUnit has no word for an expected failure; pytest also reports one as skipped. */
+export function knownOutcome(
+  known: number,
+  endedEarly: boolean,
+  leftOut: readonly string[] = [],
+): JunitCase['outcome'] {
+  if (endedEarly) return { kind: 'skipped', message: ENDED_EARLY }
+  if (leftOut.length > 0) return { kind: 'skipped', message: `${LEFT_OUT}: ${leftOut.join(', ')}` }
+  return known === 0 ? undefined : { kind: 'skipped', message: counted(known, 'known defect') }
+}
+
+const MOST_NAMED = 20
+
+/** Lines for the terminal and the summary. The last one may be a command. */
+export function baselineLines(baseline: Baseline | undefined, comparison: BaselineComparison): readonly string[] {
+  const { fresh, known, gone, endedEarly, leftOut } = comparison
+  const warnings = [
+    ...(endedEarly.length === 0 ? [] : [`${ENDED_EARLY}: ${endedEarly.join(', ')}.`]),
+    ...(leftOut.length === 0 ? [] : [`${LEFT_OUT}: ${leftOut.join('; ')}.`]),
+  ]
+  if (baseline === undefined) return warnings
+  const { file, isPartial, update } = baseline
+  const isDoubtful = isPartial && fresh > 0
+  return [
+    `Compared with ${file}: ${String(fresh)} new, ${String(known)} known, ${String(gone.length)} no longer found.`,
+    ...gone.slice(0, MOST_NAMED).map((title) => `No longer found: ${shortenedLine(title.replace(/\s+/g, ' '), 120)}`),
+    ...(gone.length > MOST_NAMED ? [`And ${counted(gone.length - MOST_NAMED, 'other')}.`] : []),
+    ...warnings,
+    ...(isDoubtful ? [`${file} was made without --keep-going, so it may lack defects that were already there.`] : []),
+    ...(isDoubtful || (gone.length > 0 && fresh === 0) ? [`To update the baseline: ${update}`] : []),
+  ]
+}
+
+/** Whether a test continues after a defect. @throws SandboxError INVALID_ARGUMENT */
+export function keepsGoing(options: ParsedOptions): boolean {
+  const isWanted = options.flag(keepGoingOption.name) || options.text(baselineOption.name) !== undefined
+  if (isWanted && options.flag('watch')) {
+    throw refused('--watch stops at the first defect', 'Omit it, or omit --baseline and --keep-going')
+  }
+  return isWanted
+}

@@ -1,0 +1,77 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { CommandWorld } from '../command'
+import type { Option } from '../options'
+import { doesNotLoad } from './own-code'
+
+export const junitOption: Option = {
+  name: 'junit',
+  placeholder: 'FILE',
+  help: 'also write the result as JUnit XML, for CI',
+}
+
+export interface JunitCase {
+  readonly name: string
+  readonly tookMs?: number | undefined
+  /** Undefined if it has passed. */
+  readonly outcome?:
+    | { readonly kind: 'failure' | 'error' | 'skipped'; readonly message: string; readonly details?: string }
+    | undefined
+}
+
+/** One test suite, in the form that Jenkins, GitLab and the actions of GitHub read. */
+export function junitXml(suite: string, cases: readonly JunitCase[]): string {
+  const count = (kind: string) => cases.filter(({ outcome }) => outcome?.kind === kind).length
+  const totals = attributes({
+    ...{ name: suite, tests: cases.length, failures: count('failure'), errors: count('error') },
+    time: seconds(cases.reduce((sum, { tookMs = 0 }) => sum + tookMs, 0)),
+  })
+  const lines = cases.map(({ name, tookMs = 0, outcome }) => {
+    const start = `    <testcase ${attributes({ classname: suite, name, time: seconds(tookMs) })}`
+    if (outcome === undefined) return `${start}/>`
+    const { kind, message, details = '' } = outcome
+    return `${start}>\n      <${kind} ${attributes({ message })}>${escaped(details)}</${kind}>\n    </testcase>`
+  })
+  return [
+    ...['<?xml version="1.0" encoding="UTF-8"?>', `<testsuites ${totals}>`],
+    ...[`  <testsuite ${totals} ${attributes({ skipped: count('skipped') })}>`, ...lines, '  </testsuite>'],
+    '</testsuites>\n',
+  ].join('\n')
+}
+
+/**
+ * Writes the cases of a test to the file of `--junit`, if there is one. Also if the code does not load: CI would show the
+ * result of an earlier test.
+ *
+ * @returns whether no case has failed
+ */
+export async function reportAsJunit(
+  world: Pick<CommandWorld, 'replaceFile'>,
+  { file, suite }: { readonly file: string | undefined; readonly suite: string },
+  test: Promise<readonly JunitCase[]>,
+): Promise<boolean> {
+  const write = async (cases: readonly JunitCase[]) => {
+    if (file !== undefined) await world.replaceFile(file, Buffer.from(junitXml(suite, cases)))
+  }
+  const cases = await test.catch(async (thrown: unknown) => {
+    const { message } = SandboxError.from(thrown)
+    if (doesNotLoad(thrown)) await write([{ name: 'loads', outcome: { kind: 'error', message } }])
+    throw thrown
+  })
+  await write(cases)
+  return cases.every(({ outcome }) => outcome?.kind !== 'failure')
+}
+
+const seconds = (ms: number): string => (ms / 1000).toFixed(3)
+
+const attributes = (values: Readonly<Record<string, string | number>>): string =>
+  Object.entries(values)
+    .map(([name, value]) => `${name}="${escaped(String(value)).replace(/[\n\t]/g, numbered)}"`)
+    .join(' ')
+
+const numbered = (character: string): string => `&#${String(character.charCodeAt(0))};`
+
+/** XML has no way to write most control characters and halves of surrogate pairs, not even as numbers. */
+const escaped = (text: string): string =>
+  text
+    .replace(/[&<>"\r]/g, numbered)
+    .replace(/(?![\n\t])[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, (bad) => `\\u${bad.charCodeAt(0).toString(16).padStart(4, '0')}`)

@@ -1,0 +1,105 @@
+import { counted } from '../../../base/strings/counted'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { atEachChange } from '../../../tools/workbench/engine-tests'
+import type { Command, CommandWorld, Output } from '../command'
+import { errorLine, exitStatus } from '../command'
+import { refused } from '../options'
+
+// Shared by the commands for a user's raw engine and for a user's Raft.
+
+/** Only of these commands; for others, 3 means that a key or table does not exist. */
+const DOES_NOT_LOAD = 3
+/** In characters. Terminals would wrap longer texts over many lines. */
+const LONGEST_LINE = 300
+
+/** The file extension of programs on this system. */
+export const EXECUTABLE_ENDING = process.platform === 'win32' ? '.exe' : ''
+
+/** Whether an error says that the user's code does not load or start. */
+export const doesNotLoad = (thrown: unknown): boolean =>
+  SandboxError.is(thrown) && (thrown.code.startsWith('ENGINE_') || thrown.details['doesNotLoad'] === true)
+
+/** GitHub Actions obeys a line that begins with `::error::` or contains `##[error]`, and the user's code chooses some texts. */
+function withoutWorkflowCommands(output: Output, json: boolean): Output {
+  const harmless = (text: string) =>
+    text.replace(/^([^\S\r\n]*)(?=::.*::)/gm, '$1\\').replaceAll('##[', json ? '##\\u005b' : '##\\[')
+  return {
+    write: (data) => output.write(typeof data === 'string' ? harmless(data) : data),
+    note: (line) => output.note(harmless(line)),
+    progress: (line) => output.progress(line),
+  }
+}
+
+/** Adds the exit status of commands that run a user's code. @param subject such as `engine` */
+export const ownCodeCommand = (subject: string, command: Command): Command => ({
+  ...command,
+  exitStatusHelp: `0 no defect, 1 defect found, 2 wrong usage, 3 the ${subject} does not load, 130 interrupted.`,
+  async run(options, world) {
+    const output = withoutWorkflowCommands(world.output, options.flag('json'))
+    try {
+      return await command.run(options, { ...world, output })
+    } catch (thrown) {
+      if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
+      output.note(errorLine(thrown, options.flag('json')))
+      return doesNotLoad(thrown) ? DOES_NOT_LOAD : exitStatus.usage
+    }
+  },
+})
+
+/** A command that the user can copy. */
+export const programCommand = ({ program }: Pick<CommandWorld, 'program'>, words: string): string =>
+  `${program} ${words}`
+
+export const shortenedLine = (line: string, most = LONGEST_LINE): string =>
+  line.length <= most ? line : `${line.slice(0, most)}… (${counted(line.length, 'character')})`
+
+/**
+ * Writes an example to start from.
+ *
+ * @returns the file as a shell finds it, such as `./my-raft.go`
+ * @throws SandboxError INVALID_ARGUMENT if it exists
+ */
+export async function createExample(world: CommandWorld, file: string, bytes: Uint8Array): Promise<string> {
+  try {
+    await world.createFile(file, bytes)
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
+    throw refused(`${file} exists already`, 'Choose another name')
+  }
+  return /[/\\]/.test(file) ? file : `./${file}`
+}
+
+/**
+ * Tests now and whenever the code changes, until the user interrupts.
+ *
+ * @param test gets a signal that aborts at the next change, and when the user interrupts
+ */
+export async function testAtEachChange(
+  { output, signal, watchCode }: CommandWorld,
+  watched: { readonly files: readonly string[]; readonly json: boolean },
+  test: (change: AbortSignal) => Promise<unknown>,
+): Promise<void> {
+  output.note('Testing the code now, and again whenever it changes.')
+  await atEachChange(
+    (onChange) =>
+      watchCode(watched.files, () => {
+        output.note('\nThe code has changed.')
+        onChange()
+      }),
+    signal,
+    async (change) => {
+      const stop = new AbortController()
+      for (const each of [change, signal]) each.addEventListener('abort', () => stop.abort(), { signal: stop.signal })
+      try {
+        await test(stop.signal)
+      } catch (thrown) {
+        // Code that does not load may do so after the next change.
+        if (doesNotLoad(thrown)) output.note(errorLine(thrown, watched.json))
+        else if (!SandboxError.is(thrown, 'CANCELLED')) throw thrown
+      }
+      if (!signal.aborted && !change.aborted) {
+        output.note('\nWaiting for changes of the code. Ctrl+C ends the test.')
+      }
+    },
+  )
+}

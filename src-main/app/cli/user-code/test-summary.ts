@@ -1,0 +1,174 @@
+import { maxOf } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { quoted } from '../../../base/strings/shell-words'
+import type { CommandWorld } from '../command'
+import type { JunitCase } from './junit'
+import { junitOption, reportAsJunit } from './junit'
+import type { Option, ParsedOptions } from '../options'
+import { doesNotLoad, programCommand, shortenedLine } from './own-code'
+
+export const summaryOption: Option = {
+  name: 'summary',
+  placeholder: 'FILE',
+  help: 'also append the result to FILE as Markdown, such as $GITHUB_STEP_SUMMARY',
+}
+
+/** A defect that fails the test. */
+export interface ReportedDefect {
+  readonly title: string
+  /** As the terminal shows it. */
+  readonly details: string
+  /** Undefined if no single run shows it. */
+  readonly file: string | undefined
+  /** The command that replays it. */
+  readonly repeat: string
+  /** Undefined if it does not fit in a link. */
+  readonly link: string | undefined
+}
+
+/** The result of `engine test` or `raft test`. */
+export interface TestReport {
+  readonly cases: readonly JunitCase[]
+  readonly defects: readonly ReportedDefect[]
+  /** Lines of plain text. */
+  readonly notes: readonly string[]
+  readonly hasBaseline: boolean
+  /** Whether a defect has ended a search, or made it leave out operations. */
+  readonly isPartial: boolean
+}
+
+/** The engine or Raft that a report is about. */
+export interface TestSubject {
+  readonly suite: string
+  /** The folder of the saved failures. With a summary, it gets a README.md. */
+  readonly folder: string
+  /** The words that name it in the commands of the report. */
+  readonly words: string
+  /** The files have these instead, because others read them. */
+  readonly sharedWords: string
+}
+
+type World = Pick<CommandWorld, 'program'>
+
+/** With these, a summary stays far below the 1 MiB that GitHub accepts from a step. */
+const MOST_SHOWN = 10
+const MOST_CASES = 40
+const LONGEST_DETAILS = 4_000
+const LONGEST_LINK = 16_000
+
+/**
+ * Writes the files of `--junit` and `--summary`, also if the code does not load.
+ *
+ * @returns whether the test has passed
+ */
+export async function writeTestReports(
+  world: CommandWorld,
+  options: ParsedOptions,
+  subject: TestSubject,
+  running: Promise<TestReport>,
+): Promise<boolean> {
+  const { suite, folder } = subject
+  const test = running.then((report) => sharedReport(report, subject))
+  const file = options.text(summaryOption.name)
+  const append = async (markdown: string) => {
+    if (file !== undefined) await world.appendFile(file, Buffer.from(markdown))
+  }
+  const junit = { file: options.text(junitOption.name), suite }
+  const cases = test.then((report) => report.cases)
+  const hasPassed = await reportAsJunit(world, junit, cases).catch(async (thrown: unknown) => {
+    const reason = codeBlock(shortenedLine(SandboxError.from(thrown).message, LONGEST_DETAILS))
+    if (doesNotLoad(thrown)) await append(`\n## ❌ ${plain(suite)} does not load\n\n${reason}\n`)
+    throw thrown
+  })
+  const report = await test
+  await append(summaryMarkdown(world, suite, report))
+  if (file !== undefined && report.defects.length > 0) {
+    const all = report.defects.map((defect) => defectMarkdown(world, defect, Infinity))
+    const page = [`# ${plain(suite)}`, `The commands expect this folder as ${folder}/ in your project.`, ...all]
+    await world.replaceFile(`${folder}/README.md`, Buffer.from(`${page.join('\n\n')}\n`))
+  }
+  return hasPassed
+}
+
+function sharedReport(report: TestReport, { words, sharedWords }: TestSubject): TestReport {
+  const shared = (text: string) => text.split(words).join(sharedWords)
+  return {
+    ...report,
+    notes: report.notes.map(shared),
+    defects: report.defects.map((each) => ({ ...each, details: shared(each.details), repeat: shared(each.repeat) })),
+    cases: report.cases.map((each) => {
+      const { outcome } = each
+      if (outcome?.details === undefined) return each
+      return { ...each, outcome: { ...outcome, details: shared(outcome.details) } }
+    }),
+  }
+}
+
+function verdictOf(suite: string, { defects, hasBaseline, isPartial }: TestReport): string {
+  if (defects.length > 0) return `❌ ${suite}: ${counted(defects.length, hasBaseline ? 'new defect' : 'defect')}`
+  if (isPartial) return `⚠️ ${suite}: no new defect, but the test is partial`
+  return `✅ ${suite}: ${hasBaseline ? 'no new defect' : 'passed'}`
+}
+
+function summaryMarkdown(world: World, suite: string, report: TestReport): string {
+  const { cases, defects, notes } = report
+  const rows = cases.slice(-MOST_CASES).map(({ name, outcome }) => {
+    const result = outcome === undefined ? 'passed' : outcome.kind === 'skipped' ? 'skipped' : '**failed**'
+    return `| ${plain(name)} | ${result} | ${plain(outcome?.message ?? '')} |`
+  })
+  const others = defects.length - MOST_SHOWN
+  const parts = [
+    `## ${verdictOf(plain(suite), report)}`,
+    ...notes.map(plain),
+    ...defects.slice(0, MOST_SHOWN).map((defect) => defectMarkdown(world, defect, LONGEST_LINK)),
+    ...(others > 0 ? [`${counted(others, 'more defect')}: see README.md among the saved failures.`] : []),
+    '<details><summary>All tests</summary>',
+    ['| test | result | |', '| --- | --- | --- |', ...rows].join('\n'),
+    '</details>',
+  ]
+  return `\n${parts.join('\n\n')}\n`
+}
+
+function defectMarkdown(
+  world: World,
+  { title, details, file, repeat, link }: ReportedDefect,
+  longestLink: number,
+): string {
+  const command = (word: string) => codeBlock(programCommand(world, quoted(word)), 'sh')
+  const opening = (): readonly string[] => {
+    if (link !== undefined && link.length <= longestLink) {
+      if (link.startsWith('https://')) return [`[Open it on the website](${link})`]
+      // GitHub and GitLab remove links with other schemes.
+      const how = 'Run this, or paste the link into Search in the window or on the website:'
+      return ['<details><summary>Open it with a link</summary>', how, command(link), '</details>']
+    }
+    if (file === undefined) return []
+    return ['It does not fit in a link. Drop the saved file on the window or the website, or run:', command(file)]
+  }
+  return [
+    `### ${plain(title)}`,
+    codeBlock(shortenedLine(details.replace(/^\n+/, '').trimEnd(), LONGEST_DETAILS)),
+    file === undefined ? 'Try it again:' : 'Download the saved failures into your project, and replay it:',
+    codeBlock(repeat, 'sh'),
+    ...opening(),
+  ].join('\n\n')
+}
+
+const withoutControls = (text: string): string =>
+  text.replace(/(?![\n\t])[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu, '\uFFFD')
+
+/** One line that Markdown shows as it is. The user's code chooses some of these texts. */
+const plain = (text: string): string =>
+  withoutControls(shortenedLine(text.replace(/\s+/g, ' '))).replace(/[\\`*_[\]<>|&~#!$@]|:(?=\S)|(?<=www)\./g, '\\$&')
+
+/** Its fence is longer than any in the text. */
+function codeBlock(text: string, language = 'text'): string {
+  const fence = '`'.repeat(
+    maxOf(
+      (text.match(/`+/g) ?? []).map(({ length }) => length),
+      2,
+    ) + 1,
+  )
+  return `${fence}${language}\n${withoutControls(text)}\n${fence}`
+}

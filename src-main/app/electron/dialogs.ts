@@ -1,0 +1,136 @@
+import { homedir } from 'node:os'
+import { dirname } from 'node:path'
+import { dialog, clipboard } from 'electron'
+import type { BrowserWindow } from 'electron'
+import type { MenuLanguage, MenuText } from './menu/labels'
+import { labels } from './menu/labels'
+import type { UserEngine, WorkbenchSubject } from '../../database/cluster/engines/user-engine'
+import type { RuntimeDescription } from '../../database/cluster/program'
+import { program } from '../../database/cluster/program'
+import { printableText } from '../../base/strings/visible-text'
+import { quotedLine } from '../../base/strings/shell-words'
+
+/** @param detail the system's reason */
+export async function showError(
+  window: BrowserWindow | undefined,
+  language: MenuLanguage,
+  what: MenuText,
+  detail: string,
+): Promise<void> {
+  const text = labels[language]
+  const options = {
+    type: 'error',
+    message: text[what],
+    detail,
+    buttons: [text.ok],
+  } satisfies Electron.MessageBoxOptions
+  await showMessage(window, options)
+}
+
+/** The detail may contain names of others. @returns the place of the button */
+async function showMessage(window: BrowserWindow | undefined, options: Electron.MessageBoxOptions): Promise<number> {
+  const shown = { ...options, detail: printableText(options.detail ?? '') }
+  const { response } = await (window === undefined
+    ? dialog.showMessageBox(shown)
+    : dialog.showMessageBox(window, shown))
+  return response
+}
+
+/** Where the next dialog begins. Electron itself would begin in Downloads each time. */
+let lastFolder = homedir()
+
+/** @returns an absolute path; undefined if the user cancels */
+async function choosePath(
+  window: BrowserWindow | undefined,
+  options: Electron.OpenDialogOptions,
+): Promise<string | undefined> {
+  const asked = { ...options, defaultPath: lastFolder }
+  const { canceled, filePaths } = await (window === undefined
+    ? dialog.showOpenDialog(asked)
+    : dialog.showOpenDialog(window, asked))
+  const [path] = filePaths
+  if (canceled || path === undefined) return undefined
+  lastFolder = dirname(path)
+  return path
+}
+
+/** @returns an absolute path; undefined if the user cancels */
+export function chooseDirectory(
+  window: BrowserWindow | undefined,
+  language: MenuLanguage,
+): Promise<string | undefined> {
+  const text = labels[language]
+  return choosePath(window, {
+    title: text.chooseWorkspace,
+    buttonLabel: text.chooseThis,
+    properties: ['openDirectory', 'createDirectory'],
+  })
+}
+
+/** A module, or an executable that speaks the protocol of engines or Rafts. @returns undefined if the user cancels */
+export async function chooseEngine(
+  window: BrowserWindow | undefined,
+  language: MenuLanguage,
+  subject: WorkbenchSubject,
+): Promise<UserEngine | undefined> {
+  const text = labels[language]
+  const path = await choosePath(window, {
+    title: subject === 'raft' ? text.chooseRaft : text.chooseEngine,
+    buttonLabel: text.chooseThis,
+    properties: ['openFile'],
+  })
+  if (path === undefined) return undefined
+  const isSource = /\.[cm]?[jt]s$/.test(path) || (subject === 'raft' && /\.(?:go|py|rs)$/.test(path))
+  return isSource ? { module: path } : { command: [path] }
+}
+
+/** Asks the user whether to run the code of an engine or Raft. The default button is Cancel. @returns whether the user trusts it */
+export async function askToRunEngine(
+  window: BrowserWindow | undefined,
+  language: MenuLanguage,
+  engine: UserEngine,
+  subject: WorkbenchSubject,
+): Promise<boolean> {
+  const text = labels[language]
+  const options = {
+    type: 'warning',
+    message: subject === 'raft' ? text.runRaft : text.runEngine,
+    detail: `${'module' in engine ? engine.module : quotedLine(engine.command)}\n\n${text.runEngineDetail}`,
+    buttons: [text.runThis, text.cancel],
+    defaultId: 1,
+    cancelId: 1,
+  } satisfies Electron.MessageBoxOptions
+  return (await showMessage(window, options)) === 0
+}
+
+/** The versions of the runtime and the system, for bug reports. */
+export function versionLines({ versions, operatingSystem, architecture }: RuntimeDescription): string {
+  const { electron, chromium, node, v8 } = versions
+  return [
+    `Electron ${electron ?? '–'}`,
+    `Chromium ${chromium ?? '–'}`,
+    `Node.js ${node}`,
+    `V8 ${v8}`,
+    `${operatingSystem} ${architecture}`,
+  ].join('\n')
+}
+
+export async function showAbout(
+  window: BrowserWindow,
+  runtime: RuntimeDescription,
+  language: MenuLanguage,
+): Promise<void> {
+  const text = labels[language]
+  const message = `${program.title} ${program.version}`
+  const detail = versionLines(runtime)
+  const response = await showMessage(window, {
+    type: 'info',
+    title: text.about,
+    message,
+    detail: `${text.purpose}\n\n${detail}\n\n${text.license}`,
+    buttons: [text.ok, text.copyVersions],
+    defaultId: 0,
+    cancelId: 0,
+  })
+  if (response === 1) await clipboard.writeText(`${message}\n${detail}`)
+}

@@ -1,0 +1,127 @@
+import { BrowserWindow, nativeTheme, screen, app, dialog } from 'electron'
+import { program } from '../../database/cluster/program'
+import { APP_ORIGIN } from './security'
+import type { Bounds } from './window-state'
+import { fitToDisplays, MINIMUM_SIZE, readWindowState, writeWindowState } from './window-state'
+import type { ProgramLog } from '../session/program-log'
+import type { MenuLanguage } from './menu/labels'
+import { labels } from './menu/labels'
+
+/** As `--color-bar` and `--color-text-muted` in src-renderer/ui/tokens.css. */
+export const frameColors = {
+  light: { frame: '#efeff1', symbols: '#5a5e68', panel: '#ffffff' },
+  dark: { frame: '#191a1e', symbols: '#a0a4ae', panel: '#1a1c20' },
+} as const
+
+const currentColors = () => frameColors[nativeTheme.shouldUseDarkColors ? 'dark' : 'light']
+
+/** The page's title row is the title bar; the system draws the buttons over it. */
+const TITLE_ROW_HEIGHT = 44
+
+/** Electron draws the buttons of a window on Linux since version 31. Before, it keeps the system's title bar. */
+const hasTitleBarOverlay = process.platform !== 'linux' || Number(process.versions.electron?.split('.')[0]) >= 31
+
+const titleBarOverlay = () => ({
+  color: currentColors().panel,
+  symbolColor: currentColors().symbols,
+  height: TITLE_ROW_HEIGHT,
+})
+
+export interface MainWindowOptions {
+  readonly preloadPath: string
+  readonly iconPath: string
+  /** The file for its position and size. */
+  readonly statePath: string
+}
+
+/** The window appears once its page has painted. */
+export function openMainWindow({ preloadPath, iconPath, statePath }: MainWindowOptions): BrowserWindow {
+  const state = fitToDisplays(readWindowState(statePath), workAreas())
+  const window = new BrowserWindow({
+    ...state.bounds,
+    minWidth: Math.min(MINIMUM_SIZE.width, state.bounds.width),
+    minHeight: Math.min(MINIMUM_SIZE.height, state.bounds.height),
+    show: false,
+    title: program.title,
+    icon: iconPath,
+    backgroundColor: currentColors().frame,
+    ...(hasTitleBarOverlay && { titleBarStyle: 'hidden', titleBarOverlay: titleBarOverlay() }),
+    webPreferences: {
+      preload: preloadPath,
+      sandbox: true,
+      contextIsolation: true,
+      nodeIntegration: false,
+      nodeIntegrationInSubFrames: false,
+      nodeIntegrationInWorker: false,
+      webSecurity: true,
+      webviewTag: false,
+      // The checker would download dictionaries.
+      spellcheck: false,
+    },
+  })
+  if (state.maximized) window.maximize()
+  window.once('ready-to-show', () => window.show())
+  window.on('close', () => {
+    writeWindowState(statePath, { bounds: window.getNormalBounds(), maximized: window.isMaximized() })
+  })
+  window.setMenuBarVisibility(false)
+  const followTheme = () => {
+    window.setBackgroundColor(currentColors().frame)
+    // macOS chooses the colours itself.
+    if (hasTitleBarOverlay && process.platform !== 'darwin') window.setTitleBarOverlay(titleBarOverlay())
+  }
+  nativeTheme.on('updated', followTheme)
+  window.once('closed', () => nativeTheme.off('updated', followTheme))
+  window.loadURL(`${APP_ORIGIN}/`).catch((error: unknown) => {
+    // Expected if the user quits early.
+    if (!window.isDestroyed()) process.stderr.write(`Cannot load the page: ${String(error)}\n`)
+  })
+  return window
+}
+
+function workAreas(): [Bounds, ...Bounds[]] {
+  const primary = screen.getPrimaryDisplay()
+  const others = screen.getAllDisplays().filter(({ id }) => id !== primary.id)
+  return [primary.workArea, ...others.map(({ workArea }) => workArea)]
+}
+
+const MOST_RELOADS = 3
+const WITHIN_MS = 60_000
+
+export class ReloadBudget {
+  readonly #reloadedAtMs: number[] = []
+
+  /** Whether the page may be reloaded; counts the reload. */
+  spend(nowMs: number): boolean {
+    while (this.#reloadedAtMs.length > 0 && nowMs - (this.#reloadedAtMs[0] ?? 0) > WITHIN_MS) this.#reloadedAtMs.shift()
+    if (this.#reloadedAtMs.length >= MOST_RELOADS) return false
+    this.#reloadedAtMs.push(nowMs)
+    return true
+  }
+}
+
+/** Reloads a crashed page, and asks the user if it keeps crashing. */
+export function recoverFromCrashes(window: BrowserWindow, log: ProgramLog, language: () => MenuLanguage): void {
+  const budget = new ReloadBudget()
+  window.webContents.on('render-process-gone', (_event, { reason, exitCode }) => {
+    if (reason === 'clean-exit' || window.isDestroyed()) return
+    log.write('error', 'page.gone', { reason, exitCode })
+    process.stderr.write(`The page's process has ended (${reason}, exit code ${exitCode}).\n`)
+    if (budget.spend(Date.now())) window.webContents.reload()
+    else void askUser()
+  })
+
+  async function askUser(): Promise<void> {
+    const text = labels[language()]
+    const { response } = await dialog.showMessageBox(window, {
+      type: 'error',
+      message: text.pageCrashed,
+      detail: text.pageCrashedDetail,
+      buttons: [text.reload, text.quit],
+      defaultId: 0,
+    })
+    if (window.isDestroyed()) return
+    if (response === 0) window.webContents.reload()
+    else app.quit()
+  }
+}

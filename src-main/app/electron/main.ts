@@ -1,0 +1,322 @@
+import { join } from 'node:path'
+import { app, BrowserWindow, dialog, nativeTheme, session, shell } from 'electron'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { printableText } from '../../base/strings/visible-text'
+import type { Assets } from '../api/assets'
+import { assetsOnDisk } from '../api/assets'
+import { developmentContentSecurityPolicy } from '../api/security-headers'
+import type { Api } from '../api/api'
+import { createApi } from '../api/api'
+import { escapeOutput } from '../../base/env/real'
+import { toDiskPath } from '../../database/cluster/workspace/disk-path'
+import { hostEnv } from '../../database/cluster/host-env'
+import { program } from '../../database/cluster/program'
+import type { Sandbox } from '../session/open-sandbox'
+import { openSandbox } from '../session/open-sandbox'
+import { thisComputer } from '../session/this-computer'
+import { closeLogInTime, FatalErrorHandler, fatalSentence, closeInTime } from '../session/program-end'
+import { logDefect } from '../session/program-log'
+import { openItem } from '../session/second-start'
+import { openAtStart } from '../session/start-options'
+import type { StartOptions } from '../session/start-options'
+import {
+  registerAppScheme,
+  serveAppScheme,
+  allowOwnDownloads,
+  openExternally,
+  confineContents,
+  denyPermissions,
+} from './security'
+import { checkoutAround, openCode } from './open-code'
+import { askToRunEngine, showAbout, chooseDirectory, chooseEngine, showError } from './dialogs'
+import { recoverFromCrashes, openMainWindow } from './main-window'
+import { resolveMenuLanguage, labels } from './menu/labels'
+import type { CommandTarget } from './menu/commands'
+import type { MenuText } from './menu/labels'
+import { showMenu } from './menu/menu'
+import { GracefulQuit } from './graceful-quit'
+import { OpenedItems } from './opened-items'
+import { answerPath, answerSecondStart, startMessage, waitForAnswer } from './second-start'
+import { askBeforeUnload, mayChangeCluster, mayClosePage } from './unsaved-input'
+import { parseWindowCommandLine } from './window-command-line'
+import { COMMAND_CHANNEL } from './preload/window-host'
+
+/** Then the cluster starts even if the page does not load. */
+const PAGE_USABLE_WITHIN_MS = 3000
+
+function main(): void {
+  escapeOutput()
+  const fatalErrors = new FatalErrorHandler({
+    clock: hostEnv().clock,
+    async showMessage(sentence) {
+      // Linux has no dialogs before. Users who start it from the desktop see no terminal.
+      await app.whenReady()
+      dialog.showErrorBox(program.title, printableText(sentence))
+    },
+    exit: () => app.exit(1),
+  }).listen()
+  app.setName(program.name)
+  // Windows shows notifications only of programs that it knows.
+  app.setAppUserModelId(program.name)
+  registerAppScheme()
+  // On Linux, root has to pass --no-sandbox, and Chromium crashes if both are set.
+  if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox()
+  app.on('web-contents-created', (_event, contents) => confineContents(contents))
+
+  const message = startMessage(programArguments())
+  if (!app.requestSingleInstanceLock({ ...message })) {
+    const { sentence, isDone } = waitForAnswer(answerPath(app.getPath('userData'), message))
+    const stream = isDone ? process.stdout : process.stderr
+    stream.write(`${program.title} is already running. ${sentence}\n`)
+    app.exit(isDone ? 0 : 1)
+    return
+  }
+  const items = new OpenedItems()
+  items.listen(app)
+  start(fatalErrors, items).catch((error: unknown) => fatalErrors.begin(error, 'start'))
+}
+
+/** During development, the command line also names the program, after options of Electron. */
+function programArguments(): readonly string[] {
+  const args = process.argv.slice(1)
+  return process.defaultApp ? args.slice(args.findIndex((arg) => !arg.startsWith('-')) + 1) : args
+}
+
+async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promise<void> {
+  const options = parseWindowCommandLine(programArguments())
+  const userDataDirectory = app.getPath('userData')
+  const env = hostEnv()
+  let pageIsUsable: () => void = () => undefined
+  const opening: Promise<Sandbox> = openSandbox(thisComputer({ host: 'electron', env, built: __dirname }), {
+    userDataDirectory,
+    askToRun: async (engine, subject) => {
+      const sandbox = await opening
+      // A workspace can ask before.
+      await app.whenReady()
+      return askToRunEngine(mainWindow(), menuLanguage(sandbox), engine, subject)
+    },
+    startsAfter: new Promise((resolve) => (pageIsUsable = resolve)),
+  })
+  const quit = quitGracefully(opening)
+  handleSignals(quit)
+  // Lock the workspace while Chromium starts. Its nodes start after the window: in parallel, neither would be faster.
+  let opened = opening.then(
+    async (sandbox) => {
+      if (process.platform === 'darwin') await app.whenReady()
+      const item = items.first() ?? options.item
+      await openCluster(sandbox, { ...options, item }, userDataDirectory, quit.wanted)
+    },
+    // Reported below.
+    () => undefined,
+  )
+  const program = { userDataDirectory, stopping: quit.wanted, mayChangeCluster: () => mayChangeCluster(mainWindow()) }
+  /** Opens an item after those that came before it are open. */
+  const openNext = (open: (sandbox: Sandbox) => Promise<void>) => {
+    focusWindow()
+    opened = opened.then(async () => {
+      const running = await opening
+      await open(running).catch((error: unknown) => reportDefect(running, error, 'opening'))
+    })
+  }
+  app.on('second-instance', (_event, _args, _directory, data) =>
+    openNext((running) => answerSecondStart(running, data, program)),
+  )
+  // The page shows errors.
+  void opened.then(() =>
+    items.follow((item) => openNext((running) => openItem(running, item, program).catch(() => undefined))),
+  )
+  const sandbox = await opening
+  fatalErrors.logTo(sandbox.log)
+  await app.whenReady()
+  // Chromium has replaced them. Its own quit like the user, who is asked first.
+  handleSignals(quit)
+  if (quit.wanted.aborted) return
+  const api = createApi({
+    sandbox,
+    ...screens(sandbox),
+    chooseDirectory: () => chooseDirectory(mainWindow(), menuLanguage(sandbox)),
+    chooseEngine: (subject) => chooseEngine(mainWindow(), menuLanguage(sandbox), subject),
+    openCode,
+    checkout: checkoutAround(__dirname),
+    report: (error, where) => reportDefect(sandbox, error, where),
+  })
+  void Promise.race([api.whenFollowed(), env.clock.sleep(PAGE_USABLE_WITHIN_MS)]).then(pageIsUsable)
+
+  denyPermissions(session.defaultSession)
+  allowOwnDownloads(session.defaultSession, (path) => {
+    void showError(mainWindow(), menuLanguage(sandbox), 'fileNotSaved', path)
+  })
+  serveAppScheme(session.defaultSession.protocol, api)
+  followPreferences(sandbox)
+  openWindow(sandbox, api, quit)
+  app.on('window-all-closed', () => app.quit())
+  app.once('will-quit', () => api.close())
+}
+
+/** The window shows the error, too. */
+async function openCluster(
+  sandbox: Sandbox,
+  options: StartOptions,
+  userDataDirectory: string,
+  stopping: AbortSignal,
+): Promise<void> {
+  const surroundings = { environment: process.env, workingDirectory: process.cwd(), userDataDirectory }
+  try {
+    await openAtStart(sandbox, options, surroundings, stopping)
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'CANCELLED')) process.stderr.write(`${fatalSentence(thrown)}\n`)
+  }
+}
+
+/** electron-vite sets the variable for its development server. */
+function screens(sandbox: Sandbox) {
+  const server = process.env['ELECTRON_RENDERER_URL']
+  if (server === undefined || app.isPackaged) {
+    return { assets: assetsOnDisk(sandbox.env.disk, toDiskPath(join(__dirname, '..', 'renderer'))) }
+  }
+  return { assets: assetsFromServer(server), contentSecurityPolicy: developmentContentSecurityPolicy }
+}
+
+/**
+ * Fetches the page's files from a development server, so that the page keeps its usual origin.
+ *
+ * @param address such as `http://localhost:5173`
+ */
+function assetsFromServer(address: string): Assets {
+  return async (path, query) => {
+    const answer = await fetch(new URL(path + query, address))
+    if (answer.status === 404) return undefined
+    const contentType = answer.headers.get('content-type') ?? 'text/plain'
+    return new Response(await answer.arrayBuffer(), {
+      status: answer.status,
+      headers: { 'content-type': contentType, 'cache-control': 'no-store' },
+    })
+  }
+}
+
+function openWindow(sandbox: Sandbox, api: Api, quit: GracefulQuit): void {
+  const window = openMainWindow({
+    preloadPath: join(__dirname, '..', 'preload', 'preload.cjs'),
+    iconPath: join(__dirname, '..', '..', 'resources', 'icon.png'),
+    statePath: join(app.getPath('userData'), 'window-state.json'),
+  })
+  recoverFromCrashes(window, sandbox.log, () => menuLanguage(sandbox))
+  // Electron 25 does not report all streams that a page has left.
+  window.webContents.on('did-start-navigation', (event) => {
+    if (event.isMainFrame && !event.isSameDocument) api.endStreams()
+  })
+  askBeforeUnload(window, () => menuLanguage(sandbox), quit.wanted)
+  // The window shows how the cluster stops.
+  window.on('close', (event) => {
+    if (!quit.mayLeave()) event.preventDefault()
+  })
+  window.once('closed', () => api.endStreams())
+}
+
+function mainWindow(): BrowserWindow | undefined {
+  return BrowserWindow.getAllWindows()[0]
+}
+
+function focusWindow(): void {
+  const window = mainWindow()
+  if (window === undefined) return
+  if (window.isMinimized()) window.restore()
+  window.show()
+  window.focus()
+}
+
+/** For native dialogs and the menu. */
+function followPreferences(sandbox: Sandbox): void {
+  const { preferences } = sandbox
+  const target = commandTarget(sandbox)
+  const apply = () => {
+    nativeTheme.themeSource = preferences.current.theme
+    showMenu(menuLanguage(sandbox), target)
+  }
+  apply()
+  preferences.onChange(apply)
+}
+
+/** Implements the menu's commands. */
+function commandTarget(sandbox: Sandbox): CommandTarget {
+  const { preferences, log } = sandbox
+  const showFailure = (what: MenuText, detail: string) =>
+    void showError(mainWindow(), menuLanguage(sandbox), what, detail)
+  const openFolder = async (directory: string) => {
+    const problem = await shell.openPath(directory)
+    if (problem !== '') showFailure('folderNotOpened', `${directory}\n\n${problem}`)
+  }
+  return {
+    preferences: () => preferences.current,
+    changePreferences: (choices) => {
+      preferences.change(choices).catch((error: unknown) => reportDefect(sandbox, error, 'changing preferences'))
+    },
+    openWorkspaceFolder: () => {
+      const directory = sandbox.session.view.workspace?.directory
+      if (directory === undefined)
+        showFailure('noWorkspaceFolder', labels[menuLanguage(sandbox)].noWorkspaceFolderDetail)
+      else void openFolder(directory)
+    },
+    openLogsFolder: () => void openFolder(log.directory),
+    quit: () => app.quit(),
+    openExternally,
+    showAbout: () => {
+      const window = mainWindow()
+      if (window !== undefined) void showAbout(window, sandbox.runtime, menuLanguage(sandbox))
+    },
+    runInPage,
+  }
+}
+
+function runInPage(id: string): void {
+  const page = mainWindow()?.webContents
+  // A click in the menu counts as one in the page, which may then open a file dialog.
+  void page?.executeJavaScript('undefined', true).then(() => page.send(COMMAND_CHANNEL, id))
+}
+
+function menuLanguage(sandbox: Sandbox) {
+  return resolveMenuLanguage(sandbox.preferences.current.language, app.getLocale())
+}
+
+/** Stops the cluster within a deadline. */
+function quitGracefully(opening: Promise<Sandbox>): GracefulQuit {
+  const quit = new GracefulQuit({
+    async mayQuit() {
+      const window = mainWindow()
+      if (window === undefined) return true
+      const sandbox = await opening
+      return mayClosePage(window, () => menuLanguage(sandbox), sandbox.env.clock)
+    },
+    async end() {
+      const sandbox = await opening
+      await closeInTime(sandbox, sandbox.env.clock)
+    },
+    leave: () => app.quit(),
+    exitAtOnce: () => app.exit(1),
+    async report(error) {
+      process.stderr.write(`${fatalSentence(error)}\n`)
+      const sandbox = await opening.catch(() => undefined)
+      if (sandbox === undefined) return
+      logDefect(sandbox.log, error, 'quitting')
+      await closeLogInTime(sandbox.log, sandbox.env.clock)
+    },
+  })
+  // Also from the Dock of macOS.
+  app.on('before-quit', (event) => {
+    if (!quit.mayLeave()) event.preventDefault()
+  })
+  return quit
+}
+
+function handleSignals({ quitAtSignal }: GracefulQuit): void {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+    process.removeAllListeners(signal).on(signal, quitAtSignal)
+  }
+}
+
+function reportDefect(sandbox: Sandbox, error: unknown, where: string): void {
+  logDefect(sandbox.log, error, where)
+  process.stderr.write(`${where}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`)
+}
+
+main()

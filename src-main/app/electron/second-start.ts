@@ -1,0 +1,109 @@
+import { randomUUID } from 'node:crypto'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { isAbsolute, join } from 'node:path'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { toDiskPath } from '../../database/cluster/workspace/disk-path'
+import type { Sandbox } from '../session/open-sandbox'
+import type { SecondStartProgram } from '../session/second-start'
+import { openForSecondStart } from '../session/second-start'
+import { parseWindowCommandLine } from './window-command-line'
+
+/** Long enough to stop the open cluster before a saved one opens. */
+const ANSWER_WITHIN_MS = 30_000
+const LOOK_EVERY_MS = 50
+const MOST_ARGUMENTS = 100
+/** Of an argument, which can be a link. */
+const MOST_CHARACTERS = 100_000
+
+/** A second start sends this to the running program, and ends when it has the answer. */
+export interface StartMessage {
+  /** Names the file with the answer. */
+  readonly id: string
+  /** The arguments, without the path of the program itself. */
+  readonly args: readonly string[]
+  /** An absolute path. */
+  readonly workingDirectory: string
+}
+
+export interface StartAnswer {
+  readonly sentence: string
+  readonly isDone: boolean
+}
+
+export const startMessage = (args: readonly string[]): StartMessage => ({
+  id: randomUUID(),
+  args,
+  workingDirectory: process.cwd(),
+})
+
+/** @param data from another process @throws SandboxError INVALID_ARGUMENT */
+export function parseStartMessage(data: unknown): StartMessage {
+  const { id, args, workingDirectory } = (data ?? {}) as Partial<Record<keyof StartMessage, unknown>>
+  const isText = (value: unknown): value is string =>
+    typeof value === 'string' && value.length <= MOST_CHARACTERS && !value.includes('\0')
+  if (
+    isText(id) &&
+    /^[\da-f-]{36}$/.test(id) &&
+    Array.isArray(args) &&
+    args.length <= MOST_ARGUMENTS &&
+    args.every(isText) &&
+    isText(workingDirectory) &&
+    isAbsolute(workingDirectory)
+  ) {
+    return { id, args, workingDirectory }
+  }
+  throw new SandboxError('INVALID_ARGUMENT', 'A second start of this program has sent an invalid message.')
+}
+
+/** The file with the answer, where only this account can write. @param userDataDirectory the same for both programs */
+export const answerPath = (userDataDirectory: string, { id }: Pick<StartMessage, 'id'>): string =>
+  join(userDataDirectory, `second-start-${id}.json`)
+
+/** Blocks this thread: Chromium must not start on the files of the running program. */
+export function waitForAnswer(path: string): StartAnswer {
+  const pause = new Int32Array(new SharedArrayBuffer(4))
+  for (let waitedMs = 0; waitedMs < ANSWER_WITHIN_MS; waitedMs += LOOK_EVERY_MS) {
+    if (existsSync(path)) {
+      const answer = JSON.parse(readFileSync(path, 'utf8')) as StartAnswer
+      rmSync(path)
+      return answer
+    }
+    Atomics.wait(pause, 0, 0, LOOK_EVERY_MS)
+  }
+  const sentence = `It has not answered within ${String(ANSWER_WITHIN_MS / 1000)} s. Look at its window, or quit it and start again.`
+  return { sentence, isDone: false }
+}
+
+export interface RunningProgram extends SecondStartProgram {
+  readonly userDataDirectory: string
+}
+
+/**
+ * Carries out in the running program what a second start asks for.
+ *
+ * @param data from another process
+ * @throws SandboxError INVALID_ARGUMENT for an invalid message, DISK_*
+ */
+export async function answerSecondStart(
+  sandbox: Pick<Sandbox, 'env' | 'session' | 'files'>,
+  data: unknown,
+  program: RunningProgram,
+): Promise<void> {
+  const { userDataDirectory } = program
+  const message = parseStartMessage(data)
+  const answer = async (sentence: string, isDone: boolean) => {
+    const text = JSON.stringify({ sentence, isDone } satisfies StartAnswer)
+    const path = toDiskPath(answerPath(userDataDirectory, message))
+    await sandbox.env.disk.replaceFile(path, new TextEncoder().encode(text))
+  }
+  // The environment names the cluster of a first start only.
+  const surroundings = { environment: {}, workingDirectory: message.workingDirectory, userDataDirectory }
+  let sentence: string
+  try {
+    sentence = await openForSecondStart(sandbox, parseWindowCommandLine(message.args), surroundings, program)
+  } catch (thrown) {
+    const { code, message: reason } = SandboxError.from(thrown)
+    return answer(`${reason} (${code})`, false)
+  }
+  await answer(sentence, true)
+}

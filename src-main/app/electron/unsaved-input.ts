@@ -1,0 +1,61 @@
+import { dialog } from 'electron'
+import type { BrowserWindow } from 'electron'
+import type { Clock } from '../../base/env/time/clock'
+import type { MenuLanguage } from './menu/labels'
+import { labels } from './menu/labels'
+
+/** The page prevents this event if the user has typed something that is not saved (src-renderer/ui/unsaved-input.ts). */
+const MAY_UNLOAD = "window.dispatchEvent(new Event('beforeunload', { cancelable: true }))"
+/** The page asks. One without our code does not prevent the event. */
+const MAY_CHANGE_CLUSTER = `new Promise((answer) => {
+  const event = new CustomEvent('beforeclusterchange', { cancelable: true, detail: answer })
+  if (window.dispatchEvent(event)) answer(true)
+})`
+/** Users must be able to close a page that hangs. */
+const ANSWERS_WITHIN_MS = 1000
+
+const question = (language: MenuLanguage) => {
+  const text = labels[language]
+  return {
+    type: 'question',
+    message: text.discard,
+    detail: text.discardDetail,
+    buttons: [text.discardThis, text.keepEditing],
+    defaultId: 1,
+    cancelId: 1,
+  } satisfies Electron.MessageBoxOptions
+}
+
+const asking = new WeakSet<BrowserWindow>()
+
+/** Whether the page may close. Asks the user if typed text would be lost, and returns false while the question is open. */
+export async function mayClosePage(
+  window: BrowserWindow,
+  language: () => MenuLanguage,
+  clock: Clock,
+): Promise<boolean> {
+  if (asking.has(window)) return false
+  asking.add(window)
+  try {
+    const answer = window.webContents.executeJavaScript(MAY_UNLOAD).catch(() => true) as Promise<boolean>
+    if (await Promise.race([answer, clock.sleep(ANSWERS_WITHIN_MS).then(() => true)])) return true
+    const { response } = await dialog.showMessageBox(window, question(language()))
+    return response === 0
+  } finally {
+    asking.delete(window)
+  }
+}
+
+/** Asks in the page if another cluster would replace typed text. */
+export async function mayChangeCluster(window: BrowserWindow | undefined): Promise<boolean> {
+  const answer = window?.webContents.executeJavaScript(MAY_CHANGE_CLUSTER) as Promise<boolean> | undefined
+  return (await answer?.catch(() => true)) ?? true
+}
+
+/** Asks before unsaved input is lost. By default, Electron silently keeps such a page. @param quitting the program must end */
+export function askBeforeUnload(window: BrowserWindow, language: () => MenuLanguage, quitting: AbortSignal): void {
+  window.webContents.on('will-prevent-unload', (event) => {
+    // For this event, it means to unload the page.
+    if (quitting.aborted || dialog.showMessageBoxSync(window, question(language())) === 0) event.preventDefault()
+  })
+}

@@ -1,0 +1,122 @@
+import { spawn } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { withLock } from './lock.mjs'
+
+export const projectDir = resolve(fileURLToPath(import.meta.url), '../../../..')
+
+/** The npm package contains the built program without its sources. */
+const hasSources = existsSync(join(projectDir, 'src-renderer'))
+
+/** Everything that goes into a build. */
+export const BUILD_INPUTS = [
+  'src-main',
+  'src-renderer',
+  'proto',
+  'resources',
+  'electron.vite.config.ts',
+  'tsconfig.base.json',
+  'package.json',
+  'package-lock.json',
+]
+/** Made from `proto`, which is an input itself. */
+const GENERATED = 'src-main/database/rpc/generated'
+
+const OUTPUTS = [
+  'main/electron.cjs',
+  'main/headless.cjs',
+  'main/dingo-sandbox.cjs',
+  'preload/preload.cjs',
+  'renderer/index.html',
+]
+const outDir = join(projectDir, 'out')
+/** Contains the fingerprint of the sources that `out` was built from. */
+const stamp = join(outDir, '.build-stamp')
+
+/** A failure that the user can fix. It has no stack trace, so that only the message is printed. `SandboxError` is not built yet. */
+export class UserError extends Error {
+  /** @param {string} message what failed and what to do */
+  constructor(message) {
+    super(message)
+    this.stack = message
+  }
+}
+
+/** @throws {UserError} if the installed packages are not those of `package-lock.json` */
+export function checkPackages() {
+  const installed = packagesIn('node_modules/.package-lock.json')
+  for (const [path, { version, optional }] of Object.entries(packagesIn('package-lock.json'))) {
+    // npm leaves out optional packages for other operating systems.
+    if (path === '' || installed[path]?.version === version || (optional && !installed[path])) continue
+    throw new UserError('The installed packages are not those of package-lock.json. Run: npm ci')
+  }
+}
+
+/**
+ * @param {string} lockFile
+ * @returns {Record<string, { version?: string, optional?: boolean }>}
+ */
+function packagesIn(lockFile) {
+  const path = join(projectDir, lockFile)
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')).packages : {}
+}
+
+/**
+ * Returns a hash that changes with the files. It is taken from paths, sizes and times only, because every start needs it.
+ *
+ * @param {readonly string[]} inputs files and folders, relative to the project
+ */
+export function fingerprint(inputs = BUILD_INPUTS) {
+  const hash = createHash('sha256')
+  const add = (/** @type {string} */ path) => {
+    const stats = statSync(join(projectDir, path), { throwIfNoEntry: false })
+    if (stats?.isFile()) hash.update(`${path} ${stats.size} ${stats.mtimeMs}\n`)
+    if (!stats?.isDirectory() || path === GENERATED) return
+    for (const name of readdirSync(join(projectDir, path)).sort()) add(`${path}/${name}`)
+  }
+  inputs.forEach(add)
+  return hash.digest('hex')
+}
+
+/**
+ * Builds the program if its sources have changed since the last build.
+ *
+ * @param {{ anyBuildWillDo?: boolean }} options with `anyBuildWillDo`, only if there is no build at all
+ * @throws {UserError} if packages are missing, or if the build fails; the compiler has then printed the reason
+ */
+export async function buildWhenStale({ anyBuildWillDo = false } = {}) {
+  if (!hasSources) return
+  checkPackages()
+  const isUsable = () =>
+    OUTPUTS.every((path) => existsSync(join(outDir, path))) &&
+    (anyBuildWillDo || (existsSync(stamp) && readFileSync(stamp, 'utf8') === fingerprint()))
+  if (isUsable()) return
+  mkdirSync(outDir, { recursive: true })
+  await withLock(join(outDir, '.build-lock'), async () => {
+    if (!isUsable()) await build()
+  })
+}
+
+async function build() {
+  console.error('Building the program.')
+  forgetBuild()
+  // Taken before the build, so that a file that changes meanwhile causes another one.
+  const sources = fingerprint()
+  const builder = join(projectDir, 'node_modules/electron-vite/bin/electron-vite.js')
+  const child = spawn(process.execPath, [builder, 'build', '--logLevel', 'error'], {
+    cwd: projectDir,
+    // Standard output belongs to the program that is started afterwards.
+    stdio: ['ignore', process.stderr, process.stderr],
+  })
+  const [status] = await once(child, 'close')
+  if (status !== 0) throw new UserError('The build failed.')
+  writeFileSync(stamp, sources)
+}
+
+/** Makes the next start build, because something else is about to write to `out`. */
+export function forgetBuild() {
+  rmSync(stamp, { force: true })
+}

@@ -1,0 +1,100 @@
+import { parseArgs } from 'node:util'
+import type { UserEngine } from '../../database/cluster/engines/user-engine'
+import { userEngineFrom } from '../../database/cluster/engines/user-engine'
+import { optionsHelp, wrapHelp } from '../cli/common/help-layout'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { StartOptions } from '../session/start-options'
+import { readStartOptions, startOptionTypes } from '../session/start-options'
+import { serverOptionsUsage, startOptionsUsage } from '../cli/common/start-options-usage'
+
+export type HeadlessCommand =
+  | { readonly kind: 'help' }
+  | { readonly kind: 'version' }
+  | {
+      readonly kind: 'serve'
+      /** 0 for any free port. */
+      readonly port: number
+      readonly bindHost: string
+      readonly start: StartOptions
+      readonly userDataDirectory: string | undefined
+      readonly testEngines: readonly UserEngine[]
+      readonly testRafts: readonly UserEngine[]
+      readonly openBrowser: boolean
+      readonly json: boolean
+    }
+
+const serveOptions = [
+  ...startOptionsUsage,
+  ...serverOptionsUsage,
+  { name: 'open', help: 'open the screens in the default browser' },
+  { name: 'version', help: 'print the version' },
+  { name: 'help', help: 'print this' },
+]
+
+export const usage = `Runs a cluster and serves the screens to a browser on this machine.
+
+Usage: headless.cjs serve [options] [FILE]
+
+${wrapHelp('FILE is a run, a saved cluster or a list of engine operations to open instead of a cluster, or a link.')}
+
+${optionsHelp(serveOptions)}`
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function parseCommandLine(args: readonly string[]): HeadlessCommand {
+  const { values, positionals } = parse(args)
+  if (values.help) return { kind: 'help' }
+  if (values.version) return { kind: 'version' }
+  const [name, item, ...more] = positionals
+  if (name !== 'serve' || more.length > 0) {
+    throw invalid(
+      positionals.length === 0 ? 'No command was given' : `Unknown command "${positionals.join(' ')}"`,
+      'The only command is "serve"',
+    )
+  }
+  return {
+    kind: 'serve',
+    port: parsePort(values.port),
+    bindHost: values.host ?? '127.0.0.1',
+    start: readStartOptions(values, item),
+    userDataDirectory: values['user-data-dir'],
+    testEngines: (values['test-engine'] ?? []).map(userEngineFrom),
+    testRafts: (values['test-raft'] ?? []).map(userEngineFrom),
+    openBrowser: values.open ?? false,
+    json: values.json ?? false,
+  }
+}
+
+function parse(args: readonly string[]) {
+  try {
+    return parseArgs({
+      args: [...args],
+      allowPositionals: true,
+      options: {
+        port: { type: 'string' },
+        host: { type: 'string' },
+        ...startOptionTypes,
+        'user-data-dir': { type: 'string' },
+        'test-engine': { type: 'string', multiple: true },
+        'test-raft': { type: 'string', multiple: true },
+        open: { type: 'boolean' },
+        json: { type: 'boolean' },
+        version: { type: 'boolean' },
+        help: { type: 'boolean' },
+      },
+    })
+  } catch (cause) {
+    throw invalid(SandboxError.from(cause).message.replace(/\.$/, ''), 'See --help')
+  }
+}
+
+function parsePort(text: string | undefined): number {
+  const port = text === undefined ? 0 : Number(text)
+  if (text?.trim() === '' || !Number.isInteger(port) || port < 0 || port > 65_535) {
+    throw invalid(`"${text}" is not a port`, 'Give a whole number from 0 to 65535')
+  }
+  return port
+}
+
+function invalid(what: string, wayOut: string): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', `${what}. ${wayOut}.`)
+}

@@ -1,0 +1,292 @@
+import { createServer } from 'node:http'
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import type { ReadableStream as NodeReadableStream } from 'node:stream/web'
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { isIP } from 'node:net'
+import { listenError } from '../../base/env/listen-error'
+import type { Api } from '../api/api'
+import { unauthorizedBody } from '../api/error-shape'
+import { securityHeaders } from '../api/security-headers'
+import { isLoopback } from '../../base/strings/host-port'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { isProcedure } from '../api/api'
+import { accountOfClient } from './client-account'
+
+/** The HTTP server that serves the page and the API to browsers. */
+export interface HttpHost {
+  /** Opens the page in one browser; replaced after its use. */
+  readonly address: string
+  /** The port that it listens on; never 0. */
+  readonly port: number
+  /** Closes the port and all connections. */
+  readonly close: () => Promise<void>
+}
+
+const ROOT = 0
+
+/**
+ * @param port 0 for any free port
+ * @param browserAccount the only account besides root that may use the first address, because `ps` shows the arguments of the
+ * browser; undefined for all. Applies only on Linux: other systems do not report the account of a client
+ * @param onNewAddress called when the last address was used
+ * @throws the errors of listenError
+ */
+export async function listenHttp(
+  api: Pick<Api, 'handle'>,
+  {
+    bindHost,
+    port,
+    browserAccount,
+    onNewAddress,
+  }: {
+    readonly bindHost: string
+    readonly port: number
+    readonly browserAccount?: number | undefined
+    readonly onNewAddress?: (address: string) => void
+  },
+): Promise<HttpHost> {
+  const server = createServer()
+  const boundPort = await listen(server, bindHost, port)
+  const access = createAccessControl({ bindHost, port: boundPort })
+  let onlyAccount = process.platform === 'linux' ? browserAccount : undefined
+  const signIn = async (incoming: IncomingMessage, outgoing: ServerResponse, useCode: () => SignIn) => {
+    const allowed = onlyAccount
+    const account = allowed === undefined ? undefined : await accountOfClient(incoming.socket)
+    const answer = account === allowed || account === ROOT ? useCode() : otherAccount()
+    if (answer.kind === 'unauthorized') {
+      answerText(outgoing, 401, unauthorizedBody(answer.error))
+      return
+    }
+    onlyAccount = undefined
+    answerText(outgoing, 200, answer.token)
+    onNewAddress?.(access.address)
+  }
+
+  server.on('request', (incoming, outgoing) => {
+    const { method = 'GET', url: target = '/', headers } = incoming
+    const { host, origin, authorization } = headers
+    const decision = access.check({ method, target, host, origin, authorization })
+    switch (decision.kind) {
+      case 'refused':
+        answerText(outgoing, 403, `${decision.error.code}: ${decision.error.message}\n`)
+        break
+      case 'unauthorized':
+        answerText(outgoing, 401, unauthorizedBody(decision.error))
+        break
+      case 'valid-code':
+        void signIn(incoming, outgoing, decision.useCode)
+        break
+      case 'admitted':
+        void forward(api, incoming, outgoing)
+    }
+  })
+
+  return {
+    /** Opens the page in one browser; replaced after its use. */
+    get address(): string {
+      return access.address
+    },
+    port: boundPort,
+    /** Closes the port and all connections. */
+    close: () =>
+      new Promise<void>((resolve, reject) => {
+        server.close((error) => (error === undefined ? resolve() : reject(error)))
+        server.closeAllConnections()
+      }),
+  }
+}
+
+function answerText(outgoing: ServerResponse, status: number, text: string): void {
+  outgoing.writeHead(status, {
+    ...securityHeaders(),
+    'content-type': 'text/plain; charset=utf-8',
+    'cache-control': 'no-store',
+  })
+  outgoing.end(text)
+}
+
+function listen(server: Server, bindHost: string, port: number): Promise<number> {
+  return new Promise((resolve, reject) => {
+    server.once('error', (cause) => {
+      reject(listenError({ host: bindHost, port }, cause))
+    })
+    server.listen({ host: bindHost, port }, () => resolve((server.address() as AddressInfo).port))
+  })
+}
+
+/** Aborts either side if the other disconnects. */
+async function forward(api: Pick<Api, 'handle'>, incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+  const gone = new AbortController()
+  outgoing.once('close', () => gone.abort())
+  let request: Request
+  try {
+    request = toRequest(incoming, gone.signal)
+  } catch {
+    // `Request` rejects some methods and headers, which pages never send.
+    answerText(outgoing, 400, 'This server does not accept such requests.\n')
+    return
+  }
+  const response = await api.handle(request)
+  outgoing.writeHead(response.status, Object.fromEntries(response.headers))
+  if (response.body === null || incoming.method === 'HEAD') {
+    outgoing.end()
+    return
+  }
+  try {
+    await pipeline(Readable.fromWeb(response.body as NodeReadableStream<Uint8Array>), outgoing, { signal: gone.signal })
+  } catch (error) {
+    // Expected if the page has disconnected.
+    if (!gone.signal.aborted) outgoing.destroy(SandboxError.from(error))
+  }
+}
+
+function toRequest(incoming: IncomingMessage, signal: AbortSignal): Request {
+  const { method = 'GET' } = incoming
+  const url = `http://${incoming.headers.host ?? 'localhost'}${incoming.url ?? '/'}`
+  const headers = new Headers()
+  for (const [name, value] of Object.entries(incoming.headers)) {
+    if (value !== undefined) headers.set(name, Array.isArray(value) ? value.join(', ') : value)
+  }
+  if (method === 'GET' || method === 'HEAD') return new Request(url, { method, headers, signal })
+  const body = Readable.toWeb(incoming) as ReadableStream<Uint8Array>
+  return new Request(url, { method, headers, body, duplex: 'half', signal } as RequestInit)
+}
+
+/** The parts of a request before its body. The values of headers are not checked yet. */
+export interface RequestHead {
+  readonly method: string
+  /** Path and query. */
+  readonly target: string
+  readonly host: string | undefined
+  readonly origin: string | undefined
+  readonly authorization: string | undefined
+}
+
+/** One of our pages, without a valid code or token. */
+interface Unauthorized {
+  readonly kind: 'unauthorized'
+  readonly error: SandboxError
+}
+
+type SignIn = { readonly kind: 'signed-in'; readonly token: string } | Unauthorized
+
+export type AccessDecision =
+  | { readonly kind: 'admitted' }
+  /** The code stays valid until `useCode` is called. Only the first call for a code gets the token. */
+  | { readonly kind: 'valid-code'; readonly useCode: () => SignIn }
+  | Unauthorized
+  /** None of our pages sends such a request. */
+  | { readonly kind: 'refused'; readonly error: SandboxError }
+
+/** Decides which requests the HTTP server answers. */
+export interface AccessControl {
+  /** Opens the page in one browser: its code works once, then there is a new address. */
+  readonly address: string
+  readonly check: (head: RequestHead) => AccessDecision
+}
+
+/** Exchanges the code of an address for the token. */
+const TOKEN_PATH = '/token'
+const LOOPBACK_NAMES = ['127.0.0.1', 'localhost', '[::1]']
+
+/**
+ * Procedure calls need the token of this start. Files of the page are public, because browsers request them without our
+ * headers. Each check stops another attack:
+ * - Host header: a website whose name resolves to this machine
+ * - Origin header: a form or script of another site in the same browser
+ * - token: all other callers, such as other accounts. Not a cookie, because browsers send cookies to every port of a
+ * host; and not in the address, because history and `ps` show addresses
+ */
+export function createAccessControl({
+  bindHost,
+  port,
+}: {
+  readonly bindHost: string
+  readonly port: number
+}): AccessControl {
+  const token = newSecret()
+  let code = newSecret()
+  const isCode = (authorization: string | undefined) => equalInConstantTime(authorization, `Code ${code}`)
+  const useCode = (authorization: string | undefined): SignIn => {
+    if (!isCode(authorization)) return usedCode()
+    code = newSecret()
+    return { kind: 'signed-in', token }
+  }
+
+  return {
+    get address(): string {
+      return `http://${addressName(bindHost)}:${port}/?code=${code}`
+    },
+    check({ method, target, host, origin, authorization }: RequestHead): AccessDecision {
+      if (host === undefined || !isOwnHost(host, bindHost, port)) {
+        return refuse(`The Host header ${quote(host)} does not name this server.`)
+      }
+      if (origin !== undefined && origin !== `http://${host}`) {
+        return refuse(`Requests from ${quote(origin)} are not answered.`)
+      }
+      if (method !== 'GET' && method !== 'HEAD' && origin === undefined) {
+        return refuse(`A ${method} request needs an Origin header.`)
+      }
+      // Not an absolute URL. `//x` is a path here, not another host.
+      if (!target.startsWith('/')) return refuse(`${quote(target)} is not a path.`)
+
+      // An invalid Host header would throw here.
+      const { pathname } = new URL(`http://localhost${target}`)
+      if (pathname === TOKEN_PATH && method === 'POST') {
+        return isCode(authorization) ? { kind: 'valid-code', useCode: () => useCode(authorization) } : usedCode()
+      }
+      if (isProcedure(pathname) && !equalInConstantTime(authorization, `Bearer ${token}`)) {
+        return unauthorized(
+          'The page has no valid token: the program was restarted, or this browser has never opened its address.',
+        )
+      }
+      return { kind: 'admitted' }
+    },
+  }
+}
+
+const newSecret = () => randomBytes(32).toString('base64url')
+
+const refuse = (message: string): AccessDecision => ({
+  kind: 'refused',
+  error: new SandboxError('API_ACCESS_DENIED', message),
+})
+
+const usedCode = () => unauthorized('This address has already been used.')
+
+function otherAccount(): Unauthorized {
+  const message =
+    'This address works only in a browser of the account that started the program. For another browser, start the program with --headless.'
+  return { kind: 'unauthorized', error: new SandboxError('API_ACCESS_DENIED', message) }
+}
+
+function unauthorized(reason: string): Unauthorized {
+  const message = `${reason} Open the address that the program printed last.`
+  return { kind: 'unauthorized', error: new SandboxError('API_ACCESS_DENIED', message) }
+}
+
+/** Attackers can choose the name in the Host header, but not an IP address. */
+function isOwnHost(host: string, bindHost: string, port: number): boolean {
+  const [, name, givenPort = '80'] = /^(\[[0-9a-f:.]+\]|[^:[\]]+)(?::(\d+))?$/i.exec(host) ?? []
+  if (name === undefined || Number(givenPort) !== port) return false
+  if ([...LOOPBACK_NAMES, bindHost.toLowerCase()].includes(name.toLowerCase())) return true
+  if (isLoopback(bindHost)) return false
+  return name.startsWith('[') ? isIP(name.slice(1, -1)) === 6 : isIP(name) === 4
+}
+
+/** For a browser on this machine. */
+function addressName(bindHost: string): string {
+  if (bindHost === '0.0.0.0' || bindHost === '::') return '127.0.0.1'
+  return bindHost.includes(':') ? `[${bindHost}]` : bindHost
+}
+
+/** Compares hashes, because `timingSafeEqual` needs equal lengths. */
+function equalInConstantTime(candidate: string | undefined, secret: string): boolean {
+  const hash = (text: string) => createHash('sha256').update(text).digest()
+  return timingSafeEqual(hash(candidate ?? ''), hash(secret))
+}
+
+const quote = (text: string | undefined) => (text === undefined ? '(none)' : JSON.stringify(text.slice(0, 200)))

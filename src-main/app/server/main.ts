@@ -1,0 +1,111 @@
+import { homedir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { escapeOutput } from '../../base/env/real'
+import { hostEnv } from '../../database/cluster/host-env'
+import { FatalErrorHandler } from '../session/program-end'
+import { thisComputer } from '../session/this-computer'
+import { program } from '../../database/cluster/program'
+import { rawEngineTitle } from '../../database/cluster/engines/user-engine'
+import { userDataDirectory } from '../../database/cluster/workspace/user-data-directory'
+import { isLoopback } from '../../base/strings/host-port'
+import { signalHandler } from '../cli/common/signal-handler'
+import { untilAborted } from '../../base/env/until-aborted'
+import type { HeadlessCommand } from './command-line'
+import { parseCommandLine, usage } from './command-line'
+import { openBrowser } from './open-browser'
+import type { HeadlessHost, ServeOptions } from './serve'
+import { serve } from './serve'
+
+/** Serves the page to a browser. */
+async function main(args: readonly string[]): Promise<void> {
+  const command = parseCommandLine(args)
+  switch (command.kind) {
+    case 'help':
+      console.log(usage)
+      break
+    case 'version':
+      console.log(`${program.title} ${program.version}`)
+      break
+    case 'serve':
+      await serveUntilStopped(command)
+  }
+}
+
+async function serveUntilStopped(command: Extract<HeadlessCommand, { kind: 'serve' }>): Promise<never> {
+  const stopping = stopOnSignal()
+  const fatalErrors = new FatalErrorHandler({
+    clock: hostEnv().clock,
+    // Pages notice that the connection has ended.
+    showMessage: () => Promise.resolve(),
+    exit: () => process.exit(1),
+  }).listen()
+  const userData =
+    command.userDataDirectory === undefined
+      ? userDataDirectory({ operatingSystem: process.platform, environment: process.env, homeDirectory: homedir() })
+      : resolve(command.userDataDirectory)
+  const options: ServeOptions = {
+    bindHost: command.bindHost,
+    port: command.port,
+    browserAccount: command.openBrowser ? process.geteuid?.() : undefined,
+    start: command.start,
+    surroundings: { environment: process.env, workingDirectory: process.cwd(), userDataDirectory: userData },
+    rendererDirectory: join(__dirname, '..', 'renderer'),
+    testEngines: command.testEngines,
+    testRafts: command.testRafts,
+    report: (error, where) => console.error(`${where}:`, error),
+    onLog: (log) => fatalErrors.logTo(log),
+    onNewAddress: (address) =>
+      console.log(command.json ? JSON.stringify({ address }) : `To use another browser, open ${address}`),
+  }
+  let host: HeadlessHost
+  try {
+    host = await serve(thisComputer({ host: 'headless', env: hostEnv(), built: __dirname }), options, stopping)
+  } catch (thrown) {
+    // The user has cancelled the start.
+    if (stopping.aborted && SandboxError.is(thrown, 'CANCELLED')) process.exit(0)
+    throw thrown
+  }
+  const stopped = untilAborted(stopping).then(() => host.stop())
+  await Promise.race([stopped, welcome(command, host)])
+  await stopped
+  process.exit(0)
+}
+
+/** Prints the address of the page. */
+async function welcome(
+  command: Extract<HeadlessCommand, { kind: 'serve' }>,
+  { address, port, workspaceDirectory }: HeadlessHost,
+): Promise<void> {
+  if (command.json) console.log(JSON.stringify({ address, port, workspaceDirectory, processId: process.pid }))
+  else console.log(`${program.title} ${program.version}: open ${address} in a browser. Ctrl+C ends it.`)
+  for (const engine of [...command.testEngines, ...command.testRafts]) {
+    console.error(`${rawEngineTitle(engine)} runs with your permissions: it can read and change all your files.`)
+  }
+  if (!isLoopback(command.bindHost)) {
+    console.error(
+      `Other machines can open the screens at ${command.bindHost}. Everyone with the printed address has full access.`,
+    )
+  }
+  if (!command.openBrowser) return
+  const problem = await openBrowser(address)
+  if (problem !== undefined) console.error(problem)
+}
+
+/** A second signal ends the program at once. SIGHUP: its terminal was closed. @returns aborts at the first */
+function stopOnSignal(): AbortSignal {
+  const stopping = new AbortController()
+  const onSignal = signalHandler(hostEnv().clock, stopping, () => process.exit(130))
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal)
+  return stopping.signal
+}
+
+function fail(thrown: unknown): never {
+  const error = SandboxError.from(thrown)
+  console.error(`${error.code}: ${error.message}`)
+  if (error.code === 'INTERNAL') console.error(thrown)
+  process.exit(error.code === 'INVALID_ARGUMENT' ? 2 : 1)
+}
+
+escapeOutput()
+main(process.argv.slice(2)).catch(fail)

@@ -1,0 +1,116 @@
+import { assetsOnDisk } from '../api/assets'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Api } from '../api/api'
+import { createApi } from '../api/api'
+import { toDiskPath } from '../../database/cluster/workspace/disk-path'
+import type { UserEngine } from '../../database/cluster/engines/user-engine'
+import { closeInTime } from '../session/program-end'
+import { logDefect } from '../session/program-log'
+import type { ProgramLog } from '../session/program-log'
+import { openSandbox } from '../session/open-sandbox'
+import type { Sandbox } from '../session/open-sandbox'
+import type { Machine } from '../session/machine'
+import { openAtStart } from '../session/start-options'
+import type { StartOptions, StartSurroundings } from '../session/start-options'
+import type { HttpHost } from './http-host'
+import { listenHttp } from './http-host'
+
+export interface ServeOptions {
+  readonly bindHost: string
+  /** 0 for any free port. */
+  readonly port: number
+  /** The only account besides root that may use the first address; see {@link listenHttp}. */
+  readonly browserAccount?: number | undefined
+  readonly start: StartOptions
+  readonly surroundings: StartSurroundings
+  /** Absolute, in the system's notation. */
+  readonly rendererDirectory: string
+  /** For the Workbench. The first one is tested at once. */
+  readonly testEngines: readonly UserEngine[]
+  readonly testRafts: readonly UserEngine[]
+  readonly report: (error: unknown, where: string) => void
+  /** Called when the last address was used. */
+  readonly onNewAddress: (address: string) => void
+  /** Called before anything that may fail. */
+  readonly onLog: (log: ProgramLog) => void
+}
+
+export interface HeadlessHost {
+  /** Opens the page in one browser. */
+  readonly address: string
+  readonly port: number
+  /** Undefined without a cluster, or for an ephemeral one. */
+  readonly workspaceDirectory: string | undefined
+  /** May be called twice. @throws SandboxError CLUSTER_NOT_STOPPED */
+  stop(): Promise<void>
+}
+
+/** In ms, for the last event to reach the pages. */
+const LAST_EVENT_MS = 500
+
+/**
+ * Opens the sandbox and serves its screens over HTTP, while its cluster is still starting.
+ *
+ * @param stopping aborts the start. Once this has resolved, call `stop` of the result instead.
+ * @throws SandboxError CANCELLED when `stopping` aborts first, CLUSTER_NOT_STOPPED if that takes too long; what
+ * Session.open throws, DISK_IO, NETWORK_ADDRESS_IN_USE
+ */
+export async function serve(machine: Machine, options: ServeOptions, stopping: AbortSignal): Promise<HeadlessHost> {
+  const { start, surroundings } = options
+  const { env } = machine
+  const sandbox = await openSandbox(machine, { userDataDirectory: surroundings.userDataDirectory })
+  options.onLog(sandbox.log)
+  for (const engine of options.testEngines) sandbox.ownEngines.add(engine)
+  const [tested] = options.testEngines
+  if (tested !== undefined) await sandbox.workbench.chooseOwn(tested)
+  for (const raft of options.testRafts) sandbox.ownRafts.add(raft)
+  const [raft] = options.testRafts
+  if (raft !== undefined) await sandbox.raftBench.chooseOwn(raft)
+  const assets = assetsOnDisk(env.disk, toDiskPath(options.rendererDirectory))
+  const api = createApi({
+    sandbox,
+    assets,
+    report(error, where) {
+      logDefect(sandbox.log, error, where)
+      options.report(error, where)
+    },
+  })
+  // `closeInTime` below reports failures.
+  const cancelOpening = () => void sandbox.session.close().catch(() => undefined)
+  stopping.addEventListener('abort', cancelOpening)
+  let http: HttpHost | undefined
+  try {
+    await openAtStart(sandbox, start, surroundings, stopping)
+    http = await listenHttp(api, options)
+    if (stopping.aborted) throw new SandboxError('CANCELLED', 'The program was stopped before it served its page.')
+  } catch (error) {
+    api.close()
+    await http?.close()
+    await closeInTime(sandbox, env.clock)
+    throw error
+  } finally {
+    stopping.removeEventListener('abort', cancelOpening)
+  }
+  return hostOf(sandbox, api, http)
+}
+
+function hostOf(sandbox: Sandbox, api: Api, http: HttpHost): HeadlessHost {
+  const { clock } = sandbox.env
+  let stopped: Promise<void> | undefined
+  const stop = async () => {
+    try {
+      // Pages show the progress meanwhile.
+      await closeInTime(sandbox, clock)
+    } finally {
+      if (api.announceStop()) await clock.sleep(LAST_EVENT_MS)
+      api.close()
+      await http.close()
+    }
+  }
+  return {
+    address: http.address,
+    port: http.port,
+    workspaceDirectory: sandbox.session.view.workspace?.directory,
+    stop: () => (stopped ??= stop()),
+  }
+}

@@ -1,0 +1,95 @@
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { ClusterReader } from '../../tools/inspection/cluster-reader'
+import { MAX_REGIONS_IN_ONE_ANSWER } from '../../tools/inspection/cluster-reader'
+import type { HeatRecording, HeatView } from '../../tools/inspection/heat-map/heat-view'
+import type { HourRecorder } from '../../tools/inspection/last-hour/hour-recorder'
+import { readRegionFacts } from '../../tools/inspection/regions/region-facts'
+import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '../../database/model/heat-map'
+import type { ClusterMetricsRecorder } from './cluster-metrics-recorder'
+import { RegionChanges } from './region-changes'
+
+const OWN_INTERVAL_MS = 1_000
+/** DingoDB's stores report their regions with every third heartbeat. */
+const REMOTE_INTERVAL_MS = 20_000
+const LARGE_INTERVAL_MS = 300_000
+
+export interface ClusterHeatParts {
+  readonly reader: ClusterReader
+  readonly metrics: Pick<ClusterMetricsRecorder, 'heatColumns'>
+  readonly lastHour: Pick<HourRecorder, 'logGrowth'>
+}
+
+/**
+ * The heat map of the open cluster. It makes no extra calls to a remote cluster.
+ *
+ * `map` and `spot` throw CLUSTER_NOT_RUNNING without a cluster, and the client's errors if its regions were never read.
+ */
+export class ClusterHeat {
+  /** The changes of regions that the map marks. The list of events shows the same ones. */
+  readonly changes: RegionChanges
+  readonly #parts: ClusterHeatParts
+  readonly #views = new WeakMap<ClusterClient, HeatView>()
+
+  constructor(parts: ClusterHeatParts) {
+    this.#parts = parts
+    this.changes = new RegionChanges(parts.reader, parts.lastHour)
+  }
+
+  async map(window: HeatWindow): Promise<HeatMap> {
+    const recording = await this.#recording()
+    if (recording === undefined) return this.#emptyMap(window)
+    const changes = recording.source === 'own' ? await this.changes.recent() : recording.changes
+    return (await this.#view()).map({ ...recording, changes }, window)
+  }
+
+  /** Undefined if there is no map. */
+  async spot(query: HeatSpotQuery): Promise<HeatSpot | undefined> {
+    const recording = await this.#recording()
+    return recording && (await this.#view()).spot(recording, query)
+  }
+
+  async #view(): Promise<HeatView> {
+    const { reader } = this.#parts
+    const client = reader.client()
+    const loaded = await import('../../tools/inspection/heat-map/heat-view')
+    const view = this.#views.get(client) ?? new loaded.HeatView(reader.clock)
+    this.#views.set(client, view)
+    return view
+  }
+
+  async #recording(): Promise<HeatRecording | undefined> {
+    const { reader, metrics, lastHour } = this.#parts
+    const columns = metrics.heatColumns()
+    if (columns !== undefined) {
+      const known = await readRegionFacts(reader)
+      const measures = ['writes', 'reads'] as const
+      return { source: 'own', measures, columns, known, usualIntervalMs: OWN_INTERVAL_MS, changes: [] }
+    }
+    const growth = lastHour.logGrowth()
+    if (growth?.known === undefined) return undefined
+    const { known, changes, history } = growth
+    const usualIntervalMs = known.facts.length > MAX_REGIONS_IN_ONE_ANSWER ? LARGE_INTERVAL_MS : REMOTE_INTERVAL_MS
+    const measures = ['entries'] as const
+    return { source: 'remote', measures, columns: history.columns, known, usualIntervalMs, changes }
+  }
+
+  /** Also for a remote cluster before its first overview. */
+  #emptyMap({ measure, spanMs }: HeatWindow): HeatMap {
+    const { isRemote, isSaved, nowMs } = this.#parts.reader
+    const isComing = isRemote && !isSaved
+    const totals = {
+      ...{ count: 0, regionCount: 0, activeRegionCount: 0, regionsWithHalf: 0, leastCount: 0 },
+      ...{ tablesWithHalf: [], regions: [], keys: [], stores: [] },
+    }
+    return {
+      source: isComing ? 'remote' : 'none',
+      measure: isComing ? 'entries' : measure,
+      measures: isComing ? ['entries'] : [],
+      ...{ fromMs: nowMs - spanMs, untilMs: nowMs, ageMs: undefined, intervalMs: REMOTE_INTERVAL_MS },
+      ...{ rows: [], endLabel: '', groups: [], columns: [], cells: [], most: 0, marks: [] },
+      totals,
+      judged: { fromMs: nowMs - spanMs, toMs: nowMs, isCurrent: false, totals },
+      around: { wider: undefined, above: undefined, below: undefined },
+    }
+  }
+}

@@ -1,0 +1,249 @@
+import { groupBy } from '../../base/collections'
+import { Emitter } from '../../base/emitter'
+import type { Clock } from '../../base/env'
+import type {
+  ClusterEvent,
+  ClusterNodeInfo,
+  ClusterNodeState,
+  LinkState,
+  SlowDisk,
+} from '../../database/cluster/cluster-events'
+import type { LeaderChange } from '../../database/cluster/node/leader-changes'
+import type { Session } from './session'
+
+const MOST_EVENTS = 500
+/** When a store is lost, the elections of its regions take a few seconds. */
+const GROUPED_WITHIN_MS = 1_000
+
+export type HistoryEventKind =
+  | 'node-killed'
+  | 'node-stopped'
+  | 'node-started'
+  | 'node-paused'
+  | 'node-resumed'
+  | 'node-failed'
+  | 'links-cut'
+  | 'links-slowed'
+  | 'links-repaired'
+  | 'disk-slowed'
+  | 'disk-repaired'
+  /** `nodeId` asks for votes. */
+  | 'election-started'
+  /** `nodeId` leads the regions. */
+  | 'leader-elected'
+  /** `nodeId` led the regions. They have no leader until the next `leader-elected`. */
+  | 'leader-lost'
+
+/** An action of the user, or an event in the cluster. */
+export interface HistoryEvent {
+  /** Increasing. When more regions or links join an event, it is reported again with the same id. */
+  readonly id: number
+  /** Wall time. */
+  readonly atMs: number
+  readonly by: 'user' | 'cluster'
+  readonly kind: HistoryEventKind
+  /** Undefined for links. */
+  readonly nodeId: number | undefined
+  /** The links that have changed, each in its new state. */
+  readonly links: readonly LinkState[]
+  /** Region 0 is the group of the coordinators. */
+  readonly regions: readonly RegionTerm[]
+}
+
+export interface RegionTerm {
+  readonly regionId: number
+  readonly term: number
+}
+
+type Happening = Pick<HistoryEvent, 'kind' | 'by' | 'nodeId'> & Partial<Pick<HistoryEvent, 'links' | 'regions'>>
+
+/** The latest events of the open cluster. */
+export class ClusterHistory {
+  readonly #clock: Clock
+  readonly #events: HistoryEvent[] = []
+  readonly #reports = new Emitter<HistoryEvent>()
+  /** Calls back with new events, and with those that have grown. */
+  readonly onEvent = this.#reports.event
+  #lastId = 0
+  /** The last known leader of each region. */
+  readonly #leaders = new Map<number, { readonly nodeId: number; readonly term: number }>()
+  readonly #states = new Map<number, ClusterNodeState>()
+  #slowDisks: readonly SlowDisk[] = []
+  /** Before that, the program starts the nodes, not the user. */
+  #isReady = false
+
+  constructor(clock: Clock, session: Pick<Session, 'onChange' | 'onClusterEvent'>) {
+    this.#clock = clock
+    session.onClusterEvent((event) => {
+      this.#handle(event)
+    })
+    session.onChange(({ phase }) => {
+      if (phase === 'closed') this.#clear()
+    })
+  }
+
+  /**
+   * The events that match a filter, oldest first.
+   *
+   * @param filter.regionId leaves out other regions, but not the events of nodes and links, which may be their cause
+   */
+  list(filter: { readonly regionId?: number | undefined; readonly sinceMs?: number | undefined }): HistoryEvent[] {
+    const { regionId, sinceMs = 0 } = filter
+    const events = this.#events.filter(({ atMs }) => atMs >= sinceMs)
+    if (regionId === undefined) return events
+    return events.flatMap((event) => {
+      if (event.regions.length === 0) return event
+      const regions = event.regions.filter((region) => region.regionId === regionId)
+      return regions.length === 0 ? [] : { ...event, regions }
+    })
+  }
+
+  #clear(): void {
+    this.#events.length = 0
+    this.#leaders.clear()
+    this.#states.clear()
+    this.#slowDisks = []
+    this.#isReady = false
+  }
+
+  #handle(event: ClusterEvent): void {
+    switch (event.kind) {
+      case 'progress':
+        if (event.progress.phase === 'ready') this.#isReady = true
+        break
+      case 'node':
+        this.#nodeChanged(event.node)
+        break
+      case 'links':
+        this.#linksChanged(event.changed)
+        break
+      case 'leaders':
+        this.#leadersChanged(event.nodeId, event.changes)
+        break
+      case 'disks':
+        this.#disksChanged(event.slow)
+        break
+      case 'removed':
+      case 'warning':
+    }
+  }
+
+  #nodeChanged({ nodeId, state }: ClusterNodeInfo): void {
+    const before = this.#states.get(nodeId)
+    this.#states.set(nodeId, state)
+    if (state === before || !this.#isReady) return
+    const kind = nodeEventOf(state, before)
+    // The program kills a node that does not stop in time, and a failed one before it starts again.
+    const isKilledByProgram = state === 'killed' && (before === 'stopping' || before === 'failed')
+    const by = state === 'failed' || isKilledByProgram ? 'cluster' : 'user'
+    if (kind !== undefined) this.#add({ kind, by, nodeId })
+    // A failed node has usually crashed.
+    if (state !== 'killed' && state !== 'stopped' && state !== 'failed') return
+    const led = [...this.#leaders].filter(([, leader]) => leader.nodeId === nodeId)
+    this.#leadersLost(
+      nodeId,
+      led.map(([regionId]) => regionId),
+    )
+  }
+
+  #linksChanged(changed: readonly LinkState[]): void {
+    const byKind = groupBy(changed, ({ isCut, delayMs }) =>
+      isCut ? 'links-cut' : delayMs > 0 ? 'links-slowed' : 'links-repaired',
+    )
+    for (const [kind, links] of byKind) this.#add({ kind, by: 'user', nodeId: undefined, links })
+  }
+
+  #disksChanged(slow: readonly SlowDisk[]): void {
+    const before = this.#slowDisks
+    this.#slowDisks = slow
+    const isIn = (disks: readonly SlowDisk[], { nodeId, delayMs }: SlowDisk) =>
+      disks.some((disk) => disk.nodeId === nodeId && disk.delayMs === delayMs)
+    for (const disk of slow)
+      if (!isIn(before, disk)) this.#add({ kind: 'disk-slowed', by: 'user', nodeId: disk.nodeId })
+    for (const { nodeId } of before) {
+      if (!slow.some((disk) => disk.nodeId === nodeId)) this.#add({ kind: 'disk-repaired', by: 'user', nodeId })
+    }
+  }
+
+  #leadersChanged(nodeId: number, changes: readonly LeaderChange[]): void {
+    for (const [kind, regions] of groupBy(changes, (change) => change.kind)) {
+      const ids = regions.map(({ regionId }) => regionId)
+      switch (kind) {
+        case 'election-started':
+          this.#add({ kind, by: 'cluster', nodeId, regions: regions.map(regionTerm) })
+          break
+        case 'elected':
+          for (const { regionId, term } of regions) this.#leaders.set(regionId, { nodeId, term })
+          this.#add({ kind: 'leader-elected', by: 'cluster', nodeId, regions: regions.map(regionTerm) })
+          break
+        case 'stepped-down':
+          this.#leadersLost(nodeId, ids)
+          break
+        case 'region-removed':
+          for (const id of ids) if (this.#leaders.get(id)?.nodeId === nodeId) this.#leaders.delete(id)
+          break
+      }
+    }
+  }
+
+  /** Ignores regions that already have another leader. */
+  #leadersLost(nodeId: number, regionIds: readonly number[]): void {
+    const regions = regionIds.flatMap((regionId) => {
+      const leader = this.#leaders.get(regionId)
+      if (leader?.nodeId !== nodeId) return []
+      this.#leaders.delete(regionId)
+      return { regionId, term: leader.term }
+    })
+    if (regions.length > 0) this.#add({ kind: 'leader-lost', by: 'cluster', nodeId, regions })
+  }
+
+  #add({ links = [], regions = [], ...happening }: Happening): void {
+    const at = this.#groupFor({ ...happening, links, regions })
+    const group = at === undefined ? undefined : this.#events[at]
+    const event: HistoryEvent =
+      group === undefined
+        ? { id: ++this.#lastId, atMs: this.#clock.wallTimeMs(), ...happening, links, regions }
+        : { ...group, links: [...group.links, ...links], regions: [...group.regions, ...regions] }
+    if (at === undefined) this.#events.push(event)
+    else this.#events[at] = event
+    if (this.#events.length > MOST_EVENTS) this.#events.shift()
+    this.#reports.fire(event)
+  }
+
+  /** A recent event of the same kind, unless something has happened to the same links or regions since. */
+  #groupFor({ kind, nodeId, links, regions }: Required<Happening>): number | undefined {
+    const regionIds = new Set(regions.map(({ regionId }) => regionId))
+    const sinceMs = this.#clock.wallTimeMs() - GROUPED_WITHIN_MS
+    for (let at = this.#events.length - 1; at >= 0; at--) {
+      const event = this.#events[at]
+      if (event === undefined || event.atMs < sinceMs) return undefined
+      if (event.regions.some(({ regionId }) => regionIds.has(regionId))) return undefined
+      const isAlike = event.kind === kind && event.nodeId === nodeId
+      if (isAlike && links.length + regions.length > 0) return at
+      if (event.links.length > 0 && links.length > 0) return undefined
+    }
+    return undefined
+  }
+}
+
+const regionTerm = ({ regionId, term }: LeaderChange): RegionTerm => ({ regionId, term })
+
+function nodeEventOf(state: ClusterNodeState, before: ClusterNodeState | undefined): HistoryEventKind | undefined {
+  switch (state) {
+    case 'killed':
+      return 'node-killed'
+    case 'failed':
+      return 'node-failed'
+    case 'paused':
+      return 'node-paused'
+    case 'starting':
+      return 'node-started'
+    case 'running':
+      return before === 'paused' ? 'node-resumed' : undefined
+    case 'stopping':
+      return 'node-stopped'
+    case 'stopped':
+      // Otherwise it is already reported.
+      return before === 'stopping' ? undefined : 'node-stopped'
+  }
+}

@@ -1,0 +1,168 @@
+import type { Session } from './session'
+import { Emitter } from '../../base/emitter'
+import type { MetricsSample } from '../../tools/inspection/metrics/metrics'
+import type { RecordedColumn } from '../../tools/inspection/heat-map/heat-history'
+import { StoreCounts } from '../../tools/inspection/heat-map/store-counts'
+import type { Clock, Timer } from '../../base/env'
+import type { GetMetricsResponse } from '../../database/rpc/generated/sandbox/inspection_pb'
+import type { HostFigures } from '../../database/cluster/host-figures'
+import { EventLoopDelayMeter } from '../../database/cluster/node/event-loop-delay-meter'
+import type { MetricsReading } from './metrics-samples'
+import { MetricsSamples } from './metrics-samples'
+
+/** In ms, while a page draws the samples or a write load runs. */
+export const FAST_INTERVAL_MS = 250
+export const BUSY_INTERVAL_MS = 2_000
+/** Without requests. Also the interval of older samples. */
+export const QUIET_INTERVAL_MS = 10_000
+/** Slower stores are missing in the sample. */
+const TIMEOUT_MS = 1_500
+
+export interface RecorderParts {
+  readonly clock: Clock
+  readonly session: Pick<Session, 'view' | 'onChange' | 'running'>
+  readonly hostFigures: () => HostFigures
+}
+
+interface Run {
+  readonly meter: EventLoopDelayMeter
+  readonly samples: MetricsSamples
+  readonly heat: StoreCounts
+  /** The stores had nothing to do since the previous sample. */
+  isQuiet: boolean
+  /** Undefined while a sample is being taken. */
+  timer: Timer | undefined
+}
+
+/** Samples the open cluster and this process, unless the cluster is remote, even if no page is open, so that pages can show the past. */
+export class ClusterMetricsRecorder {
+  readonly #parts: RecorderParts
+  readonly #sampled = new Emitter<MetricsSample>()
+  readonly onSample = this.#sampled.event
+  readonly #stopSession: () => void
+  readonly #heats = new WeakMap<object, StoreCounts>()
+  #watchers = 0
+  /** Stays after the cluster has closed. */
+  #samples: MetricsSamples | undefined
+  #run: Run | undefined
+
+  constructor(parts: RecorderParts) {
+    this.#parts = parts
+    this.#stopSession = parts.session.onChange(() => {
+      this.#onSessionChange()
+    })
+    this.#onSessionChange()
+  }
+
+  /** Of the last hour, oldest first; see {@link MetricsSamples}. */
+  history(): readonly MetricsSample[] {
+    // A remote cluster may be shown in front of the open one.
+    return this.#parts.session.view.remote === undefined ? (this.#samples?.all ?? []) : []
+  }
+
+  /** The columns of the heat map, oldest first. Undefined unless the shown cluster is an own one that runs. */
+  heatColumns(): readonly RecordedColumn[] | undefined {
+    return this.#run?.heat.history.columns
+  }
+
+  /** Takes four samples per second, as during a write load. @returns ends this */
+  watch(): () => void {
+    this.#watchers += 1
+    if (this.#watchers === 1 && this.#run?.timer !== undefined) this.#scheduleNext(this.#run, 0)
+    return () => {
+      this.#watchers -= 1
+    }
+  }
+
+  /** Stops sampling. May be called twice. */
+  close(): void {
+    this.#stopSession()
+    this.#end()
+  }
+
+  #onSessionChange(): void {
+    const { phase, remote } = this.#parts.session.view
+    const isRunning = phase === 'running' && remote === undefined
+    if (!isRunning) this.#end()
+    else if (this.#run === undefined) this.#begin()
+    else if (this.#run.isQuiet) {
+      this.#run.isQuiet = false
+      if (this.#run.timer !== undefined) this.#scheduleNext(this.#run, 0)
+    }
+  }
+
+  #begin(): void {
+    const meter = new EventLoopDelayMeter(this.#parts.clock)
+    meter.start()
+    const samples = new MetricsSamples(this.#reading(meter, new Map()))
+    this.#samples = samples
+    const { clock, session } = this.#parts
+    const { client } = session.running()
+    // The cluster may only have been hidden behind a remote one.
+    const heat = this.#heats.get(client) ?? new StoreCounts(clock.wallTimeMs(), clock)
+    this.#heats.set(client, heat)
+    this.#run = { meter, samples, heat, isQuiet: false, timer: undefined }
+    this.#scheduleNext(this.#run, 0)
+  }
+
+  #end(): void {
+    this.#run?.meter.stop()
+    this.#run?.timer?.cancel()
+    this.#run = undefined
+  }
+
+  #scheduleNext(run: Run, tookMs: number): void {
+    if (this.#run !== run) return
+    const { clock, session } = this.#parts
+    const isFast = this.#watchers > 0 || session.view.writeLoad !== undefined
+    const intervalMs = isFast ? FAST_INTERVAL_MS : run.isQuiet ? QUIET_INTERVAL_MS : BUSY_INTERVAL_MS
+    run.timer?.cancel()
+    run.timer = clock.setTimer(Math.max(intervalMs / 2, intervalMs - tookMs), () => {
+      run.timer = undefined
+      const startedMs = clock.monotonicMs()
+      void this.#takeSample(run).finally(() => {
+        this.#scheduleNext(run, clock.monotonicMs() - startedMs)
+      })
+    })
+  }
+
+  /** Reads the counters of all stores and adds a sample. Never rejects. */
+  async #takeSample(run: Run): Promise<void> {
+    const counters = await this.#readCounters(run)
+    if (this.#run !== run) return
+    const sample = run.samples.add(this.#reading(run.meter, counters))
+    run.isQuiet = sample.stores.every(
+      ({ methods, raft }) => raft.committedPerSecond === 0 && methods.every(({ perSecond }) => perSecond === 0),
+    )
+    this.#sampled.fire(sample)
+  }
+
+  #reading(meter: EventLoopDelayMeter, stores: MetricsReading['stores']): MetricsReading {
+    const { clock, hostFigures } = this.#parts
+    return {
+      takenMs: clock.monotonicMs(),
+      atMs: clock.wallTimeMs(),
+      host: hostFigures(),
+      eventLoopDelay: meter.read(),
+      stores,
+    }
+  }
+
+  /** By store id; without stores that do not answer. Adds a column to the heat map when one is due. */
+  async #readCounters({ heat }: Run): Promise<Map<number, GetMetricsResponse>> {
+    const { session, clock } = this.#parts
+    const askedMs = clock.wallTimeMs()
+    const takesKeyLoads = heat.isDue(askedMs)
+    const stores = session.view.nodes.filter(({ role, state }) => role === 'store' && state === 'running')
+    const answers = await Promise.allSettled(
+      stores.map(async ({ nodeId, serverAddress }): Promise<[number, GetMetricsResponse]> => {
+        const { inspection } = session.running().client
+        return [nodeId, await inspection.node(serverAddress).metrics({ timeoutMs: TIMEOUT_MS, takesKeyLoads })]
+      }),
+    )
+    const counters = new Map(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])))
+    const loads = new Map(stores.map(({ nodeId }) => [nodeId, counters.get(nodeId)?.keyLoads]))
+    if (takesKeyLoads) await heat.add(loads, askedMs)
+    return counters
+  }
+}

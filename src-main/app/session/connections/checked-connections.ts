@@ -1,0 +1,81 @@
+import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import type { CallOptions, RpcChannels } from '../../../database/rpc/rpc-channel'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+
+export interface CalledNode {
+  /** `host:port`, at which it is reached. */
+  readonly address: string
+  /** `host:port`, as it announces itself. */
+  readonly announced: string
+}
+
+export interface CheckedConnectionsParts {
+  /** Returns channels that do not reconnect. */
+  readonly open: (node: CalledNode) => RpcChannels
+  /** Rejects unless these channels lead to the node. */
+  readonly check: (node: CalledNode, channels: RpcChannels) => Promise<void>
+}
+
+/**
+ * Calls nodes only over connections that were checked to lead to them. A forwarded port, a tunnel or a name can lead to
+ * another cluster at any time, so every new connection is checked before its first call.
+ */
+export class CheckedConnections {
+  readonly #parts: CheckedConnectionsParts
+  /** The channels to each node, by the address that it announces. */
+  readonly #channels = new Map<string, Promise<RpcChannels>>()
+
+  constructor(parts: CheckedConnectionsParts) {
+    this.#parts = parts
+  }
+
+  /** @throws the errors of RpcChannel and of the check */
+  async call<Input extends DescMessage, Output extends DescMessage>(
+    node: CalledNode,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CallOptions | undefined,
+  ): Promise<MessageShape<Output>> {
+    const { announced, address } = node
+    const known = this.#channels.get(announced)
+    const channels = known ?? this.#open(node)
+    this.#channels.set(announced, channels)
+    let isOpen = false
+    try {
+      const channel = (await channels).to(address)
+      isOpen = true
+      return await channel.unary(method, request, options)
+    } catch (thrown) {
+      const isLost = SandboxError.is(thrown, 'RPC_UNAVAILABLE') && thrown.details['sent'] === false
+      if ((!isOpen || isLost) && this.#channels.get(announced) === channels) {
+        this.#channels.delete(announced)
+        void close(channels)
+      }
+      if (isLost && known !== undefined) return this.call(node, method, request, options)
+      throw thrown
+    }
+  }
+
+  async close(): Promise<void> {
+    const open = [...this.#channels.values()]
+    this.#channels.clear()
+    await Promise.all(open.map(close))
+  }
+
+  async #open(node: CalledNode): Promise<RpcChannels> {
+    const channels = this.#parts.open(node)
+    try {
+      await this.#parts.check(node, channels)
+      return channels
+    } catch (thrown) {
+      await channels.close()
+      throw thrown
+    }
+  }
+}
+
+const close = (channels: Promise<RpcChannels>): Promise<void> =>
+  channels.then(
+    (open) => open.close(),
+    () => undefined,
+  )

@@ -1,0 +1,95 @@
+import { ClusterClient } from '../../../database/client/cluster-client'
+import { secretFile } from '../../../database/cluster/workspace/secret-file'
+import { ClientChannels } from '../../../database/client/client-channels'
+import { AddressMap } from '../../../database/rpc/address-map'
+import { toDiskPath } from '../../../database/cluster/workspace/disk-path'
+import type { Clock, Disk, NodeSecrets, Random, RemoteAccess, Tunnel } from '../../../base/env'
+import type { RpcChannels } from '../../../database/rpc/rpc-channel'
+import type { ChannelOptions } from '../../../database/rpc/rpc-transport'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { CalledNode } from './checked-connections'
+import type { ConnectionSettings } from './connection'
+
+export interface RouteParts {
+  readonly clock: Clock
+  readonly random: Random
+  readonly disk: Pick<Disk, 'readFile'>
+  /** Without it, there is no SSH. */
+  readonly access: RemoteAccess | undefined
+  readonly createChannels: (options?: RouteChannelOptions) => RpcChannels
+}
+
+export interface RouteChannelOptions extends Pick<ChannelOptions, 'reconnects'> {
+  /** Default: none. */
+  readonly secrets?: Pick<NodeSecrets, 'find'>
+}
+
+export const DEFAULT_SMALL_CALL_MS = 5_000
+
+/** The way to the nodes of a remote cluster, directly or through SSH. Replaced after the connection was lost. */
+export class ClusterRoute {
+  readonly #parts: RouteParts
+  readonly #secrets: Pick<NodeSecrets, 'find'> | undefined
+  /** These channels never send secrets. */
+  readonly channels: RpcChannels
+  readonly addressMap: AddressMap
+  /** Undefined for a direct connection. */
+  readonly tunnel: Tunnel | undefined
+  readonly access: RemoteAccess | undefined
+  /** The time limit of small calls. */
+  readonly timeoutMs: number
+
+  /** @throws SandboxError INVALID_ARGUMENT for an invalid address rule or SSH host */
+  constructor(parts: RouteParts, settings: ConnectionSettings) {
+    const { addressRules, coordinators, sshHost, secretFile: file, timeoutMs = DEFAULT_SMALL_CALL_MS } = settings
+    this.#parts = parts
+    this.access = parts.access
+    this.timeoutMs = timeoutMs
+    const tunnel = sshHost === undefined ? undefined : openTunnel(parts.access, sshHost)
+    this.tunnel = tunnel
+    this.addressMap = new AddressMap(addressRules, { coordinators, tunnel })
+    this.channels = parts.createChannels()
+    this.#secrets = file === undefined ? undefined : secretFile(parts.disk, toDiskPath(file))
+  }
+
+  /** Whether calls that need a secret have one. */
+  get hasSecrets(): boolean {
+    return this.#secrets !== undefined
+  }
+
+  /** Channels that do not reconnect, and send the secret of this node only to it. The caller closes them. */
+  channelsTo({ address, announced }: CalledNode): RpcChannels {
+    const secrets = this.#secrets
+    return this.#parts.createChannels({
+      reconnects: false,
+      ...(secrets && {
+        secrets: { find: (called) => (called === address ? secrets.find(announced) : Promise.resolve(undefined)) },
+      }),
+    })
+  }
+
+  /** Calls nodes by their announced addresses, and only to read. */
+  readingChannels(): RpcChannels {
+    return new ClientChannels(this.channels, this.addressMap, true)
+  }
+
+  /** Only reads. Do not close it: it ends with this route. */
+  openClient(coordinators: readonly string[], channels = this.channels): ClusterClient {
+    const { clock, random } = this.#parts
+    const { addressMap, timeoutMs } = this
+    return new ClusterClient({ clock, random, channels, addressMap, coordinators, timeoutMs, readOnly: true })
+  }
+
+  async close(): Promise<void> {
+    await this.channels.close()
+    await this.tunnel?.close()
+  }
+}
+
+/** @throws SandboxError SSH_FAILED if there is no SSH; INVALID_ARGUMENT */
+export function openTunnel(access: RemoteAccess | undefined, sshHost: string): Tunnel {
+  if (access !== undefined) return access.openTunnel(sshHost)
+  const details = { sshHost, reason: 'this program cannot start ssh here' }
+  throw new SandboxError('SSH_FAILED', text('sessionErrors.noSsh'), { advice: text('advice.connectDirectly'), details })
+}

@@ -1,0 +1,132 @@
+import type { Clock } from '../../../base/env'
+import type { Store } from '../../../database/model/store'
+import { roleOfStore } from '../../../database/model/store'
+import { Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Fingerprint } from './cluster-fingerprint'
+import { fingerprintOf, mayBeSame } from './cluster-fingerprint'
+import type { RouteParts } from './cluster-route'
+import { ClusterRoute } from './cluster-route'
+import type { ConnectionSettings, ConnectionTestStep, NodeProblem } from './connection'
+import { contactCoordinators } from './contact-coordinators'
+import { checkNode, leaderProblem } from './node-check'
+import { coordinatorsOf, differentCluster, requireStores, readVersion } from './reach-cluster'
+
+/** The whole map of the regions is too large for a test, but even counting them can take long. */
+const REGIONS_TIMEOUT_MS = 30_000
+/** Stores are checked at the same time up to this number. */
+const MOST_CHECKS = 8
+
+/**
+ * Tries a connection step by step. Ends after the first step without which the cluster cannot be opened.
+ *
+ * @param known the fingerprint of the cluster that is expected; empty for any
+ * @param signal ends the running step: users change an address several times before it is right
+ */
+export async function* testConnection(
+  parts: RouteParts,
+  settings: ConnectionSettings,
+  known: Fingerprint,
+  signal?: AbortSignal,
+): AsyncGenerator<ConnectionTestStep, void, void> {
+  const { clock } = parts
+  const route = new ClusterRoute(parts, settings)
+  const end = () => void route.close()
+  signal?.addEventListener('abort', end, { once: true })
+  try {
+    const { tunnel } = route
+    if (tunnel !== undefined) {
+      const isOpen = yield* runStep(clock, 'tunnel', async () => {
+        await tunnel.ready()
+        return [true, { address: settings.sshHost }]
+      })
+      if (isOpen === undefined) return
+    }
+    const contact = yield* runStep(clock, 'coordinator', async () => {
+      const found = await contactCoordinators(route, settings.coordinators, clock)
+      return [found, { address: found.address }]
+    })
+    if (contact === undefined) return
+    const isReadable = yield* runStep(clock, 'version', async () => {
+      const version = await readVersion(route, contact.address)
+      return [true, { version, count: contact.knowsAll ? contact.coordinators.length : undefined }]
+    })
+    if (isReadable === undefined) return
+    const client = route.openClient(coordinatorsOf(settings, contact.address))
+    const stores = yield* runStep(clock, 'stores', async () => {
+      const found = await requireStores(client).catch((thrown: unknown) => {
+        const problem = leaderProblem(thrown, contact, route)
+        if (problem === undefined) throw thrown
+        return problem
+      })
+      if ('reason' in found) return [undefined, { state: 'question', problems: [found] }]
+      if (!mayBeSame(known, fingerprintOf(found))) throw differentCluster(settings.name)
+      return [found, { state: found.length === 0 ? 'done' : 'running', count: found.length, answering: 0 }]
+    })
+    if (stores === undefined) return
+    const startedMs = clock.monotonicMs()
+    const slots = new Slots(MOST_CHECKS)
+    const checks = new Map(
+      stores.map((store) => [
+        store,
+        slots.run(async () => ({ store, problem: await checkNode(route, contact, store) })),
+      ]),
+    )
+    const found = new Map<Store, NodeProblem | undefined>()
+    while (checks.size > 0) {
+      const { store, problem } = await Promise.race(checks.values())
+      checks.delete(store)
+      found.set(store, problem)
+      const problems = stores.flatMap((each) => found.get(each) ?? [])
+      const isLast = checks.size === 0
+      yield {
+        ...stepOf('stores', !isLast ? 'running' : problems.length === 0 ? 'done' : 'question'),
+        tookMs: isLast ? clock.monotonicMs() - startedMs : undefined,
+        count: stores.length,
+        ...(stores.some((each) => roleOfStore(each) !== 'store') && { hasOtherRoles: true }),
+        answering: found.size - problems.length,
+        problems,
+      }
+    }
+    yield* runStep(clock, 'regions', async () => {
+      const count = await client.inspection.regionCount({ timeoutMs: REGIONS_TIMEOUT_MS })
+      return [true, { count }]
+    })
+  } finally {
+    signal?.removeEventListener('abort', end)
+    await route.close()
+  }
+}
+
+type Step = ConnectionTestStep['step']
+
+export const stepOf = (step: Step, state: ConnectionTestStep['state']): ConnectionTestStep => ({
+  step,
+  state,
+  tookMs: undefined,
+  address: undefined,
+  version: undefined,
+  count: undefined,
+  answering: undefined,
+  problems: [],
+  error: undefined,
+})
+
+/** Reports that a step runs, and then its facts or its error. @returns the result; undefined if the step failed */
+async function* runStep<Result>(
+  clock: Clock,
+  step: Step,
+  work: () => Promise<readonly [result: Result, facts: Partial<ConnectionTestStep>]>,
+): AsyncGenerator<ConnectionTestStep, Result | undefined, void> {
+  const startedMs = clock.monotonicMs()
+  yield stepOf(step, 'running')
+  try {
+    const [result, facts] = await work()
+    yield { ...stepOf(step, 'done'), tookMs: clock.monotonicMs() - startedMs, ...facts }
+    return result
+  } catch (thrown) {
+    const error = SandboxError.from(thrown).serialize()
+    yield { ...stepOf(step, 'failed'), tookMs: clock.monotonicMs() - startedMs, error }
+    return undefined
+  }
+}

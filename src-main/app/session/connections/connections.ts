@@ -1,0 +1,135 @@
+import { formatHostPort, isLoopback, parseHostPort } from '../../../base/strings/host-port'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Session } from '../session'
+import type { SessionView } from '../session-view'
+import { checkSettings } from './connection-settings'
+import type { ConnectionSettings, ConnectionTestStep, SavedConnection } from './connection'
+import { stepOf, testConnection } from './connection-test'
+import type { RouteParts } from './cluster-route'
+import type { NodeRequests } from '../../../tools/inspection/metrics/brpc-metrics'
+import { RemoteCluster } from './remote-cluster'
+import type { KnownConnection, SavedConnections } from './saved-connections'
+
+export interface ConnectionsParts extends RouteParts {
+  readonly saved: SavedConnections
+  readonly session: Pick<Session, 'show' | 'view' | 'warn' | 'remote'>
+}
+
+/** Saves, tests and opens connections to remote clusters. */
+export class Connections {
+  readonly #parts: ConnectionsParts
+
+  constructor(parts: ConnectionsParts) {
+    this.#parts = parts
+  }
+
+  /** The most recently saved or opened first. @throws SandboxError DISK_IO */
+  async list(): Promise<readonly SavedConnection[]> {
+    return (await this.#parts.saved.list()).map(withoutFingerprint)
+  }
+
+  /** @param connectionId undefined for a new connection @throws SandboxError INVALID_ARGUMENT, DISK_* */
+  async save(settings: ConnectionSettings, connectionId: string | undefined): Promise<SavedConnection> {
+    checkSettings(settings)
+    return withoutFingerprint(await this.#parts.saved.save(settings, connectionId))
+  }
+
+  /** Forgets a saved connection. If its cluster is open, it stays open. @throws SandboxError DISK_* */
+  remove(connectionId: string): Promise<void> {
+    return this.#parts.saved.remove(connectionId)
+  }
+
+  /**
+   * Ends after its last step, or the first one without which the cluster cannot be opened.
+   *
+   * @param connectionId the cluster must be the one that this connection led to
+   */
+  async *test(
+    settings: ConnectionSettings,
+    connectionId: string | undefined,
+    signal?: AbortSignal,
+  ): AsyncGenerator<ConnectionTestStep, void, void> {
+    try {
+      checkSettings(settings)
+      checkNotOwn(settings, this.#parts.session.view)
+      const known = connectionId === undefined ? [] : (await this.#parts.saved.find(connectionId)).fingerprint
+      yield* testConnection(this.#parts, settings, known, signal)
+    } catch (thrown) {
+      // Pages would subscribe again after an error.
+      const error = SandboxError.from(thrown).serialize()
+      yield { ...stepOf(settings.sshHost === undefined ? 'coordinator' : 'tunnel', 'failed'), error }
+    }
+  }
+
+  /**
+   * Connects, and then shows this cluster instead of the open one, which it closes.
+   *
+   * @param isAccepted whether it may be another cluster than last time
+   * @throws SandboxError CONNECTION_NOT_FOUND, CLUSTER_IS_OWN, CLUSTER_NOT_THE_SAME, COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD, SSH_FAILED
+   */
+  async open(connectionId: string, isAccepted: boolean): Promise<void> {
+    const { saved, session, clock } = this.#parts
+    const connection = await saved.find(connectionId)
+    // To show it, the session would close it first.
+    checkNotOwn(connection, session.view)
+    const expected = isAccepted ? { ...connection, fingerprint: [] } : connection
+    const cluster = await RemoteCluster.connect(this.#parts, expected)
+    await session.show(cluster)
+    if (connection.secretFile !== undefined && connection.sshHost === undefined) {
+      session.warn(
+        new SandboxError('SECRETS_NOT_ENCRYPTED', text('sessionErrors.unencrypted', { name: connection.name })),
+      )
+    }
+    await saved.opened(connectionId, Math.floor(clock.wallTimeMs()), cluster.fingerprint)
+  }
+
+  /**
+   * Reads the figures about requests that the nodes of the open remote cluster publish. If one of them closes the
+   * connection, it may have crashed, so this switches {@link readRequests} off.
+   *
+   * @param storeId only this store, as a trial; all nodes only after `readRequests(true)`
+   * @throws SandboxError CLUSTER_NOT_RUNNING, INVALID_ARGUMENT; if the coordinators do not answer
+   */
+  async requests(storeId: number | undefined): Promise<readonly NodeRequests[]> {
+    const { requests, view } = this.#parts.session.remote()
+    if (requests === undefined || (storeId === undefined && view.readsRequests !== true)) {
+      throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.requestsNotRead'), {
+        advice: text('advice.readRequests'),
+      })
+    }
+    const nodes = await requests(storeId)
+    if (view.readsRequests === true && nodes.some(({ failure }) => failure === 'closed')) await this.readRequests(false)
+    return nodes
+  }
+
+  /** For the open remote cluster, and the next time that it is opened. @throws SandboxError CLUSTER_NOT_RUNNING, DISK_* */
+  async readRequests(isOn: boolean): Promise<void> {
+    const { session, saved } = this.#parts
+    const remote = session.remote()
+    remote.readRequests?.(isOn)
+    await saved.readRequests(remote.view.connectionId, isOn)
+  }
+}
+
+/** @throws SandboxError CLUSTER_IS_OWN */
+function checkNotOwn({ sshHost, coordinators }: ConnectionSettings, { nodes }: Pick<SessionView, 'nodes'>): void {
+  const own = new Set(nodes.map(({ serverAddress }) => comparable(serverAddress)))
+  const address = coordinators.find((each) => own.has(comparable(each)))
+  if (sshHost !== undefined || address === undefined) return
+  throw new SandboxError('CLUSTER_IS_OWN', text('sessionErrors.isOwn', { address }), {
+    advice: text('error.known.CLUSTER_IS_OWN.next'),
+    details: { address },
+  })
+}
+
+function comparable(address: string): string {
+  const { host, port } = parseHostPort(address)
+  return formatHostPort({ host: isLoopback(host) ? 'localhost' : host, port })
+}
+
+const withoutFingerprint = ({
+  fingerprint: _,
+  readsRequests: _reads,
+  ...connection
+}: KnownConnection): SavedConnection => connection

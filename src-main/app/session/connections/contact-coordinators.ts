@@ -1,0 +1,102 @@
+import { addressOf } from '../../../database/client/regions/region-route'
+import type { Clock } from '../../../base/env'
+import type { Location } from '../../../database/rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import { throwIfError } from '../../../database/rpc/errors/response-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { ClusterRoute } from './cluster-route'
+import { emptyAnswer, explainNoContact, joinFailures } from './explain-no-contact'
+
+export interface Contact {
+  /** `host:port` of the coordinator that answered first, as in the settings. */
+  readonly address: string
+  /** `host:port` of the coordinators, as they announce them. */
+  readonly coordinators: readonly string[]
+  /** False if only those that lead are known: followers of DingoDB name no others, and their leader did not answer. */
+  readonly knowsAll: boolean
+}
+
+/** After the first answer, in ms. Later ones are not compared. */
+const WAIT_FOR_OTHERS_MS = 1_000
+
+/**
+ * Asks several coordinators at once.
+ *
+ * @param addresses `host:port`
+ * @throws SandboxError COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD, SSH_FAILED, COORDINATORS_DIFFER
+ */
+export async function contactCoordinators(
+  route: ClusterRoute,
+  addresses: readonly string[],
+  clock: Clock,
+): Promise<Contact> {
+  const contacts: Contact[] = []
+  const attempts = addresses.map(async (address) => {
+    const contact = await contactCoordinator(route, address)
+    contacts.push(contact)
+    return contact
+  })
+  const first = await firstAnswer(attempts)
+  await atMost(clock, WAIT_FOR_OTHERS_MS, Promise.allSettled(attempts))
+  const [one, ...others] = contacts.filter(({ knowsAll }) => knowsAll)
+  const other = others.find(({ coordinators }) => !coordinators.some((each) => one?.coordinators.includes(each)))
+  if (one === undefined || other === undefined) return first
+  const details = { first: one.address, other: other.address }
+  throw new SandboxError('COORDINATORS_DIFFER', text('sessionErrors.coordinatorsDiffer', details), {
+    advice: text('error.known.COORDINATORS_DIFFER.next'),
+    details,
+  })
+}
+
+async function contactCoordinator(route: ClusterRoute, address: string): Promise<Contact> {
+  try {
+    const { coordinators, leaders } = await readCoordinators(route, address)
+    if (coordinators.length > 0) return { address, coordinators, knowsAll: true }
+    const [leader] = leaders
+    // It may have died a moment ago. The cluster can be opened without the list.
+    const ofLeader = leader === undefined ? undefined : await readCoordinators(route, leader).catch(() => undefined)
+    const all = ofLeader?.coordinators ?? []
+    return all.length > 0
+      ? { address, coordinators: all, knowsAll: true }
+      : { address, coordinators: leaders, knowsAll: false }
+  } catch (thrown) {
+    throw await explainNoContact(route, address, SandboxError.from(thrown))
+  }
+}
+
+/** Followers of DingoDB name only the leaders (coordinator_service.cc, GetCoordinatorMap). */
+async function readCoordinators(route: ClusterRoute, address: string) {
+  const { timeoutMs } = route
+  const channel = route.readingChannels().to(address)
+  const response = await channel.unary(CoordinatorService.method.getCoordinatorMap, {}, { timeoutMs })
+  throwIfError(response)
+  const { leaderLocation, kvLeaderLocation, tsoLeaderLocation, autoIncrementLeaderLocation } = response
+  const addressesOf = (locations: ReadonlyArray<Location | undefined>) => [
+    ...new Set(locations.map(addressOf).filter((each) => each !== undefined)),
+  ]
+  const coordinators = addressesOf(response.coordinatorLocations)
+  const leaders = addressesOf([leaderLocation, kvLeaderLocation, tsoLeaderLocation, autoIncrementLeaderLocation])
+  if (response.responseInfo === undefined && coordinators.length + leaders.length === 0) throw emptyAnswer()
+  return { coordinators, leaders }
+}
+
+/** Resolves as soon as one does. @throws the errors of joinFailures */
+export async function firstAnswer<Answer>(attempts: ReadonlyArray<Promise<Answer>>): Promise<Answer> {
+  try {
+    return await Promise.any(attempts)
+  } catch (thrown) {
+    throw joinFailures((thrown as AggregateError).errors.map((each) => SandboxError.from(each)))
+  }
+}
+
+/** Resolves with the work, or after the time. */
+async function atMost(clock: Clock, limitMs: number, work: Promise<unknown>): Promise<void> {
+  await new Promise<void>((resolve) => {
+    const timer = clock.setTimer(limitMs, resolve)
+    void work.then(() => {
+      timer.cancel()
+      resolve()
+    })
+  })
+}

@@ -1,0 +1,127 @@
+import type { Tunnel } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { ClusterRoute } from './cluster-route'
+import type { ContactFailure } from './connection'
+
+const FIRST_BYTES_MS = 2_000
+
+/** The part of a route that helps to explain an error. */
+export type ContactWay = Pick<ClusterRoute, 'tunnel' | 'timeoutMs' | 'addressMap' | 'access'>
+
+/**
+ * Explains why a coordinator does not answer, and what to do.
+ *
+ * @returns COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD or SSH_FAILED; other errors unchanged
+ */
+export async function explainNoContact(way: ContactWay, address: string, error: SandboxError): Promise<SandboxError> {
+  const { tunnel, timeoutMs } = way
+  if (error.code === 'RPC_FAILED' && error.details['grpcCode'] === 'INTERNAL') return clusterTooOld(address, error)
+  const known = failureOf(error)
+  if (known === undefined) return error
+  if (tunnel !== undefined && error.code !== 'RPC_FAILED') {
+    const failed = await tunnel.ready().then(
+      () => undefined,
+      (thrown: unknown) => SandboxError.from(thrown),
+    )
+    if (failed !== undefined) return failed
+  }
+  const found = known === 'other-protocol' || known === 'closed' ? await protocolAt(way, address, known) : known
+  const reason = found === 'unreachable' && tunnel !== undefined ? 'unreachable-by-ssh' : found
+  const ssh = tunnel === undefined ? '' : refusalOf(tunnel)
+  return notReached({ address, reason, seconds: Math.round(timeoutMs / 100) / 10, ssh }, error)
+}
+
+/** @returns one error, which names all coordinators with the same reason, and says only once what to do */
+export function joinFailures(failures: readonly SandboxError[]): SandboxError {
+  const [first, ...others] = failures
+  if (first === undefined) return new SandboxError('INVALID_ARGUMENT', text('sessionErrors.noCoordinator'))
+  if (others.length === 0 || first.code !== 'COORDINATOR_NOT_REACHED') return first
+  const { reason } = first.details
+  const alike = failures.filter(({ details }) => details['reason'] === reason)
+  const address = alike.map(({ details }) => String(details['address'])).join(', ')
+  return notReached({ ...(first.details as unknown as NotReached), address }, first)
+}
+
+interface NotReached {
+  /** `host:port`, or several with commas. */
+  readonly address: string
+  readonly reason: ContactFailure
+  /** The time limit. */
+  readonly seconds: number
+  /** Why the SSH host could not connect, such as `: Connection refused`. */
+  readonly ssh: string
+}
+
+function notReached(details: NotReached, cause: SandboxError): SandboxError {
+  const { address, reason, seconds, ssh } = details
+  return new SandboxError(
+    'COORDINATOR_NOT_REACHED',
+    text(`sessionErrors.notReached.${reason}`, { address, seconds, ssh }),
+    { advice: text(`sessionErrors.reach.${reason}`), details: { ...details }, cause },
+  )
+}
+
+/** The reason that `ssh` gives for its last failed connection, such as `: Connection refused`. */
+function refusalOf({ output }: Tunnel): string {
+  const [, reason] = /open failed: (?:connect failed: )?(.+?)\.?$/.exec(output.at(-1) ?? '') ?? []
+  return reason === undefined ? '' : `: ${reason}`
+}
+
+/** Protocols before 0.8 have other field numbers. */
+export function clusterTooOld(address: string, cause?: unknown): SandboxError {
+  return new SandboxError('CLUSTER_TOO_OLD', text('sessionErrors.tooOld', { address }), {
+    advice: text('error.known.CLUSTER_TOO_OLD.next'),
+    details: { address },
+    cause,
+  })
+}
+
+/** DingoDB answers with 0 bytes after an internal error. It does not mean that the cluster is empty. */
+export const emptyAnswer = (): SandboxError =>
+  new SandboxError('RPC_FAILED', text('sessionErrors.emptyAnswer'), { advice: text('advice.coordinatorLogs') })
+
+/** Undefined if the error is not about the connection. */
+function failureOf({ code, details, message }: SandboxError): ContactFailure | undefined {
+  switch (code) {
+    case 'RPC_DEADLINE_EXCEEDED':
+      return 'no-answer'
+    case 'RPC_UNAVAILABLE':
+      return (details['failure'] as ContactFailure | undefined) ?? 'no-answer'
+    case 'RPC_FAILED':
+      // The text of a web server, taken for the length of a message.
+      if (details['grpcCode'] === 'RESOURCE_EXHAUSTED') return 'other-protocol'
+      if (details['grpcCode'] !== 'UNIMPLEMENTED') return undefined
+      // A web server that speaks HTTP/2.
+      return message.includes('HTTP status') ? 'http' : 'not-a-coordinator'
+    default:
+      return undefined
+  }
+}
+
+async function protocolAt(
+  { addressMap, tunnel, access }: ContactWay,
+  address: string,
+  known: ContactFailure,
+): Promise<ContactFailure> {
+  if (access === undefined) return known
+  const bytes = await access.firstBytes(await addressMap.resolve(address), FIRST_BYTES_MS)
+  // Then `ssh` has closed the connection.
+  if (tunnel !== undefined && bytes.length === 0) return 'unreachable'
+  return bytes.length === 0 ? known : protocolOf(bytes)
+}
+
+/** @param bytes the first ones that the server sent */
+export function protocolOf(bytes: Uint8Array): ContactFailure {
+  const text = new TextDecoder('latin1').decode(bytes)
+  // Some servers explain in plain text that the port is for HTTPS.
+  if (text.startsWith('HTTP/')) return /https/i.test(text) ? 'tls' : 'http'
+  // An alert or a handshake: record type 21 or 22, version 3.x.
+  if ((bytes[0] === 0x15 || bytes[0] === 0x16) && bytes[1] === 0x03) return 'tls'
+  // HTTP/2 begins with the length (3) of a SETTINGS frame and its type.
+  if (bytes[3] === 4 && bytes[4] === 0) return 'http'
+  if (text.startsWith('SSH-')) return 'ssh'
+  // The greeting: length (3), sequence number 0, then protocol version 10, or 255 for an error.
+  if (bytes.length > 4 && bytes[3] === 0 && (bytes[4] === 10 || bytes[4] === 255)) return 'mysql'
+  return 'other-protocol'
+}

@@ -1,0 +1,65 @@
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { isSameStore } from '../../../tools/inspection/health/store-identity'
+import type { AddressRule } from '../../../database/rpc/address-map'
+import { canBeMapped, hostForRule, isLocal } from '../../../database/rpc/address-map'
+import type { Store } from '../../../database/model/store'
+import { NodeService } from '../../../database/rpc/generated/dingodb/node_pb'
+import { nodeIdentityOf } from '../../../database/rpc/messages/node-identity'
+import { leadsToSelf, parseHostPort } from '../../../base/strings/host-port'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ClusterRoute } from './cluster-route'
+import type { NodeProblem } from './connection'
+import type { Contact } from './contact-coordinators'
+
+const TIMEOUT_MS = 3_000
+
+/** Asks a node who it is. @returns undefined if it is the one that the coordinators describe. Never rejects */
+export async function checkNode(route: ClusterRoute, contact: Contact, store: Store): Promise<NodeProblem | undefined> {
+  const announced = formatLocation(store.serverLocation)
+  const problem = (reason: NodeProblem['reason']): NodeProblem => ({
+    nodeId: store.id,
+    announced,
+    reason,
+    suggestion: suggestionFor(announced, contact, route),
+  })
+  // Without a port it has never started.
+  if (announced === '') return problem('no-answer')
+  try {
+    const channel = route.readingChannels().to(announced)
+    const answer = await channel.unary(NodeService.method.getNodeInfo, {}, { timeoutMs: TIMEOUT_MS })
+    return isSameStore(store, nodeIdentityOf(answer)) ? undefined : problem('other-node')
+  } catch (thrown) {
+    const error = SandboxError.from(thrown)
+    if (error.details['failure'] === 'local-address') return problem('local-address')
+    // Something answers that is not a node of DingoDB.
+    if (error.code === 'RPC_FAILED' || error.details['failure'] === 'other-protocol') return problem('other-node')
+    return problem(error.details['failure'] === 'unknown-name' ? 'unknown-name' : 'no-answer')
+  }
+}
+
+/** The leader of the coordinators announces an address that leads nowhere. Undefined for other errors. */
+export function leaderProblem(thrown: unknown, contact: Contact, route: ClusterRoute): NodeProblem | undefined {
+  const { leader } = SandboxError.from(thrown).details
+  if (typeof leader !== 'string') return undefined
+  return { nodeId: 0, announced: leader, reason: 'no-answer', suggestion: suggestionFor(leader, contact, route) }
+}
+
+/**
+ * The host at which the coordinator was reached, if the node announces a name that means its own machine, or the same
+ * host as that coordinator.
+ */
+export function suggestionFor(
+  announced: string,
+  { address, coordinators }: Pick<Contact, 'address' | 'coordinators'>,
+  { tunnel }: Pick<ClusterRoute, 'tunnel'>,
+): AddressRule | undefined {
+  const [from, to] = [hostOf(announced), hostOf(address)]
+  // Rules that lead to this machine bypass the tunnel.
+  if (from === to || !canBeMapped(announced) || (tunnel !== undefined && leadsToSelf(to))) return undefined
+  const { port } = parseHostPort(address)
+  const isSameHost = coordinators.map(parseHostPort).some((each) => each.host === from && each.port === port)
+  const isLikely = isLocal(from) || from === 'host.docker.internal' || isSameHost
+  return isLikely ? { from: hostForRule(announced), to: hostForRule(address) } : undefined
+}
+
+const hostOf = (address: string): string => parseHostPort(address).host

@@ -1,0 +1,52 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import type { PageFailure, WebPage } from '../../../base/env'
+import type { NodeRequests } from '../../../tools/inspection/metrics/brpc-metrics'
+import { readBrpcMetrics } from '../../../tools/inspection/metrics/brpc-metrics'
+import { Budget } from '../../../base/budget'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { requireStores } from './reach-cluster'
+
+export const METRICS_PATH = '/brpc_metrics'
+
+/**
+ * Asks one node after the other, and stops after the first one that closes the connection: it may have crashed.
+ *
+ * @param page requests {@link METRICS_PATH} of the node with this announced address
+ * @param storeId only this store
+ * @throws SandboxError if the coordinators do not answer; CLIENT_TOO_LARGE
+ */
+export async function readNodeRequests(
+  client: ClusterClient,
+  page: (address: string) => Promise<WebPage | PageFailure>,
+  storeId: number | undefined,
+): Promise<readonly NodeRequests[]> {
+  const stores = (await requireStores(client)).map(({ id, serverLocation }) => {
+    return { nodeId: id, role: 'store' as const, address: formatLocation(serverLocation) }
+  })
+  const { coordinatorLocations } = await client.inspection.coordinatorMap()
+  const coordinators = coordinatorLocations.map((location) => {
+    return { nodeId: 0, role: 'coordinator' as const, address: formatLocation(location) }
+  })
+  const nodes = storeId === undefined ? [...stores, ...coordinators] : stores.filter(({ nodeId }) => nodeId === storeId)
+  const found: NodeRequests[] = []
+  const budget = new Budget('reports', { entries: 100_000 })
+  for (const { address, ...node } of nodes) {
+    // Only a node that runs can crash. This also finds the ids of coordinators.
+    const info = await client.inspection.node(address).nodeInfo().catch(ignoreSandboxError)
+    const answer = info === undefined ? 'no-answer' : await page(address)
+    const nodeId = node.nodeId || (info?.id ?? 0)
+    const methods = typeof answer === 'string' || answer.status !== 200 ? undefined : readBrpcMetrics(answer.text)
+    const failure = typeof answer === 'string' ? answer : answer.status === 200 ? 'other-page' : 'no-page'
+    // The name of an unknown method keeps its whole page in memory.
+    if (typeof answer !== 'string')
+      budget.take(methods?.some(({ method }) => !method.includes('.')) ? answer.text.length : 0, methods?.length ?? 0)
+    found.push({ ...node, nodeId, methods: methods ?? [], failure: methods === undefined ? failure : undefined })
+    if (answer === 'closed') break
+  }
+  return found
+}
+
+function ignoreSandboxError(thrown: unknown): undefined {
+  if (!SandboxError.is(thrown)) throw thrown
+}

@@ -1,0 +1,28 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import type { RemoteClusterView, ShownCluster } from './connection'
+
+export interface PastClusterParts {
+  readonly client: ClusterClient
+  readonly view: Omit<RemoteClusterView, 'isReadOnly' | 'timeZone' | 'state' | 'error'>
+  readonly answersInspection: boolean
+  /** Why the user cannot allow writing, and what to do instead. */
+  readonly refusal: { readonly reason: Text; readonly advice: Text }
+}
+
+/** Shows a cluster as it was at one moment. It never changes, and has no connection that could be lost. */
+export function pastCluster({ client, view, answersInspection, refusal }: PastClusterParts): ShownCluster {
+  return {
+    client,
+    view: { ...view, isReadOnly: true, timeZone: undefined, state: 'connected', error: undefined },
+    answersInspection,
+    onChange: () => () => undefined,
+    check: () => Promise.resolve(true),
+    allowWriting() {
+      throw new SandboxError('CLIENT_READ_ONLY', refusal.reason, { advice: refusal.advice })
+    },
+    readOnly: () => undefined,
+    close: () => client.close(),
+  }
+}

@@ -1,0 +1,87 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { versionOf } from '../../../tools/inspection/health/node-versions'
+import { explainOutage } from '../../../tools/inspection/health/explain-outage'
+import { CoordinatorService } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import type { Store } from '../../../database/model/store'
+import { lenient } from '../../../database/rpc/messages/lenient'
+import { storeOf } from '../../../database/rpc/messages/store'
+import { throwIfError } from '../../../database/rpc/errors/response-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { clusterTooOld, emptyAnswer } from './explain-no-contact'
+import type { RouteParts } from './cluster-route'
+import { ClusterRoute } from './cluster-route'
+import type { ConnectionSettings } from './connection'
+import { contactCoordinators } from './contact-coordinators'
+
+export interface ReachedCluster {
+  readonly route: ClusterRoute
+  /** Such as `DingoDB 4.0.0`. Undefined for a build without a version. */
+  readonly version: string | undefined
+  readonly stores: readonly Store[]
+  /** The announced `host:port` of all coordinators; empty if they are not known. */
+  readonly members: readonly string[]
+}
+
+/**
+ * Opens a route to a cluster, and finds a coordinator that answers. The caller closes the route.
+ *
+ * @param known the `members` of an earlier connection, so that an error can say which of them answer
+ * @throws as contactCoordinators, and SandboxError INVALID_ARGUMENT, DINGODB_ERROR
+ */
+export async function reachCluster(
+  parts: RouteParts,
+  settings: ConnectionSettings,
+  known: readonly string[] = [],
+): Promise<ReachedCluster> {
+  const route = new ClusterRoute(parts, settings)
+  try {
+    await route.tunnel?.ready()
+    const { address, coordinators, knowsAll } = await contactCoordinators(route, settings.coordinators, parts.clock)
+    const version = await readVersion(route, address)
+    const members = knowsAll ? coordinators : known
+    const client = route.openClient(coordinatorsOf(settings, address))
+    const stores = await requireStores(client).catch(async (thrown: unknown) => {
+      throw await explainOutage(client, SandboxError.from(thrown), members)
+    })
+    return { route, version, stores, members }
+  } catch (thrown) {
+    await route.close()
+    throw thrown
+  }
+}
+
+/** Begins with the one that has answered. */
+export const coordinatorsOf = (settings: ConnectionSettings, answering: string): readonly string[] => [
+  answering,
+  ...settings.coordinators.filter((address) => address !== answering),
+]
+
+/** @throws the errors of the client, and RPC_FAILED for an empty answer */
+export async function requireStores({ inspection }: Pick<ClusterClient, 'inspection'>): Promise<readonly Store[]> {
+  const storeMap = await inspection.storeMap()
+  if (storeMap !== undefined) return storeMap.stores.map(lenient(storeOf))
+  throw emptyAnswer()
+}
+
+/** @param address of a coordinator @throws SandboxError CLUSTER_TOO_OLD, errors of the call */
+export async function readVersion(route: ClusterRoute, address: string): Promise<string | undefined> {
+  const { timeoutMs } = route
+  const channel = route.readingChannels().to(address)
+  const response = await channel.unary(CoordinatorService.method.hello, { isJustVersionInfo: true }, { timeoutMs })
+  throwIfError(response)
+  // `major_version` is wrong in many releases.
+  const tag = response.versionInfo?.gitTagName ?? ''
+  if (isTooOld(tag)) throw clusterTooOld(address)
+  return versionOf(tag)
+}
+
+/** Whether a version tag names a release of DingoDB before 0.8. @param tag such as `v0.7.0` */
+export const isTooOld = (tag: string): boolean => /^v?0\.[0-7]\./.test(tag)
+
+export function differentCluster(name: string): SandboxError {
+  return new SandboxError('CLUSTER_NOT_THE_SAME', text('sessionErrors.otherStores', { name }), {
+    advice: text('error.known.CLUSTER_NOT_THE_SAME.next'),
+    details: { name },
+  })
+}

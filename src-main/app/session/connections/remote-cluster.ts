@@ -1,0 +1,299 @@
+import { ClusterClient } from '../../../database/client/cluster-client'
+import { explainOutage } from '../../../tools/inspection/health/explain-outage'
+import { anotherNode, isSameStore } from '../../../tools/inspection/health/store-identity'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { methodName, nodeUnavailable } from '../../../database/rpc/errors/call-errors'
+import type { PageFailure, WebPage } from '../../../base/env'
+import type { Store } from '../../../database/model/store'
+import { CoordinatorService } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import { NodeService } from '../../../database/rpc/generated/dingodb/node_pb'
+import { needsSecret } from '../../../database/rpc/node-access'
+import { mayWrite } from '../../../database/rpc/request-guard'
+import type { RpcChannels } from '../../../database/rpc/rpc-channel'
+import { backOffMs } from '../../../base/back-off'
+import { Emitter } from '../../../base/emitter'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Fingerprint } from './cluster-fingerprint'
+import type { CalledNode } from './checked-connections'
+import { CheckedConnections } from './checked-connections'
+import { fingerprintOf, isSame, mayBeSame } from './cluster-fingerprint'
+import type { ClusterRoute, RouteParts } from './cluster-route'
+import type { ConnectionSettings, RemoteClusterView, ShownCluster } from './connection'
+import type { NodeRequests } from '../../../tools/inspection/metrics/brpc-metrics'
+import { nodeIdentityOf } from '../../../database/rpc/messages/node-identity'
+import { METRICS_PATH, readNodeRequests } from './node-requests'
+import type { ReachedCluster } from './reach-cluster'
+import { differentCluster, reachCluster, requireStores } from './reach-cluster'
+
+export interface RemoteConnection extends ConnectionSettings {
+  readonly connectionId: string
+  /** Of the cluster that is expected; empty for any. */
+  readonly fingerprint: Fingerprint
+  /** Becomes RemoteClusterView.readsRequests. Default false. */
+  readonly readsRequests?: boolean
+}
+
+/** After a failed login by SSH, in ms: servers and login policies lock out accounts that try too often. */
+const FIRST_LOGIN_PAUSE_MS = 5_000
+const LONGEST_LOGIN_PAUSE_MS = 60_000
+
+/** Coordinators publish figures of each region. */
+const MOST_METRICS_BYTES = 16 * 1024 * 1024
+
+/** All nodes of a cluster usually have the same configuration. */
+const MOST_PROBES = 3
+
+/**
+ * An open cluster that this program does not run. Read-only until {@link allowWriting}. {@link check} finds out whether
+ * it still answers, and reconnects.
+ */
+export class RemoteCluster implements ShownCluster {
+  /** The same for the whole time. While the cluster is not connected, all calls fail at once. */
+  readonly client: ClusterClient
+  readonly #parts: RouteParts
+  readonly #settings: RemoteConnection
+  readonly #changes = new Emitter<void>()
+  readonly onChange = this.#changes.event
+  #route: ClusterRoute
+  /** For changes, and for calls with a secret. */
+  readonly #checked = new CheckedConnections({
+    open: (node) => this.#route.channelsTo(node),
+    check: (node, channels) => this.#checkNode(node, channels),
+  })
+  #version: string | undefined
+  #fingerprint: Fingerprint
+  #members: readonly string[]
+  #answersInspection = false
+  #readsRequests: boolean
+  /** Why it is not connected. */
+  #error: SandboxError | undefined
+  /** Monotonic time of the last answer of a coordinator. */
+  #answeredMs = Number.NEGATIVE_INFINITY
+  #isClosed = false
+  #failedLogins = 0
+  /** The earliest monotonic time at which to log in again. */
+  #nextLoginMs = Number.NEGATIVE_INFINITY
+
+  /** @throws the errors of reachCluster; CLUSTER_NOT_THE_SAME */
+  static async connect(parts: RouteParts, settings: RemoteConnection): Promise<RemoteCluster> {
+    const reached = await reachCluster(parts, settings)
+    const error = differenceTo(settings.fingerprint, reached.stores, settings.name)
+    if (error === undefined) return new RemoteCluster(parts, settings, reached)
+    await reached.route.close()
+    throw error
+  }
+
+  private constructor(parts: RouteParts, settings: RemoteConnection, reached: ReachedCluster) {
+    this.#parts = parts
+    this.#settings = settings
+    this.#route = reached.route
+    this.#readsRequests = settings.readsRequests ?? false
+    this.#version = reached.version
+    this.#members = reached.members
+    this.#fingerprint = fingerprintOf(reached.stores)
+    const { clock, random } = parts
+    this.client = new ClusterClient({
+      clock,
+      random,
+      channels: this.#channels(),
+      addressMap: {
+        // Without a connection, the call fails anyway, and says why.
+        resolve: (address) => (this.#error === undefined ? this.#route.addressMap.resolve(address) : address),
+      },
+      coordinators: settings.coordinators,
+      timeoutMs: reached.route.timeoutMs,
+      readOnly: true,
+    })
+    void this.#probeInspection(reached.stores)
+  }
+
+  get view(): RemoteClusterView {
+    const { connectionId, name, colour, timeZone } = this.#settings
+    return {
+      connectionId,
+      name,
+      colour,
+      timeZone,
+      version: this.#version,
+      isReadOnly: this.client.isReadOnly,
+      readsRequests: this.#readsRequests,
+      state: this.#error === undefined ? 'connected' : 'reconnecting',
+      error: this.#error?.serialize(),
+    }
+  }
+
+  get fingerprint(): Fingerprint {
+    return this.#fingerprint
+  }
+
+  /** Whether its nodes answer InspectionService. */
+  get answersInspection(): boolean {
+    return this.#answersInspection
+  }
+
+  /** Lasts until {@link readOnly} or the end. @param name of the connection @throws SandboxError INVALID_ARGUMENT */
+  allowWriting(name: string): void {
+    if (name !== this.#settings.name) {
+      throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.otherName', { name }), {
+        advice: text('advice.typeName', { name: this.#settings.name }),
+        details: { field: 'name' },
+      })
+    }
+    this.client.isReadOnly = false
+    this.#changes.fire()
+  }
+
+  readOnly(): void {
+    this.client.isReadOnly = true
+    this.#changes.fire()
+  }
+
+  readonly requests = (storeId: number | undefined): Promise<readonly NodeRequests[]> => {
+    const page = async (announced: string): Promise<WebPage | PageFailure> => {
+      const { access, addressMap, timeoutMs } = this.#route
+      const address = await addressMap.resolve(announced)
+      return access?.page(address, METRICS_PATH, { timeoutMs, maxBytes: MOST_METRICS_BYTES }) ?? 'no-answer'
+    }
+    return readNodeRequests(this.client, page, storeId)
+  }
+
+  readonly readRequests = (isOn: boolean): void => {
+    this.#readsRequests = isOn
+    this.#changes.fire()
+  }
+
+  /**
+   * Asks the coordinators for a sign of life. After sleep or a change of network, connections are dead without an error,
+   * so a new route replaces the old one. Never rejects. @returns whether the cluster is connected
+   */
+  async check(): Promise<boolean> {
+    if (this.#error === undefined) {
+      const startedMs = this.#parts.clock.monotonicMs()
+      const error = await requireStores(this.client).then(
+        (stores) => this.#verify(stores),
+        (thrown: unknown) => SandboxError.from(thrown),
+      )
+      const isSlow = error?.code === 'RPC_DEADLINE_EXCEEDED' && this.#answeredMs > startedMs
+      if (error === undefined || isSlow) return true
+      // It fails only if the cluster is closed meanwhile.
+      this.#showError(await explainOutage(this.client, error, this.#members).catch(() => error))
+    }
+    if (!this.#isClosed) await this.#reconnect()
+    return this.#error === undefined && !this.#isClosed
+  }
+
+  /** May be called twice. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.client.close()
+    await this.#checked.close()
+    await this.#route.close()
+  }
+
+  async #reconnect(): Promise<void> {
+    const { clock } = this.#parts
+    if (clock.monotonicMs() < this.#nextLoginMs) return
+    await this.#checked.close()
+    // Two tunnels at the same time would need two logins.
+    await this.#route.close()
+    let reached: ReachedCluster
+    try {
+      reached = await reachCluster(this.#parts, this.#settings, this.#members)
+    } catch (thrown) {
+      const failure = SandboxError.from(thrown)
+      this.#failedLogins = failure.code === 'SSH_FAILED' ? this.#failedLogins + 1 : 0
+      if (this.#failedLogins > 0) {
+        const pauseMs = backOffMs(this.#failedLogins, FIRST_LOGIN_PAUSE_MS, LONGEST_LOGIN_PAUSE_MS)
+        this.#nextLoginMs = clock.monotonicMs() + pauseMs
+      }
+      this.#showError(failure)
+      return
+    }
+    this.#failedLogins = 0
+    const error = this.#verify(reached.stores)
+    if (error !== undefined || this.#isClosed) {
+      await reached.route.close()
+      this.#showError(error)
+      return
+    }
+    this.#route = reached.route
+    this.#version = reached.version
+    this.#members = reached.members
+    this.client.forgetRoutes()
+    this.#showError(undefined)
+  }
+
+  #verify(stores: readonly Store[]): SandboxError | undefined {
+    const error = differenceTo(this.#fingerprint, stores, this.#settings.name)
+    if (error !== undefined) return error
+    if (stores.length > 0) this.#fingerprint = fingerprintOf(stores)
+    return undefined
+  }
+
+  #showError(error: SandboxError | undefined): void {
+    const isSame = error?.message === this.#error?.message
+    this.#error = error
+    if (!isSame) this.#changes.fire()
+  }
+
+  /** Over the present route. Another cluster may answer there until it is verified, so no other calls pass meanwhile. */
+  #channels(): RpcChannels {
+    return {
+      to: (address) => ({
+        address,
+        unary: async (method, request, options) => {
+          if (this.#error !== undefined) {
+            const reason = text('requestErrors.clusterLost', { name: this.#settings.name })
+            throw nodeUnavailable(address, methodName(method), false, reason, this.#error)
+          }
+          const isConfidential = this.#route.hasSecrets && needsSecret(method.parent)
+          if (isConfidential || mayWrite(`${method.parent.typeName}.${method.name}`, request)) {
+            const announced = options?.announcedAddress ?? address
+            return this.#checked.call({ address, announced }, method, request, options)
+          }
+          const response = await this.#route.channels.to(address).unary(method, request, options)
+          if (method.parent === CoordinatorService) this.#answeredMs = this.#parts.clock.monotonicMs()
+          return response
+        },
+      }),
+      close: () => Promise.resolve(),
+    }
+  }
+
+  /** @throws SandboxError CLUSTER_NOT_THE_SAME; RPC_UNAVAILABLE if the coordinators do not answer */
+  async #checkNode({ address, announced }: CalledNode, channels: RpcChannels): Promise<void> {
+    const { name, coordinators } = this.#settings
+    const method = NodeService.method.getNodeInfo
+    const answer = await channels.to(address).unary(method, {}, { timeoutMs: this.#route.timeoutMs })
+    // Over connections that are as new: older ones can still lead to the cluster that was here before.
+    const stores = await requireStores(this.#route.openClient(coordinators, channels)).catch((thrown: unknown) => {
+      throw nodeUnavailable(address, methodName(method), false, text('requestErrors.clusterSilent', { name }), thrown)
+    })
+    if (!isSame(this.#fingerprint, fingerprintOf(stores))) {
+      const error = differentCluster(name)
+      this.#showError(error)
+      throw error
+    }
+    const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === announced)
+    const node = nodeIdentityOf(answer)
+    if (store === undefined ? node?.role !== 'COORDINATOR' : !isSameStore(store, node)) {
+      throw anotherNode(announced)
+    }
+  }
+
+  /** Never rejects. DingoDB's own nodes do not have this service, and others may refuse it. */
+  async #probeInspection(stores: readonly Store[]): Promise<void> {
+    const probes = stores
+      .slice(0, MOST_PROBES)
+      .map(({ serverLocation }) => this.client.inspection.node(formatLocation(serverLocation)).metrics())
+    this.#answersInspection = await Promise.any(probes).then(
+      () => true,
+      () => false,
+    )
+    if (this.#answersInspection && !this.#isClosed) this.#changes.fire()
+  }
+}
+
+const differenceTo = (known: Fingerprint, stores: readonly Store[], name: string): SandboxError | undefined =>
+  mayBeSame(known, fingerprintOf(stores)) ? undefined : differentCluster(name)

@@ -1,0 +1,161 @@
+import type { AddressRule } from '../../../database/rpc/address-map'
+import { SerialQueue } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Disk, Random } from '../../../base/env'
+import { PlainData } from '../../../database/cluster/plain-data'
+import type { Fingerprint } from './cluster-fingerprint'
+import type { ConnectionSettings, SavedConnection } from './connection'
+import { connectionColours } from './connection'
+import { MOST_TIMEOUT_MS } from './connection-settings'
+
+/** With the fingerprint of the cluster that it last led to; empty if it is not known. */
+export interface KnownConnection extends SavedConnection {
+  readonly fingerprint: Fingerprint
+  /** Becomes RemoteClusterView.readsRequests. */
+  readonly readsRequests: boolean
+}
+
+const FILE_VERSION = 1
+const DOCUMENT = 'connections.json'
+
+export interface SavedConnectionsParts {
+  readonly disk: Pick<Disk, 'readFile' | 'replaceFile' | 'rename'>
+  readonly random: Random
+  /** A Disk path in a private folder. */
+  readonly path: string
+  /** The list is then empty. The next change keeps the damaged file as `<path>.damaged`. */
+  readonly onDamage: (error: SandboxError) => void
+}
+
+/** Every change rereads the file, because another program may have written it. */
+export class SavedConnections {
+  readonly #parts: SavedConnectionsParts
+  readonly #changes = new SerialQueue()
+  /** The last error about a damaged file, so that it is reported only once. */
+  #reportedDamage: string | undefined
+
+  constructor(parts: SavedConnectionsParts) {
+    this.#parts = parts
+  }
+
+  /** The most recently saved or opened first. @throws SandboxError DISK_IO */
+  async list(): Promise<readonly KnownConnection[]> {
+    return (await this.#read()) ?? []
+  }
+
+  /** @throws SandboxError CONNECTION_NOT_FOUND, DISK_IO */
+  async find(connectionId: string): Promise<KnownConnection> {
+    const found = (await this.list()).find((connection) => connection.connectionId === connectionId)
+    if (found !== undefined) return found
+    throw new SandboxError('CONNECTION_NOT_FOUND', text('sessionErrors.notSavedAnymore'), {
+      details: { connectionId },
+    })
+  }
+
+  /** @param connectionId undefined for a new connection @throws SandboxError DISK_* */
+  async save(settings: ConnectionSettings, connectionId: string | undefined): Promise<KnownConnection> {
+    const id = connectionId ?? this.#newId()
+    return this.#put(id, (known) => ({
+      connectionId: id,
+      ...settings,
+      lastOpenedAtMs: known?.lastOpenedAtMs,
+      fingerprint: known?.fingerprint ?? [],
+      readsRequests: known?.readsRequests ?? false,
+    }))
+  }
+
+  /** Does nothing if it was removed meanwhile. @throws SandboxError DISK_* */
+  async opened(connectionId: string, atMs: number, fingerprint: Fingerprint): Promise<void> {
+    await this.#change((kept) => {
+      const known = kept.find((each) => each.connectionId === connectionId)
+      if (known === undefined) return kept
+      return [{ ...known, lastOpenedAtMs: atMs, fingerprint }, ...without(kept, connectionId)]
+    })
+  }
+
+  /** Does nothing if it was removed meanwhile. @throws SandboxError DISK_* */
+  readRequests(connectionId: string, isOn: boolean): Promise<void> {
+    return this.#change((kept) =>
+      kept.map((each) => (each.connectionId === connectionId ? { ...each, readsRequests: isOn } : each)),
+    )
+  }
+
+  /** @throws SandboxError DISK_* */
+  remove(connectionId: string): Promise<void> {
+    return this.#change((kept) => without(kept, connectionId))
+  }
+
+  async #put(
+    connectionId: string,
+    how: (known: KnownConnection | undefined) => KnownConnection,
+  ): Promise<KnownConnection> {
+    let saved: KnownConnection | undefined
+    await this.#change((kept) => {
+      saved = how(kept.find((each) => each.connectionId === connectionId))
+      return [saved, ...without(kept, connectionId)]
+    })
+    return saved ?? how(undefined)
+  }
+
+  #newId(): string {
+    const { random } = this.#parts
+    return `${random.uint32().toString(36)}${random.uint32().toString(36)}`
+  }
+
+  #change(how: (kept: readonly KnownConnection[]) => readonly KnownConnection[]): Promise<void> {
+    const { disk, path } = this.#parts
+    return this.#changes.run(async () => {
+      const kept = await this.#read()
+      if (kept === undefined) await disk.rename(path, `${path}.damaged`)
+      const text = `${JSON.stringify({ version: FILE_VERSION, connections: how(kept ?? []) }, null, 2)}\n`
+      await disk.replaceFile(path, new TextEncoder().encode(text))
+    })
+  }
+
+  /** Undefined if the file is damaged. */
+  async #read(): Promise<readonly KnownConnection[] | undefined> {
+    const { disk, path, onDamage } = this.#parts
+    try {
+      const text = new TextDecoder().decode(await disk.readFile(path))
+      return parse(PlainData.parse(text, DOCUMENT, 'CONNECTIONS_DAMAGED'))
+    } catch (error) {
+      if (SandboxError.is(error, 'DISK_NOT_FOUND')) return []
+      if (!SandboxError.is(error, 'CONNECTIONS_DAMAGED')) throw error
+      if (this.#reportedDamage !== error.message) onDamage(error)
+      this.#reportedDamage = error.message
+      return undefined
+    }
+  }
+}
+
+const without = (kept: readonly KnownConnection[], connectionId: string) =>
+  kept.filter((connection) => connection.connectionId !== connectionId)
+
+function parse(data: PlainData): readonly KnownConnection[] {
+  data.field('version').wholeNumber(FILE_VERSION, FILE_VERSION)
+  return data
+    .field('connections')
+    .list()
+    .map((connection) => ({
+      connectionId: connection.field('connectionId').text(),
+      name: connection.field('name').text(),
+      colour: connection.field('colour').oneOf(connectionColours),
+      coordinators: textsOf(connection.field('coordinators')),
+      addressRules: connection.field('addressRules').list().map(ruleOf),
+      sshHost: optional(connection.field('sshHost'), (field) => field.text()),
+      secretFile: optional(connection.field('secretFile'), (field) => field.text()),
+      timeoutMs: optional(connection.field('timeoutMs'), (field) => Math.min(field.wholeNumber(1), MOST_TIMEOUT_MS)),
+      timeZone: optional(connection.field('timeZone'), (field) => field.text()),
+      lastOpenedAtMs: optional(connection.field('lastOpenedAtMs'), (field) => field.wholeNumber(0)),
+      fingerprint: textsOf(connection.field('fingerprint')),
+      readsRequests: optional(connection.field('readsRequests'), (field) => field.truth()) ?? false,
+    }))
+}
+
+const textsOf = (data: PlainData): readonly string[] => data.list().map((text) => text.text())
+
+const ruleOf = (data: PlainData): AddressRule => ({ from: data.field('from').text(), to: data.field('to').text() })
+
+const optional = <Value>(data: PlainData, read: (data: PlainData) => Value): Value | undefined =>
+  data.exists ? read(data) : undefined

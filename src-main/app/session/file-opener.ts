@@ -1,0 +1,171 @@
+import { basename } from 'node:path'
+import { toDiskPath } from '../../database/cluster/workspace/disk-path'
+import type { Disk } from '../../base/env'
+import { MOST_FILE_BYTES } from '../../tools/inspection/saved-cluster/file-limit'
+import type { RaftLogFile, ShownLogRun } from '../../tools/own-raft/log/raft-log-file'
+import { Emitter } from '../../base/emitter'
+import type { FileKind } from './common/file-kind'
+import { exactTextOfFile, fileKind, textOfFile } from './common/file-kind'
+import { isLink, linkedAddress, linkedRun, RAFT_RUN_PATH } from '../../tools/lab/common/links'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Lab } from './lab/lab'
+import type { SavedClusters } from './saved-clusters'
+import type { Session } from './session'
+import type { Workbench } from './workbench/workbench'
+
+/** A file or link that the user has opened outside of the page, such as with a double click. The page shows it. */
+export interface OpenedItem {
+  /** Increases with each item that is opened. */
+  readonly itemId: number
+  /** The name of the file; empty for a link. */
+  readonly name: string
+  /** Within the page; undefined after an error. */
+  readonly address: string | undefined
+  readonly error: SerializedSandboxError | undefined
+}
+
+/** A file about a user's Raft. Only the page has that Raft, so it repeats a run. */
+export type OpenedRaftFile = { readonly fileId: number; readonly name: string } & (
+  | { readonly run: string }
+  | ShownLogRun
+)
+
+/** Of files that are text. No run or list of operations is longer, and the clusters wait while it is read. */
+const MOST_TEXT_BYTES = 64 * 1024 * 1024
+
+export interface FileOpenerParts {
+  readonly disk: Pick<Disk, 'readFile' | 'status'>
+  readonly session: Pick<Session, 'view' | 'leaveFront'>
+  readonly savedClusters: Pick<SavedClusters, 'open'>
+  readonly lab: Pick<Lab, 'open'>
+  readonly workbench: Pick<Workbench, 'openFile'>
+}
+
+/**
+ * Opens all files and links that reach the program. They may come from strangers, so none can run code or change a cluster
+ * (docs/security.md#files-and-links).
+ */
+export class FileOpener {
+  readonly #parts: FileOpenerParts
+  readonly #items = new Emitter<OpenedItem>()
+  /** @returns unsubscribes */
+  readonly onItem = this.#items.event
+  #last: OpenedItem | undefined
+  #raftFile: { readonly fileId: number; readonly name: string; readonly content: string | RaftLogFile } | undefined
+
+  constructor(parts: FileOpenerParts) {
+    this.#parts = parts
+  }
+
+  /** For pages that were loaded later. */
+  get last(): OpenedItem | undefined {
+    return this.#last
+  }
+
+  /**
+   * Returns the log or the run of a user's Raft that was opened last.
+   *
+   * @param fileId of the address that {@link open} has returned
+   * @param test chooses a run of a log that has several, from 1
+   * @throws SandboxError LINK_INVALID unless it is the last file; RUN_FILE_INVALID
+   */
+  raftFile(fileId: number, test?: number): OpenedRaftFile {
+    if (this.#raftFile?.fileId !== fileId) {
+      throw new SandboxError('LINK_INVALID', text('raftLog.closed'), { advice: text('raftLog.openAgain') })
+    }
+    const { name, content } = this.#raftFile
+    return typeof content === 'string' ? { fileId, name, run: content } : { fileId, name, ...content.read(test) }
+  }
+
+  /**
+   * @param name for messages
+   * @returns the address within the page that shows it
+   * @throws SandboxError FILE_UNKNOWN; CLUSTER_ALREADY_OPEN if a saved cluster would replace a temporary one; errors of the file's kind, such as RUN_FILE_INVALID
+   */
+  async open(name: string, content: Uint8Array): Promise<string> {
+    const kind = fileKind(content)
+    if (kind === undefined) throw unknown(name)
+    if (kind !== 'savedCluster' && content.length > MOST_TEXT_BYTES) throw tooLong()
+    switch (kind) {
+      case 'savedCluster':
+        await this.#keepTemporary()
+        await this.#parts.savedClusters.open(content)
+        return '/overview'
+      case 'run':
+        await this.#parts.lab.open(exactTextOfFile(content), true)
+        return '/lab'
+      case 'operations':
+        this.#parts.workbench.openFile(name, exactTextOfFile(content))
+        return '/workbench?view=file'
+      case 'raftRun':
+        return this.#keepRaftFile(name, exactTextOfFile(content))
+      case 'raftLog': {
+        // Most users never open one.
+        const logs = await import('../../tools/own-raft/log/raft-log-file')
+        return this.#keepRaftFile(name, new logs.RaftLogFile(textOfFile(content)))
+      }
+    }
+  }
+
+  #keepRaftFile(name: string, content: string | RaftLogFile): string {
+    const fileId = (this.#raftFile?.fileId ?? 0) + 1
+    this.#raftFile = { fileId, name, content }
+    return `${RAFT_RUN_PATH}?file=${String(fileId)}`
+  }
+
+  /**
+   * Opens what the user has named outside of the page, which then shows it, or the error.
+   *
+   * @param item an absolute path in the system's notation, or a link
+   * @param prepare may refuse a file. The page does not show CANCELLED
+   * @throws SandboxError as {@link open}, LINK_INVALID, DISK_*
+   */
+  async openItem(item: string, prepare: (kind: FileKind) => Promise<void> = () => Promise.resolve()): Promise<void> {
+    const name = isLink(item) ? '' : basename(item)
+    try {
+      // The page opens links, also those that users paste there. A damaged run is refused here.
+      if (isLink(item)) await linkedRun(item)
+      const address = isLink(item) ? linkedAddress(item) : await this.#openPath(item, name, prepare)
+      this.#show({ name, address, error: undefined })
+    } catch (thrown) {
+      const error = SandboxError.from(thrown)
+      if (error.code !== 'CANCELLED') this.#show({ name, address: undefined, error: error.serialize() })
+      throw error
+    }
+  }
+
+  /** A saved cluster replaces the open one, and a temporary one would be lost. @throws SandboxError CLUSTER_ALREADY_OPEN */
+  async #keepTemporary(): Promise<void> {
+    const { session } = this.#parts
+    // The Lab shows another cluster in front of the open one.
+    await session.leaveFront()
+    const { phase, remote, workspace } = session.view
+    if (phase === 'closed' || remote !== undefined || workspace?.directory !== undefined) return
+    throw new SandboxError('CLUSTER_ALREADY_OPEN', text('sessionErrors.temporaryOpen'), {
+      advice: text('error.known.CLUSTER_ALREADY_OPEN.next'),
+    })
+  }
+
+  async #openPath(path: string, name: string, prepare: (kind: FileKind) => Promise<void>): Promise<string> {
+    const { disk } = this.#parts
+    const diskPath = toDiskPath(path)
+    const status = await disk.status(diskPath)
+    if (status === undefined)
+      throw new SandboxError('DISK_NOT_FOUND', text('sessionErrors.noFile', { path }), { details: { path } })
+    if (status.size > MOST_FILE_BYTES) throw unknown(name)
+    const content = await disk.readFile(diskPath)
+    const kind = fileKind(content)
+    if (kind !== undefined) await prepare(kind)
+    return this.open(name, content)
+  }
+
+  #show(item: Omit<OpenedItem, 'itemId'>): void {
+    this.#last = { itemId: (this.#last?.itemId ?? 0) + 1, ...item }
+    this.#items.fire(this.#last)
+  }
+}
+
+const unknown = (name: string) => new SandboxError('FILE_UNKNOWN', text('sessionErrors.unknownFile', { name }))
+const tooLong = () => new SandboxError('RUN_FILE_INVALID', text('labErrors.tooLong', { characters: MOST_TEXT_BYTES }))

@@ -1,0 +1,81 @@
+import type { Clock } from '../../base/env'
+import type { ClusterNodeInfo } from '../../database/cluster/cluster-events'
+import type { Session } from './session'
+
+/** In ms. Pages reconnect regularly, and must miss nothing meanwhile. */
+const LINGER_MS = 10_000
+const RETRY_MS = 1_000
+
+export interface FollowedStreamsParts<Stream> {
+  readonly clock: Clock
+  readonly session: Pick<Session, 'view' | 'onChange'>
+  /** Whether this node has news about the subject. */
+  readonly concerns: (subject: number, node: ClusterNodeInfo) => boolean
+  /** Call `ended` once, when the stream has ended by itself. */
+  readonly open: (subject: number, node: ClusterNodeInfo, ended: () => void) => Stream
+}
+
+/** Keeps streams from the nodes open while pages follow their subjects, such as a region. */
+export class FollowedStreams<Stream extends { close(): void }> {
+  readonly #parts: FollowedStreamsParts<Stream>
+  /** The number of pages that follow a subject. */
+  readonly #followers = new Map<number, number>()
+  readonly #streams = new Map<string, { readonly subject: number; readonly stream: Stream }>()
+
+  constructor(parts: FollowedStreamsParts<Stream>) {
+    this.#parts = parts
+    parts.session.onChange(() => {
+      this.#settle()
+    })
+  }
+
+  of(subject: number): readonly Stream[] {
+    return [...this.#streams.values()].flatMap((each) => (each.subject === subject ? each.stream : []))
+  }
+
+  /** Follows a subject on behalf of one page. @returns a function that stops following; call it once */
+  follow(subject: number): () => void {
+    this.#count(subject, 1)
+    return () => {
+      this.#parts.clock.setTimer(LINGER_MS, () => {
+        this.#count(subject, -1)
+      })
+    }
+  }
+
+  #count(subject: number, change: 1 | -1): void {
+    const followers = (this.#followers.get(subject) ?? 0) + change
+    if (followers > 0) this.#followers.set(subject, followers)
+    else this.#followers.delete(subject)
+    this.#settle()
+  }
+
+  /** Opens and closes streams, so that there is one from each running node for each of its subjects. */
+  #settle(): void {
+    const { phase, nodes } = this.#parts.session.view
+    const running = nodes.filter(({ state }) => phase === 'running' && state === 'running')
+    const wanted = new Map(
+      [...this.#followers.keys()].flatMap((subject) =>
+        running
+          .filter((node) => this.#parts.concerns(subject, node))
+          .map((node) => [`${String(subject)} ${String(node.nodeId)}`, { subject, node }]),
+      ),
+    )
+    for (const [key, { stream }] of this.#streams) {
+      if (wanted.has(key)) continue
+      this.#streams.delete(key)
+      stream.close()
+    }
+    for (const [key, { subject, node }] of wanted) {
+      if (this.#streams.has(key)) continue
+      const stream = this.#parts.open(subject, node, () => {
+        if (this.#streams.get(key)?.stream !== stream) return
+        this.#streams.delete(key)
+        this.#parts.clock.setTimer(RETRY_MS, () => {
+          this.#settle()
+        })
+      })
+      this.#streams.set(key, { subject, stream })
+    }
+  }
+}

@@ -1,0 +1,32 @@
+import type { SchedulingClient } from '../../database/client/scheduling-client'
+import type { Clock } from '../../base/env'
+import { KEEP_LEADERS_UNTIL } from '../../database/model/scheduling'
+
+const RENEW_MS = 4_000
+/** Long enough to survive two failed renewals, or a page that reconnects. */
+const LEASE_MS = 12_000
+
+/**
+ * Makes `balance-leaders` wait: users who see a leader return to a restarted store conclude that Raft does that. The
+ * wait is a lease, so it also ends if this program is killed.
+ *
+ * @param scheduling undefined unless a cluster of this program is running
+ * @returns a function that stops the renewals; the wait then ends within 12 s
+ */
+export function keepLeaders(
+  clock: Clock,
+  scheduling: () => Pick<SchedulingClient, 'configure'> | undefined,
+): () => void {
+  const renew = () => {
+    const until = { [KEEP_LEADERS_UNTIL]: String(Math.floor(clock.wallTimeMs() + LEASE_MS)) }
+    scheduling()
+      ?.configure(until, { timeoutMs: RENEW_MS })
+      // Coordinators that do not answer move no leaders either, and the next renewal follows.
+      .catch(() => undefined)
+  }
+  const timer = clock.setRepeatingTimer(RENEW_MS, renew)
+  renew()
+  return () => {
+    timer.cancel()
+  }
+}

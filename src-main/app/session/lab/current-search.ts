@@ -1,0 +1,115 @@
+import type { LabSearch } from '../../../tools/lab/lab-view'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { SearchOptions } from './lab-search'
+import { RunSearch } from './lab-search'
+
+export interface CurrentSearchOptions extends Pick<SearchOptions, 'startThread' | 'threads'> {
+  /** @param error why the search has ended, if it has failed */
+  readonly onChange: (view: LabSearch | undefined, error?: SandboxError) => void
+}
+
+type SearchStart = Pick<SearchOptions, 'bug' | 'focus' | 'firstSeed' | 'given'>
+
+/** The Lab runs one search at a time. It shortens a run only while the user can see the result. */
+export class CurrentSearch {
+  readonly #options: CurrentSearchOptions
+  #search: RunSearch | undefined
+  /** Resolves when the threads of all earlier searches have ended. */
+  #ended: Promise<unknown> = Promise.resolve()
+  #isShown = true
+  /** The threads have ended because the Lab is hidden, but users still see the search as unfinished. */
+  #isPaused = false
+  /** The length of the run that the user asked to shorten. Pausing does not change it. */
+  #fewerThan: number | undefined
+
+  constructor(options: CurrentSearchOptions) {
+    this.#options = options
+  }
+
+  get search(): RunSearch | undefined {
+    return this.#search
+  }
+
+  /** Replaces the search at once. @param opened see {@link RunSearch.markOpened} @returns when the earlier one has ended */
+  start(from: SearchStart, opened?: string): Promise<void> {
+    this.#fewerThan = from.given?.actions
+    return this.#begin(from, opened)
+  }
+
+  async #begin(from: SearchStart, opened: string | undefined): Promise<void> {
+    this.#drop()
+    const { startThread, threads, onChange } = this.#options
+    const search: RunSearch = new RunSearch({
+      ...{ ...from, startThread, threads, fewerThan: this.#fewerThan },
+      onProgress: () => {
+        if (this.#search !== search) return
+        onChange(this.#isPaused ? { ...search.view, isDone: false } : search.view)
+        this.#pauseIfHidden()
+      },
+    })
+    this.#search = search
+    search.run().catch((thrown: unknown) => {
+      if (this.#search !== search) return
+      this.#search = undefined
+      onChange(undefined, SandboxError.from(thrown))
+    })
+    search.markOpened(opened)
+    await this.#ended
+  }
+
+  /** The shortening pauses while the Lab is not shown, and then continues with the shortest run so far. */
+  async setShown(isShown: boolean): Promise<void> {
+    this.#isShown = isShown
+    this.#pauseIfHidden()
+    const search = this.#search
+    const { bug, broken: check, actions } = search?.view ?? {}
+    const text = search?.shortest
+    if (isShown && this.#isPaused && text !== undefined && check !== undefined && actions !== undefined) {
+      await this.#begin({ bug, firstSeed: 0, given: { text, check, actions } }, search?.opened)
+    }
+    await this.#ended
+  }
+
+  /** Stops the search. A run that the user has not opened stays on offer until the next call. */
+  async stop(): Promise<void> {
+    const search = this.#search
+    const isOver = search?.view.isDone === true && !this.#isPaused
+    if (search?.shortest === undefined || isOver || search.view.opened === 'shortest') return this.end()
+    this.#isPaused = false
+    await search.stop()
+    if (this.#search === search) this.#options.onChange(search.view)
+  }
+
+  /**
+   * Call it when the user opens another run. The shortening stops, and its result stays on offer. A search that has found
+   * nothing yet continues.
+   */
+  async leaveFinding(): Promise<void> {
+    const search = this.#search
+    search?.markOpened(undefined)
+    if (search?.view.actions !== undefined && (this.#isPaused || !search.view.isDone)) await this.stop()
+  }
+
+  /** Removes the search at once. @returns when its threads have ended */
+  async end(): Promise<void> {
+    if (this.#search !== undefined) {
+      this.#drop()
+      this.#options.onChange(undefined)
+    }
+    await this.#ended
+  }
+
+  #drop(): void {
+    this.#ended = Promise.allSettled([this.#ended, this.#search?.stop()])
+    this.#search = undefined
+    this.#isPaused = false
+  }
+
+  #pauseIfHidden(): void {
+    const search = this.#search
+    if (this.#isShown || this.#isPaused || search?.view.actions === undefined || search.view.isDone || search.isStopped)
+      return
+    this.#isPaused = true
+    this.#ended = Promise.allSettled([this.#ended, search.stop()])
+  }
+}

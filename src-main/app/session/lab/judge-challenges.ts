@@ -1,0 +1,57 @@
+import { isSolved, labChallenges, verdictOn, withoutOneTry } from '../../../tools/lab/common/lab-challenges'
+import type { Lab } from './lab'
+import type { LabView } from './lab-state'
+
+interface Judged {
+  readonly act: Lab['act']
+  /** Can be called again for the same challenge. */
+  readonly onSolved: (challengeId: string) => void
+  readonly onError: (thrown: unknown) => void
+}
+
+type JudgedView = Pick<LabView, 'runId' | 'exampleId' | 'run'>
+
+/**
+ * A listener for the changes of the Lab. If a branch reaches the goal of a challenge with too many actions, any of them may
+ * have been a wrong try. So it repeats the branch, leaving out one action at a time, until a repetition still reaches the goal.
+ */
+export function judgeChallenges({ act, onSolved, onError }: Judged): (view: JudgedView) => void {
+  /** The branch of each repetition; undefined until it has a name. */
+  const repeated = new Map<string, string | undefined>()
+  let latest: JudgedView
+
+  async function repeat(id: string, ...action: Parameters<Judged['act']>): Promise<void> {
+    repeated.set(id, undefined)
+    repeated.set(id, await act(...action))
+    // The branch may be done already.
+    judge(latest)
+  }
+
+  function judge(view: JudgedView): void {
+    latest = view
+    const { runId, exampleId, run } = view
+    const challenge = labChallenges.find((each) => each.exampleId === exampleId)
+    if (challenge === undefined || run === undefined) return
+    const { branches } = run
+    if (isSolved(challenge, branches)) {
+      onSolved(challenge.id)
+      return
+    }
+    const missesGoal = (name: string | undefined) => {
+      const branch = branches.find((each) => each.name === name)
+      const verdict = branch && verdictOn(challenge, branch, branches)
+      return verdict !== undefined && verdict.kind !== 'tooMany'
+    }
+    for (const branch of branches) {
+      const next = withoutOneTry(challenge, branch, branches)
+        // An action at the first event cannot be left out.
+        .filter(({ event }) => event > branch.firstEvent)
+        .map((again) => ({ ...again, id: JSON.stringify([runId, branch.name, again]) }))
+        .find(({ id }) => !missesGoal(repeated.get(id)))
+      if (next === undefined || repeated.has(next.id)) continue
+      repeat(next.id, { branch: branch.name, event: next.event }, next.texts).catch(onError)
+    }
+  }
+
+  return judge
+}

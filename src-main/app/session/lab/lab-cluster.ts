@@ -1,0 +1,74 @@
+import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { ClusterClient } from '../../../database/client/cluster-client'
+import type { Clock, Random } from '../../../base/env'
+import type { NodeQuestion } from '../../../tools/lab/lab-calls'
+import type { BranchRecording, LabPosition } from '../../../tools/lab/lab-view'
+import type { CallOptions, RpcChannel, RpcChannels } from '../../../database/rpc/rpc-channel'
+import { text } from '../../../words/text'
+import type { ShownCluster } from '../connections/connection'
+import { pastCluster } from '../connections/past-cluster'
+
+export interface LabClusterParts {
+  readonly clock: Clock
+  readonly random: Random
+  readonly position: LabPosition
+  readonly recording: BranchRecording
+  /** Sends an RPC to a simulated node, in the Lab's thread. */
+  readonly ask: (question: NodeQuestion) => Promise<Uint8Array>
+}
+
+/** A simulated cluster at one position. It is read-only: only the Lab screen can change the past, in a new branch. */
+export function clusterAtPosition({ clock, random, position, recording, ask }: LabClusterParts): ShownCluster {
+  const { coordinators, epochMs, timesMs, firstEvent } = recording
+  const channels = new LabChannels(position, ask)
+  return pastCluster({
+    client: new ClusterClient({ clock, random, channels, coordinators, readOnly: true }),
+    view: {
+      connectionId: `lab ${position.branch} ${String(position.event)}`,
+      name: 'Lab',
+      colour: 'violet',
+      version: undefined,
+      // The clock is stopped there.
+      savedAtMs: Math.floor(epochMs + (timesMs[position.event - firstEvent] ?? 0)),
+      lab: position,
+    },
+    answersInspection: true,
+    refusal: { reason: text('sessionErrors.noPastChange'), advice: text('advice.changeInLab') },
+  })
+}
+
+class LabChannels implements RpcChannels {
+  readonly #position: LabPosition
+  readonly #ask: LabClusterParts['ask']
+
+  constructor(position: LabPosition, ask: LabClusterParts['ask']) {
+    this.#position = position
+    this.#ask = ask
+  }
+
+  to(address: string): RpcChannel {
+    return { address, unary: (method, request, options) => this.#call(address, method, request, options) }
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  async #call<Input extends DescMessage, Output extends DescMessage>(
+    address: string,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    { timeoutMs }: CallOptions = {},
+  ): Promise<MessageShape<Output>> {
+    const answer = await this.#ask({
+      position: this.#position,
+      address,
+      service: method.parent.typeName,
+      method: method.localName,
+      request: toBinary(method.input, create(method.input, request)),
+      timeoutMs,
+    })
+    return fromBinary(method.output, answer)
+  }
+}

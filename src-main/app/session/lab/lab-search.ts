@@ -1,0 +1,165 @@
+import type { SeedOptions, TriedSeed } from '../../../tools/lab/lab-calls'
+import type { LabSearch } from '../../../tools/lab/lab-view'
+import type { CheckName, RuleName } from '../../../tools/lab/common/lab-rules'
+import { ruleOf } from '../../../tools/lab/common/lab-rules'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { PlantedBugName } from '../../../tools/simulation/cluster/planted-bugs'
+import type { StartLabThread } from '../../../tools/lab/lab-thread'
+import { LabThread } from '../../../tools/lab/lab-thread'
+
+/** Of each run, with load and faults. Then everything is repaired and checked. */
+const EVENTS = 10_000
+/** Most people understand best that a row is lost. So if another rule is broken first, a few more runs are tried. */
+const RUNS_AFTER_OTHER_RULE = 12
+const clearest: readonly RuleName[] = ['writes', 'reads', 'transactions']
+
+function clarityRank(check: CheckName): number {
+  const place = clearest.indexOf(ruleOf({ check }))
+  return place < 0 ? clearest.length : place
+}
+
+export interface SearchOptions {
+  readonly startThread: StartLabThread
+  /** Each simulates one run at a time. */
+  readonly threads: number
+  readonly firstSeed: number
+  /** Undefined to test the program as it is. */
+  readonly bug: PlantedBugName | undefined
+  readonly focus?: SeedOptions['focus']
+  /** A run that breaks a rule. If it is given, the search shortens it and tries no seeds. */
+  readonly given?: { readonly text: string; readonly check: CheckName; readonly actions: number }
+  /** Only runs with fewer actions are offered. By default, any simpler run is. */
+  readonly fewerThan?: number | undefined
+  readonly onProgress: () => void
+}
+
+/** Simulates clusters until a run breaks a rule, and then shortens this run. */
+export class RunSearch {
+  readonly #options: SearchOptions
+  #threads: readonly LabThread[]
+  #view: LabSearch
+  #nextSeed: number
+  #shortest: string | undefined
+  #opened: string | undefined
+  #isStopped = false
+  #runsLeft = Infinity
+  /** Of the seeds that are being tried, by thread. */
+  readonly #underWay: number[]
+  #eventsBefore = 0
+
+  constructor(options: SearchOptions) {
+    this.#options = options
+    this.#nextSeed = options.firstSeed
+    this.#view = { bug: options.bug, runs: 0, events: 0, broken: undefined, actions: undefined, isDone: false }
+    const { given, fewerThan = Infinity } = options
+    if (given !== undefined) {
+      this.#shortest = given.text
+      this.#runsLeft = 0
+      this.#view = { ...this.#view, broken: given.check, actions: given.actions }
+    }
+    this.#underWay = Array.from({ length: options.threads }, () => 0)
+    let results = 0
+    const listener = (at: number) => ({
+      progress: (events: number) => {
+        this.#underWay[at] = events
+        this.#report()
+      },
+      shorter: (text: string, actions: number) => {
+        results += 1
+        if (text === this.#shortest && actions === this.#view.actions) return
+        // The first result is only the given run, written differently.
+        if (actions >= fewerThan || (results === 1 && actions >= (given?.actions ?? Infinity))) return
+        this.#shortest = text
+        this.#report({ actions })
+      },
+      // The pending call fails as well, and reports it.
+      failed: () => undefined,
+    })
+    this.#threads = this.#underWay.map((_, at) => new LabThread(options.startThread, listener(at)))
+  }
+
+  get view(): LabSearch {
+    return this.#view
+  }
+
+  /** The run that was found, as text. */
+  get shortest(): string | undefined {
+    return this.#shortest
+  }
+
+  /** See {@link markOpened}. */
+  get opened(): string | undefined {
+    return this.#opened
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped
+  }
+
+  /** Notes that the user has opened this run, so that only a shorter one is offered. Undefined after any other run. */
+  markOpened(text: string | undefined): void {
+    this.#opened = text
+    this.#report()
+  }
+
+  /** Until a run is found and shortened, or the search is stopped. @throws SandboxError of a thread */
+  async run(): Promise<void> {
+    try {
+      const thread = await Promise.any(this.#threads.map((each, at) => this.#tryMany(each, at)))
+      const others = this.#threads.filter((each) => each !== thread)
+      await Promise.all(others.map((each) => each.close()))
+      // Start new threads, because the old ones were in the middle of a seed. If one fails, so does its pending call.
+      const helpers = others.map(() => new LabThread(this.#options.startThread, { failed: () => undefined }))
+      this.#threads = [thread, ...helpers]
+      if (!this.#isStopped) await thread.shrink(this.#shortest ?? '', helpers)
+    } catch (thrown) {
+      const error: unknown = thrown instanceof AggregateError ? thrown.errors[0] : thrown
+      // If shortening fails, the run that was found is still useful.
+      const isExpected = this.#isStopped && SandboxError.is(error, 'CANCELLED')
+      if (!isExpected && this.#shortest === undefined) throw error
+    } finally {
+      await this.#close()
+    }
+    this.#report({ isDone: true })
+  }
+
+  /** Ends the search, and also the shortening of a run that it has found. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    await this.#close()
+  }
+
+  /** @returns the thread, which is free again, when the search is over */
+  async #tryMany(thread: LabThread, at: number): Promise<LabThread> {
+    while (this.#runsLeft > 0 && !this.#isStopped) {
+      const seed = String(this.#nextSeed++)
+      const { bug, focus } = this.#options
+      const { events, found } = await thread.call('trySeed', seed, EVENTS, { bug, focus })
+      this.#runsLeft -= 1
+      this.#eventsBefore += events
+      this.#underWay[at] = 0
+      this.#report({ runs: this.#view.runs + 1 })
+      if (found !== undefined) this.#take(found)
+    }
+    return thread
+  }
+
+  #take({ text, check }: NonNullable<TriedSeed['found']>): void {
+    const { broken } = this.#view
+    if (broken !== undefined && clarityRank(broken) <= clarityRank(check)) return
+    this.#shortest = text
+    this.#runsLeft = clarityRank(check) === 0 ? 0 : Math.min(this.#runsLeft, RUNS_AFTER_OTHER_RULE)
+    this.#report({ broken: check })
+  }
+
+  async #close(): Promise<void> {
+    await Promise.all(this.#threads.map((thread) => thread.close()))
+  }
+
+  #report(changed: Partial<LabSearch> = {}): void {
+    const events = this.#underWay.reduce((sum, each) => sum + each, this.#eventsBefore)
+    const age = this.#opened === this.#shortest ? 'shortest' : 'earlier'
+    this.#view = { ...this.#view, events, opened: this.#opened === undefined ? undefined : age, ...changed }
+    this.#options.onProgress()
+  }
+}

@@ -1,0 +1,41 @@
+import type { LabRunView, LabSearch } from '../../../tools/lab/lab-view'
+import type { LinkedPosition } from '../../../tools/lab/common/links'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+
+/** A run that comes with the program. */
+export interface LabExample {
+  /** Such as `2-split-vote`. */
+  readonly exampleId: string
+  readonly title: RunTitle
+}
+
+/** The first note of a run in each language. */
+export interface RunTitle {
+  readonly en: string
+  readonly zh: string
+}
+
+export interface LabView {
+  /** Increases with each opened run, because branches of different runs can have the same names. */
+  readonly runId: number
+  /** Undefined before the first run, and after the Lab's thread has failed. */
+  readonly run: LabRunView | undefined
+  /** Of the open run, if it comes with the program. */
+  readonly exampleId: string | undefined
+  /** Of the open run; undefined if its text has none. */
+  readonly title: RunTitle | undefined
+  /** The run that was open before, if it would otherwise be lost. */
+  readonly previous: RunTitle | undefined
+  /** Whether a search has found the open run. */
+  readonly isFinding: boolean
+  /** Undefined unless a search is running, or has found a run that is not open yet. */
+  readonly search: LabSearch | undefined
+  /** Why the last run or search has ended unexpectedly. */
+  readonly error: SerializedSandboxError | undefined
+}
+
+/** Where a link leads. */
+export interface LabTarget {
+  readonly runId: number
+  readonly position: LinkedPosition
+}

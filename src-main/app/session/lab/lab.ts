@@ -1,0 +1,367 @@
+import { joinDiskPath } from '../../../database/cluster/workspace/disk-path'
+import type { Clock, Disk, Random } from '../../../base/env'
+import type { NodeQuestion } from '../../../tools/lab/lab-calls'
+import type { BranchRecording, LabPosition } from '../../../tools/lab/lab-view'
+import { Emitter } from '../../../base/emitter'
+import { SerialQueue } from '../../../base/queues'
+import type { LabLink, LinkedPosition } from '../../../tools/lab/common/links'
+import { addressOfRun, linkedRun, runNotInLink } from '../../../tools/lab/common/links'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text as words } from '../../../words/text'
+import type { PlantedBugName } from '../../../tools/simulation/cluster/planted-bugs'
+import type { ProgramResources } from '../machine'
+import type { Session } from '../session'
+import { CurrentSearch } from './current-search'
+import { clusterAtPosition } from './lab-cluster'
+import type { LabExample, LabTarget, LabView, RunTitle } from './lab-state'
+import { runFingerprintOf, KnownLinks, withoutActionHashes, withRecordedViolation } from './run-links'
+import type { StartLabThread } from '../../../tools/lab/lab-thread'
+import { labClosed, LabThread } from '../../../tools/lab/lab-thread'
+
+const SUFFIX = '.lab'
+const MOST_SEEDS = 1_000_000
+/** The page has a name for it. */
+const UNTITLED: RunTitle = { en: '', zh: '' }
+
+const nothing: Omit<LabView, 'runId'> = {
+  run: undefined,
+  exampleId: undefined,
+  title: undefined,
+  previous: undefined,
+  isFinding: false,
+  search: undefined,
+  error: undefined,
+}
+
+export interface LabParts {
+  readonly disk: Pick<Disk, 'readFile' | 'replaceFile'>
+  /** Keeps the last run of the user for the next start; a Disk path. */
+  readonly keptRun: string
+  readonly resources: Pick<ProgramResources, 'disk' | 'runsDirectory'>
+  readonly startThread: StartLabThread
+  /** How many threads a search may use. */
+  readonly threads: number
+  readonly random: Random
+  readonly clock: Clock
+  readonly session: Pick<Session, 'showInFront' | 'leaveFront'>
+}
+
+/** Opens runs of a simulated cluster. Users can go to any event, and change what happens from there on. */
+export class Lab {
+  readonly #parts: LabParts
+  readonly #thread: LabThread
+  readonly #changes = new Emitter<LabView>()
+  /** @returns unsubscribes */
+  readonly onChange = this.#changes.event
+  readonly #writes = new SerialQueue()
+  /** So that the run that was asked for last stays open. */
+  readonly #openings = new SerialQueue()
+  #links = new KnownLinks()
+  readonly #current: CurrentSearch
+  #isClosed = false
+  #previous: string | undefined
+  /** Branches of the open run that its example, file or link has. */
+  #knownBranches: readonly string[] = []
+  /** The open run when all of its branches were last recorded. */
+  #recorded: string | undefined
+  #lastLook: symbol | undefined
+  #view: LabView = { ...nothing, runId: 0 }
+
+  constructor(parts: LabParts) {
+    this.#parts = parts
+    this.#current = new CurrentSearch({
+      ...{ startThread: parts.startThread, threads: parts.threads },
+      onChange: (search, error) => {
+        this.#publish({ ...this.#view, search, error: error?.serialize() ?? this.#view.error })
+      },
+    })
+    this.#thread = new LabThread(parts.startThread, {
+      changed: (run, text) => {
+        this.#recorded = text ?? this.#recorded
+        this.#publish({ ...this.#view, run })
+        if (text !== undefined && this.#isWork()) this.#keep(text)
+      },
+      failed: (error) => {
+        const { title, search } = this.#view
+        let { previous } = this.#view
+        // A run that was never recorded would probably fail again.
+        if (this.#recorded !== undefined && this.#isWork()) {
+          this.#previous = this.#recorded
+          previous = title ?? UNTITLED
+        }
+        this.#recorded = undefined
+        this.#publish({ ...this.#view, ...nothing, previous, search, error: error.serialize() })
+      },
+    })
+  }
+
+  get view(): LabView {
+    return this.#view
+  }
+
+  /** The last run of the user becomes {@link LabView.previous}, if its file can be read. */
+  async restore(): Promise<void> {
+    try {
+      const text = new TextDecoder().decode(await this.#parts.disk.readFile(this.#parts.keptRun))
+      this.#previous = text
+      this.#publish({ ...this.#view, previous: titleOf(text) ?? UNTITLED })
+    } catch {
+      // The program starts without it.
+    }
+  }
+
+  /** @throws SandboxError DISK_* */
+  async examples(): Promise<readonly LabExample[]> {
+    const { disk, runsDirectory } = this.#parts.resources
+    const files = await disk.list(runsDirectory)
+    const names = files.map(({ name }) => name).filter((name) => name.endsWith(SUFFIX))
+    return Promise.all(
+      names.sort().map(async (name) => {
+        const exampleId = name.slice(0, -SUFFIX.length)
+        return { exampleId, title: titleOf(await this.#read(name)) ?? { en: exampleId, zh: exampleId } }
+      }),
+    )
+  }
+
+  /** Replaces the open run. @throws SandboxError INVALID_ARGUMENT, RUN_FILE_INVALID, DISK_* */
+  async openExample(exampleId: string): Promise<void> {
+    if (!/^[a-z0-9-]+$/.test(exampleId)) {
+      throw new SandboxError('INVALID_ARGUMENT', 'There is no such example run. Choose one from the list.')
+    }
+    await this.#openings.run(async () => this.#open(await this.#read(exampleId + SUFFIX), { exampleId }))
+  }
+
+  /**
+   * Replaces the open run, unless a link leads to this run.
+   *
+   * @param text a run file, or a link to a run
+   * @param isFile whether the user has a file with the text
+   * @returns undefined unless a link names an event
+   * @throws SandboxError RUN_FILE_INVALID, LINK_INVALID
+   */
+  open(text: string, isFile = false): Promise<LabTarget | undefined> {
+    return this.#openings.run(async () => {
+      // Pasted from an issue, with sentences or ``` around it.
+      const [written] = /^dingo-lab \d[^]*?(?=^```|$(?![^]))/m.exec(text) ?? []
+      const link = written === undefined ? await linkedRun(text) : undefined
+      await (link === undefined ? this.#open(written ?? text, {}, isFile) : this.#follow(link))
+      const { runId, run } = this.#view
+      return link?.position && run && { runId, position: withRecordedViolation(link.position, link.text ?? '', run) }
+    })
+  }
+
+  async #follow({ text, exampleId, fingerprint = text && runFingerprintOf(text) }: LabLink): Promise<void> {
+    const { run, exampleId: openId } = this.#view
+    if (fingerprint === undefined ? exampleId === openId : this.#links.leadsTo(fingerprint, run)) return this.leave()
+    const example = (await this.examples()).find((each) => each.exampleId === exampleId)
+    if (text !== undefined) {
+      // An example has its challenge.
+      await this.#open(
+        text,
+        { exampleId: example?.title.en === titleOf(text)?.en ? example?.exampleId : undefined },
+        true,
+      )
+      this.#links.add(text, this.#view.run)
+    } else if (fingerprint === undefined && example !== undefined) {
+      await this.#open(await this.#read(example.exampleId + SUFFIX), { exampleId })
+    } else if (this.#previous !== undefined && runFingerprintOf(this.#previous) === fingerprint) {
+      await this.#open(this.#previous)
+    } else throw runNotInLink()
+  }
+
+  /** Reopens the run that the present one has replaced. */
+  async openPrevious(): Promise<void> {
+    await this.#openings.run(async () => {
+      if (this.#previous !== undefined) await this.#open(this.#previous)
+    })
+  }
+
+  /**
+   * Simulates clusters in the background until a run breaks a rule, and shortens this run. Then `search.isDone`.
+   *
+   * @param bug to plant; undefined to test the program as it is
+   * @param focus default: each seed draws its own, and none has vectors
+   * @throws SandboxError CANCELLED once the Lab is closed
+   */
+  async search(bug: PlantedBugName | undefined, focus?: 'vectors'): Promise<void> {
+    if (this.#isClosed) throw labClosed()
+    this.#view = { ...this.#view, error: undefined }
+    await this.#current.start({ bug, focus, firstSeed: this.#parts.random.integer(1, MOST_SEEDS) })
+  }
+
+  /**
+   * Shortens a branch of the open run in the background, as after a search.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if it breaks no rule, CANCELLED once the Lab is closed
+   */
+  shorten(name: string): Promise<void> {
+    return this.#openings.run(async () => {
+      const { bug, branches = [] } = this.#view.run ?? {}
+      const { violation, actions = [] } = branches.find((each) => each.name === name) ?? {}
+      if (violation === undefined) throw new SandboxError('INVALID_ARGUMENT', words('labErrors.noViolation'))
+      const text = await this.#thread.call('branchText', name)
+      if (this.#isClosed) throw labClosed()
+      const given = { text, check: violation.check, actions: actions.length }
+      await this.#current.start({ bug, firstSeed: 0, given }, text)
+    })
+  }
+
+  /** Whether the Lab is on the screen. Otherwise, the shortening pauses. */
+  setShown(isShown: boolean): Promise<void> {
+    return this.#current.setShown(isShown)
+  }
+
+  /** Opens the shortest run that the search has found so far, if any. The shortening continues. */
+  async openFinding(): Promise<void> {
+    await this.#openings.run(async () => {
+      const { search } = this.#current
+      const text = search?.shortest
+      if (search === undefined || text === undefined || search.view.opened === 'shortest') return
+      await this.#open(text, { isFinding: true })
+      // After a pause, another search has continued the work.
+      const { search: now } = this.#current
+      if (now?.shortest === undefined) return
+      now.markOpened(text)
+      if (this.#view.search?.isDone === true && now.shortest === text) await this.#current.end()
+    })
+  }
+
+  /** Stops the search, and leaves the open run. A run that the user has not opened stays on offer until the next call. */
+  stopSearch(): Promise<void> {
+    return this.#current.stop()
+  }
+
+  recording(branch: string): Promise<BranchRecording> {
+    return this.#thread.call('recording', branch)
+  }
+
+  /** @returns a RegionRecording in JSON, because it can have many megabytes */
+  region(branch: string, regionId: number): Promise<string> {
+    return this.#thread.call('region', branch, regionId)
+  }
+
+  /** Performs actions in a new branch. @returns its name @throws SandboxError INVALID_ARGUMENT */
+  act(position: LabPosition, texts: readonly string[]): Promise<string> {
+    return this.#thread.call('act', position, texts)
+  }
+
+  /** Shows the cluster at a position on all screens, instead of the open one. @throws SandboxError INVALID_ARGUMENT */
+  async look(position: LabPosition): Promise<void> {
+    const { clock, random, session } = this.#parts
+    const look = (this.#lastLook = Symbol('look'))
+    const recording = await this.recording(position.branch)
+    // The user may look elsewhere meanwhile.
+    if (look !== this.#lastLook) return
+    const ask = (question: NodeQuestion) => this.#thread.call('ask', question)
+    await session.showInFront(clusterAtPosition({ clock, random, position, recording, ask }))
+  }
+
+  /** Shows the open cluster again. */
+  leave(): Promise<void> {
+    this.#lastLook = undefined
+    return this.#parts.session.leaveFront()
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  async remove(branch: string): Promise<void> {
+    await this.#thread.call('remove', branch)
+  }
+
+  /** Continues after {@link LabRunView.pausedAfter}. @throws SandboxError INVALID_ARGUMENT without a run */
+  async resume(): Promise<void> {
+    await this.#thread.call('resume')
+  }
+
+  /** The open run as a file. @throws SandboxError INVALID_ARGUMENT without a run */
+  text(): Promise<string> {
+    return this.#thread.call('text')
+  }
+
+  /** @returns the address of a position in the open run, for links @throws SandboxError INVALID_ARGUMENT, LINK_INVALID */
+  async link(position: LinkedPosition): Promise<string> {
+    return addressOfRun(await this.#linkTo(position))
+  }
+
+  /** As {@link link}, but for the address bar: a run that is too long has only its fingerprint. @throws SandboxError INVALID_ARGUMENT */
+  async address(position: LinkedPosition): Promise<string> {
+    const link = await this.#linkTo(position)
+    return addressOfRun({ ...link, fingerprint: runFingerprintOf(link.text), exampleId: this.#view.exampleId })
+  }
+
+  #linkTo(position: LinkedPosition): Promise<LabLink & { readonly text: string }> {
+    return this.#openings.run(async () => {
+      const text = await this.text()
+      this.#links.add(text, this.#view.run)
+      // Before the run is recorded, no event is known.
+      return {
+        text: this.#view.isFinding ? text : withoutActionHashes(text),
+        position: position.event === 0 ? undefined : position,
+      }
+    })
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await Promise.all([this.#current.end(), this.#thread.close()])
+    await this.#writes.run(() => Promise.resolve())
+  }
+
+  /** Without it, only the next start of the program has one run less. */
+  #keep(text: string): void {
+    const { disk, keptRun } = this.#parts
+    const write = () => disk.replaceFile(keptRun, new TextEncoder().encode(text))
+    this.#writes.run(write).catch(() => undefined)
+  }
+
+  async #open(
+    text: string,
+    origin: Partial<Pick<LabView, 'exampleId' | 'isFinding'>> = {},
+    isCopy = false,
+  ): Promise<void> {
+    await this.leave()
+    const replaced = this.#view
+    // The longer version of a finding must not take the place of the user's own run.
+    const isSuperseded =
+      origin.isFinding === true &&
+      this.#view.search?.opened !== undefined &&
+      replaced.isFinding &&
+      replaced.run?.branches.length === 1
+    const isWork = this.#isWork() && !isSuperseded
+    const previous = isWork ? await this.#thread.call('text') : undefined
+    const run = await this.#thread.call('open', text)
+    this.#knownBranches = isCopy || origin.exampleId !== undefined ? run.branches.map(({ name }) => name) : []
+    this.#previous = previous ?? this.#previous
+    this.#recorded = undefined
+    this.#links = new KnownLinks()
+    this.#publish({
+      ...{ ...nothing, runId: this.#view.runId + 1, search: this.#view.search, run, title: titleOf(text) },
+      previous: isWork ? (replaced.title ?? UNTITLED) : this.#view.previous,
+      ...origin,
+    })
+    if (origin.isFinding !== true) await this.#current.leaveFinding()
+  }
+
+  /** Whether the user would lose the open run. Examples are in the menu anyway, and a file or link must not replace other work. */
+  #isWork(): boolean {
+    const { run, exampleId, previous } = this.#view
+    const isChanged = run?.branches.some(({ name }) => !this.#knownBranches.includes(name)) === true
+    return isChanged || (run !== undefined && exampleId === undefined && previous === undefined)
+  }
+
+  async #read(name: string): Promise<string> {
+    const { disk, runsDirectory } = this.#parts.resources
+    return new TextDecoder().decode(await disk.readFile(joinDiskPath(runsDirectory, name)))
+  }
+
+  #publish(view: LabView): void {
+    this.#view = view
+    this.#changes.fire(view)
+  }
+}
+
+function titleOf(text: string): RunTitle | undefined {
+  const [en, zh = en] = ['en', 'zh'].map((language) =>
+    new RegExp(`^note ${language}: (.+)$`, 'm').exec(text)?.[1]?.trim(),
+  )
+  return en === undefined || zh === undefined ? undefined : { en, zh }
+}

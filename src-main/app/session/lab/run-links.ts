@@ -1,0 +1,38 @@
+import type { LabRunView } from '../../../tools/lab/lab-view'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { ruleOf } from '../../../tools/lab/common/lab-rules'
+import type { LinkedPosition } from '../../../tools/lab/common/links'
+import { md5 } from '../../../base/bytes/md5'
+
+/** For links: hashes of single actions would double the length. The last one shows whether another version behaves differently. */
+export const withoutActionHashes = (text: string): string =>
+  text.replace(/\s+#[0-9a-f]{16}$|^program .*\n/gm, '').replace(/^(@\S+ +violation \S+) .*/gm, '$1 ""')
+
+/** 16 hexadecimal digits, which are the same for a run and for its text in a link. */
+export const runFingerprintOf = (text: string): string =>
+  bytesToHex(md5(new TextEncoder().encode(withoutActionHashes(text)))).slice(0, 16)
+
+/** Recognizes the addresses of the open run, so that a reload or "Back" does not replace it with a copy of itself. */
+export class KnownLinks {
+  /** The names of the branches, by fingerprint. */
+  readonly #branches = new Map<string, readonly string[]>()
+
+  add(text: string, run: LabRunView | undefined): void {
+    this.#branches.set(runFingerprintOf(text), run?.branches.map(({ name }) => name) ?? [])
+  }
+
+  /** Also if the run has gained branches since, but not if it has lost one. */
+  leadsTo(fingerprint: string, run: LabRunView | undefined): boolean {
+    const isThere = (name: string) => run?.branches.some((branch) => branch.name === name) === true
+    return run !== undefined && this.#branches.get(fingerprint)?.every(isThere) === true
+  }
+}
+
+/** Links of earlier versions have only an event. Their text still says whether a rule was broken there. */
+export function withRecordedViolation(position: LinkedPosition, text: string, run: LabRunView): LinkedPosition {
+  const place = run.branches.findIndex(({ name }) => name === position.branch)
+  const pattern = new RegExp(`^@${String(position.event)}(?:/\\S+)? +violation (\\S+)`, 'm')
+  const [, check] = pattern.exec(text.split(/^branch /m)[place] ?? '') ?? []
+  if (position.sight !== undefined || check === undefined) return position
+  return { ...position, sight: { what: `violation.${ruleOf({ check })}`, atMs: 0, after: 0 } }
+}

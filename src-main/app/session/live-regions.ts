@@ -1,0 +1,96 @@
+import { create, toBinary } from '@bufbuild/protobuf'
+import { Emitter } from '../../base/emitter'
+import type { Clock } from '../../base/env'
+import type { ReplicaMoment } from '../../tools/inspection/regions/live-region'
+import { readMoments } from '../../tools/inspection/regions/live-region'
+import type { ByteStream } from '../../database/rpc/byte-stream'
+import { WatchReplicaRequestSchema } from '../../database/rpc/generated/sandbox/inspection_pb'
+import { FollowedStreams } from './followed-streams'
+import { NodeWatch } from './node-watch'
+import type { Session } from './session'
+
+const ANSWER_TIMEOUT_MS = 1_000
+
+export interface LiveRegionsParts {
+  readonly clock: Clock
+  readonly session: Pick<Session, 'view' | 'onChange'>
+  /** To InspectionService.WatchReplica of the node with this address. */
+  readonly openStream: (address: string) => Promise<ByteStream>
+}
+
+/** Reports changes of the replicas of regions, as they happen. Watches a region only while a page follows it. */
+export class LiveRegions {
+  readonly #parts: LiveRegionsParts
+  readonly #moments = new Emitter<ReplicaMoment>()
+  /** Calls back with each moment of the watched regions. */
+  readonly onMoment = this.#moments.event
+  readonly #replicas: FollowedStreams<ReplicaStream>
+  /** Watches the region for one page. @returns ends it; call it once */
+  readonly follow: (regionId: number) => () => void
+
+  constructor(parts: LiveRegionsParts) {
+    this.#parts = parts
+    this.#replicas = new FollowedStreams({
+      ...parts,
+      concerns: (_regionId, { role }) => role === 'store',
+      open: (regionId, { nodeId, serverAddress }, ended) =>
+        new ReplicaStream(regionId, nodeId, parts.openStream(serverAddress), {
+          moment: (moment) => {
+            this.#moments.fire(moment)
+          },
+          ended,
+        }),
+    })
+    this.follow = (regionId) => this.#replicas.follow(regionId)
+  }
+
+  /** @returns the present moments of all replicas that answer */
+  async watch(regionId: number): Promise<readonly ReplicaMoment[]> {
+    // Until the page follows the region.
+    this.follow(regionId)()
+    const replicas = this.#replicas.of(regionId)
+    await new Promise<void>((resolve) => {
+      const timer = this.#parts.clock.setTimer(ANSWER_TIMEOUT_MS, resolve)
+      void Promise.all(replicas.map(({ answered }) => answered)).then(() => {
+        timer.cancel()
+        resolve()
+      })
+    })
+    return replicas.flatMap(({ latest }) => latest ?? [])
+  }
+}
+
+interface ReplicaStreamListener {
+  moment(moment: ReplicaMoment): void
+  ended(): void
+}
+
+class ReplicaStream {
+  /** Resolves with the first response, or at the end of the stream. */
+  readonly answered: Promise<void>
+  /** Undefined if the store has no replica. */
+  latest: ReplicaMoment | undefined
+  readonly #watch: NodeWatch
+
+  constructor(regionId: number, storeId: number, opening: Promise<ByteStream>, listener: ReplicaStreamListener) {
+    let answer: () => void = () => undefined
+    this.answered = new Promise((resolve) => (answer = resolve))
+    const request = toBinary(WatchReplicaRequestSchema, create(WatchReplicaRequestSchema, { regionId }))
+    this.#watch = new NodeWatch(opening, request, {
+      frame: (bytes) => {
+        const moments = readMoments(bytes, regionId, storeId)
+        this.latest = moments.at(-1)
+        for (const moment of moments) listener.moment(moment)
+        answer()
+      },
+      ended: () => {
+        answer()
+        listener.ended()
+      },
+    })
+  }
+
+  close(): void {
+    this.#watch.close()
+  }
+}

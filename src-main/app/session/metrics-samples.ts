@@ -1,0 +1,186 @@
+import type { EventLoopDelay } from '../../database/cluster/node/node-status'
+import type { HostFigures } from '../../database/cluster/host-figures'
+import type { HostSample, MetricsSample, StoreSample } from '../../tools/inspection/metrics/metrics'
+import type { GetMetricsResponse, MethodCounters, RaftLogs } from '../../database/rpc/generated/sandbox/inspection_pb'
+
+/** All samples of this time are kept; older ones are thinned. */
+export const RECENT_MS = 60_000
+export const THINNED_INTERVAL_MS = 10_000
+export const KEPT_MS = 3_600_000
+
+/** All counters at one moment. */
+export interface MetricsReading {
+  /** The monotonic time of the reading. */
+  readonly takenMs: number
+  /** Wall time. */
+  readonly atMs: number
+  readonly host: HostFigures
+  readonly eventLoopDelay: EventLoopDelay
+  /** By store id; without stores that did not answer. */
+  readonly stores: ReadonlyMap<number, GetMetricsResponse>
+}
+
+interface KeptSample {
+  /** The monotonic time at which the sample ends. */
+  readonly endMs: number
+  readonly sample: MetricsSample
+}
+
+/**
+ * Keeps every sample of the last minute, and one for every ten seconds of the last hour. These have the true rates and
+ * latencies of their ten seconds, because they are calculated from the counters.
+ */
+export class MetricsSamples {
+  #last: MetricsReading
+  #lastThinned: MetricsReading
+  #recent: readonly KeptSample[] = []
+  #thinned: readonly KeptSample[] = []
+  /** By store id, also of stores that no longer answer. */
+  readonly #logs = new Map<number, RaftLogs>()
+
+  constructor(first: MetricsReading) {
+    this.#last = first
+    this.#lastThinned = first
+  }
+
+  /** Oldest first, without gaps and overlaps. */
+  get all(): readonly MetricsSample[] {
+    const recentMs = this.#recent[0]?.endMs ?? 0
+    const older = this.#thinned.filter(({ endMs }) => endMs < recentMs)
+    return [...older, ...this.#recent].map(({ sample }) => sample)
+  }
+
+  /** @returns the sample since the previous reading */
+  add(reading: MetricsReading): MetricsSample {
+    const endMs = reading.takenMs
+    for (const [storeId, { raftLogs }] of reading.stores) if (raftLogs) this.#logs.set(storeId, raftLogs)
+    const entriesBehind = entriesBehindLeaders(this.#logs, reading)
+    const sample = { ...sampleBetween(this.#last, reading), entriesBehind }
+    this.#last = reading
+    if (endMs - this.#lastThinned.takenMs >= THINNED_INTERVAL_MS) {
+      this.#thinned = [
+        ...this.#thinned.filter((kept) => kept.endMs > endMs - KEPT_MS),
+        { endMs, sample: { ...sampleBetween(this.#lastThinned, reading), entriesBehind } },
+      ]
+      this.#lastThinned = reading
+    }
+    const coveredMs = this.#thinned.findLast((kept) => kept.endMs <= endMs - RECENT_MS)?.endMs ?? -Infinity
+    this.#recent = [...this.#recent.filter((kept) => kept.endMs > coveredMs), { endMs, sample }]
+    return sample
+  }
+}
+
+/** Leaves out stores for whose logs there is no leader, or an old one, too. */
+function entriesBehindLeaders(
+  logs: ReadonlyMap<number, RaftLogs>,
+  { stores }: MetricsReading,
+): MetricsSample['entriesBehind'] {
+  const led = [...stores.values()].flatMap(({ ledLogs }) => ledLogs)
+  return [...logs].flatMap(([storeId, own]) => {
+    const expected = led.filter(({ nodeId }) => nodeId === storeId)
+    const sum = (pick: (each: RaftLogs) => number) => expected.reduce((total, each) => total + pick(each), 0)
+    if (sum(({ count }) => count) !== own.count) return []
+    // The stores are not read at exactly the same time.
+    return { storeId, entries: Math.max(0, sum(({ entries }) => entries) - own.entries) }
+  })
+}
+
+function sampleBetween(before: MetricsReading, now: MetricsReading): Omit<MetricsSample, 'entriesBehind'> {
+  const intervalMs = Math.max(1, now.takenMs - before.takenMs)
+  return {
+    atMs: now.atMs,
+    intervalMs,
+    stores: [...now.stores].map(([storeId, counters]) => storeSample(storeId, before.stores.get(storeId), counters)),
+    host: hostSample(before, now, intervalMs),
+  }
+}
+
+function hostSample(before: MetricsReading, { host, eventLoopDelay }: MetricsReading, intervalMs: number): HostSample {
+  return {
+    residentBytes: host.residentBytes,
+    heapUsedBytes: host.heapUsedBytes,
+    eventLoopMeanMs: eventLoopDelay.meanMs,
+    eventLoopMaxMs: eventLoopDelay.maxMs,
+    cpuShare: (host.cpuMs - before.host.cpuMs) / intervalMs,
+  }
+}
+
+type MethodRate = StoreSample['methods'][number]
+
+/** Rates between two reads. There are none after the first read, or a restart of the store. */
+export function storeSample(
+  storeId: number,
+  before: GetMetricsResponse | undefined,
+  now: GetMetricsResponse,
+): StoreSample {
+  const known = before === undefined || hasRestarted(before, now) ? undefined : before
+  // Answers may be late.
+  const intervalMs = Math.max(1, now.readAtMs - (known?.readAtMs ?? 0))
+  return {
+    storeId,
+    methods: known === undefined ? [] : methodRates(known, now, intervalMs),
+    raft: {
+      committedPerSecond:
+        known === undefined ? undefined : perSecond(now.committedEntries - known.committedEntries, intervalMs),
+      regionCount: now.regionCount,
+      leaderCount: now.leaderCount,
+      largestLag: now.largestLag,
+    },
+    engine: {
+      diskBytes: now.engineDiskBytes,
+      memtableBytes: now.engineMemtableBytes,
+      pendingCompactionBytes: now.enginePendingCompactionBytes,
+    },
+    eventLoopMeanMs: now.eventLoopDelayMeanMs,
+    eventLoopMaxMs: now.eventLoopDelayMaxMs,
+    heapUsedBytes: now.heapUsedBytes,
+  }
+}
+
+function hasRestarted(before: GetMetricsResponse, now: GetMetricsResponse): boolean {
+  if (now.readAtMs < before.readAtMs || now.committedEntries < before.committedEntries) return true
+  const calls = new Map(now.methods.map((each) => [each.method, each.calls]))
+  return before.methods.some(({ method, calls: callsBefore }) => (calls.get(method) ?? 0) < callsBefore)
+}
+
+function methodRates(before: GetMetricsResponse, now: GetMetricsResponse, intervalMs: number): MethodRate[] {
+  const earlier = new Map(before.methods.map((each) => [each.method, each]))
+  return now.methods.map((counters) => methodRate(earlier.get(counters.method), counters, intervalMs))
+}
+
+function methodRate(before: MethodCounters | undefined, now: MethodCounters, intervalMs: number): MethodRate {
+  const calls = now.calls - (before?.calls ?? 0)
+  const quantile = quantilesBetween(before, now)
+  return {
+    method: now.method,
+    perSecond: perSecond(calls, intervalMs),
+    p50Ms: quantile(0.5),
+    p95Ms: quantile(0.95),
+    p99Ms: quantile(0.99),
+    errorsPerSecond: perSecond(now.errors - (before?.errors ?? 0), intervalMs),
+  }
+}
+
+/** Returns the quantiles of the calls between two reads, in ms. They are undefined if there was no call. */
+function quantilesBetween(
+  before: MethodCounters | undefined,
+  now: MethodCounters,
+): (share: number) => number | undefined {
+  const earlier = new Map(before?.boundsMs.map((bound, position) => [bound, before.counts[position] ?? 0]))
+  const buckets = now.boundsMs.map((upToMs, position) => ({
+    upToMs,
+    count: (now.counts[position] ?? 0) - (earlier.get(upToMs) ?? 0),
+  }))
+  const total = buckets.reduce((sum, { count }) => sum + count, 0)
+  return (share) => {
+    if (total === 0) return undefined
+    let left = Math.ceil(total * share)
+    for (const { upToMs, count } of buckets) {
+      left -= count
+      if (left <= 0) return upToMs
+    }
+    return buckets.at(-1)?.upToMs
+  }
+}
+
+const perSecond = (count: number, intervalMs: number): number => (count * 1000) / intervalMs

@@ -1,0 +1,88 @@
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { ClusterProgress } from '../../database/cluster/cluster-events'
+import type { ClusterHost } from '../../database/cluster/cluster-host'
+import { rawEngineTitle } from '../../database/cluster/engines/user-engine'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { TextId } from '../../words/text'
+import { text } from '../../words/text'
+import type { ShownCluster } from './connections/connection'
+import type { SessionView, SessionWarning, WorkspaceReference, WriteLoadView } from './session-view'
+
+/** The session's record of a cluster, from the moment it is opened until it has closed. */
+export interface OpenCluster {
+  phase: Exclude<SessionView['phase'], 'closed'>
+  /** Set for a cluster that this program does not run, which has neither `host` nor `client`. */
+  readonly remote?: ShownCluster
+  workspace?: WorkspaceReference
+  host?: ClusterHost
+  client?: ClusterClient
+  progress?: ClusterProgress
+  readyMs?: number
+  writeLoad?: WriteLoadView | undefined
+  warnings: readonly SessionWarning[]
+  /** Resolves when opening has succeeded or failed; never rejects. */
+  readonly opened: Promise<void>
+  ending?: Promise<void>
+  /** Whether to create the example table after the start. */
+  needsExampleTable?: boolean
+  /** Stops watching the workspace folder. */
+  stopWatching?: () => void
+}
+
+/** @param error why the last cluster closed, unless the user closed it */
+export function sessionViewOf(
+  cluster: OpenCluster | undefined,
+  error: SerializedSandboxError | undefined,
+): SessionView {
+  const isRunning = cluster?.phase === 'running'
+  const isHosted = isRunning && cluster.remote === undefined
+  const remote = cluster?.remote?.view
+  return {
+    phase: cluster?.phase ?? 'closed',
+    remote,
+    workspace: cluster?.workspace,
+    topology: cluster?.host?.topology,
+    engine: cluster?.host && rawEngineTitle(cluster.host.engine),
+    isolation: cluster?.host?.nodes()[0]?.isolation,
+    clusterId: cluster?.host?.clusterId,
+    progress: cluster?.progress,
+    readyMs: cluster?.readyMs,
+    nodes: cluster?.host?.nodes() ?? [],
+    cutLinks: cluster?.host?.faults.cutLinks ?? [],
+    delayedLinks: cluster?.host?.faults.delayedLinks ?? [],
+    slowDisks: cluster?.host?.faults.slowDisks ?? [],
+    needsRepair: isRunning && cluster.host?.needsRepair === true,
+    writeLoad: isRunning ? cluster.writeLoad : undefined,
+    warnings: cluster?.warnings ?? [],
+    capabilities: {
+      control: isHosted,
+      pause: isHosted,
+      write: isHosted || (isRunning && remote?.isReadOnly === false),
+      inspect: isHosted || (isRunning && cluster.remote?.answersInspection === true),
+    },
+    error,
+  }
+}
+
+const notRunning = {
+  closed: 'sessionErrors.noCluster',
+  starting: 'sessionErrors.starting',
+  running: 'sessionErrors.running',
+  closing: 'sessionErrors.closing',
+} as const satisfies Record<SessionView['phase'], TextId>
+
+/** The error CLUSTER_NOT_RUNNING, which says what the cluster is doing instead. */
+export const notRunningError = (cluster: OpenCluster | undefined): SandboxError =>
+  new SandboxError('CLUSTER_NOT_RUNNING', text(notRunning[cluster?.phase ?? 'closed']))
+
+/** The error CLUSTER_ALREADY_OPEN, which names the cluster that is in the way. */
+export function alreadyOpenError({ phase, workspace, remote }: OpenCluster): SandboxError {
+  const openName = remote?.view.name ?? workspace?.name
+  const name = openName ?? ''
+  const isOpen = text(phase === 'closing' ? 'sessionErrors.isClosing' : 'sessionErrors.isOpen', { name })
+  return new SandboxError('CLUSTER_ALREADY_OPEN', isOpen, {
+    advice: text('error.known.CLUSTER_ALREADY_OPEN.next'),
+    details: { directory: workspace?.directory ?? null, phase },
+  })
+}

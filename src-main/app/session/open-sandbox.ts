@@ -1,0 +1,361 @@
+import { onListenerError } from '../../base/emitter'
+import { join } from 'node:path'
+import type { DescMethodBiDiStreaming } from '@bufbuild/protobuf'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Env } from '../../base/env'
+import { ClusterReader } from '../../tools/inspection/cluster-reader'
+import { OverviewReader } from '../../tools/inspection/health/overview-reader'
+import { RegionRowsReader } from '../../tools/inspection/regions/region-rows'
+import { ClusterKeyspaceViews } from '../../tools/inspection/keys/keyspace'
+import { ClusterRegionChanges } from '../../tools/inspection/changes/cluster-region-changes'
+import { ClusterScheduling } from '../../tools/inspection/changes/cluster-scheduling'
+import { ClusterVectors } from '../../tools/inspection/vectors/cluster-vectors'
+import { ClusterTableViews } from '../../tools/inspection/tables/cluster-table-views'
+import { keyViewOf } from '../../tools/inspection/keys/key-view'
+import type { HourRecorder } from '../../tools/inspection/last-hour/hour-recorder'
+import type { UserEngine, WorkbenchSubject } from '../../database/cluster/engines/user-engine'
+import { nodeFolderSecrets } from '../../database/cluster/workspace/node-folder-secrets'
+import { joinDiskPath, toDiskPath } from '../../database/cluster/workspace/disk-path'
+import { LessonRunner } from '../../tools/lessons/lesson-runner'
+import type { Machine } from './machine'
+import type { ProgramLog } from './program-log'
+import { FileLog, logDefect, logSession } from './program-log'
+import type { PreferenceFile } from './preferences'
+import { openPreferences } from './preferences'
+import type { RawEngineRegistry } from '../../database/cluster/engines/raw-engine-registry'
+import { createRawEngineRegistry } from '../../database/cluster/engines/raw-engine-registry'
+import { distantNodes } from '../../database/rpc/rpc-transport'
+import { InspectionService } from '../../database/rpc/generated/sandbox/inspection_pb'
+import { ClusterHistory } from './cluster-history'
+import { ClusterHeat } from './cluster-heat'
+import { ClusterMetricsRecorder } from './cluster-metrics-recorder'
+import { defaultEngine } from './default-engine'
+import { Session } from './session'
+import { hasOwnNodes } from './own-nodes'
+import { Connections } from './connections/connections'
+import { SavedConnections } from './connections/saved-connections'
+import { SavedClusters } from './saved-clusters'
+import { FileOpener } from './file-opener'
+import { keepLeaders } from './keep-leaders'
+import { LiveRegions } from './live-regions'
+import { RecentWorkspaces } from './recent-workspaces'
+import { OverviewPoll } from './overview-poll'
+import { ClusterStepping } from '../../tools/stepping/cluster-stepping'
+import { SessionStepping } from './session-stepping'
+import { CallRecorder } from './workbench/call-recorder'
+import { EngineCalls } from './workbench/engine-calls'
+import { EngineHistory } from './workbench/engine-history'
+import { OwnEngines } from './workbench/own-engines'
+import { RaftBench } from './workbench/raft-bench'
+import { judgeChallenges } from './lab/judge-challenges'
+import { Lab } from './lab/lab'
+import { Workbench } from './workbench/workbench'
+import { WriteLoad } from './write-load'
+
+export interface SandboxOptions {
+  /** Absolute, in the system's notation. */
+  readonly userDataDirectory: string
+  /** Whether an engine or Raft of the user may run with all rights. Default: only those that {@link Workbench.chooseOwn} gets. */
+  readonly askToRun?: ((code: UserEngine, subject: WorkbenchSubject) => Promise<boolean>) | undefined
+  /** Nodes start after this, so that the window opens first. Must not reject. */
+  readonly startsAfter?: Promise<void> | undefined
+}
+
+/** Responses have few moments or calls, but keys and values can be long. */
+const MAX_WATCH_BYTES = 128 * 1024 * 1024
+
+/** Everything behind the API. */
+export interface Sandbox {
+  readonly env: Env
+  readonly host: Machine['host']
+  readonly runtime: Machine['runtime']
+  readonly notKept: Machine['notKept']
+  readonly engines: RawEngineRegistry
+  readonly preferences: PreferenceFile
+  readonly log: ProgramLog
+  /** Opens and closes the cluster. The other parts work with the one that is open. */
+  readonly session: Session
+  readonly reader: ClusterReader
+  readonly overviews: OverviewReader
+  readonly regionRows: RegionRowsReader
+  readonly lastHour: HourRecorder
+  readonly regionChanges: ClusterRegionChanges
+  readonly scheduling: ClusterScheduling
+  readonly tables: ClusterTableViews
+  readonly connections: Connections
+  readonly savedClusters: SavedClusters
+  readonly files: FileOpener
+  readonly keyspace: ClusterKeyspaceViews
+  readonly vectors: ClusterVectors
+  readonly metrics: ClusterMetricsRecorder
+  readonly heat: ClusterHeat
+  readonly history: ClusterHistory
+  readonly liveRegions: LiveRegions
+  /** Pauses leader balancing, except in a remote cluster. @returns a function that ends the pause */
+  readonly keepLeaders: () => () => void
+  readonly overviewWatch: OverviewPoll
+  readonly stepping: SessionStepping
+  readonly writeLoad: WriteLoad
+  readonly lessons: LessonRunner
+  readonly ownEngines: OwnEngines
+  readonly workbench: Workbench
+  readonly ownRafts: OwnEngines
+  readonly raftBench: RaftBench
+  readonly lab: Lab
+  readonly engineCalls: EngineCalls
+  readonly callRecorder: CallRecorder
+  /** Closes every part, and then rejects with the first failure, if any. May be called twice. */
+  readonly close: () => Promise<void>
+}
+
+/** Opens no cluster yet. @throws SandboxError DISK_IO */
+export async function openSandbox(machine: Machine, options: SandboxOptions): Promise<Sandbox> {
+  const { env, rpc, resources } = machine
+  const { userDataDirectory, askToRun } = options
+  const userData = toDiskPath(userDataDirectory)
+  await env.disk.makeDirectory(userData)
+  await env.disk.makePrivate(userData)
+  const log: ProgramLog = new FileLog({
+    clock: env.clock,
+    disk: env.disk,
+    directory: join(userDataDirectory, 'logs'),
+    processId: machine.processId,
+    onFailure: (error) => {
+      session.warn(error)
+    },
+  })
+  const { clock, random } = env
+  const secrets = nodeFolderSecrets(env.disk, () => session.hosted().host.nodes())
+  const engines = createRawEngineRegistry(machine.engines)
+  const engineChoice = { disk: env.disk, engines, warn: (error: SandboxError) => session.warn(error) }
+  const session: Session = new Session({
+    clock,
+    random,
+    disk: env.disk,
+    startsAfter: options.startsAfter,
+    recents: new RecentWorkspaces(env.disk, joinDiskPath(userData, 'recent-workspaces.json'), (damage) => {
+      log.write('warning', 'recent-workspaces.damaged', { error: damage.serialize() })
+      session.warn(damage)
+    }),
+    openHost: async (clusterOptions) =>
+      machine.openHost({
+        ...clusterOptions,
+        engine: clusterOptions.engine ?? (await defaultEngine(engineChoice, clusterOptions.directory)),
+        allowsEngine: (engine) => workbench.allows(engine),
+      }),
+    createChannels: () => rpc.createChannels({ env: { clock, secrets } }),
+    createExampleTable: () => {
+      tables.createExample()
+    },
+    workspacesDirectory: join(userDataDirectory, 'sandboxes'),
+  })
+  logSession(session, log)
+  const ending = new AbortController()
+  const openOwn = (subject: WorkbenchSubject) =>
+    OwnEngines.open({
+      disk: env.disk,
+      path: joinDiskPath(userData, `${subject}s.json`),
+      ask: askToRun && ((code) => askToRun(code, subject)),
+    })
+  const [ownEngines, ownRafts] = [await openOwn('engine'), await openOwn('raft')]
+  const workbench: Workbench = new Workbench({
+    disk: env.disk,
+    runner: machine.createEngineRunner(ending.signal),
+    builtIn: machine.engines.map(({ name }) => name),
+    isInTab: machine.host === 'browser',
+    own: ownEngines,
+    history: await EngineHistory.open({
+      ...{ clock, disk: env.disk },
+      path: joinDiskPath(userData, 'engine-results.json'),
+    }),
+    readExample: () => resources.disk.readFile(resources.exampleEngine),
+    remainsPath: joinDiskPath(userData, 'last-power-loss'),
+    exampleCopy: joinDiskPath(userData, 'engines', 'my-engine.mjs'),
+    watchCode: machine.watchCode,
+  })
+  const raftBench = new RaftBench({
+    ...{ clock, disk: env.disk, own: ownRafts, watchCode: machine.watchCode },
+    runners: machine.createRaftRunners?.(),
+    readExample: (name) => resources.disk.readFile(joinDiskPath(resources.raftsDirectory, name)),
+    copiesDirectory: joinDiskPath(userData, 'rafts'),
+  })
+  const lab = new Lab({
+    ...{ clock, disk: env.disk, random: random.fork('lab'), session, resources },
+    startThread: machine.startLabThread,
+    threads: machine.freeThreads,
+    keptRun: joinDiskPath(userData, 'last-run.lab'),
+  })
+  await lab.restore()
+  const reader = new ClusterReader(
+    () => session.running().client,
+    clock,
+    () => session.view.remote,
+  )
+  const overviews = new OverviewReader(reader)
+  const { lastHour } = overviews
+  const regionRows = new RegionRowsReader(clock)
+  const savedClusters = new SavedClusters({ clock, random: random.fork('saved-clusters'), session, lastHour })
+  session.onChange(({ phase, remote }) => {
+    // Also if the check that noticed it can connect again.
+    if (phase === 'running' && remote?.error !== undefined) lastHour.noteNoAnswer()
+  })
+  const tables: ClusterTableViews = new ClusterTableViews(
+    reader,
+    () => stepping.running().client,
+    () => (session.view.remote === undefined ? stepping.running() : undefined),
+  )
+  session.onChange(({ phase }) => {
+    if (phase !== 'closed') return
+    // It can be as large as the cluster's metadata.
+    for (const each of [reader, regionRows, tables]) each.forget()
+  })
+  const metrics = new ClusterMetricsRecorder({ clock, session, hostFigures: machine.figures })
+  const stepping = new SessionStepping({
+    session,
+    step: ({ host, createChannels }) =>
+      new ClusterStepping({
+        clock,
+        random: random.fork('stepping'),
+        nodes: host,
+        coordinators: host.addresses().coordinators,
+        createChannels,
+        describeKey: async (key) => keyViewOf(key, await reader.catalogue()).text,
+      }),
+  })
+  const writeLoad = new WriteLoad({
+    clock,
+    session,
+    tableKeys: async (tableId) => session.running().client.tables.keys(await reader.freshTable(tableId)),
+    openClient: () => {
+      const cluster = stepping.running()
+      return { client: cluster.openRetryingClient(), clock: cluster.nodeClock }
+    },
+  })
+  const lessons = new LessonRunner({
+    ...{ clock, lab, disk: resources.disk, directory: resources.lessonsDirectory },
+    open: () => {
+      const { host } = session.hosted()
+      const lessonClient = stepping.running().openRetryingClient()
+      return {
+        clock,
+        get tracing() {
+          return stepping.running().controller
+        },
+        client: lessonClient,
+        openProgram: () => stepping.running().openRetryingClient(),
+        host,
+        watch: () => stepping.watch(),
+        close: () => lessonClient.close(),
+      }
+    },
+  })
+  const openWatch = (method: DescMethodBiDiStreaming) => async (address: string) =>
+    rpc.openStream(address, method, MAX_WATCH_BYTES, await secrets.find(address))
+  const openCalls = openWatch(InspectionService.method.watchEngineCalls)
+  const preferences = await openPreferences(env.disk, joinDiskPath(userData, 'preferences.json'))
+  const onError = (thrown: unknown) => {
+    session.warn(SandboxError.from(thrown))
+  }
+  const finish = (id: string) => void preferences.finishLesson(id).catch(onError)
+  lessons.onProgress((progress) => {
+    if (progress?.state === 'done') finish(progress.lessonId)
+  })
+  lab.onChange(judgeChallenges({ act: (position, texts) => lab.act(position, texts), onSolved: finish, onError }))
+  let wasRunning = false
+  session.onChange(({ phase }) => {
+    const isRunning = phase === 'running'
+    if (!isRunning) void lessons.abandon()
+    else if (!wasRunning) void lessons.clusterOpened()
+    wasRunning = isRunning
+  })
+  const writer = () => (session.view.remote === undefined ? stepping.running().client : session.running().client)
+  const stopLogging = onListenerError((thrown) => logDefect(log, thrown, 'listener'))
+  return {
+    env,
+    host: machine.host,
+    runtime: machine.runtime,
+    notKept: machine.notKept,
+    engines,
+    preferences,
+    log,
+    session,
+    reader,
+    overviews,
+    regionRows,
+    lastHour,
+    regionChanges: new ClusterRegionChanges(reader),
+    scheduling: new ClusterScheduling(reader),
+    tables,
+    connections: new Connections({
+      clock,
+      random,
+      disk: env.disk,
+      access: env.remoteAccess,
+      createChannels: ({ reconnects, secrets: remoteSecrets } = {}) =>
+        rpc.createChannels({ env: { clock, secrets: remoteSecrets }, reconnects, ...distantNodes }),
+      saved: new SavedConnections({
+        disk: env.disk,
+        random: random.fork('connections'),
+        path: joinDiskPath(userData, 'connections.json'),
+        onDamage: (damage) => {
+          session.warn(damage)
+        },
+      }),
+      session,
+    }),
+    savedClusters,
+    files: new FileOpener({ disk: env.disk, session, savedClusters, lab, workbench }),
+    keyspace: new ClusterKeyspaceViews(reader, writer),
+    vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !hasOwnNodes(session.view)),
+    metrics,
+    heat: new ClusterHeat({ reader, metrics, lastHour }),
+    history: new ClusterHistory(clock, session),
+    liveRegions: new LiveRegions({
+      clock,
+      session,
+      openStream: openWatch(InspectionService.method.watchReplica),
+    }),
+    keepLeaders: () =>
+      keepLeaders(clock, () => {
+        const { phase, remote } = session.view
+        return phase === 'running' && remote === undefined ? session.running().client.scheduling : undefined
+      }),
+    overviewWatch: new OverviewPoll({
+      clock,
+      session,
+      connect: () =>
+        session.view.remote === undefined ? Promise.resolve(true) : lastHour.checking(() => session.remote().check()),
+      overview: () => overviews.read(),
+      onTableJob: (listener) => tables.onJob(listener),
+    }),
+    stepping,
+    writeLoad,
+    lessons,
+    ownEngines,
+    workbench,
+    ownRafts,
+    raftBench,
+    lab,
+    engineCalls: new EngineCalls({ clock, session, openStream: openCalls, tableNames: () => reader.catalogue() }),
+    callRecorder: new CallRecorder({ session, openStream: openCalls, workbench }),
+    async close(): Promise<void> {
+      metrics.close()
+      // The cluster must stop and unlock its workspace even after failures.
+      ending.abort()
+      const endings = [
+        () => workbench.close(),
+        () => raftBench.close(),
+        () => lab.close(),
+        () => lessons.abandon(),
+        () => stepping.close(),
+        () => session.close(),
+        () => preferences.settled(),
+        () => log.close(),
+      ]
+      let failure: unknown
+      for (const end of endings) await end().catch((thrown: unknown) => (failure ??= thrown))
+      stopLogging()
+      if (failure !== undefined) throw failure
+    },
+  }
+}

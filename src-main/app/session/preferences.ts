@@ -1,0 +1,88 @@
+import { SerialQueue } from '../../base/queues'
+import { Emitter } from '../../base/emitter'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Disk } from '../../base/env'
+import { languagePreferences, themePreferences } from './common/preference-choices'
+import type { LanguagePreference, ThemePreference } from './common/preference-choices'
+
+/** Kept by the program, so that all windows share them. */
+export interface Preferences {
+  readonly theme: ThemePreference
+  readonly language: LanguagePreference
+  /** Ids, in the order of their first completion. */
+  readonly finishedLessons: readonly string[]
+}
+
+export const defaultPreferences: Preferences = { theme: 'system', language: 'system', finishedLessons: [] }
+
+/** The preferences of the user, and the file that keeps them. */
+export interface PreferenceFile {
+  readonly current: Preferences
+  /** Resolves when the change is on disk. @throws SandboxError DISK_* */
+  readonly change: (choices: Partial<Preferences>) => Promise<Preferences>
+  /** Does nothing if the lesson was finished before. @throws SandboxError DISK_* */
+  readonly finishLesson: (lessonId: string) => Promise<void>
+  /** @returns a function that unsubscribes */
+  readonly onChange: Emitter<Preferences>['event']
+  /** Resolves when no change waits for the disk. Never rejects: the caller of a change handles its failure. */
+  readonly settled: () => Promise<void>
+}
+
+type PreferenceDisk = Pick<Disk, 'readFile' | 'replaceFile'>
+
+/** A missing or damaged file gives the defaults. @param path a Disk path @throws SandboxError DISK_IO */
+export async function openPreferences(disk: PreferenceDisk, path: string): Promise<PreferenceFile> {
+  let current = await readPreferences(disk, path)
+  const changes = new Emitter<Preferences>()
+  const writes = new SerialQueue()
+
+  async function change(choices: Partial<Preferences>): Promise<Preferences> {
+    const changed: Preferences = { ...current, ...choices }
+    current = changed
+    changes.fire(changed)
+    // Writes what is current when its turn comes, so that the last choice wins on disk, too.
+    await writes.run(() => disk.replaceFile(path, serialize(current)))
+    return changed
+  }
+
+  return {
+    get current(): Preferences {
+      return current
+    },
+    change,
+    async finishLesson(lessonId: string): Promise<void> {
+      const { finishedLessons } = current
+      if (!finishedLessons.includes(lessonId)) await change({ finishedLessons: [...finishedLessons, lessonId] })
+    },
+    onChange: changes.event,
+    settled: () => writes.run(() => Promise.resolve()),
+  }
+}
+
+async function readPreferences(disk: PreferenceDisk, path: string): Promise<Preferences> {
+  try {
+    return parse(new TextDecoder().decode(await disk.readFile(path)))
+  } catch (error) {
+    if (SandboxError.is(error, 'DISK_NOT_FOUND')) return defaultPreferences
+    throw error
+  }
+}
+
+function serialize(preferences: Preferences): Uint8Array {
+  return new TextEncoder().encode(`${JSON.stringify(preferences, null, 2)}\n`)
+}
+
+function parse(text: string): Preferences {
+  let data: unknown
+  try {
+    data = JSON.parse(text)
+  } catch {
+    return defaultPreferences
+  }
+  const { theme, language, finishedLessons } = Object(data) as Record<string, unknown>
+  return {
+    theme: themePreferences.find((known) => known === theme) ?? defaultPreferences.theme,
+    language: languagePreferences.find((known) => known === language) ?? defaultPreferences.language,
+    finishedLessons: Array.isArray(finishedLessons) ? finishedLessons.filter((id) => typeof id === 'string') : [],
+  }
+}

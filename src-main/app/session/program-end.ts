@@ -1,0 +1,99 @@
+import type { Clock } from '../../base/env'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { shortNodeName } from '../../database/model/node-number'
+import type { Sandbox } from './open-sandbox'
+import type { ProgramLog } from './program-log'
+import { logDefect } from './program-log'
+
+/** Short, because the user waits for the program to end. */
+const CLOSE_WITHIN_MS = 8_000
+/** In ms; the disk may hang. */
+const WRITE_WITHIN_MS = 1_000
+
+/** @returns whether the work ends in time @throws the error of the work */
+async function endsWithin(work: Promise<unknown>, clock: Clock, withinMs: number): Promise<boolean> {
+  const waiting = new AbortController()
+  const tooLate = clock.sleep(withinMs, waiting.signal)
+  try {
+    return await Promise.race([work.then(() => true), tooLate.then(() => false)])
+  } finally {
+    waiting.abort()
+  }
+}
+
+/** Closes the sandbox within a deadline. @throws SandboxError CLUSTER_NOT_STOPPED; quit anyway */
+export async function closeInTime(sandbox: Pick<Sandbox, 'close' | 'session'>, clock: Clock): Promise<void> {
+  if (await endsWithin(sandbox.close(), clock, CLOSE_WITHIN_MS)) return
+  const left = sandbox.session.view.nodes.filter(({ state }) => state !== 'stopped' && state !== 'killed')
+  const nodes = left.map(({ name }) => name)
+  const late = nodes.length === 0 ? text('sessionErrors.workspace') : nodes.map(shortNodeName).join(', ')
+  const notStopped = text('sessionErrors.notStopped', { nodes: late, seconds: CLOSE_WITHIN_MS / 1000 })
+  throw new SandboxError('CLUSTER_NOT_STOPPED', [notStopped, text('sessionErrors.quitsAnyway')], { details: { nodes } })
+}
+
+/** Never rejects: the reason for ending matters more. */
+export async function closeLogInTime(log: ProgramLog, clock: Clock): Promise<void> {
+  await endsWithin(log.close(), clock, WRITE_WITHIN_MS).catch(() => undefined)
+}
+
+/** The sentence that explains to the user why the program ends. */
+export function fatalSentence(thrown: unknown): string {
+  const error = SandboxError.from(thrown)
+  return error.code === 'INTERNAL'
+    ? `The program ends because of an unexpected error: ${error.message}`
+    : `${error.message} (${error.code})`
+}
+
+export interface FatalErrorParts {
+  readonly clock: Clock
+  /** Resolves when the user has closed the message. */
+  readonly showMessage: (sentence: string) => Promise<void>
+  /** Ends the process with exit code 1. */
+  readonly exit: () => void
+}
+
+/** Ends the program, with the reason in its log, on the terminal and on the screen. */
+export class FatalErrorHandler {
+  readonly #parts: FatalErrorParts
+  #log: ProgramLog | undefined
+  #hasBegun = false
+
+  constructor(parts: FatalErrorParts) {
+    this.#parts = parts
+  }
+
+  /** Handles all uncaught errors of this process: afterwards, its state cannot be trusted. */
+  listen(): this {
+    process.on('uncaughtException', (error) => void this.begin(error, 'uncaught exception'))
+    process.on('unhandledRejection', (reason) => void this.begin(reason, 'unhandled rejection'))
+    return this
+  }
+
+  /** Call it once the log exists. */
+  logTo(log: ProgramLog): void {
+    this.#log = log
+  }
+
+  /** Errors after the first are only printed. @param where such as `uncaught exception` */
+  async begin(thrown: unknown, where: string): Promise<void> {
+    const sentence = fatalSentence(thrown)
+    process.stderr.write(`${sentence}\n`)
+    if (SandboxError.from(thrown).code === 'INTERNAL' && thrown instanceof Error) {
+      process.stderr.write(`${thrown.stack ?? ''}\n`)
+    }
+    if (this.#hasBegun) return
+    this.#hasBegun = true
+    const { clock, showMessage, exit } = this.#parts
+    try {
+      if (this.#log !== undefined) {
+        logDefect(this.#log, thrown, where)
+        // The dialog may block this thread.
+        await closeLogInTime(this.#log, clock)
+      }
+      await showMessage(sentence)
+    } finally {
+      exit()
+    }
+  }
+}

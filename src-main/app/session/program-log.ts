@@ -1,0 +1,191 @@
+import { jsonText } from '../../base/strings/exact-json'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { printableText } from '../../base/strings/visible-text'
+import type { Clock, Disk, DiskFile } from '../../base/env'
+import { joinDiskPath, toDiskPath } from '../../database/cluster/workspace/disk-path'
+import type { Session } from './session'
+import type { SessionView } from './session-view'
+
+export type LogLevel = 'info' | 'warning' | 'error'
+
+/** Bigints are written as text. */
+export type LogFields = Readonly<Record<string, unknown>>
+
+/** Users attach it to bug reports: never log keys, values or secrets. */
+export interface ProgramLog {
+  /** Absolute, in the system's notation. */
+  readonly directory: string
+  /** Never waits or throws. */
+  write(level: LogLevel, event: string, fields: LogFields): void
+  /** May be called twice. */
+  close(): Promise<void>
+}
+
+/** Size of a full file. */
+const FILE_BYTES = 1024 * 1024
+/** Applied before a new file is started, so all together stay below five full ones. */
+const KEPT_BYTES = 4 * FILE_BYTES
+/** Limits the number of files too, because each short run leaves a small one. */
+const MOST_KEPT_FILES = 50
+/** Further entries are dropped and counted. */
+const MOST_WAITING = 5000
+const MOST_LINE_LENGTH = 32 * 1024
+
+const fileName = /^sandbox-\d{13}-\d+\.jsonl$/
+
+export interface FileLogOptions {
+  readonly clock: Clock
+  readonly disk: Disk
+  /** Absolute, in the system's notation; created when needed. */
+  readonly directory: string
+  /** Part of the file names. */
+  readonly processId: number
+  /** Called once if writing fails; logging then stops. */
+  readonly onFailure: (error: SandboxError) => void
+}
+
+/** Writes lines of JSON to files of limited size. Each process has its own files. */
+export class FileLog implements ProgramLog {
+  readonly directory: string
+  readonly #options: FileLogOptions
+  #waiting: string[] = []
+  #dropped = 0
+  #writing: Promise<void> | undefined
+  #file: DiskFile | undefined
+  #size = 0
+  #hasEnded = false
+
+  constructor(options: FileLogOptions) {
+    this.directory = options.directory
+    this.#options = options
+  }
+
+  write(level: LogLevel, event: string, fields: LogFields): void {
+    if (this.#hasEnded) return
+    if (this.#waiting.length >= MOST_WAITING) {
+      this.#dropped += 1
+      return
+    }
+    this.#waiting.push(lineOf({ atMs: Math.floor(this.#options.clock.wallTimeMs()), level, event, ...fields }))
+    this.#writing ??= this.#writeAll()
+  }
+
+  async close(): Promise<void> {
+    this.#hasEnded = true
+    await this.#writing
+    await this.#file?.close()
+    this.#file = undefined
+  }
+
+  /** Never rejects. */
+  async #writeAll(): Promise<void> {
+    try {
+      while (this.#waiting.length > 0) await this.#append(this.#takeWaiting())
+    } catch (thrown) {
+      this.#hasEnded = true
+      this.#waiting = []
+      this.#options.onFailure(SandboxError.from(thrown))
+    } finally {
+      this.#writing = undefined
+    }
+  }
+
+  #takeWaiting(): Uint8Array {
+    const lines = this.#waiting
+    this.#waiting = []
+    if (this.#dropped > 0) {
+      const atMs = Math.floor(this.#options.clock.wallTimeMs())
+      lines.push(lineOf({ atMs, level: 'warning', event: 'log.dropped', entries: this.#dropped }))
+      this.#dropped = 0
+    }
+    return new TextEncoder().encode(lines.join(''))
+  }
+
+  async #append(bytes: Uint8Array): Promise<void> {
+    if (this.#file === undefined || this.#size + bytes.length > FILE_BYTES) await this.#beginFile()
+    await this.#file?.write(this.#size, bytes)
+    this.#size += bytes.length
+  }
+
+  async #beginFile(): Promise<void> {
+    const { disk, clock, processId } = this.#options
+    const directory = toDiskPath(this.directory)
+    await this.#file?.close()
+    this.#file = undefined
+    await disk.makeDirectory(directory)
+    await removeOldFiles(disk, directory)
+    const name = `sandbox-${String(Math.floor(clock.wallTimeMs())).padStart(13, '0')}-${String(processId)}.jsonl`
+    const file = await disk.open(joinDiskPath(directory, name), { mode: 'open-or-create' })
+    this.#file = file
+    this.#size = await file.size()
+  }
+}
+
+function lineOf(entry: LogFields): string {
+  const text = printableText(jsonText(entry))
+  if (text.length < MOST_LINE_LENGTH) return `${text}\n`
+  const { atMs, level, event } = entry
+  return `${JSON.stringify({ atMs, level, event, cut: text.slice(0, MOST_LINE_LENGTH / 2) })}\n`
+}
+
+async function removeOldFiles(disk: Disk, directory: string): Promise<void> {
+  const names = (await disk.list(directory)).map(({ name }) => name).filter((name) => fileName.test(name))
+  let bytes = 0
+  for (const [age, name] of names.sort().reverse().entries()) {
+    const path = joinDiskPath(directory, name)
+    bytes += (await disk.status(path))?.size ?? 0
+    if (bytes <= KEPT_BYTES && age < MOST_KEPT_FILES - 1) continue
+    try {
+      await disk.remove(path)
+    } catch (thrown) {
+      // Another process uses or has removed it.
+      if (!SandboxError.is(thrown) || !thrown.code.startsWith('DISK_')) throw thrown
+    }
+  }
+}
+
+/** @param where such as `procedure tables.tree` */
+export function logDefect(log: ProgramLog, error: unknown, where: string): void {
+  log.write('error', 'defect', {
+    where,
+    message: error instanceof Error ? error.message : String(error),
+    stack: error instanceof Error ? error.stack : undefined,
+  })
+}
+
+/** @returns stops logging */
+export function logSession(session: Session, log: ProgramLog): () => void {
+  let before = session.view
+  return session.onChange((view) => {
+    logPhase(before, view, log)
+    logNodes(before, view, log)
+    // Warnings are only ever added.
+    const known = new Set(before.warnings)
+    for (const added of view.warnings) {
+      if (!known.has(added)) log.write('warning', 'session.warning', { nodeId: added.nodeId, ...added.warning })
+    }
+    before = view
+  })
+}
+
+function logPhase(before: SessionView, view: SessionView, log: ProgramLog): void {
+  if (view.phase === before.phase && view.workspace === before.workspace) return
+  const { phase, workspace, topology, engine, readyMs, error } = view
+  log.write(error === undefined ? 'info' : 'error', 'session.phase', {
+    phase,
+    directory: workspace?.directory,
+    topology,
+    // The arguments of a command can be passwords.
+    engine: engine?.split(' ')[0],
+    readyMs,
+    error,
+  })
+}
+
+function logNodes(before: SessionView, view: SessionView, log: ProgramLog): void {
+  const stateBefore = new Map(before.nodes.map(({ nodeId, state }) => [nodeId, state]))
+  for (const { nodeId, name, state, lastError } of view.nodes) {
+    if (state === (stateBefore.get(nodeId) ?? 'stopped')) continue
+    log.write(state === 'failed' ? 'error' : 'info', 'node.state', { nodeId, name, state, error: lastError })
+  }
+}

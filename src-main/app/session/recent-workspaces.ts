@@ -1,0 +1,162 @@
+import { isAbsolute, join, posix, resolve } from 'node:path'
+import { SerialQueue } from '../../base/queues'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Disk } from '../../base/env'
+import { readClusterRecord } from '../../database/cluster/cluster-record'
+import { TOPOLOGY_LIMITS } from '../../database/cluster/cluster-topology'
+import { toDiskPath } from '../../database/cluster/workspace/disk-path'
+import { PlainData } from '../../database/cluster/plain-data'
+import { rawEngineTitle } from '../../database/cluster/engines/user-engine'
+import type { OpenRequest, RecentWorkspace } from './session-view'
+
+/** The state of the folder is not saved, but read with the list. */
+export type RememberedWorkspace = Pick<
+  RecentWorkspace,
+  'directory' | 'lastOpenedAtMs' | 'coordinators' | 'stores' | 'engine'
+>
+
+/** The least recently opened are dropped. */
+const MOST_KEPT = 20
+const FILE_VERSION = 1
+const DOCUMENT = 'recent-workspaces.json'
+
+/** Every change rereads the file, because another program may have written it. */
+export class RecentWorkspaces {
+  readonly #disk: Disk
+  readonly #path: string
+  readonly #onDamage: (error: SandboxError) => void
+  readonly #changes = new SerialQueue()
+  /** The last error about a damaged file, so that it is reported only once. */
+  #reportedDamage: string | undefined
+
+  /**
+   * @param path a Disk path whose folder exists
+   * @param onDamage called once; the list is then empty, and the next change replaces the file
+   */
+  constructor(disk: Disk, path: string, onDamage: (error: SandboxError) => void) {
+    this.#disk = disk
+    this.#path = path
+    this.#onDamage = onDamage
+  }
+
+  /** Moves a workspace to the top. @throws SandboxError DISK_* */
+  remember(workspace: RememberedWorkspace): Promise<void> {
+    return this.#change((kept) => [workspace, ...without(kept, workspace.directory)].slice(0, MOST_KEPT))
+  }
+
+  /** Removes a cluster from the list, but keeps its folder. @throws SandboxError DISK_* */
+  forget(directory: string): Promise<void> {
+    return this.#change((kept) => without(kept, directory))
+  }
+
+  /** Most recent first. @throws SandboxError DISK_IO */
+  async list(openDirectory: string | undefined): Promise<readonly RecentWorkspace[]> {
+    const kept = await this.#read()
+    return Promise.all(kept.map((workspace) => this.#inspect(workspace, openDirectory)))
+  }
+
+  #change(how: (kept: readonly RememberedWorkspace[]) => readonly RememberedWorkspace[]): Promise<void> {
+    return this.#changes.run(async () => {
+      const workspaces = how(await this.#read())
+      const text = `${JSON.stringify({ version: FILE_VERSION, workspaces }, null, 2)}\n`
+      await this.#disk.replaceFile(this.#path, new TextEncoder().encode(text))
+    })
+  }
+
+  async #read(): Promise<readonly RememberedWorkspace[]> {
+    try {
+      const text = new TextDecoder().decode(await this.#disk.readFile(this.#path))
+      const kept = parse(PlainData.parse(text, DOCUMENT, 'WORKSPACE_DAMAGED'))
+      this.#reportedDamage = undefined
+      return kept
+    } catch (error) {
+      if (SandboxError.is(error, 'DISK_NOT_FOUND')) return []
+      if (!SandboxError.is(error, 'WORKSPACE_DAMAGED')) throw error
+      if (this.#reportedDamage !== error.message) this.#onDamage(error)
+      this.#reportedDamage = error.message
+      return []
+    }
+  }
+
+  async #inspect(workspace: RememberedWorkspace, openDirectory: string | undefined): Promise<RecentWorkspace> {
+    const { directory } = workspace
+    const found = { ...workspace, name: workspaceName(directory), reason: undefined }
+    if (directory === openDirectory) return { ...found, state: 'open' }
+    try {
+      const path = toDiskPath(directory)
+      const status = await this.#disk.status(path)
+      if (status?.kind !== 'directory') return { ...found, state: 'missing' }
+      const record = await readClusterRecord(this.#disk, path)
+      // The folder was emptied.
+      if (record === undefined) return { ...found, state: 'missing' }
+      return { ...found, ...record.topology, engine: rawEngineTitle(record.engine), state: 'usable' }
+    } catch (thrown) {
+      return { ...found, state: 'refused', reason: SandboxError.from(thrown).serialize() }
+    }
+  }
+}
+
+/** The name of its folder. */
+export function workspaceName(directory: string): string {
+  return posix.basename(toDiskPath(directory))
+}
+
+const without = (kept: readonly RememberedWorkspace[], directory: string) =>
+  kept.filter((workspace) => workspace.directory !== directory)
+
+function parse(data: PlainData): readonly RememberedWorkspace[] {
+  data.field('version').wholeNumber(FILE_VERSION, FILE_VERSION)
+  return data
+    .field('workspaces')
+    .list()
+    .map((workspace) => ({
+      directory: absolutePath(workspace.field('directory').text()),
+      lastOpenedAtMs: workspace.field('lastOpenedAtMs').wholeNumber(0),
+      coordinators: workspace.field('coordinators').wholeNumber(1, TOPOLOGY_LIMITS.coordinators),
+      stores: workspace.field('stores').wholeNumber(1, TOPOLOGY_LIMITS.stores),
+      engine: workspace.field('engine').text(),
+    }))
+}
+
+function absolutePath(directory: string): string {
+  try {
+    toDiskPath(directory)
+    return directory
+  } catch (cause) {
+    throw new SandboxError('WORKSPACE_DAMAGED', SandboxError.from(cause).words, { cause })
+  }
+}
+
+/**
+ * Returns the first missing folder of `name`, `name-2`, `name-3`, … or of `cluster-1`, `cluster-2`, …
+ * @param parent absolute, in the system's notation; may be missing
+ * @throws SandboxError DISK_IO
+ */
+async function newWorkspaceDirectory(
+  disk: Pick<Disk, 'status'>,
+  parent: string,
+  name: string | undefined,
+): Promise<string> {
+  for (let number = 1; ; number++) {
+    const isPlain = name !== undefined && number === 1
+    const directory = join(parent, isPlain ? name : `${name ?? 'cluster'}-${String(number)}`)
+    if ((await disk.status(toDiskPath(directory))) === undefined) return directory
+  }
+}
+
+/** The folder that a request to open a cluster means; undefined for a cluster without one. */
+export async function chosenDirectory(
+  disk: Disk,
+  workspacesDirectory: string,
+  where: OpenRequest['where'],
+): Promise<string | undefined> {
+  switch (where.kind) {
+    case 'directory':
+      // Two spellings of one folder become the same.
+      return isAbsolute(where.directory) ? resolve(where.directory) : where.directory
+    case 'new':
+      return newWorkspaceDirectory(disk, workspacesDirectory, where.name)
+    case 'ephemeral':
+      return undefined
+  }
+}

@@ -1,0 +1,120 @@
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { ClusterReader } from '../../tools/inspection/cluster-reader'
+import type { OwnChanges } from '../../tools/inspection/heat-map/heat-marks'
+import type { HourRecorder } from '../../tools/inspection/last-hour/hour-recorder'
+import type { RegionHistory, RegionHistoryEvent } from '../../tools/inspection/regions/region-history'
+import { changesOfJobs, changeWithoutJob, readRegionHistory } from '../../tools/inspection/regions/region-history'
+import { decisionView } from '../../tools/inspection/changes/scheduling-view'
+import { plainOf } from '../../database/rpc/messages/plain'
+import { maxOf, minOf } from '../../base/collections'
+
+/** Schedulers decide every five seconds. */
+const CHANGES_TTL_MS = 2_000
+const OUTDATED_MS = 10_000
+/** The coordinators keep the same number. */
+const MOST_CHANGES = 1_000
+/** The program notices the result of a remote cluster's job only in one of the next region maps. */
+const NOTICED_WITHIN_MS = 600_000
+
+interface KnownChanges extends Omit<OwnChanges, 'transfers'> {
+  readonly atMs: number
+  /** All jobs before this one have finished. */
+  readonly nextJobId: number
+}
+
+const NO_CHANGES: KnownChanges = { atMs: -Infinity, nextJobId: 0, decisions: [], jobs: [] }
+
+/** The splits, merges, moves and handovers in the open cluster. All methods throw CLUSTER_NOT_RUNNING without a cluster. */
+export class RegionChanges {
+  readonly #reader: ClusterReader
+  readonly #lastHour: Pick<HourRecorder, 'logGrowth'>
+  readonly #known = new WeakMap<ClusterClient, KnownChanges>()
+  readonly #transfers = new WeakMap<ClusterClient, OwnChanges['transfers']>()
+
+  constructor(reader: ClusterReader, lastHour: Pick<HourRecorder, 'logGrowth'>) {
+    this.#reader = reader
+    this.#lastHour = lastHour
+  }
+
+  /**
+   * Returns the changes of one region and its ancestors, or of all regions, newest first. For all regions of a remote cluster,
+   * it makes no calls, and has only the changes that the program saw.
+   *
+   * @throws the errors of the client
+   */
+  async list(regionId?: number): Promise<RegionHistory> {
+    const changes = await (this.#reader.isRemote ? this.#listRemote(regionId) : this.#listOwn(regionId))
+    return changes.sort((left, right) => (right.atMs ?? 0) - (left.atMs ?? 0)).slice(0, MOST_CHANGES)
+  }
+
+  /** Records a transfer that bypasses the coordinators. @throws the errors of `transfer` */
+  async recordTransfer(regionId: number, toStoreId: number, transfer: Promise<void>): Promise<void> {
+    const client = this.#reader.client()
+    const atMs = this.#reader.clock.wallTimeMs()
+    await transfer
+    const made = { kind: 'transfer', atMs, regionId, toStoreId, decision: undefined } as const
+    this.#transfers.set(client, [...(this.#transfers.get(client) ?? []), made].slice(-MOST_CHANGES))
+  }
+
+  /** A page that keeps asking gets the last ones at once, so that its map moves on while the coordinators do not answer. */
+  async recent(): Promise<OwnChanges> {
+    const client = this.#reader.client()
+    const atMs = this.#reader.clock.monotonicMs()
+    const last = this.#known.get(client) ?? NO_CHANGES
+    if (atMs - last.atMs >= CHANGES_TTL_MS) {
+      this.#known.set(client, { ...last, atMs })
+      // The next map tries again.
+      const reading = this.#readOwn(client).catch(() => undefined)
+      if (atMs - last.atMs > OUTDATED_MS) await reading
+    }
+    return { ...(this.#known.get(client) ?? last), transfers: this.#transfers.get(client) ?? [] }
+  }
+
+  async #listOwn(regionId: number | undefined): Promise<RegionHistory> {
+    const client = this.#reader.client()
+    const [{ jobs, decisions }, names] = await Promise.all([this.#readOwn(client), this.#reader.catalogue()])
+    const byJob = new Map(decisions.map((decision) => [decision.id, decisionView(decision, names)]))
+    const made = regionId === undefined ? changesOfJobs(jobs, names) : await readRegionHistory(this.#reader, regionId)
+    const transfers = (this.#transfers.get(client) ?? []).filter(isOfRegion(regionId))
+    return [
+      ...made.map((change) => ({ ...change, decision: byJob.get(change.jobId) })),
+      ...transfers.map((transfer) => changeWithoutJob(transfer, names)),
+    ]
+  }
+
+  async #listRemote(regionId: number | undefined): Promise<RegionHistory> {
+    const made = regionId === undefined ? [] : await readRegionHistory(this.#reader, regionId)
+    const growth = this.#lastHour.logGrowth()
+    if (growth?.known === undefined) return made
+    const { names } = growth.known.maps
+    const seen = growth.changes.filter(isOfRegion(regionId)).map((change) => changeWithoutJob(change, names))
+    return [...made, ...seen.filter((change) => !made.some((job) => isResultOf(change, job)))]
+  }
+
+  /** Reads only the jobs that may have changed since the last time. */
+  async #readOwn(client: ClusterClient): Promise<KnownChanges> {
+    const last = this.#known.get(client) ?? NO_CHANGES
+    const atMs = this.#reader.clock.monotonicMs()
+    const options = { timeoutMs: CHANGES_TTL_MS }
+    const [{ decisions }, jobs] = await Promise.all([
+      client.scheduling.read(options),
+      client.inspection.jobsFrom(last.nextJobId, options),
+    ])
+    const openIds = jobs.flatMap(({ id, finishedAtMs }) => (finishedAtMs === undefined ? id : []))
+    const afterIds = jobs.map(({ id }) => id + 1)
+    const known = {
+      atMs,
+      decisions: decisions.map((each) => plainOf(each)),
+      jobs: [...last.jobs.filter(({ id }) => id < last.nextJobId), ...jobs].slice(-MOST_CHANGES),
+      nextJobId: minOf([...openIds, maxOf(afterIds, last.nextJobId)]),
+    }
+    this.#known.set(client, known)
+    return known
+  }
+}
+
+const isOfRegion = (regionId: number | undefined) => (change: { readonly regionId: number }) =>
+  regionId === undefined || change.regionId === regionId
+
+const isResultOf = (seen: RegionHistoryEvent, job: RegionHistoryEvent): boolean =>
+  job.kind === seen.kind && job.state !== 'failed' && Math.abs((seen.atMs ?? 0) - (job.atMs ?? 0)) < NOTICED_WITHIN_MS

@@ -1,0 +1,57 @@
+import type { Clock, Random } from '../../base/env'
+import type { HourRecorder } from '../../tools/inspection/last-hour/hour-recorder'
+import { openSavedCluster } from '../../tools/inspection/saved-cluster/open-saved-cluster'
+import type { SavedFile, SaveOptions } from '../../tools/inspection/saved-cluster/save-cluster'
+import { saveCluster } from '../../tools/inspection/saved-cluster/save-cluster'
+import { SAVED_CLUSTER_SUFFIX } from '../../tools/inspection/saved-cluster/saved-file'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { wallTimeText } from '../../database/model/keys/timestamp'
+import { text } from '../../words/text'
+import { pastCluster } from './connections/past-cluster'
+import { versionOf } from '../../tools/inspection/health/node-versions'
+import type { Session } from './session'
+
+export interface SavedClustersParts {
+  readonly clock: Clock
+  readonly random: Random
+  readonly session: Pick<Session, 'running' | 'show' | 'view'>
+  readonly lastHour: Pick<HourRecorder, 'view' | 'restore'>
+}
+
+/** Saves the open cluster to a file, and opens such files. */
+export class SavedClusters {
+  readonly #parts: SavedClustersParts
+
+  constructor(parts: SavedClustersParts) {
+    this.#parts = parts
+  }
+
+  /** @throws SandboxError CLUSTER_NOT_RUNNING, INVALID_ARGUMENT for a saved cluster; the errors of saveCluster */
+  async save(options: Omit<SaveOptions, 'name' | 'lastHour'>): Promise<SavedFile & { readonly fileName: string }> {
+    const { clock, session, lastHour } = this.#parts
+    const { client } = session.running()
+    if (session.view.remote?.savedAtMs !== undefined) {
+      throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.alreadyInFile'), {
+        advice: text('advice.copyFile'),
+      })
+    }
+    const name = session.view.remote?.name ?? session.view.workspace?.name ?? 'cluster'
+    const file = await saveCluster(client, clock, { ...options, name, lastHour: lastHour.view() })
+    const day = wallTimeText(clock.wallTimeMs()).slice(0, 10)
+    return { fileName: `${name.replace(/[^\p{L}\p{N}._-]+/gu, '-')}-${day}${SAVED_CLUSTER_SUFFIX}`, ...file }
+  }
+
+  /** Shows a saved cluster instead of the open one. @throws the errors of openSavedCluster and Session.show */
+  async open(file: Uint8Array): Promise<void> {
+    const { client, savedAtMs, name, versionTag, lastHour } = openSavedCluster(file, this.#parts)
+    if (lastHour !== undefined) this.#parts.lastHour.restore(client, lastHour)
+    await this.#parts.session.show(
+      pastCluster({
+        client,
+        view: { connectionId: '', name, colour: 'grey', version: versionOf(versionTag), savedAtMs },
+        answersInspection: false,
+        refusal: { reason: text('sessionErrors.savedIsReadOnly'), advice: text('error.known.NOT_SAVED.next') },
+      }),
+    )
+  }
+}

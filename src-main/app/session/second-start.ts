@@ -1,0 +1,82 @@
+import { resolve } from 'node:path'
+import { isLink } from '../../tools/lab/common/links'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Sandbox } from './open-sandbox'
+import type { StartOptions, StartSurroundings } from './start-options'
+import { itemIn, openAtStart, startRequest } from './start-options'
+
+const IN_FRONT = 'Its window was brought to the front.'
+
+/** The running program. */
+export interface SecondStartProgram {
+  /** Aborts when it quits. */
+  readonly stopping: AbortSignal
+  /** Asks the user if typed text would be lost. */
+  readonly mayChangeCluster: () => Promise<boolean>
+}
+
+/**
+ * Opens in the running program what a second start names. A saved cluster replaces the open one, as in the menu. A workspace does not,
+ * because clients may be using the open cluster.
+ *
+ * @param surroundings of the second start
+ * @returns a sentence for its user
+ * @throws SandboxError CLUSTER_ALREADY_OPEN, CANCELLED if the program quits or the user keeps the typed text; the errors of
+ *   openAtStart
+ */
+export async function openForSecondStart(
+  sandbox: Pick<Sandbox, 'session' | 'files'>,
+  options: StartOptions,
+  surroundings: StartSurroundings,
+  program: SecondStartProgram,
+): Promise<string> {
+  const { item, workspace, isEphemeral, opensCluster } = options
+  const { session } = sandbox
+  if (program.stopping.aborted)
+    throw new SandboxError('CANCELLED', text('sessionErrors.isQuitting'), { advice: text('advice.soon') })
+  if (item !== undefined) {
+    const named = itemIn(surroundings, item)
+    await openItem(sandbox, named, program)
+    return `It has opened ${isLink(item) ? 'the link' : named}.`
+  }
+  if (!opensCluster || (workspace === undefined && !isEphemeral && !changesCluster(options))) return IN_FRONT
+  const { where } = await startRequest(session, options, surroundings)
+  const directory = where.kind === 'directory' ? resolve(where.directory) : undefined
+  const opened = (await session.recent()).find(({ state }) => state === 'open')
+  if (directory !== undefined && opened?.directory === directory && !changesCluster(options)) {
+    return `Its window shows the cluster in ${directory}.`
+  }
+  if (session.view.remote?.lab !== undefined || session.view.phase === 'closed') await askFirst(program)
+  await openAtStart(sandbox, options, surroundings, program.stopping)
+  return `It opens ${directory === undefined ? 'a temporary cluster' : `the cluster in ${directory}`}.`
+}
+
+/**
+ * Opens a file or link in the running program, which also shows errors.
+ *
+ * @param item an absolute path in the system's notation, or a link
+ * @throws SandboxError as {@link openForSecondStart}
+ */
+export async function openItem(
+  { session, files }: Pick<Sandbox, 'session' | 'files'>,
+  item: string,
+  program: SecondStartProgram,
+): Promise<void> {
+  await files.openItem(item, async (kind) => {
+    // A run ends the view of the Lab on all screens.
+    const replacesScreens = kind === 'savedCluster' || (kind === 'run' && session.view.remote?.lab !== undefined)
+    if (replacesScreens) await askFirst(program)
+  })
+}
+
+async function askFirst({ mayChangeCluster }: SecondStartProgram): Promise<void> {
+  if (await mayChangeCluster()) return
+  throw new SandboxError('CANCELLED', text('sessionErrors.unsavedChanges'), {
+    advice: text('advice.saveChanges'),
+  })
+}
+
+/** Whether options say how the nodes run. */
+const changesCluster = ({ topology, engine, basePort, keepVersionsMs }: StartOptions): boolean =>
+  Object.keys(topology ?? {}).length > 0 || [engine, basePort, keepVersionsMs].some((value) => value !== undefined)

@@ -1,0 +1,100 @@
+import type { HostedCluster, Session } from './session'
+import { Emitter } from '../../base/emitter'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { TracingState, StageNews } from '../../database/tracing/tracing-views'
+import type { ClusterStepping } from '../../tools/stepping/cluster-stepping'
+
+export interface SessionSteppingParts {
+  readonly session: Pick<Session, 'view' | 'onChange' | 'hosted'>
+  /** Starts tracing a running cluster. */
+  step(cluster: HostedCluster): ClusterStepping
+}
+
+interface SteppedCluster {
+  readonly host: HostedCluster['host']
+  readonly stepping: ClusterStepping
+  readonly stopWatching: (() => void) | undefined
+}
+
+/** Traces the open cluster, unless it is remote. Each one has its own breakpoints and traces. */
+export class SessionStepping {
+  readonly #parts: SessionSteppingParts
+  readonly #stopSession: () => void
+  readonly #states = new Emitter<TracingState>()
+  readonly onState = this.#states.event
+  readonly #stages = new Emitter<StageNews>()
+  readonly onStages = this.#stages.event
+  #watchers = 0
+  #current: SteppedCluster | undefined
+
+  constructor(parts: SessionSteppingParts) {
+    this.#parts = parts
+    this.#stopSession = parts.session.onChange(() => {
+      this.#followSession()
+    })
+    this.#followSession()
+  }
+
+  /**
+   * Enables breakpoints, in this cluster and in those opened later. Call it only for a debugger that can resume operations.
+   *
+   * @returns ends this; without any debugger, all operations resume
+   */
+  watch(): () => void {
+    this.#watchers += 1
+    if (this.#watchers === 1) this.#updateWatch()
+    let isOver = false
+    return () => {
+      if (isOver) return
+      isOver = true
+      this.#watchers -= 1
+      if (this.#watchers === 0) this.#updateWatch()
+    }
+  }
+
+  /** Stops tracing and resumes all paused requests. */
+  async close(): Promise<void> {
+    this.#stopSession()
+    await this.#end()
+  }
+
+  /** Of the open cluster. Call it for each operation. @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE */
+  running(): ClusterStepping {
+    if (this.#current !== undefined) return this.#current.stepping
+    // Throws if there is no cluster that can be traced.
+    this.#parts.session.hosted()
+    throw new SandboxError('CLUSTER_NOT_RUNNING', text('sessionErrors.justStarted'), {
+      advice: text('advice.soon'),
+    })
+  }
+
+  /** Follows the session's cluster. */
+  #followSession(): void {
+    const { session, step } = this.#parts
+    const { phase, remote } = session.view
+    const cluster = phase === 'running' && remote === undefined ? session.hosted() : undefined
+    if (cluster?.host === this.#current?.host) return
+    // Paused requests would keep nodes from stopping.
+    void this.#end()
+    if (cluster === undefined) return
+    const stepping = step(cluster)
+    stepping.controller.onState((state) => this.#states.fire(state))
+    stepping.controller.onStages((news) => this.#stages.fire(news))
+    const stopWatching = this.#watchers > 0 ? stepping.controller.watch() : undefined
+    this.#current = { host: cluster.host, stepping, stopWatching }
+  }
+
+  #updateWatch(): void {
+    if (this.#current === undefined) return
+    const { stepping, stopWatching } = this.#current
+    if (this.#watchers === 0) stopWatching?.()
+    this.#current = { ...this.#current, stopWatching: this.#watchers > 0 ? stepping.controller.watch() : undefined }
+  }
+
+  async #end(): Promise<void> {
+    const cluster = this.#current
+    this.#current = undefined
+    await cluster?.stepping.close()
+  }
+}

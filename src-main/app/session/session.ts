@@ -1,0 +1,396 @@
+import { Emitter } from '../../base/emitter'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+import { withScreenReads } from '../../database/rpc/screen-reads'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { ClusterClient } from '../../database/client/cluster-client'
+import type { Clock, Disk, Random } from '../../base/env'
+import type { RpcChannels } from '../../database/rpc/rpc-channel'
+import type { ClusterControl } from '../../database/cluster/cluster-control'
+import { rawEngineTitle } from '../../database/cluster/engines/user-engine'
+import type { ClusterEvent } from '../../database/cluster/cluster-events'
+import type { ClusterHost } from '../../database/cluster/cluster-host'
+import type { ClusterOptions } from '../../database/cluster/cluster-options'
+import { deleteWorkspace } from '../../database/cluster/workspace/delete-workspace'
+import type { NodeIsolation } from '../../database/cluster/node/containers/node-handle'
+import type { ShownCluster } from './connections/connection'
+import type { OpenCluster } from './open-cluster'
+import { alreadyOpenError, notRunningError, sessionViewOf } from './open-cluster'
+import type { RecentWorkspaces } from './recent-workspaces'
+import { chosenDirectory, workspaceName } from './recent-workspaces'
+import type { RecentWorkspace, SessionView, SessionWarning, TrustedOpenRequest, WriteLoadView } from './session-view'
+import { watchWorkspace } from '../../database/cluster/workspace/workspace-watch'
+
+/** The open cluster of any kind, while it serves clients. */
+export interface RunningCluster {
+  readonly client: ClusterClient
+}
+
+/** A cluster whose nodes this program runs. */
+export interface HostedCluster extends RunningCluster {
+  readonly host: ClusterControl
+  /** For another client, which closes them. */
+  readonly createChannels: () => RpcChannels
+}
+
+/** The dependencies of a session. Tests pass fakes. */
+export interface SessionParts {
+  readonly clock: Clock
+  readonly random: Random
+  /** The disk with the workspace folders. */
+  readonly disk: Disk
+  /** Default: as ClusterHost chooses. */
+  readonly isolation?: NodeIsolation | undefined
+  readonly recents: RecentWorkspaces
+  openHost(options: Omit<ClusterOptions, 'env' | 'entries'>): Promise<ClusterHost>
+  /** For clients of the open cluster. */
+  readonly createChannels: () => RpcChannels
+  /** In the background. Called once for a new cluster, when it is running. */
+  readonly createExampleTable: () => void
+  /** Nodes start after this, because other work is more urgent. */
+  readonly startsAfter?: Promise<void> | undefined
+  /** For new workspaces; absolute, in the system's notation. */
+  readonly workspacesDirectory: string
+}
+
+const MOST_WARNINGS = 100
+
+/**
+ * The open cluster: one that this program runs, a remote one, or a saved one. Late events of a closed cluster are ignored.
+ */
+export class Session {
+  readonly #parts: SessionParts
+  readonly #changes = new Emitter<void>()
+  readonly #clusterEvents = new Emitter<ClusterEvent>()
+  /** Calls back at every event of the open cluster, until it closes. @returns stops it */
+  readonly onClusterEvent = this.#clusterEvents.event
+  #open: OpenCluster | undefined
+  /** Shown instead of the open cluster, which keeps running. */
+  #inFront: OpenCluster | undefined
+  /** Unless the user closed the last cluster. */
+  #error: SerializedSandboxError | undefined
+  /** From before a cluster was opened; shown with the next one. */
+  #earlyWarnings: readonly SessionWarning[] = []
+  #view: SessionView
+
+  constructor(parts: SessionParts) {
+    this.#parts = parts
+    this.#view = sessionViewOf(this.#open, this.#error)
+  }
+
+  get view(): SessionView {
+    return this.#view
+  }
+
+  /** Calls back after every change of {@link view}. @returns stops it */
+  onChange(listener: (view: SessionView) => void): () => void {
+    // A listener may change the session: those after it must not hear of the older view last.
+    return this.#changes.event(() => listener(this.#view))
+  }
+
+  /** @throws SandboxError CLUSTER_NOT_RUNNING while no cluster serves clients */
+  running(): RunningCluster {
+    const cluster = this.#shown
+    const client = cluster?.remote?.client ?? cluster?.client
+    if (cluster?.phase === 'running' && client !== undefined) return { client }
+    throw notRunningError(cluster)
+  }
+
+  /** For what only the program that runs the nodes can do. @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE */
+  hosted(): HostedCluster {
+    const { client } = this.running()
+    const { host, remote } = this.#shown ?? {}
+    if (host !== undefined) return { host, client, createChannels: this.#parts.createChannels }
+    const id = remote?.view.savedAtMs === undefined ? 'sessionErrors.isRemote' : 'sessionErrors.isSaved'
+    throw new SandboxError('CLUSTER_IS_REMOTE', text(id, { name: remote?.view.name ?? '' }))
+  }
+
+  /** @throws SandboxError CLUSTER_NOT_RUNNING without a remote cluster */
+  remote(): ShownCluster {
+    const remote = this.#shown?.remote
+    if (remote !== undefined) return remote
+    throw new SandboxError('CLUSTER_NOT_RUNNING', text('sessionErrors.noRemote'))
+  }
+
+  /**
+   * Opens a workspace and starts its cluster. Resolves when the folder is locked and the nodes are starting. {@link view}
+   * reports the rest, including failures.
+   *
+   * @throws SandboxError CLUSTER_ALREADY_OPEN while another is open; what ClusterHost.open throws
+   */
+  async open(request: TrustedOpenRequest): Promise<void> {
+    if (this.#inFront !== undefined) await this.leaveFront()
+    const before = this.#open
+    if (before !== undefined) throw alreadyOpenError(before)
+    const { promise: opened, resolve: isOpened } = deferred()
+    const cluster: OpenCluster = { phase: 'starting', warnings: this.#earlyWarnings, opened }
+    this.#open = cluster
+    this.#earlyWarnings = []
+    this.#error = undefined
+    this.#publishView()
+    try {
+      const host = await this.#openHost(cluster, request)
+      host.subscribe((event) => {
+        this.#onEvent(cluster, event)
+      })
+      // `#start` reports failures through the view.
+      void this.#start(cluster, host)
+    } catch (thrown) {
+      // Otherwise {@link close} does it.
+      if (cluster.ending === undefined) this.#end(SandboxError.from(thrown))
+      throw thrown
+    } finally {
+      isOpened()
+    }
+    await this.#remember(cluster)
+  }
+
+  /**
+   * Shows a remote cluster, which is already connected, or a saved one, instead of the open one. The session closes it.
+   *
+   * @throws SandboxError CLUSTER_ALREADY_OPEN if another cluster was opened meanwhile; errors of closing the open one
+   */
+  async show(remote: ShownCluster): Promise<void> {
+    try {
+      await this.close()
+      if (this.#open !== undefined) throw alreadyOpenError(this.#open)
+    } catch (thrown) {
+      await remote.close()
+      throw thrown
+    }
+    this.#open = { phase: 'running', remote, warnings: this.#earlyWarnings, opened: Promise.resolve() }
+    this.#earlyWarnings = []
+    this.#error = undefined
+    remote.onChange(() => {
+      if (this.#open?.remote === remote) this.#publishView()
+    })
+    this.#publishView()
+  }
+
+  /** Shows this cluster until {@link leaveFront}, while the open one keeps running. The session closes it. */
+  async showInFront(remote: ShownCluster): Promise<void> {
+    const before = this.#inFront
+    this.#inFront = { phase: 'running', remote, warnings: [], opened: Promise.resolve() }
+    this.#publishView()
+    await before?.remote?.close()
+  }
+
+  /** Shows the open cluster again. */
+  async leaveFront(): Promise<void> {
+    const before = this.#inFront
+    if (before === undefined) return
+    this.#inFront = undefined
+    this.#publishView()
+    await before.remote?.close()
+  }
+
+  /** Stops the cluster gracefully, even while it is starting. May be called twice. */
+  close(): Promise<void> {
+    // At once, if possible: others must see that it is closing.
+    return this.#inFront === undefined ? this.#closeOpen() : this.leaveFront().then(() => this.#closeOpen())
+  }
+
+  #closeOpen(): Promise<void> {
+    const cluster = this.#open
+    if (cluster !== undefined) return this.#close(cluster, undefined)
+    if (this.#error !== undefined) {
+      // The user has seen the error.
+      this.#error = undefined
+      this.#publishView()
+    }
+    return Promise.resolve()
+  }
+
+  /** The newest first. */
+  async recent(): Promise<readonly RecentWorkspace[]> {
+    const { workspace, host } = this.#open ?? {}
+    const recents = await this.#parts.recents.list(workspace?.directory)
+    // Stores may have been added since it was opened.
+    return recents.map((each) => (each.state === 'open' ? { ...each, ...host?.topology } : each))
+  }
+
+  /** Closes the cluster if it is open, and deletes it from disk. @throws the errors of deleteWorkspace */
+  async remove(directory: string): Promise<void> {
+    if (this.#open?.workspace?.directory === directory) await this.close()
+    await deleteWorkspace(this.#parts.disk, directory)
+    await this.forget(directory)
+  }
+
+  /** Removes a workspace from the list, but keeps its folder. */
+  forget(directory: string): Promise<void> {
+    return this.#parts.recents.forget(directory)
+  }
+
+  /** Adds a warning to the open cluster, or the next one. */
+  warn(error: SandboxError): void {
+    const warning = error.serialize()
+    if (this.#open !== undefined) this.#addWarning(this.#open, undefined, warning)
+    else this.#earlyWarnings = this.#withWarning(this.#earlyWarnings, undefined, warning)
+  }
+
+  /** @param load undefined when it has ended */
+  showWriteLoad(load: WriteLoadView | undefined): void {
+    if (this.#open === undefined) return
+    this.#open.writeLoad = load
+    this.#publishView()
+  }
+
+  /** @throws the errors of ClusterHost.open, CANCELLED */
+  async #openHost(cluster: OpenCluster, request: TrustedOpenRequest): Promise<ClusterHost> {
+    const { where, keepVersionsMs, exampleTable = false, ...options } = request
+    const directory = await chosenDirectory(this.#parts.disk, this.#parts.workspacesDirectory, where)
+    cluster.workspace = { directory, name: directory === undefined ? undefined : workspaceName(directory) }
+    this.#publishView()
+    this.#checkWanted(cluster)
+    const settings = keepVersionsMs === undefined ? {} : { keepVersionsMs }
+    const host = await this.#parts.openHost({
+      directory,
+      ...options,
+      settings,
+      schedulers: 'on',
+      isolation: this.#parts.isolation,
+    })
+    // From here on, `#close` also closes the host.
+    cluster.host = host
+    cluster.needsExampleTable = exampleTable && host.isNew
+    this.#checkWanted(cluster)
+    if (directory !== undefined) cluster.stopWatching = this.#watch(cluster, directory)
+    this.#publishView()
+    return host
+  }
+
+  #watch(cluster: OpenCluster, directory: string): () => void {
+    return watchWorkspace(this.#parts, directory, (error) => {
+      // The view shows the first error.
+      this.#close(cluster, error).catch(() => undefined)
+    })
+  }
+
+  /** Starts the nodes of a cluster that was just opened. Never rejects. */
+  async #start(cluster: OpenCluster, host: ClusterHost): Promise<void> {
+    try {
+      await this.#parts.startsAfter
+      if (cluster.ending !== undefined) return
+      const { readyMs } = await host.start()
+      if (cluster.ending !== undefined) return
+      const { clock, random, createChannels } = this.#parts
+      const { coordinators } = host.addresses()
+      cluster.client = new ClusterClient({ clock, random, channels: withScreenReads(createChannels()), coordinators })
+      cluster.readyMs = readyMs
+      cluster.phase = 'running'
+      this.#publishView()
+      // Later, so that the window is ready sooner.
+      if (cluster.needsExampleTable === true) this.#parts.createExampleTable()
+    } catch (thrown) {
+      if (cluster.ending !== undefined) return
+      // The view shows the first error.
+      await this.#close(cluster, SandboxError.from(thrown)).catch(() => undefined)
+    }
+  }
+
+  /** @param error undefined if the user closes it */
+  #close(cluster: OpenCluster, error: SandboxError | undefined): Promise<void> {
+    if (cluster.ending === undefined) {
+      cluster.phase = 'closing'
+      cluster.stopWatching?.()
+      cluster.ending = this.#closeParts(cluster, error)
+      this.#error = error?.serialize()
+      this.#publishView()
+    }
+    return cluster.ending
+  }
+
+  async #closeParts(cluster: OpenCluster, error: SandboxError | undefined): Promise<void> {
+    let failure = error
+    try {
+      await cluster.opened
+      try {
+        await cluster.client?.close()
+      } finally {
+        await cluster.host?.close()
+        await cluster.remote?.close()
+      }
+    } catch (thrown) {
+      failure ??= SandboxError.from(thrown)
+      throw thrown
+    } finally {
+      this.#end(failure)
+    }
+  }
+
+  #end(error: SandboxError | undefined): void {
+    this.#open = undefined
+    this.#error = error?.serialize()
+    this.#publishView()
+  }
+
+  #checkWanted(cluster: OpenCluster): void {
+    if (cluster.ending !== undefined) {
+      throw new SandboxError('CANCELLED', text('sessionErrors.closedBeforeOpen'))
+    }
+  }
+
+  /** Adds the cluster to the recent ones. A failure is only a warning. */
+  async #remember({ workspace, host }: OpenCluster): Promise<void> {
+    if (workspace?.directory === undefined || host === undefined) return
+    const { topology, engine } = host
+    try {
+      const lastOpenedAtMs = Math.floor(this.#parts.clock.wallTimeMs())
+      await this.#parts.recents.remember({
+        directory: workspace.directory,
+        lastOpenedAtMs,
+        ...topology,
+        engine: rawEngineTitle(engine),
+      })
+    } catch (thrown) {
+      this.warn(SandboxError.from(thrown))
+    }
+  }
+
+  #onEvent(cluster: OpenCluster, event: ClusterEvent): void {
+    if (cluster.ending === undefined) this.#clusterEvents.fire(event)
+    switch (event.kind) {
+      case 'progress':
+        cluster.progress = event.progress
+        break
+      case 'warning':
+        this.#addWarning(cluster, event.nodeId, event.warning)
+        return
+      case 'leaders':
+        return
+      case 'node':
+      case 'removed':
+      case 'links':
+      case 'disks':
+    }
+    this.#publishView()
+  }
+
+  #addWarning(cluster: OpenCluster, nodeId: number | undefined, warning: SerializedSandboxError): void {
+    cluster.warnings = this.#withWarning(cluster.warnings, nodeId, warning)
+    this.#publishView()
+  }
+
+  #withWarning(
+    before: readonly SessionWarning[],
+    nodeId: number | undefined,
+    warning: SerializedSandboxError,
+  ): readonly SessionWarning[] {
+    return [...before.slice(1 - MOST_WARNINGS), { atMs: this.#parts.clock.wallTimeMs(), nodeId, warning }]
+  }
+
+  get #shown(): OpenCluster | undefined {
+    return this.#inFront ?? this.#open
+  }
+
+  #publishView(): void {
+    this.#view = sessionViewOf(this.#shown, this.#error)
+    this.#changes.fire()
+  }
+}
+
+function deferred(): { readonly promise: Promise<void>; readonly resolve: () => void } {
+  let settle: () => void = () => undefined
+  const promise = new Promise<void>((resolvePromise) => (settle = resolvePromise))
+  return { promise, resolve: settle }
+}

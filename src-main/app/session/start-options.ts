@@ -1,0 +1,132 @@
+import { resolve } from 'node:path'
+import { isLabLink, isLink, linkedAddress, OPERATIONS_ADDRESS, RAFT_RUN_PATH } from '../../tools/lab/common/links'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { GREATEST_BASE_PORT } from '../../database/cluster/cluster-ports'
+import { TOPOLOGY_LIMITS } from '../../database/cluster/cluster-topology'
+import { parseKeepVersions } from '../../database/cluster/node/keep-versions'
+import type { RawEngineName } from '../../database/cluster/engines/raw-engine-registry'
+import { rawEngineNames } from '../../database/cluster/engines/raw-engine-registry'
+import type { OpenRequest } from './session-view'
+import type { Sandbox } from './open-sandbox'
+import type { Session } from './session'
+import { defaultWorkspaceDirectory, namedWorkspaceDirectory } from '../../database/cluster/workspace/workspace'
+
+/** The cluster that the program opens when it starts. */
+export interface StartOptions extends Omit<OpenRequest, 'where'> {
+  /** Relative to the working directory. */
+  readonly workspace: string | undefined
+  readonly isEphemeral: boolean
+  /** A file to open instead, relative to the working directory, or a link. */
+  readonly item: string | undefined
+  /** False for `--no-cluster`. */
+  readonly opensCluster: boolean
+}
+
+/** The start options, in the form that Node's `parseArgs` takes. */
+export const startOptionTypes = {
+  workspace: { type: 'string' },
+  ephemeral: { type: 'boolean' },
+  'no-cluster': { type: 'boolean' },
+  coordinators: { type: 'string' },
+  stores: { type: 'string' },
+  engine: { type: 'string' },
+  'base-port': { type: 'string' },
+  'keep-versions': { type: 'string' },
+} as const
+
+/** @param values from `parseArgs`, as `item` @throws SandboxError INVALID_ARGUMENT */
+export function readStartOptions(values: Readonly<Record<string, unknown>>, item?: string): StartOptions {
+  const text = (name: keyof typeof startOptionTypes) => {
+    const value = values[name]
+    return typeof value === 'string' && value !== '' ? value : undefined
+  }
+  const number = (name: keyof typeof startOptionTypes, least: number, most: number) => {
+    const given = text(name)
+    if (given === undefined) return undefined
+    if (/^\d{1,6}$/.test(given) && Number(given) >= least && Number(given) <= most) return Number(given)
+    throw invalid(`--${name} is a whole number from ${String(least)} to ${String(most)}, not "${given}"`)
+  }
+  const workspace = text('workspace')
+  const isEphemeral = values['ephemeral'] === true
+  if (isEphemeral && workspace !== undefined) throw invalid('--ephemeral cannot be combined with --workspace')
+  const coordinators = number('coordinators', 1, TOPOLOGY_LIMITS.coordinators)
+  const stores = number('stores', 1, TOPOLOGY_LIMITS.stores)
+  const keepVersions = text('keep-versions')
+  return {
+    workspace,
+    isEphemeral,
+    item: item === '' ? undefined : item,
+    opensCluster: values['no-cluster'] !== true,
+    topology: {
+      ...(coordinators === undefined ? {} : { coordinators }),
+      ...(stores === undefined ? {} : { stores }),
+    },
+    engine: engineNamed(text('engine')),
+    basePort: number('base-port', 0, GREATEST_BASE_PORT),
+    keepVersionsMs: keepVersions === undefined ? undefined : parseKeepVersions(keepVersions),
+  }
+}
+
+function engineNamed(name: string | undefined): RawEngineName | undefined {
+  if (name === undefined) return undefined
+  const engine = rawEngineNames.find((known) => known === name)
+  if (engine !== undefined) return engine
+  throw invalid(`--engine is one of ${rawEngineNames.join(', ')}, not "${name}"`)
+}
+
+function invalid(what: string): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', `${what}. See --help.`)
+}
+
+/** Directories are absolute, in the system's notation. */
+export interface StartSurroundings {
+  readonly environment: Readonly<Record<string, string | undefined>>
+  readonly workingDirectory: string
+  /** Contains the default workspace. */
+  readonly userDataDirectory: string
+}
+
+/** Resolves an argument to the link or absolute path that {@link FileOpener.openItem} takes. */
+export const itemIn = ({ workingDirectory }: Pick<StartSurroundings, 'workingDirectory'>, item: string): string =>
+  isLink(item) ? item : resolve(workingDirectory, item)
+
+/** The workspace in the options, else the last one used, else the default one. @throws SandboxError DISK_IO */
+export async function startRequest(
+  session: Session,
+  { workspace, isEphemeral, topology, engine, basePort, keepVersionsMs }: StartOptions,
+  { environment, workingDirectory, userDataDirectory }: StartSurroundings,
+): Promise<OpenRequest> {
+  const cluster = { topology, engine, basePort, keepVersionsMs, exampleTable: true }
+  if (isEphemeral) return { where: { kind: 'ephemeral' }, ...cluster }
+  const directory =
+    namedWorkspaceDirectory({ option: workspace, environment, workingDirectory }) ??
+    // Includes unusable folders, so that the user learns why they do not open.
+    (await session.recent()).find(({ state }) => state !== 'missing')?.directory ??
+    defaultWorkspaceDirectory(userDataDirectory)
+  return { where: { kind: 'directory', directory }, ...cluster }
+}
+
+/**
+ * @param stopping aborts when the program quits
+ * @throws SandboxError CANCELLED if the program quits, and the errors of Session.open or FileOpener.openItem
+ */
+export async function openAtStart(
+  { session, files }: Pick<Sandbox, 'session' | 'files'>,
+  options: StartOptions,
+  surroundings: StartSurroundings,
+  stopping: AbortSignal,
+): Promise<void> {
+  const { item } = options
+  if (item !== undefined) {
+    await files.openItem(itemIn(surroundings, item))
+    // Links to other screens need a cluster.
+    if (!isLink(item) || isLabLink(item)) return
+    if ([RAFT_RUN_PATH, OPERATIONS_ADDRESS].some((start) => linkedAddress(item)?.startsWith(start) === true)) return
+  }
+  if (!options.opensCluster) return
+  const request = await startRequest(session, options, surroundings)
+  // Nothing would close the cluster any more.
+  if (stopping.aborted) throw new SandboxError('CANCELLED', text('sessionErrors.quitBeforeOpen'))
+  await session.open(request)
+}

@@ -1,0 +1,50 @@
+import { join } from 'node:path'
+import type { Env } from '../../base/env'
+import { watchCode } from '../../base/env/real'
+import { toDiskPath } from '../../database/cluster/workspace/disk-path'
+import { hostFigures } from '../../database/cluster/host-figures'
+import type { HostKind } from '../../database/cluster/program'
+import { describeRuntime } from '../../database/cluster/program'
+import { rawEngines } from '../../database/cluster/engines/raw-engines'
+import { defaultThreads, openRealCluster } from '../../database/cluster/real-cluster-parts'
+import { grpcTransport } from '../../database/rpc/grpc/grpc-transport'
+import { engineRunner } from '../../tools/workbench/process/run-engine-work'
+import { startNodeThread } from '../../tools/lab/start-node-thread'
+import { sourceRaftRunners } from '../../tools/own-raft/process/source-raft'
+import type { Machine } from './machine'
+
+export interface ThisComputerOptions {
+  readonly host: HostKind
+  readonly env: Env
+  /** The folder of the built program; absolute, in the system's notation. */
+  readonly built: string
+}
+
+/** Runs nodes in threads and processes, and connects them by gRPC. */
+export function thisComputer({ host, env, built }: ThisComputerOptions): Machine {
+  const program = (name: string) => join(built, `${name}.cjs`)
+  const entries = { worker: program('node-worker'), process: program('node-process') }
+  const resource = (...names: readonly string[]) => toDiskPath(join(built, '..', '..', 'resources', ...names))
+  return {
+    host,
+    env,
+    runtime: describeRuntime(),
+    processId: process.pid,
+    rpc: grpcTransport,
+    openHost: (options) => openRealCluster({ ...options, env, entries }),
+    engines: rawEngines,
+    figures: hostFigures,
+    startLabThread: (listener) => startNodeThread(program('lab-worker'), listener),
+    freeThreads: defaultThreads(),
+    createEngineRunner: (interrupt) => engineRunner(program('engine-process'), interrupt),
+    createRaftRunners: () => sourceRaftRunners(program('raft-process'), (file) => env.disk.readFile(toDiskPath(file))),
+    watchCode,
+    resources: {
+      disk: env.disk,
+      lessonsDirectory: resource('lessons'),
+      runsDirectory: resource('lab'),
+      exampleEngine: resource('engines', 'my-engine.mjs'),
+      raftsDirectory: resource('raft'),
+    },
+  }
+}

@@ -1,0 +1,121 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import { Emitter } from '../../../base/emitter'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { readEngineCalls } from '../../../tools/inspection/engines/engine-call'
+import type { ByteStream } from '../../../database/rpc/byte-stream'
+import { NodeWatch } from '../node-watch'
+import type { Session } from '../session'
+import type { EngineReplay } from './operations-file'
+import type { Workbench } from './workbench'
+
+/** `engine replay` reads no longer files. */
+const MOST_CHARACTERS = 60 * 1024 * 1024
+
+/** The calls of a node's raw engine as a file. */
+export interface RecordingView {
+  readonly nodeId: number
+  readonly isRunning: boolean
+  readonly calls: number
+  readonly characters: number
+  /** On the engine of the workbench; undefined if it was not asked for. */
+  readonly replay: EngineReplay | undefined
+}
+
+export interface CallRecorderParts {
+  readonly session: Pick<Session, 'view'>
+  /** To InspectionService.WatchEngineCalls of the node with this address. */
+  readonly openStream: (address: string) => Promise<ByteStream>
+  readonly workbench: Pick<Workbench, 'view' | 'replayFile'>
+}
+
+/** Records the calls of one node's raw engine, and keeps them until the next recording. */
+export class CallRecorder {
+  readonly #parts: CallRecorderParts
+  readonly #changes = new Emitter<RecordingView>()
+  /** @returns unsubscribes */
+  readonly onChange = this.#changes.event
+  #view: RecordingView | undefined
+  #watch: NodeWatch | undefined
+  #fileName = ''
+  #text: string[] = []
+
+  constructor(parts: CallRecorderParts) {
+    this.#parts = parts
+  }
+
+  get view(): RecordingView | undefined {
+    return this.#view
+  }
+
+  /** Replaces the last recording. @throws SandboxError INVALID_ARGUMENT if there is no such node */
+  start(nodeId: number): void {
+    const node = this.#parts.session.view.nodes.find((each) => each.nodeId === nodeId)
+    if (node === undefined) {
+      throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noNode', { node: nodeId }))
+    }
+    this.stop()
+    this.#fileName = `${node.name}.ops`
+    this.#text = []
+    this.#view = { nodeId, isRunning: true, calls: 0, characters: 0, replay: undefined }
+    const watch: NodeWatch = new NodeWatch(this.#parts.openStream(node.serverAddress), noBytes, {
+      frame: (bytes) => {
+        this.#add(bytes)
+      },
+      ended: () => {
+        if (this.#watch === watch) this.stop()
+      },
+    })
+    this.#watch = watch
+    this.#change({})
+  }
+
+  stop(): void {
+    if (this.#watch === undefined) return
+    this.#watch.close()
+    this.#watch = undefined
+    this.#change({ isRunning: false })
+  }
+
+  /** The last recording, for `engine replay`. */
+  file(): { readonly fileName: string; readonly text: string } {
+    return { fileName: this.#fileName, text: this.#text.join('') }
+  }
+
+  /** Runs the recorded calls on the engine of the workbench. {@link RecordingView.replay} has the result. */
+  replay(): void {
+    const { workbench } = this.#parts
+    const title = workbench.view.engine?.title
+    if (title === undefined) return
+    const running: EngineReplay = { title, result: undefined, error: undefined }
+    const end = (replay: Partial<EngineReplay>) => {
+      // Another one may have started.
+      if (this.#view?.replay === running) this.#change({ replay: { ...running, ...replay } })
+    }
+    this.#change({ replay: running })
+    workbench.replayFile(this.file().text).then(
+      (result) => {
+        end({ result })
+      },
+      (thrown: unknown) => {
+        end({ error: SandboxError.from(thrown).serialize() })
+      },
+    )
+  }
+
+  #add(bytes: Uint8Array): void {
+    const { head, calls, missed } = readEngineCalls(bytes)
+    const lines = calls.map(({ line }) => `${line}\n`)
+    const text = [head, ...lines, missed === 0 ? '' : `# ${String(missed)} calls are missing here\n`].join('')
+    this.#text.push(text)
+    const { calls: before = 0, characters = 0 } = this.#view ?? {}
+    this.#change({ calls: before + calls.length, characters: characters + text.length })
+    if (characters + text.length > MOST_CHARACTERS) this.stop()
+  }
+
+  #change(changes: Partial<RecordingView>): void {
+    if (this.#view === undefined) return
+    this.#view = { ...this.#view, ...changes }
+    this.#changes.fire(this.#view)
+  }
+}

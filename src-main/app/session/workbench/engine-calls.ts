@@ -1,0 +1,68 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import { Emitter } from '../../../base/emitter'
+import { SerialQueue } from '../../../base/queues'
+import type { Clock } from '../../../base/env'
+import type { EngineCallView } from '../../../tools/inspection/engines/engine-call'
+import { engineCallView, readEngineCalls } from '../../../tools/inspection/engines/engine-call'
+import type { TableNames } from '../../../tools/inspection/keys/key-view'
+import { NO_TABLES } from '../../../tools/inspection/keys/key-view'
+import type { ByteStream } from '../../../database/rpc/byte-stream'
+import { FollowedStreams } from '../followed-streams'
+import { NodeWatch } from '../node-watch'
+import type { Session } from '../session'
+
+/** The most calls in one event, because users cannot read more. */
+const MOST_CALLS = 200
+
+/** The last calls of a node's raw engine. */
+export interface EngineCallNews {
+  readonly nodeId: number
+  /** Oldest first. If there were many, only the last ones. */
+  readonly calls: readonly EngineCallView[]
+  /** Number of the last one, counted from 1 since the program began to watch the node. */
+  readonly last: number
+}
+
+export interface EngineCallsParts {
+  readonly clock: Clock
+  readonly session: Pick<Session, 'view' | 'onChange'>
+  /** To InspectionService.WatchEngineCalls of the node with this address. */
+  readonly openStream: (address: string) => Promise<ByteStream>
+  readonly tableNames: () => Promise<TableNames>
+}
+
+/** Reports what nodes ask of their raw engines. Watches a node only while a page follows it. */
+export class EngineCalls {
+  readonly #news = new Emitter<EngineCallNews>()
+  readonly onNews = this.#news.event
+  /** Watches a node for one page. @returns ends it; call it once */
+  readonly follow: (nodeId: number) => () => void
+  readonly #tableNames: EngineCallsParts['tableNames']
+  readonly #reading = new SerialQueue()
+  readonly #counts = new Map<number, number>()
+
+  constructor(parts: EngineCallsParts) {
+    this.#tableNames = parts.tableNames
+    const streams = new FollowedStreams({
+      ...parts,
+      concerns: (watched, { nodeId: own }) => own === watched,
+      open: (nodeId, { serverAddress }, ended) =>
+        new NodeWatch(parts.openStream(serverAddress), noBytes, {
+          frame: (bytes) => {
+            void this.#reading.run(() => this.#read(nodeId, bytes))
+          },
+          ended,
+        }),
+    })
+    this.follow = (nodeId) => streams.follow(nodeId)
+  }
+
+  async #read(nodeId: number, bytes: Uint8Array): Promise<void> {
+    const { calls, missed } = readEngineCalls(bytes)
+    if (calls.length === 0) return
+    const names = await this.#tableNames().catch(() => NO_TABLES)
+    const last = (this.#counts.get(nodeId) ?? 0) + calls.length + missed
+    this.#counts.set(nodeId, last)
+    this.#news.fire({ nodeId, calls: calls.slice(-MOST_CALLS).map((call) => engineCallView(call, names)), last })
+  }
+}

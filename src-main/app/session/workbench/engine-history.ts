@@ -1,0 +1,118 @@
+import { PlainData } from '../../../database/cluster/plain-data'
+import type { Clock, Disk } from '../../../base/env'
+import { SerialQueue } from '../../../base/queues'
+import type { Finding, RunName } from '../../../tools/workbench/run-events'
+import { runNames } from '../../../tools/workbench/run-events'
+
+/** What identifies a bug for its reader. */
+export type KnownBug = Pick<Finding, 'title' | 'rule' | 'operations' | 'expected' | 'actual' | 'crash'>
+
+/** The results of the last time that the engine was tested. */
+export interface PastResults {
+  /** Wall time of the last result in ms. */
+  readonly atMs: number
+  /** Runs that have never ended are missing. */
+  readonly runs: Partial<Readonly<Record<RunName, readonly KnownBug[]>>>
+}
+
+interface Engine {
+  /** The path of its module, or its command. */
+  readonly location: string
+  readonly before: PastResults
+  readonly latest: PastResults
+}
+
+export interface EngineHistoryParts {
+  readonly clock: Pick<Clock, 'wallTimeMs'>
+  readonly disk: Pick<Disk, 'readFile' | 'replaceFile'>
+  /** A Disk path. */
+  readonly path: string
+}
+
+/** After such a pause, the last results are those of an earlier day. */
+const PAUSE_MS = 6 * 3_600_000
+const MOST_ENGINES = 50
+
+/** Remembers the bugs of each engine, to show what has changed since the last time. */
+export class EngineHistory {
+  readonly #parts: EngineHistoryParts
+  readonly #writes = new SerialQueue()
+  /** The one that was tested last is at the end. */
+  #engines: readonly Engine[]
+
+  private constructor(parts: EngineHistoryParts, engines: readonly Engine[]) {
+    this.#parts = parts
+    this.#engines = engines
+  }
+
+  /** If the file is missing or damaged, the history begins again. */
+  static async open(parts: EngineHistoryParts): Promise<EngineHistory> {
+    return new EngineHistory(parts, await read(parts).catch(() => []))
+  }
+
+  /** Undefined if the engine was never tested. */
+  before(location: string): PastResults | undefined {
+    return this.#engines.find((engine) => engine.location === location)?.before
+  }
+
+  /** @param findings of a run that has ended @throws SandboxError DISK_* */
+  async add(location: string, run: RunName, findings: readonly Finding[]): Promise<void> {
+    const atMs = Math.floor(this.#parts.clock.wallTimeMs())
+    const bugs = findings
+      .filter(({ sameAs }) => sameAs === undefined)
+      .map(({ title, rule, operations, expected, actual, crash }) => ({
+        ...{ title, rule, operations, expected, actual, crash },
+      }))
+    const known = this.#engines.find((engine) => engine.location === location)
+    const latest = known?.latest ?? { atMs, runs: {} }
+    const before = known === undefined || atMs - latest.atMs > PAUSE_MS ? latest : known.before
+    this.#engines = [
+      ...this.#engines.filter((engine) => engine !== known).slice(1 - MOST_ENGINES),
+      {
+        location,
+        before: { ...before, runs: { [run]: bugs, ...before.runs } },
+        latest: { atMs, runs: { ...latest.runs, [run]: bugs } },
+      },
+    ]
+    await this.#writes.run(() => {
+      const text = `${JSON.stringify({ version: 1, engines: this.#engines })}\n`
+      return this.#parts.disk.replaceFile(this.#parts.path, new TextEncoder().encode(text))
+    })
+  }
+}
+
+async function read({ disk, path }: EngineHistoryParts): Promise<readonly Engine[]> {
+  const text = new TextDecoder().decode(await disk.readFile(path))
+  const engines = PlainData.parse(text, 'engine-results.json').field('engines').list()
+  return engines.map((engine) => ({
+    location: engine.field('location').text(),
+    before: readResults(engine.field('before')),
+    latest: readResults(engine.field('latest')),
+  }))
+}
+
+const readResults = (data: PlainData): PastResults => ({
+  atMs: data.field('atMs').wholeNumber(0),
+  runs: Object.fromEntries(
+    runNames.flatMap((run) => {
+      const bugs = data.field('runs').field(run)
+      return bugs.exists ? [[run, bugs.list().map(readBug)] as const] : []
+    }),
+  ),
+})
+
+function readBug(data: PlainData): KnownBug {
+  const optional = <Value>(name: string, value: (field: PlainData) => Value): Value | undefined =>
+    data.field(name).exists ? value(data.field(name)) : undefined
+  return {
+    title: data.field('title').sentences(),
+    rule: optional('rule', (field) => field.string()),
+    operations: optional('operations', (field) => field.string()),
+    expected: optional('expected', (field) => field.sentences()),
+    actual: optional('actual', (field) => field.sentences()),
+    crash: optional('crash', (crash) => ({
+      end: crash.field('end').exists ? crash.field('end').string() : undefined,
+      doing: crash.field('doing').sentences(),
+    })),
+  }
+}

@@ -1,0 +1,58 @@
+import type { SourceExcerpt } from '../../../tools/user-code/common/source-excerpt'
+import { sourceExcerpt } from '../../../tools/user-code/common/source-excerpt'
+
+/** The source file of an engine or a Raft. */
+export interface EngineCode {
+  /** `my-engine.mjs` */
+  readonly name: string
+  readonly text: string
+}
+
+const LINES_BEFORE = 2
+
+/** By the first word of an operation, as in docs/engine-operations.md, or of a step of a rule. */
+const methods: Readonly<Record<string, readonly string[]>> = {
+  put: ['write'],
+  delete: ['write'],
+  'delete-range': ['write'],
+  write: ['write'],
+  overwrite: ['write'],
+  sync: ['write'],
+  get: ['get'],
+  scan: ['scan'],
+  snapshot: ['snapshot'],
+  // Without a method of its own, a flush is an empty write.
+  flush: ['flush', 'write'],
+  compact: ['compact'],
+  open: ['open'],
+  close: ['close'],
+  reopen: ['open'],
+  kill: ['open'],
+}
+
+/** The program also calls `scan` to delete a range. Then the answer names what is wrong: `scan of my-engine returned …` */
+const wrongMethod = /\b(get|getMany|scan) of .+ returned\b/
+
+/**
+ * Finds the code that an operation has called.
+ *
+ * @param answer of the operation: the text of an error names the line (`my-engine.mjs:63:21`)
+ * @returns undefined if the module has no such method
+ */
+export function findSource({ name, text }: EngineCode, operation: string, answer: string): SourceExcerpt | undefined {
+  const lines = text.split(/\r?\n/)
+  const [, place] = answer.split(`${name}:`)
+  const failed = place === undefined ? NaN : Number.parseInt(place)
+  if (failed >= 1 && failed <= lines.length) return sourceExcerpt(lines, failed, LINES_BEFORE)
+  const named = wrongMethod.exec(answer)?.[1]
+  const word = /^(?:continue: )?([a-z-]+)/.exec(operation)?.[1] ?? ''
+  for (const method of named === undefined ? (methods[word] ?? []) : [named]) {
+    // Not a call, which ends with a bracket.
+    const definition = new RegExp(
+      `^\\s*(?:(?:export|async|static|function|const)\\s+)*\\*?${method}\\b.*(?:[{(]|=>.*)$`,
+    )
+    const at = lines.findIndex((line) => definition.test(line))
+    if (at >= 0) return sourceExcerpt(lines, at + 1, 0)
+  }
+  return undefined
+}

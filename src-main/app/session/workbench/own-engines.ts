@@ -1,0 +1,76 @@
+import { PlainData } from '../../../database/cluster/plain-data'
+import type { UserEngine } from '../../../database/cluster/engines/user-engine'
+import { readRawEngineSpec } from '../../../database/cluster/engines/user-engine'
+import type { Disk } from '../../../base/env'
+import { SerialQueue } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+
+export interface OwnEnginesParts {
+  readonly disk: Pick<Disk, 'readFile' | 'replaceFile'>
+  /** A Disk path. */
+  readonly path: string
+  /** Asks the user whether the engine may run with all rights. Undefined: no engine is remembered. */
+  readonly ask: ((engine: UserEngine) => Promise<boolean>) | undefined
+}
+
+/** Engines of the user that may run. They never come from a page. */
+export class OwnEngines {
+  readonly #parts: OwnEnginesParts
+  readonly #writes = new SerialQueue()
+  #engines: readonly UserEngine[]
+
+  private constructor(parts: OwnEnginesParts, engines: readonly UserEngine[]) {
+    this.#parts = parts
+    this.#engines = engines
+  }
+
+  /** If the file is missing or damaged, the user is asked again. */
+  static async open(parts: OwnEnginesParts): Promise<OwnEngines> {
+    return new OwnEngines(parts, parts.ask === undefined ? [] : await read(parts).catch(() => []))
+  }
+
+  /** Engines are only ever added, so their positions are stable. */
+  get list(): readonly UserEngine[] {
+    return this.#engines
+  }
+
+  /** For an engine that the user has just named. */
+  add(engine: UserEngine): void {
+    if (this.indexOf(engine) < 0) this.#engines = [...this.#engines, engine]
+  }
+
+  /**
+   * Whether the user allows an engine to run. Once allowed, the user is not asked again.
+   *
+   * @throws SandboxError DISK_* if the answer cannot be saved
+   */
+  async allow(engine: UserEngine): Promise<boolean> {
+    const { ask, disk, path } = this.#parts
+    if (this.indexOf(engine) >= 0) return true
+    if (ask === undefined || !(await ask(engine))) return false
+    this.add(engine)
+    await this.#writes.run(() => {
+      const text = `${JSON.stringify({ version: 1, engines: this.#engines }, null, 2)}\n`
+      return disk.replaceFile(path, new TextEncoder().encode(text))
+    })
+    return true
+  }
+
+  /** With other settings, it is another engine: the same code may do other things. @returns -1 if it is unknown */
+  indexOf(engine: UserEngine): number {
+    return this.#engines.findIndex((known) => identityOf(known) === identityOf(engine))
+  }
+}
+
+const identityOf = (engine: UserEngine): string =>
+  JSON.stringify(['command' in engine ? engine.command : engine.module, Object.entries(engine.settings ?? {}).sort()])
+
+async function read({ disk, path }: OwnEnginesParts): Promise<readonly UserEngine[]> {
+  const text = new TextDecoder().decode(await disk.readFile(path))
+  const engines = PlainData.parse(text, 'engines.json').field('engines').list()
+  return engines.map((engine) => {
+    const spec = readRawEngineSpec(engine)
+    if (typeof spec === 'object') return spec
+    throw new SandboxError('INVALID_ARGUMENT', `${spec} is no engine of the user.`)
+  })
+}

@@ -1,0 +1,179 @@
+import { basename } from 'node:path'
+import { joinDiskPath, toDiskPath } from '../../../database/cluster/workspace/disk-path'
+import type { UserEngine } from '../../../database/cluster/engines/user-engine'
+import { codeFilesOf, rawEngineTitle } from '../../../database/cluster/engines/user-engine'
+import type { Clock, Disk } from '../../../base/env'
+import type { RaftRunners } from '../../../tools/own-raft/process/source-raft'
+import type { RaftJob } from '../../../tools/own-raft/raft-job'
+import { Emitter } from '../../../base/emitter'
+import { SerialQueue } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { quotedLine } from '../../../base/strings/shell-words'
+import type { Machine } from '../machine'
+import type { EngineCode } from './engine-source'
+import { ExampleCopy } from './example-copy'
+import type { OwnEngines } from './own-engines'
+import { RaftJobs } from './raft-jobs'
+
+export interface RaftChoice {
+  readonly raftId: string
+  /** `my-raft.mjs` */
+  readonly title: string
+  /** Of an example, such as `Go`. Undefined for a file of the user. */
+  readonly language: string | undefined
+  /** The path or command; in a browser tab, only the name of the file. */
+  readonly location: string
+  /** Whether it is a source file, or a command that names one. */
+  readonly hasCode: boolean
+}
+
+export interface RaftBenchView {
+  readonly rafts: readonly RaftChoice[]
+  readonly raft: RaftChoice | undefined
+  /** Grows when the user chooses a Raft or changes its code. Pages then test it. */
+  readonly revision: number
+}
+
+export interface RaftBenchParts extends Pick<Machine, 'watchCode'> {
+  readonly clock: Clock
+  readonly disk: Disk
+  readonly own: OwnEngines
+  /** Undefined in a browser tab. Only there may a page change the code of the example. */
+  readonly runners: RaftRunners | undefined
+  /** @param name such as `my-raft.go` */
+  readonly readExample: (name: string) => Promise<Uint8Array>
+  /** Disk path of the user's copies of the examples. */
+  readonly copiesDirectory: string
+}
+
+interface KnownRaft {
+  readonly choice: RaftChoice
+  readonly code: UserEngine
+  readonly example?: ExampleCopy
+}
+
+/** By the ending of their files. A browser tab has only the first. */
+const exampleLanguages = Object.entries({ mjs: 'JavaScript', go: 'Go', py: 'Python', rs: 'Rust' })
+const MOST_CODE_BYTES = 1_000_000
+
+/** The Rafts that may run, of which pages choose one by its id. It watches the code; pages decide which jobs test it. */
+export class RaftBench {
+  readonly jobs: RaftJobs
+  readonly #parts: RaftBenchParts
+  readonly #changes = new Emitter<RaftBenchView>()
+  /** @returns unsubscribes */
+  readonly onChange = this.#changes.event
+  readonly #choosing = new SerialQueue()
+  #raftId: string | undefined
+  #revision = 0
+  #stopWatching: (() => void) | undefined
+  #isClosed = false
+
+  constructor(parts: RaftBenchParts) {
+    this.#parts = parts
+    this.jobs = new RaftJobs(parts.clock)
+  }
+
+  get view(): RaftBenchView {
+    const rafts = this.#all().map(({ choice }) => choice)
+    return { rafts, raft: rafts.find(({ raftId }) => raftId === this.#raftId), revision: this.#revision }
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT, DISK_* */
+  choose(raftId: string): Promise<void> {
+    return this.#choosing.run(async () => {
+      const { code, example } = this.#find(raftId)
+      await example?.create()
+      if (this.#isClosed) return
+      this.#stopWatching?.()
+      this.#stopWatching = this.#parts.watchCode(codeFilesOf(code), () => this.#revise())
+      this.#raftId = raftId
+      this.#revise()
+    })
+  }
+
+  /** Asks the user first, if it is new. @param raft never from a page */
+  async chooseOwn(raft: UserEngine): Promise<void> {
+    const { own } = this.#parts
+    if (await own.allow(raft)) await this.choose(ownId(own.indexOf(raft)))
+  }
+
+  /** In the system's notation. Undefined for a compiled program. @throws SandboxError INVALID_ARGUMENT */
+  codeFileOf(raftId: string): string | undefined {
+    return sourceOf(this.#find(raftId).code)
+  }
+
+  /** Undefined if the source file is missing or very long. @throws SandboxError INVALID_ARGUMENT */
+  async readCode(raftId: string): Promise<EngineCode | undefined> {
+    const file = this.codeFileOf(raftId)
+    if (file === undefined) return undefined
+    const bytes = await this.#parts.disk.readFile(toDiskPath(file)).catch(() => undefined)
+    if (bytes === undefined || bytes.length > MOST_CODE_BYTES) return undefined
+    return { name: basename(file), text: new TextDecoder().decode(bytes) }
+  }
+
+  /** @param code default: that of the program @throws SandboxError INVALID_ARGUMENT outside of a browser tab; DISK_* */
+  async changeExample(code: string | undefined): Promise<void> {
+    await this.#find('example-mjs').example?.change(code)
+    this.#revise()
+  }
+
+  /** @returns its id in {@link jobs} @throws SandboxError INVALID_ARGUMENT, CANCELLED */
+  startJob(raftId: string, job: RaftJob): number {
+    const { runners } = this.#parts
+    if (runners === undefined) throw new SandboxError('INVALID_ARGUMENT', 'In a browser tab, the page runs the Raft.')
+    return this.jobs.start(runners.runnerOf(this.#find(raftId).code), job)
+  }
+
+  /** May be called twice. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#stopWatching?.()
+    await this.jobs.close()
+    await this.#parts.runners?.close()
+  }
+
+  #revise(): void {
+    this.#revision += 1
+    this.#changes.fire(this.view)
+  }
+
+  #find(raftId: string): KnownRaft {
+    const known = this.#all().find(({ choice }) => choice.raftId === raftId)
+    if (known === undefined) throw new SandboxError('INVALID_ARGUMENT', text('raftBench.unknown', { raft: raftId }))
+    return known
+  }
+
+  #all(): readonly KnownRaft[] {
+    const { own, disk, runners, readExample, copiesDirectory } = this.#parts
+    const isInTab = runners === undefined
+    const files = own.list.map((code, place): KnownRaft => {
+      const location = 'module' in code ? code.module : quotedLine(code.command)
+      const choice = { raftId: ownId(place), title: rawEngineTitle(code), language: undefined, location }
+      return { code, choice: { ...choice, hasCode: sourceOf(code) !== undefined } }
+    })
+    const examples = exampleLanguages.slice(0, isInTab ? 1 : undefined).map(([ending, language]): KnownRaft => {
+      const title = `my-raft.${ending}`
+      // Each has a folder of its own, because the watcher reports all code in it.
+      const exampleCopy = joinDiskPath(copiesDirectory, ending, title)
+      return {
+        code: { module: exampleCopy },
+        choice: {
+          raftId: `example-${ending}`,
+          title,
+          language,
+          location: isInTab ? title : exampleCopy,
+          hasCode: true,
+        },
+        example: new ExampleCopy({ disk, isInTab, exampleCopy, readExample: () => readExample(title) }),
+      }
+    })
+    return [...files, ...examples]
+  }
+}
+
+const sourceOf = (raft: UserEngine) => codeFilesOf(raft).find((file) => /\.(?:[cm]?[jt]s|go|py|rs)$/.test(file))
+
+/** The position serves as id, because Rafts are never removed from the list. */
+const ownId = (place: number): string => `own-${String(place)}`

@@ -1,0 +1,95 @@
+import type { Clock } from '../../../base/env'
+import type { RaftJob, RaftJobResult } from '../../../tools/own-raft/raft-job'
+import type { RunRaftJob } from '../../../tools/own-raft/raft-runner'
+import type { RaftSearchProgress } from '../../../tools/own-raft/search/search-raft'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+
+export interface RaftJobNews {
+  readonly progress: RaftSearchProgress | undefined
+  /** The end of what the code has printed since the last news. */
+  readonly output: string
+  /** Set in the last news of a job. */
+  readonly end: { readonly result: RaftJobResult } | { readonly error: SerializedSandboxError } | undefined
+}
+
+interface StartedJob {
+  readonly stop: AbortController
+  /** Never rejects. */
+  readonly ended: Promise<void>
+  news: RaftJobNews
+}
+
+/** Each has a process. Pages that were closed leave theirs behind. */
+const MOST_JOBS = 8
+const MOST_OUTPUT_CHARACTERS = 20_000
+const NEWS_EVERY_MS = 200
+
+/** The jobs that pages have started with a Raft. Their results are large, so only the page that asks gets them. */
+export class RaftJobs {
+  readonly #clock: Clock
+  readonly #jobs = new Map<number, StartedJob>()
+  /** Also of cancelled jobs, whose processes may still run. */
+  readonly #endings = new Set<Promise<void>>()
+  #lastId = 0
+  #isClosed = false
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Cancels the oldest job if there are too many. @returns its id @throws SandboxError CANCELLED after {@link close} */
+  start(run: RunRaftJob, job: RaftJob): number {
+    if (this.#isClosed) throw interrupted()
+    const [oldest = 0] = this.#jobs.keys()
+    if (this.#jobs.size >= MOST_JOBS) this.cancel(oldest)
+    const stop = new AbortController()
+    const note = (news: Partial<RaftJobNews>) => {
+      started.news = { ...started.news, ...news }
+    }
+    const ended = Promise.resolve()
+      .then(() =>
+        run(job, {
+          signal: stop.signal,
+          onProgress: (progress) => note({ progress }),
+          onOutput: (more) => note({ output: (started.news.output + more).slice(-MOST_OUTPUT_CHARACTERS) }),
+        }),
+      )
+      .then(
+        (result) => note({ end: { result } }),
+        (thrown: unknown) => note({ end: { error: SandboxError.from(thrown).serialize() } }),
+      )
+      .finally(() => this.#endings.delete(ended))
+    const started: StartedJob = { stop, ended, news: { progress: undefined, output: '', end: undefined } }
+    this.#endings.add(ended)
+    this.#lastId += 1
+    this.#jobs.set(this.#lastId, started)
+    return this.#lastId
+  }
+
+  /** Waits for the end of the job, but at most 200 ms. @throws SandboxError CANCELLED if there is no such job any more */
+  async follow(jobId: number): Promise<RaftJobNews> {
+    const started = this.#jobs.get(jobId)
+    if (started === undefined) throw interrupted()
+    await Promise.race([started.ended, this.#clock.sleep(NEWS_EVERY_MS)])
+    const { news } = started
+    started.news = { ...news, output: '' }
+    if (news.end !== undefined) this.#jobs.delete(jobId)
+    return news
+  }
+
+  cancel(jobId: number): void {
+    this.#jobs.get(jobId)?.stop.abort()
+    this.#jobs.delete(jobId)
+  }
+
+  /** Resolves when all processes have ended. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    for (const jobId of this.#jobs.keys()) this.cancel(jobId)
+    await Promise.all(this.#endings)
+  }
+}
+
+const interrupted = () => new SandboxError('CANCELLED', text('engines.interrupted'))

@@ -1,0 +1,405 @@
+import { toDiskPath } from '../../../database/cluster/workspace/disk-path'
+import type { RawEngineName } from '../../../database/cluster/engines/raw-engine-registry'
+import type { RawEngineSpec, UserEngine } from '../../../database/cluster/engines/user-engine'
+import { codeFilesOf, isSameRawEngine, rawEngineTitle } from '../../../database/cluster/engines/user-engine'
+import { Emitter } from '../../../base/emitter'
+import type { FileSystem } from '../../../base/env/common/file-systems'
+import { SerialQueue } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { english, text } from '../../../words/text'
+import { quotedLine } from '../../../base/strings/shell-words'
+import { benchedWith } from '../../../tools/workbench/bench/bench-engines'
+import type { TestEvent } from '../../../tools/workbench/engine-tests'
+import { atEachChange, EngineTests } from '../../../tools/workbench/engine-tests'
+import { remainsFolder } from '../../../tools/workbench/power-loss-remains'
+import { writeTree } from '../../../tools/workbench/recording/file-tree'
+import type { EngineRunner } from '../../../tools/workbench/process/run-engine-work'
+import type { Finding, ReplayStep, RunName, RunResult } from '../../../tools/workbench/run-events'
+import { neededByCluster, runNames } from '../../../tools/workbench/run-events'
+import type { EngineHistory } from './engine-history'
+import type { ExampleCopyParts } from './example-copy'
+import { ExampleCopy } from './example-copy'
+import { measureSpeed } from './measure-speed'
+import type { OwnEngines } from './own-engines'
+import { OperationsFile } from './operations-file'
+import type { EngineCode } from './engine-source'
+import { findSource } from './engine-source'
+import type { EngineChoice, RunView, ShownStep, SpeedChoice, WorkbenchView } from './workbench-view'
+
+const EXAMPLE = 'example'
+
+export interface WorkbenchParts extends ExampleCopyParts {
+  readonly runner: EngineRunner
+  readonly builtIn: readonly RawEngineName[]
+  readonly own: OwnEngines
+  readonly history: EngineHistory
+  /** Where the files of the last power loss that showed a defect are kept. */
+  readonly remainsPath: string
+  /** Calls back when one of the files or other code in their folders has changed. @returns stops watching */
+  watchCode(files: readonly string[], onChange: () => void): () => void
+}
+
+/** Tests a raw engine, and again whenever its code changes. Pages choose engines by their ids. */
+export class Workbench {
+  readonly #parts: WorkbenchParts
+  readonly #example: ExampleCopy
+  readonly #changes = new Emitter<WorkbenchView>()
+  /** @returns unsubscribes */
+  readonly onChange = this.#changes.event
+  readonly #choosing = new SerialQueue()
+  #engineId: string | undefined
+  #work:
+    | { readonly stop: AbortController; readonly ended: Promise<void>; again: (task: 'test' | 'bench') => void }
+    | undefined
+  #file: OperationsFile | undefined
+  /** Of {@link replayFile}, by whether it reports each step. */
+  readonly #replays = new Map<boolean, AbortController>()
+  #isClosed = false
+  #fileSystem: FileSystem = 'ext4'
+  #speedChoice: SpeedChoice = { dataBytes: 1e7, clients: 1 }
+  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'speed'> = untested
+
+  constructor(parts: WorkbenchParts) {
+    this.#parts = parts
+    this.#example = new ExampleCopy(parts)
+  }
+
+  get view(): WorkbenchView {
+    const engines = this.#choices()
+    const engine = engines.find(({ engineId }) => engineId === this.#engineId)
+    const before = engine?.location === undefined ? undefined : this.#parts.history.before(engine.location)
+    const fileSystem = this.#fileSystem
+    return { engines, engine, fileSystem, needed: neededByCluster, before, file: this.#file?.view, ...this.#state }
+  }
+
+  /** Tests another engine. @throws SandboxError INVALID_ARGUMENT, DISK_*, CANCELLED once the workbench is closed */
+  choose(engineId: string): Promise<void> {
+    return this.#choosing.run(async () => {
+      const engine = this.specOf(engineId)
+      if (engineId === EXAMPLE) await this.#example.create()
+      await this.#stop()
+      this.#checkOpen()
+      this.#engineId = engineId
+      this.#state = untested
+      this.#start(engine)
+    })
+  }
+
+  /** Tests the chosen engine from the beginning, and later ones, on this file system. @throws SandboxError as {@link choose} */
+  async chooseFileSystem(fileSystem: FileSystem): Promise<void> {
+    this.#fileSystem = fileSystem
+    if (this.#engineId === undefined) this.#change({})
+    else await this.choose(this.#engineId)
+  }
+
+  /** Asks the user first, if it is new. @param engine never from a page */
+  async chooseOwn(engine: UserEngine): Promise<void> {
+    if (await this.#parts.own.allow(engine)) await this.choose(this.#idOf(engine))
+  }
+
+  /** Whether a cluster may use it. Asks the user if it is new. @throws SandboxError DISK_* */
+  async allows(engine: UserEngine): Promise<boolean> {
+    const { own, exampleCopy } = this.#parts
+    return isSameRawEngine(engine, { module: exampleCopy }) || own.allow(engine)
+  }
+
+  /** Interrupts the current task, and runs the tests again. */
+  testAgain(): void {
+    this.#work?.again('test')
+  }
+
+  /** Interrupts the tests, and runs the benchmark. @throws SandboxError INVALID_ARGUMENT if the other engine does not exist */
+  compareSpeed(choice: SpeedChoice): void {
+    if (choice.engineId !== undefined) this.specOf(choice.engineId)
+    this.#speedChoice = choice
+    this.#work?.again('bench')
+  }
+
+  /** Of the module that is tested, in the system's notation. Undefined for other engines. */
+  get codeFile(): string | undefined {
+    const engine = this.#engineId === undefined ? undefined : this.specOf(this.#engineId)
+    return typeof engine === 'object' && 'module' in engine ? engine.module : undefined
+  }
+
+  /** Runs the operations of a defect again. @returns the engine's answers, rows and files after each */
+  async replay(run: string, at: number): Promise<readonly ShownStep[]> {
+    const finding = this.#state.runs.find((each) => each.run === run)?.result?.findings[at]
+    // The test has recorded the steps of a finding without operations. Only their code is missing.
+    const steps = (finding?.steps ?? []).map(({ operation }, index, all): ReplayStep => {
+      const answer = index === all.length - 1 ? (finding?.actual ?? '') : ''
+      return { operation: english(operation), answer, expected: undefined, files: [], contents: [], rows: undefined }
+    })
+    if (finding?.operations !== undefined) await this.replayFile(finding.operations, (step) => steps.push(step))
+    const code = await this.#readCode()
+    return steps.map((step) => ({ ...step, source: code && findSource(code, step.operation, english(step.answer)) }))
+  }
+
+  async #readCode(): Promise<EngineCode | undefined> {
+    const file = this.codeFile
+    if (file === undefined) return undefined
+    const bytes = await this.#parts.disk.readFile(toDiskPath(file)).catch(() => undefined)
+    return bytes && { name: rawEngineTitle({ module: file }), text: new TextDecoder().decode(bytes) }
+  }
+
+  /** Returns the code in the user's copy of the example engine. @throws SandboxError DISK_* */
+  readExample(): Promise<string> {
+    return this.#example.read()
+  }
+
+  /**
+   * Tests the example with this code, or again with that of the program.
+   *
+   * @throws SandboxError INVALID_ARGUMENT outside of a browser tab; DISK_*
+   */
+  async changeExample(code: string | undefined): Promise<void> {
+    await this.#example.change(code)
+    this.#outdate()
+    this.testAgain()
+  }
+
+  /**
+   * Runs the operations of a file on the chosen engine, which starts without data. Ends an earlier call of the same kind.
+   * @param onStep called after each one with the answer and the files; without it, the first wrong answer ends the run
+   * @throws SandboxError INVALID_ARGUMENT if no engine is chosen; of an engine that does not load; CANCELLED
+   */
+  async replayFile(operations: string, onStep?: (step: ReplayStep) => void): Promise<RunResult> {
+    this.#checkOpen()
+    const [stepping, stop] = [onStep !== undefined, new AbortController()]
+    this.#replays.get(stepping)?.abort()
+    this.#replays.set(stepping, stop)
+    return this.#parts.runner.runEngine({
+      engine: this.specOf(this.#engineId ?? ''),
+      run: { kind: 'replay', operations, stepping },
+      signal: stop.signal,
+      observed: this.#state.observed,
+      onEvent: (event) => {
+        if (event.kind === 'step') onStep?.(event.step)
+      },
+      onPause: () => Promise.resolve(),
+    })
+  }
+
+  /** Shows a list of operations. They run only with {@link runFile}. */
+  openFile(name: string, operations: string): void {
+    this.stopFile()
+    this.#file = new OperationsFile(name, operations, () => {
+      this.#change({})
+    })
+    this.#change({})
+  }
+
+  /** Runs the opened operations on an engine that the user has chosen for them. @throws SandboxError INVALID_ARGUMENT, DISK_* */
+  async runFile(engineId: string): Promise<void> {
+    const [engine, file] = [this.specOf(engineId), this.#file]
+    if (engineId === EXAMPLE) await this.#example.create()
+    this.#checkOpen()
+    // The user has not chosen an engine for a file that was opened meanwhile.
+    if (file === this.#file) void file?.run(this.#parts.runner, engine)
+  }
+
+  /** Ends {@link runFile}: a short file can describe hours of work. */
+  stopFile(): void {
+    this.#file?.stop()
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  specOf(engineId: string): RawEngineSpec {
+    const { own, builtIn, exampleCopy } = this.#parts
+    if (engineId === EXAMPLE) return { module: exampleCopy }
+    const spec = builtIn.find((name) => name === engineId) ?? own.list.find((engine) => this.#idOf(engine) === engineId)
+    if (spec !== undefined) return spec
+    throw new SandboxError('INVALID_ARGUMENT', text('engines.unknownEngine', { engine: engineId }))
+  }
+
+  /** May be called twice. */
+  close(): Promise<void> {
+    this.#isClosed = true
+    this.stopFile()
+    for (const replay of this.#replays.values()) replay.abort()
+    return this.#choosing.run(() => this.#stop())
+  }
+
+  #checkOpen(): void {
+    if (this.#isClosed) throw new SandboxError('CANCELLED', text('engines.interrupted'))
+  }
+
+  #choices(): readonly EngineChoice[] {
+    const { own, builtIn, exampleCopy, isInTab } = this.#parts
+    const example = rawEngineTitle({ module: exampleCopy })
+    return [
+      ...own.list.map((engine): EngineChoice => ({
+        engineId: this.#idOf(engine),
+        title: rawEngineTitle(engine),
+        kind: 'own',
+        location: 'module' in engine ? engine.module : quotedLine(engine.command),
+        isModule: 'module' in engine,
+      })),
+      {
+        ...{ engineId: EXAMPLE, title: example, kind: 'example' },
+        ...{ location: isInTab ? example : exampleCopy, isModule: true },
+      },
+      ...builtIn.map((name): EngineChoice => ({
+        engineId: name,
+        title: name,
+        kind: 'built-in',
+        location: undefined,
+        isModule: false,
+      })),
+    ]
+  }
+
+  /** The position serves as id, because engines are never removed from the list. */
+  #idOf(engine: UserEngine): string {
+    return `own-${String(this.#parts.own.indexOf(engine))}`
+  }
+
+  async #stop(): Promise<void> {
+    const work = this.#work
+    this.#work = undefined
+    work?.stop.abort()
+    await work?.ended
+  }
+
+  #start(engine: RawEngineSpec): void {
+    const stop = new AbortController()
+    let isComparing = false
+    /** Not tested since the last change of the code. */
+    const left = new Set<RunName>(runNames)
+    const tests = new EngineTests<Finding>(this.#parts.runner, {
+      engine,
+      runs: runNames,
+      fileSystem: this.#fileSystem,
+      keep: (_run, finding) => this.#withSavedRemains(finding),
+      onEvent: (event) => {
+        if (event.kind === 'ended') left.delete(event.run)
+        if (!stop.signal.aborted) this.#onEvent(event)
+      },
+    })
+    let again: (next: 'test' | 'bench') => void = () => undefined
+    const watch = (onChange: () => void) => {
+      again = (next) => {
+        isComparing = next === 'bench'
+        if (next === 'test') for (const run of runNames) left.add(run)
+        onChange()
+      }
+      if (typeof engine === 'string') return () => undefined
+      return this.#parts.watchCode(codeFilesOf(engine), () => {
+        this.#outdate()
+        again('test')
+      })
+    }
+    const ended = atEachChange(watch, stop.signal, async (change) => {
+      // `stop` ends the work, too.
+      const interrupt = new AbortController()
+      const onAbort = () => {
+        interrupt.abort()
+      }
+      for (const signal of [change, stop.signal]) signal.addEventListener('abort', onAbort, { once: true })
+      this.#change({ error: undefined })
+      const show = (thrown: unknown) => {
+        if (!interrupt.signal.aborted) this.#change({ error: SandboxError.from(thrown).serialize() })
+      }
+      try {
+        // The tests wait, because each would slow the other.
+        if (isComparing) await this.#bench(engine, interrupt.signal).catch(show)
+        await tests.run(interrupt.signal, left)
+        await tests.shorten(interrupt.signal, true)
+      } catch (thrown) {
+        show(thrown)
+      }
+      if (!stop.signal.aborted) this.#endInterrupted()
+    })
+    this.#work = {
+      stop,
+      ended,
+      again: (next) => {
+        again(next)
+      },
+    }
+  }
+
+  /** Pages get the list of the files, but not their contents. @throws SandboxError DISK_* */
+  async #withSavedRemains(finding: Finding): Promise<Finding> {
+    if (finding.remains === undefined) return finding
+    const { disk, remainsPath, isInTab } = this.#parts
+    const remains = { ...finding.remains, contents: undefined }
+    // In a browser tab, the user could not open the folder.
+    if (isInTab) return { ...finding, remains }
+    await writeTree(disk, remainsPath, await remainsFolder(finding.remains))
+    return { ...finding, remains: { ...remains, savedIn: remainsPath } }
+  }
+
+  #onEvent(event: TestEvent<Finding>): void {
+    switch (event.kind) {
+      case 'observed':
+        this.#change({ observed: event.engine })
+        return
+      case 'begun':
+        if (event.run !== 'capabilities') this.#changeRun(event.run, { state: 'running', progress: undefined })
+        return
+      case 'progress': {
+        const { done, total } = event.progress
+        const progress = total === undefined || total === 0 ? undefined : Math.floor((100 * done) / total) / 100
+        const run = this.#state.runs.find((each) => each.run === event.run)
+        // Pages show whole percents.
+        if (run !== undefined && run.progress !== progress) this.#changeRun(run.run, { progress })
+        return
+      }
+      case 'fixed':
+        return
+      case 'ended':
+      case 'shortened': {
+        const { location } = this.view.engine ?? {}
+        // Bugs that only the strict file system shows would look fixed on ext4.
+        // So would those that a run has not reached.
+        const isCompared = location !== undefined && this.#fileSystem === 'ext4' && event.result.endedEarly !== true
+        // Without it, only the comparison with the next time is missing.
+        if (isCompared) this.#parts.history.add(location, event.run, event.result.findings).catch(() => undefined)
+        this.#changeRun(event.run, { state: 'ended', progress: undefined, result: event.result, isOutdated: false })
+      }
+    }
+  }
+
+  async #bench(engine: RawEngineSpec, signal: AbortSignal): Promise<void> {
+    const choice = this.#speedChoice
+    const others = choice.engineId === undefined ? [] : [this.specOf(choice.engineId)]
+    await measureSpeed(this.#parts.runner, benchedWith(engine, others), choice, signal, (speed) => {
+      this.#change({ speed })
+    })
+  }
+
+  /** The code has changed. Only bugs stay visible, until their run has ended again. */
+  #outdate(): void {
+    const runs = this.#state.runs.map(({ run, result }): RunView => {
+      const isOutdated = result !== undefined && result.findings.length > 0
+      return { run, state: 'waiting', progress: undefined, result: isOutdated ? result : undefined, isOutdated }
+    })
+    this.#change({ runs })
+  }
+
+  /** After a change of the code, they begin again. */
+  #endInterrupted(): void {
+    const runs = this.#state.runs.map((run) =>
+      run.state === 'running'
+        ? { ...run, state: run.result === undefined || run.isOutdated ? ('waiting' as const) : ('ended' as const) }
+        : run,
+    )
+    this.#change({ runs })
+  }
+
+  #changeRun(run: RunName, changes: Partial<RunView>): void {
+    this.#change({ runs: this.#state.runs.map((each) => (each.run === run ? { ...each, ...changes } : each)) })
+  }
+
+  #change(changes: Partial<Workbench['view']>): void {
+    this.#state = { ...this.#state, ...changes }
+    this.#changes.fire(this.view)
+  }
+}
+
+const untested: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'speed'> = {
+  observed: undefined,
+  runs: runNames.map((run) => ({ run, state: 'waiting', progress: undefined, result: undefined, isOutdated: false })),
+  error: undefined,
+  speed: undefined,
+}

@@ -1,0 +1,219 @@
+import { setMaxListeners } from 'node:events'
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { TableKeys } from '../../database/client/table-description'
+import type { Clock, Timer } from '../../base/env'
+import { compareBytes, noBytes } from '../../base/bytes/bytes'
+import { bytesToHex } from '../../base/bytes/hex'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { STEADY_PER_SECOND } from './common/write-load'
+import type { LoadPattern } from './common/write-load'
+import { LoadKeys } from './load-keys'
+import type { KeyOfWrite } from './load-keys'
+import type { Session } from './session'
+import type { LoadRate, WriteLoadView } from './session-view'
+
+/** In flight, or one for each region if there are more regions. */
+const WRITERS = 24
+/** The even load beside a hot key or range. It stays light at the maximum rate, too. */
+const BACKGROUND_WRITERS = 8
+const BACKGROUND_PER_SECOND = 20
+const PAUSE_AFTER_ERROR_MS = 250
+const REPORT_INTERVAL_MS = 1_000
+const LOOK_FOR_SPLITS_MS = 1_000
+/** Removes the rows if the cluster closes first. */
+const ROWS_EXPIRE_AFTER_MS = 60_000
+
+export interface WriteLoadParts {
+  readonly clock: Clock
+  readonly session: Pick<Session, 'onChange' | 'showWriteLoad'>
+  /** @throws SandboxError CLIENT_NOT_FOUND, CLUSTER_NOT_RUNNING */
+  tableKeys(tableId: number): Promise<TableKeys>
+  /** The clock stops with those of the nodes. The load closes the client. @throws SandboxError CLUSTER_NOT_RUNNING */
+  openClient(): { readonly client: ClusterClient; readonly clock: Clock }
+}
+
+/** Writes to a table of the open cluster, so that the user can see what a disturbance costs. */
+export class WriteLoad {
+  readonly #parts: WriteLoadParts
+  #run: LoadRun | undefined
+  #timer: Timer | undefined
+
+  constructor(parts: WriteLoadParts) {
+    this.#parts = parts
+    parts.session.onChange(({ phase }) => {
+      if (phase !== 'running') this.#end()?.abandon()
+    })
+  }
+
+  /**
+   * Replaces the current load.
+   *
+   * @param pattern without one, the load writes to the start of each region, and does not read
+   * @throws SandboxError CLIENT_NOT_FOUND, CLUSTER_NOT_RUNNING
+   */
+  async start(tableId: number, rate: LoadRate, pattern?: LoadPattern): Promise<void> {
+    const keys = await this.#parts.tableKeys(tableId)
+    const { client, clock } = this.#parts.openClient()
+    this.stop()
+    const run = new LoadRun({ client, clock, keys, rate, pattern })
+    this.#run = run
+    const view = { tableId, tableName: keys.tableName, rate, pattern, startedAtMs: this.#parts.clock.wallTimeMs() }
+    const show = () => {
+      if (run.isTableGone) this.stop()
+      else this.#parts.session.showWriteLoad({ ...view, ...run.counts })
+    }
+    this.#timer = this.#parts.clock.setRepeatingTimer(REPORT_INTERVAL_MS, show)
+    show()
+  }
+
+  /** Removes the rows of the load in the background. */
+  stop(): void {
+    const run = this.#end()
+    if (run === undefined) return
+    this.#parts.session.showWriteLoad(undefined)
+    void run.finish()
+  }
+
+  #end(): LoadRun | undefined {
+    const run = this.#run
+    this.#run = undefined
+    this.#timer?.cancel()
+    return run
+  }
+}
+
+interface LoadRunParts {
+  readonly client: ClusterClient
+  readonly clock: Clock
+  readonly keys: TableKeys
+  readonly rate: LoadRate
+  readonly pattern: LoadPattern | undefined
+}
+
+/** Each region has its own writers, so that one without a leader does not hold up the others. */
+class LoadRun {
+  readonly #parts: LoadRunParts
+  readonly #ending = new AbortController()
+  readonly #writers = new Set<Promise<void>>()
+  readonly #keys: LoadKeys
+  /** The current writers stop when this is replaced. */
+  #starts: readonly Uint8Array[] = []
+  #writes = 0
+  #errors = 0
+  isTableGone = false
+
+  constructor(parts: LoadRunParts) {
+    this.#parts = parts
+    this.#keys = new LoadKeys(parts.keys)
+    // One listener per writer is not a leak.
+    setMaxListeners(0, this.#ending.signal)
+    this.#spreadOver(startsOfPartitions(parts.keys))
+    void this.#followRegions()
+  }
+
+  get counts(): Pick<WriteLoadView, 'writes' | 'errors'> {
+    return { writes: this.#writes, errors: this.#errors }
+  }
+
+  /** Never rejects: rows that cannot be removed expire. */
+  async finish(): Promise<void> {
+    const { client } = this.#parts
+    this.#ending.abort()
+    await Promise.all(this.#writers)
+    await Promise.allSettled(this.#keys.usedRanges.map((range) => client.kv.deleteRange(range)))
+    await client.close()
+  }
+
+  /** Ends the load at once, because its cluster is closing. */
+  abandon(): void {
+    this.#ending.abort()
+    void this.#parts.client.close()
+  }
+
+  /** Follows splits and merges until the load ends. Never rejects. */
+  async #followRegions(): Promise<void> {
+    const { client, clock, keys } = this.#parts
+    const { signal } = this.#ending
+    for (;;) {
+      // Without the coordinators, the writers stay as they are.
+      const starts = await startsOfRegions(client, keys).catch(() => this.#starts)
+      if (signal.aborted) return
+      if (starts.map(bytesToHex).join() !== this.#starts.map(bytesToHex).join()) this.#spreadOver(starts)
+      await clock.sleep(LOOK_FOR_SPLITS_MS, signal).catch(() => undefined)
+    }
+  }
+
+  /** Replaces the writers by new ones, for the regions that begin at the keys in `starts`. */
+  #spreadOver(starts: readonly Uint8Array[]): void {
+    const { pattern, rate } = this.#parts
+    const keys = this.#keys
+    this.#starts = starts
+    const all = rate === 'maximum' ? Infinity : STEADY_PER_SECOND
+    if (pattern === undefined) {
+      const targets = starts.map((start) => keys.atStart(start))
+      this.#addWriters(targets, WRITERS, all)
+    } else if (pattern === 'even') this.#addWriters(keys.spread(starts), WRITERS, all)
+    else if (pattern === 'append') this.#addWriters([keys.hot(pattern)], WRITERS, all)
+    else {
+      this.#addWriters(keys.spread(starts), BACKGROUND_WRITERS, BACKGROUND_PER_SECOND)
+      this.#addWriters([keys.hot(pattern)], WRITERS - BACKGROUND_WRITERS, all - BACKGROUND_PER_SECOND)
+    }
+  }
+
+  /** Each target gets the same number of writers, and at least one. */
+  #addWriters(targets: readonly KeyOfWrite[], most: number, perSecond: number): void {
+    const perTarget = Math.max(1, Math.floor(most / targets.length))
+    const writers = perTarget * targets.length
+    const intervalMs = (writers * 1_000) / perSecond
+    for (let first = 0; first < perTarget; first++) {
+      for (const [index, keyOf] of targets.entries()) {
+        const writer = first * targets.length + index
+        const writing = this.#write(keyOf, first, perTarget, intervalMs, (writer / writers) * intervalMs)
+        this.#writers.add(writing)
+        void writing.then(() => this.#writers.delete(writing))
+      }
+    }
+  }
+
+  /** The loop of one writer. Never rejects. */
+  async #write(keyOf: KeyOfWrite, first: number, step: number, intervalMs: number, delayMs: number): Promise<void> {
+    const { client, clock, pattern } = this.#parts
+    const { signal } = this.#ending
+    const starts = this.#starts
+    let dueMs = clock.monotonicMs() + delayMs
+    for (let number = first; ; number += step) {
+      await clock.sleep(Math.max(0, dueMs - clock.monotonicMs()), signal).catch(() => undefined)
+      if (signal.aborted || starts !== this.#starts) return
+      // Late writes are skipped, so that they do not pile up.
+      dueMs = Math.max(dueMs + intervalMs, clock.monotonicMs())
+      const value = new TextEncoder().encode(JSON.stringify({ write: this.#writes }))
+      const key = keyOf(number)
+      try {
+        await client.kv.put(key, value, { ttlMs: ROWS_EXPIRE_AFTER_MS })
+        this.#writes += 1
+        if (pattern !== undefined) await client.kv.get(key)
+      } catch (thrown) {
+        this.#errors += 1
+        this.isTableGone ||= SandboxError.is(thrown, 'CLIENT_NO_REGION')
+        dueMs += PAUSE_AFTER_ERROR_MS
+      }
+    }
+  }
+}
+
+/** A partition that was split has several regions. @throws the errors of the client */
+async function startsOfRegions(client: ClusterClient, keys: TableKeys): Promise<readonly Uint8Array[]> {
+  const partitions = keys.ranges(noBytes, undefined).sort((one, other) => compareBytes(one.start, other.start))
+  const regions = await client.regions.scan({
+    start: partitions[0]?.start ?? noBytes,
+    end: partitions.at(-1)?.end ?? noBytes,
+  })
+  const splits = regions.flatMap(({ range }) => (keys.decode(range.start)?.length ? [range.start] : []))
+  return [...startsOfPartitions(keys), ...splits]
+}
+
+function startsOfPartitions(keys: TableKeys): readonly Uint8Array[] {
+  const { layout } = keys
+  if (layout.strategy !== 'range') return keys.encodePrefix(noBytes)
+  return [noBytes, ...layout.boundaries].map((start) => keys.encode(start))
+}

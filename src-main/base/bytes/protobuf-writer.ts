@@ -1,0 +1,120 @@
+import { SandboxError } from '../errors/sandbox-error'
+
+const VARINT = 0
+const LENGTH_DELIMITED = 2
+const TWO_TO_32 = 2 ** 32
+
+/** Bytes of a varint from 0 to 2^53 - 1. */
+export function varintSize(value: number): number {
+  let size = 1
+  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) size += 1
+  return size
+}
+
+/** Bytes of a varint from 0 to 2^64 - 1. */
+export function varint64Size(value: bigint): number {
+  const high = Number(value >> 28n)
+  return high === 0 ? varintSize(Number(value)) : 4 + varintSize(high)
+}
+
+/** Bytes of the tag before a field. */
+export const tagSize = (field: number): number => varintSize(field << 3)
+
+/** Bytes of a number field with its tag. 0 for the value 0, which is left out. */
+export function numberFieldSize(value: number, field = 1): number {
+  return value === 0 ? 0 : tagSize(field) + varintSize(value)
+}
+
+/** Bytes of a packed list, without its tag and length. */
+export function packedSize(values: readonly number[]): number {
+  let size = 0
+  for (const value of values) size += varintSize(value)
+  return size
+}
+
+/** Bytes of a field of `length` bytes, with its tag and length. */
+export function bytesFieldSize(length: number, field = 1): number {
+  return tagSize(field) + varintSize(length) + length
+}
+
+/**
+ * Writes Protocol Buffers into an array of exactly the right size. The caller computes the sizes first, so that each payload
+ * is copied once.
+ */
+export class ProtobufWriter {
+  readonly bytes: Uint8Array
+  /** Where the next byte goes. The caller may write at this position itself and move it on. */
+  position = 0
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes
+  }
+
+  /** @param value from 0 to 2^53 - 1 */
+  varint(value: number): void {
+    let rest = value
+    while (rest >= 0x80) {
+      // Bit operations work on 32 bits only.
+      this.bytes[this.position++] = (rest & 0x7f) | 0x80
+      rest = rest < TWO_TO_32 ? rest >>> 7 : Math.floor(rest / 0x80)
+    }
+    this.bytes[this.position++] = rest
+  }
+
+  /** A number field from 0 to 2^64 - 1; a zero is left out. */
+  bigint(field: number, value: bigint): void {
+    if (value !== 0n) this.optionalBigint(field, value)
+  }
+
+  /** A number field from 0 to 2^64 - 1, in which a zero differs from no value. */
+  optionalBigint(field: number, value: bigint): void {
+    this.varint((field << 3) | VARINT)
+    this.varint64(value)
+  }
+
+  /** @param value from 0 to 2^64 - 1 */
+  varint64(value: bigint): void {
+    const high = Number(value >> 28n)
+    if (high === 0) {
+      this.varint(Number(value))
+      return
+    }
+    const low = Number(value & 0xfffffffn)
+    for (let shift = 0; shift < 28; shift += 7) this.bytes[this.position++] = ((low >>> shift) & 0x7f) | 0x80
+    this.varint(high)
+  }
+
+  /** A number field; a zero is left out. @throws SandboxError INVALID_ARGUMENT unless it is a whole number from 0 to 2^53 - 1 */
+  number(field: number, value: number): void {
+    if (value === 0) return
+    if (!Number.isSafeInteger(value) || value < 0) {
+      const message = `A number in a message must be a whole number from 0, not ${String(value)}.`
+      throw new SandboxError('INVALID_ARGUMENT', message, { details: { field, value } })
+    }
+    this.varint((field << 3) | VARINT)
+    this.varint(value)
+  }
+
+  boolean(field: number, value: boolean): void {
+    if (value) this.number(field, 1)
+  }
+
+  /** A list of numbers from 0 to 2^53 - 1; an empty one is left out. */
+  packed(field: number, values: readonly number[]): void {
+    if (values.length === 0) return
+    this.begin(field, packedSize(values))
+    for (const value of values) this.varint(value)
+  }
+
+  /** The start of a field whose content of `length` bytes follows. */
+  begin(field: number, length: number): void {
+    this.varint((field << 3) | LENGTH_DELIMITED)
+    this.varint(length)
+  }
+
+  data(field: number, data: Uint8Array): void {
+    this.begin(field, data.length)
+    this.bytes.set(data, this.position)
+    this.position += data.length
+  }
+}

@@ -1,0 +1,67 @@
+import type { ErrorCode } from '../errors/error-codes'
+import { SandboxError } from '../errors/sandbox-error'
+import type { Text } from '../../words/text'
+import { text } from '../../words/text'
+import type { OpenOptions } from './disk'
+
+export type DiskErrorCode = Extract<ErrorCode, `DISK_${string}`>
+
+/** The operations of a disk, as faults, traces and errors name them. */
+export type DiskOperation =
+  | 'open'
+  | 'create'
+  | 'read'
+  | 'write'
+  | 'truncate'
+  | 'sync'
+  | 'size'
+  | 'close'
+  | 'rename'
+  | 'remove'
+  | 'list'
+  | 'make-directory'
+  | 'make-private'
+  | 'status'
+  | 'capacity'
+  | 'sync-directory'
+  | 'lock'
+
+export function diskError(
+  code: DiskErrorCode,
+  operation: DiskOperation,
+  path: string,
+  reason: Text | string = text(`diskErrors.${code}`),
+  cause?: unknown,
+  advice?: Text,
+): SandboxError {
+  return new SandboxError(code, text('diskErrors.failed', { operation, path, reason }), {
+    advice,
+    details: { operation, path },
+    ...(cause !== undefined && { cause }),
+  })
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function checkByteCount(value: number, what: string, path: string): void {
+  if (Number.isSafeInteger(value) && value >= 0) return
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    `The ${what} in ${path} must be a whole number of bytes from 0, not ${String(value)}.`,
+    { details: { path } },
+  )
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if the file was opened read-only */
+export function checkWritable(readOnly: boolean, operation: DiskOperation, path: string): void {
+  if (!readOnly) return
+  throw new SandboxError('INVALID_ARGUMENT', `Cannot ${operation} ${path}: it was opened read-only.`, {
+    details: { operation, path },
+  })
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if `readOnly` is combined with creation */
+export function checkOpenOptions({ mode, readOnly }: OpenOptions, path: string): void {
+  if (readOnly !== true || mode === 'open') return
+  const message = `Cannot open ${path}: a read-only open needs the mode "open".`
+  throw new SandboxError('INVALID_ARGUMENT', message, { details: { path } })
+}

@@ -1,0 +1,68 @@
+import { SandboxError } from '../errors/sandbox-error'
+
+/** Two slashes begin the name of another machine: `//server/share`. */
+const ROOT = /^(?:[A-Za-z]:|\/(?=\/[^/]))?\//
+/** Most paths. Matched fast, because each disk operation checks its path. */
+const NORMAL = /^(?:\/[\w-][\w.-]*)+$/
+
+/**
+ * Returns `/` as separator, without empty segments or a trailing one.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for relative paths, `.`, `..`, backslashes and zero bytes, which differ between
+ * systems or leave a directory
+ */
+export function normalizePath(path: string): string {
+  if (NORMAL.test(path)) return path
+  const root = ROOT.exec(path)?.[0]
+  if (root === undefined) throw invalidPath(path, 'it must be absolute, with "/" as separator')
+  if (path.includes('\0') || path.includes('\\')) throw invalidPath(path, 'it contains a zero byte or a backslash')
+  const segments = path
+    .slice(root.length)
+    .split('/')
+    .filter((segment) => segment !== '')
+  if (segments.some((segment) => segment === '.' || segment === '..')) {
+    throw invalidPath(path, 'it contains "." or ".."')
+  }
+  return root + segments.join('/')
+}
+
+/** The names in a path; none for the root. */
+export function pathSegments(path: string): readonly string[] {
+  const below = path.slice(rootEnd(path))
+  return below === '' ? [] : below.split('/')
+}
+
+/** The root is its own parent. */
+export function parentPath(path: string): string {
+  return path.slice(0, Math.max(path.lastIndexOf('/'), rootEnd(path)))
+}
+
+const rootEnd = (path: string): number => path.indexOf('/') + (path.startsWith('//') ? 2 : 1)
+
+export function joinPath(directory: string, name: string): string {
+  return directory.endsWith('/') ? directory + name : `${directory}/${name}`
+}
+
+export function isAtOrBelow(path: string, directory: string): boolean {
+  return path === directory || path.startsWith(directory.endsWith('/') ? directory : `${directory}/`)
+}
+
+/** By UTF-8 bytes, the order of {@link Disk.list}. */
+export function compareNames(left: string, right: string): number {
+  const length = Math.min(left.length, right.length)
+  for (let position = 0; position < length; position++) {
+    const difference = codeUnitRank(left.charCodeAt(position)) - codeUnitRank(right.charCodeAt(position))
+    if (difference !== 0) return difference
+  }
+  return left.length - right.length
+}
+
+/** Surrogates encode the highest code points. */
+function codeUnitRank(unit: number): number {
+  if (unit < 0xd800) return unit
+  return unit < 0xe000 ? unit + 0x2000 : unit - 0x800
+}
+
+function invalidPath(path: string, reason: string): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', `Invalid path "${path}": ${reason}.`, { details: { path } })
+}

@@ -1,0 +1,37 @@
+import { SandboxError } from '../errors/sandbox-error'
+import type { Disk } from './disk'
+import { normalizePath, parentPath } from './disk-path'
+
+/**
+ * Syncs the parents, so that a crash cannot remove the directory with its synced files.
+ *
+ * @throws SandboxError DISK_*
+ */
+export async function makeDurableDirectory(disk: Disk, path: string): Promise<void> {
+  const directory = normalizePath(path)
+  const missing: string[] = []
+  let present = directory
+  while (present !== parentPath(present) && (await disk.status(present)) === undefined) {
+    missing.unshift(present)
+    present = parentPath(present)
+  }
+  // An earlier process may have died after it created this one. If so, it has created nothing in it.
+  const mayBeNew = present === directory || (await disk.list(present)).length === 0
+  if (mayBeNew) {
+    try {
+      await disk.syncDirectory(parentPath(present))
+    } catch (thrown) {
+      // Who may not open the parent has not created this directory: a service often gets one from the system.
+      if (!isForbidden(thrown)) throw thrown
+    }
+  }
+  for (const each of missing) {
+    await disk.makeDirectory(each)
+    await disk.syncDirectory(parentPath(each))
+  }
+}
+
+function isForbidden(thrown: unknown): boolean {
+  const { cause } = SandboxError.from(thrown)
+  return cause instanceof Error && 'code' in cause && (cause.code === 'EACCES' || cause.code === 'EPERM')
+}

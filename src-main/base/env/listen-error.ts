@@ -1,0 +1,49 @@
+import { formatHostPort } from '../strings/host-port'
+import { SandboxError } from '../errors/sandbox-error'
+import { text } from '../../words/text'
+
+/**
+ * Explains why a server cannot listen.
+ *
+ * @param cause an error of the system, or one whose message names its code
+ * @returns INVALID_ARGUMENT, DISK_OPEN_FILE_LIMIT or NETWORK_ADDRESS_IN_USE
+ */
+export function listenError(endpoint: { readonly host: string; readonly port: number }, cause: Error): SandboxError {
+  const address = formatHostPort(endpoint)
+  const { host, port } = endpoint
+  const details = { address, port }
+  const name = /\bE[A-Z_]{3,}\b/.exec('code' in cause ? String(cause.code) : cause.message)?.[0] ?? ''
+  switch (name) {
+    case 'EADDRNOTAVAIL':
+    case 'ENOTFOUND':
+    case 'EAI_AGAIN':
+      return new SandboxError('INVALID_ARGUMENT', text('diskErrors.noOwnAddress', { host }), {
+        advice: text('diskErrors.otherAddress'),
+        details,
+        cause,
+      })
+    case 'EACCES':
+      // Windows reports it for ports that it has reserved.
+      if (port >= 1_024) break
+      return new SandboxError('INVALID_ARGUMENT', text('diskErrors.notAllowed', { address }), {
+        advice: text('diskErrors.higherPort'),
+        details,
+        cause,
+      })
+    case 'EMFILE':
+    case 'ENFILE':
+    case 'ENOBUFS':
+    case 'ENOMEM': {
+      return new SandboxError('DISK_OPEN_FILE_LIMIT', text('diskErrors.nothingLeft', { address, code: name }), {
+        advice: text('sessionErrors.reach.own-limit'),
+        details,
+        cause,
+      })
+    }
+  }
+  return new SandboxError('NETWORK_ADDRESS_IN_USE', text('diskErrors.addressTaken', { address }), {
+    advice: text('diskErrors.otherPort'),
+    details,
+    cause,
+  })
+}

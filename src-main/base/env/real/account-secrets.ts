@@ -1,0 +1,107 @@
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { lookup } from 'node:dns/promises'
+import * as fs from 'node:fs/promises'
+import { networkInterfaces } from 'node:os'
+import { dirname } from 'node:path'
+import { isLoopback, parseHostPort } from '../../strings/host-port'
+import { joinPath } from '../disk-path'
+import type { NodeSecret, NodeSecrets } from '../node-secrets'
+import { formatSecret, parseSecrets } from '../node-secrets'
+import { diskIoError, systemErrorName } from './disk-io-error'
+import { makeDirectories } from './make-directories'
+import { whileBusy } from './while-busy'
+
+/**
+ * One file per address, in a directory that only this account can access. On Windows it must be in the user's profile.
+ */
+export class AccountSecrets implements NodeSecrets {
+  readonly #directory: string
+
+  /** @param directory created with the first secret */
+  constructor(directory: string) {
+    this.#directory = directory
+  }
+
+  create(): NodeSecret {
+    return new PublishedSecret(this.#directory)
+  }
+
+  async find(address: string): Promise<string | undefined> {
+    const path = fileOf(this.#directory, address)
+    try {
+      const secret = parseSecrets(await fs.readFile(path, 'utf8'))?.get(address)
+      // In another network, the address of a node can belong to another machine.
+      return (await isOnThisMachine(address)) ? secret : undefined
+    } catch (error) {
+      if (systemErrorName(error) === 'ENOENT') return undefined
+      throw diskIoError('read', path, error)
+    }
+  }
+}
+
+class PublishedSecret implements NodeSecret {
+  readonly #directory: string
+  readonly #secret = randomBytes(32).toString('base64url')
+  readonly #files = new Map<string, string>()
+
+  constructor(directory: string) {
+    this.#directory = directory
+  }
+
+  matches(candidate: unknown): boolean {
+    return typeof candidate === 'string' && timingSafeEqual(hash(candidate), hash(this.#secret))
+  }
+
+  async publish(address: string, file: string): Promise<void> {
+    const text = formatSecret(address, this.#secret)
+    await this.#write(file, text)
+    try {
+      await makeDirectories(dirname(this.#directory))
+      await fs.mkdir(this.#directory, { mode: 0o700 }).catch(ignore('EEXIST'))
+      await fs.chmod(this.#directory, 0o700)
+    } catch (error) {
+      throw diskIoError('make-directory', this.#directory, error)
+    }
+    await this.#write(fileOf(this.#directory, address), text)
+  }
+
+  async withdraw(): Promise<void> {
+    for (const [file, text] of this.#files) {
+      // The next node at the same address may have replaced the file.
+      const isOwn = await fs.readFile(file, 'utf8').then((present) => present === text, ignore('ENOENT'))
+      if (isOwn === true) await fs.rm(file, { force: true })
+    }
+    this.#files.clear()
+  }
+
+  /** Writes a file that only its owner can read. A link at its path is replaced, not followed. */
+  async #write(file: string, text: string): Promise<void> {
+    const temporary = `${file}.new`
+    try {
+      await fs.rm(temporary, { force: true })
+      await fs.writeFile(temporary, text, { flag: 'wx', mode: 0o600 })
+      await whileBusy(() => fs.rename(temporary, file))
+    } catch (error) {
+      throw diskIoError('write', file, error)
+    }
+    this.#files.set(file, text)
+  }
+}
+
+async function isOnThisMachine(address: string): Promise<boolean> {
+  const { host } = parseHostPort(address)
+  if (isLoopback(host)) return true
+  const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map((each) => each.address))
+  const found = await lookup(host, { all: true }).catch(() => [])
+  return found.length > 0 && found.every((each) => isLoopback(each.address) || own.includes(each.address))
+}
+
+/** Some systems do not allow colons and brackets in file names. */
+const fileOf = (directory: string, address: string): string => joinPath(directory, encodeURIComponent(address))
+
+/** `timingSafeEqual` needs inputs of equal length. */
+const hash = (text: string): Buffer => createHash('sha256').update(text).digest()
+
+const ignore = (name: string) => (error: unknown) => {
+  if (systemErrorName(error) !== name) throw error
+}

@@ -1,0 +1,26 @@
+import type { IncomingMessage } from 'node:http'
+import { request } from 'node:http'
+import type { Socket } from 'node:net'
+import { connect } from 'node:net'
+import { once } from 'node:events'
+import { parseHostPort, parseVia } from '../../strings/host-port'
+
+/**
+ * Opens a TCP connection.
+ *
+ * @param address `host:port`, or an entrance of a tunnel
+ * @param signal also closes the connection later
+ * @throws Error of the system
+ */
+export async function connectTo(address: string, signal: AbortSignal): Promise<Socket> {
+  const { target, proxy } = parseVia(address)
+  const socket = connect({ ...parseHostPort(proxy ?? target), signal })
+  // 'close' follows.
+  socket.on('error', () => undefined)
+  await once(socket, 'connect')
+  if (proxy === undefined) return socket
+  const asking = request({ method: 'CONNECT', path: target, createConnection: () => socket }).end()
+  const [, , head] = (await once(asking, 'connect')) as [IncomingMessage, Socket, Buffer]
+  socket.unshift(head)
+  return socket
+}

@@ -1,0 +1,145 @@
+import { randomUUID } from 'node:crypto'
+import * as fs from 'node:fs/promises'
+import { SandboxError } from '../../errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { DiskLock } from '../disk'
+import { LOCK_FILE_NAME } from '../disk'
+import { diskError } from '../disk-error'
+import { joinPath } from '../disk-path'
+import { diskIoError, systemErrorName } from './disk-io-error'
+import type { LockRecord, LockWorld } from './lock-protocol'
+import { giveBackLock, lockedError, takeLock } from './lock-protocol'
+import { PRIVATE_FILE_MODE, belongsTo, isTrustedDirectory, ownAccount } from './ownership'
+import type { ProcessIdentity } from './processes/process-identity'
+import { isAliveForCertain, mayBeAlive, ownIdentity } from './processes/process-identity'
+
+/** Detects a second holder even if the user has deleted the lock file. */
+const heldHere = new Set<string>()
+
+/**
+ * Node has no lock that ends with the process, so the file names its holder and {@link takeLock} replaces the file of a
+ * dead one. A holder on another machine or in another container counts as alive.
+ *
+ * @throws SandboxError DISK_LOCKED, DISK_IO
+ */
+export async function lockDirectory(directory: string): Promise<DiskLock> {
+  const key = await fs.realpath(directory)
+  const lockFile = joinPath(directory, LOCK_FILE_NAME)
+  if (heldHere.has(key)) throw lockedError(lockFile, `this program (process ${String(process.pid)})`)
+  heldHere.add(key)
+  const own = await ownIdentity()
+  const mine: LockRecord<ProcessIdentity> = { token: randomUUID(), process: own }
+  const world = fileWorld(lockFile, own)
+  try {
+    await takeLock(world, lockFile, mine)
+  } catch (error) {
+    heldHere.delete(key)
+    throw error
+  }
+  let release: Promise<void> | undefined
+  return {
+    release: () => {
+      release ??= giveBackLock(world, lockFile, mine).finally(() => heldHere.delete(key))
+      return release
+    },
+  }
+}
+
+export interface LockingProcess {
+  readonly pid: number
+  /** False if the process id may have been reused, or another machine or account may have written the file. */
+  readonly isCertain: boolean
+}
+
+/**
+ * Undefined if it is free or the holder is dead.
+ *
+ * @param account trusted owner of directory and process
+ * @throws SandboxError DISK_LOCKED, DISK_IO
+ */
+export async function lockHolder(directory: string, account = ownAccount()): Promise<LockingProcess | undefined> {
+  const lockFile = joinPath(directory, LOCK_FILE_NAME)
+  const own = await ownIdentity()
+  const holder = (await fileWorld(lockFile, own).read(lockFile))?.process
+  if (holder === undefined || !(await mayBeAlive(holder, own))) return undefined
+  const isOurs =
+    (await isTrustedDirectory(account, directory)) && (await belongsTo(account, `/proc/${String(holder.pid)}`))
+  return { pid: holder.pid, isCertain: isOurs && (await isAliveForCertain(holder, own)) }
+}
+
+function fileWorld(lockFile: string, own: ProcessIdentity): LockWorld<ProcessIdentity> {
+  const failed = (error: unknown): SandboxError => diskIoError('lock', lockFile, error)
+  return {
+    async createExclusively(name, record) {
+      const complete = `${lockFile}.${record.token}.new`
+      try {
+        await writeDurably(complete, JSON.stringify(record))
+        // `link` is atomic and fails if the name exists.
+        await fs.link(complete, name)
+        return true
+      } catch (error) {
+        if (systemErrorName(error) === 'EEXIST') return false
+        throw failed(error)
+      } finally {
+        await fs.rm(complete, { force: true })
+      }
+    },
+    async read(name) {
+      let text: string
+      try {
+        text = await fs.readFile(name, 'utf8')
+      } catch (error) {
+        if (systemErrorName(error) === 'ENOENT') return undefined
+        throw failed(error)
+      }
+      return parseRecord(text) ?? unreadable(name)
+    },
+    rename: (from, to) =>
+      fs.rename(from, to).catch((error: unknown) => {
+        throw failed(error)
+      }),
+    remove: (name) => fs.rm(name, { force: true }),
+    mayBeAlive: (other) => mayBeAlive(other, own),
+    describe: ({ pid, host }) => `process ${String(pid)} on ${host}`,
+  }
+}
+
+/** Before it is linked, so that a power loss cannot leave an empty lock file. */
+async function writeDurably(path: string, text: string): Promise<void> {
+  const handle = await fs.open(path, 'w', PRIVATE_FILE_MODE)
+  try {
+    await handle.writeFile(text)
+    await handle.sync()
+  } finally {
+    await handle.close()
+  }
+}
+
+const IDENTITY_TEXTS = ['host', 'machineId', 'bootId', 'pidNamespace', 'startTicks'] as const
+
+function parseRecord(text: string): LockRecord<ProcessIdentity> | undefined {
+  let value: unknown
+  try {
+    value = JSON.parse(text)
+  } catch {
+    // The caller treats it as a living holder.
+    return undefined
+  }
+  if (!isObject(value) || typeof value['token'] !== 'string') return undefined
+  const holder = value['process']
+  if (!isObject(holder) || typeof holder['pid'] !== 'number') return undefined
+  if (IDENTITY_TEXTS.some((name) => typeof holder[name] !== 'string')) return undefined
+  return { token: value['token'], process: holder as unknown as ProcessIdentity }
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null
+}
+
+function unreadable(name: string): never {
+  const { details } = diskError('DISK_LOCKED', 'lock', name)
+  throw new SandboxError('DISK_LOCKED', text('diskErrors.damagedLock', { file: name }), {
+    advice: text('diskErrors.deleteLock'),
+    details,
+  })
+}

@@ -1,0 +1,39 @@
+import type { SandboxError } from '../../errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { DiskErrorCode, DiskOperation } from '../disk-error'
+import { diskError } from '../disk-error'
+
+/** Our codes for the system's errors. All others become DISK_IO. */
+const CODE_OF: Readonly<Record<string, DiskErrorCode>> = {
+  ENOENT: 'DISK_NOT_FOUND',
+  // The path leads through a file. Windows reports ENOENT for it.
+  ENOTDIR: 'DISK_NOT_FOUND',
+  EEXIST: 'DISK_ALREADY_EXISTS',
+  ENOTEMPTY: 'DISK_ALREADY_EXISTS',
+  ENOSPC: 'DISK_FULL',
+  EDQUOT: 'DISK_FULL',
+  EMFILE: 'DISK_OPEN_FILE_LIMIT',
+  ENFILE: 'DISK_OPEN_FILE_LIMIT',
+}
+
+const ADVICE_FOR: Readonly<Record<string, Text>> = {
+  EACCES: text('diskErrors.checkPermissions'),
+  EPERM: text('diskErrors.checkPermissions'),
+  EROFS: text('diskErrors.writableDisk'),
+}
+
+/** Such as ENOENT. */
+export function systemErrorName(error: unknown): string | undefined {
+  if (!(error instanceof Error) || !('code' in error)) return undefined
+  return typeof error.code === 'string' ? error.code : undefined
+}
+
+export function diskIoError(operation: DiskOperation, path: string, error: unknown): SandboxError {
+  const name = systemErrorName(error)
+  const known = name === undefined ? undefined : CODE_OF[name]
+  if (known !== undefined) return diskError(known, operation, path, undefined, error)
+  const reason = error instanceof Error ? error.message : String(error)
+  const advice = name === undefined ? undefined : ADVICE_FOR[name]
+  return diskError('DISK_IO', operation, path, text('diskErrors.systemReports', { words: reason }), error, advice)
+}

@@ -1,0 +1,19 @@
+import type { ChildProcess } from 'node:child_process'
+import { RealClock } from '../../time/real-clock'
+
+const LATE_OUTPUT_MS = 1_000
+
+/**
+ * Lets the event `close` follow `exit` within a second. Otherwise, processes that the child has started can delay it, because
+ * they keep its output open.
+ */
+export function closeSoonAfterExit(child: ChildProcess): void {
+  child.once('exit', () => {
+    const timer = new RealClock().setTimer(LATE_OUTPUT_MS, () => {
+      for (const output of [child.stdout, child.stderr]) output?.destroy()
+    })
+    child.once('close', () => {
+      timer.cancel()
+    })
+  })
+}

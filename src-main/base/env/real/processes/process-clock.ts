@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs'
+import { RealClock } from '../../time/real-clock'
+
+/** The value is cached for this long, because reading it takes 20 µs. */
+const READ_EVERY_MS = 10
+
+/**
+ * Its monotonic time stops while the main thread of this process waits for a processor, so other programs hardly
+ * change what it measures. Without /proc, it is a {@link RealClock}.
+ */
+export class ProcessClock extends RealClock {
+  readonly #readWaitedMs: () => number
+  #waitedMs = 0
+  #readAtMs = -Infinity
+  #latestMs = 0
+
+  /** @param readWaitedMs since the start of the process */
+  constructor(readWaitedMs = waitedMs) {
+    super()
+    this.#readWaitedMs = readWaitedMs
+  }
+
+  override monotonicMs(): number {
+    const nowMs = super.monotonicMs()
+    if (nowMs - this.#readAtMs >= READ_EVERY_MS) {
+      this.#waitedMs = this.#readWaitedMs()
+      this.#readAtMs = nowMs
+    }
+    this.#latestMs = Math.max(this.#latestMs, nowMs - this.#waitedMs)
+    return this.#latestMs
+  }
+}
+
+function waitedMs(): number {
+  try {
+    return Number(readFileSync('/proc/self/schedstat', 'latin1').split(' ')[1] ?? 0) / 1e6
+  } catch {
+    return 0
+  }
+}

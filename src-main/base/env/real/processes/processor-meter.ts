@@ -1,0 +1,97 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { cpus } from 'node:os'
+import { pushAll } from '../../../collections'
+
+/** How this process and its children spent a period of time, summed over all threads. */
+export interface ProcessorShare {
+  readonly ranMs: number
+  /** Ready to run, but without a processor. */
+  readonly waitedMs: number
+}
+
+/** @param passedMs the period to report on: the time since the last call */
+export type ProcessorMeter = (passedMs: number) => ProcessorShare
+
+const MS_PER_TICK = 10
+
+/** The best meter that this system allows. */
+export const processorMeter = (): ProcessorMeter => (read('/proc/self/schedstat') === '' ? idleMeter() : threadMeter())
+
+/** Linux reports the waits of each thread. */
+function threadMeter(): ProcessorMeter {
+  let before = readProcesses()
+  return () => {
+    const now = readProcesses()
+    const seen = { ranMs: 0, waitedMs: 0 }
+    for (const [id, { ranMs, waitedMs }] of now.threads) {
+      seen.ranMs += ranMs - (before.threads.get(id)?.ranMs ?? 0)
+      seen.waitedMs += waitedMs - (before.threads.get(id)?.waitedMs ?? 0)
+    }
+    const ranMs = Math.max(seen.ranMs, now.ranMs - before.ranMs)
+    before = now
+    // Threads that have ended, or that this process may not see, have probably waited like the others.
+    return { ranMs, waitedMs: seen.ranMs > 0 ? (seen.waitedMs * ranMs) / seen.ranMs : seen.waitedMs }
+  }
+}
+
+function readProcesses(): { readonly ranMs: number; readonly threads: ReadonlyMap<string, ProcessorShare> } {
+  let ranMs = 0
+  const threads = new Map<string, ProcessorShare>()
+  const addThread = (id: string, folder: string) => {
+    const [ranNs, waitedNs] = read(`${folder}/schedstat`).split(' ').map(Number)
+    if (ranNs !== undefined && waitedNs !== undefined) threads.set(id, { ranMs: ranNs / 1e6, waitedMs: waitedNs / 1e6 })
+  }
+  const pids = ['self']
+  for (const pid of pids) {
+    const status = read(`/proc/${pid}/stat`)
+    // Its own ticks, and those of its children that have ended. The name of the program, in brackets, can contain spaces.
+    for (const ticks of status.slice(status.lastIndexOf(')')).split(' ').slice(12, 16))
+      ranMs += MS_PER_TICK * Number(ticks)
+    for (const id of namesIn(`/proc/${pid}/task`)) {
+      addThread(id, `/proc/${pid}/task/${id}`)
+      pushAll(pids, read(`/proc/${pid}/task/${id}/children`).match(/\d+/g) ?? [])
+    }
+  }
+  // A confined process must not read `task`, which has links to all files.
+  if (threads.size === 0) addThread('main', '/proc/self')
+  return { ranMs, threads }
+}
+
+/** Other systems report only how long their processors were idle. While a processor is idle, no thread needs to wait. */
+export function idleMeter(processors: typeof cpus = cpus): ProcessorMeter {
+  const measure = () => {
+    const { user, system } = process.cpuUsage()
+    const sum = { ranMs: (user + system) / 1000, idleMs: 0, busyMs: 0 }
+    for (const { times } of processors()) {
+      sum.idleMs += times.idle
+      sum.busyMs += times.user + times.nice + times.sys
+    }
+    return sum
+  }
+  let before = measure()
+  return (passedMs) => {
+    const [last, now] = [before, measure()]
+    before = now
+    // Some containers report no times at all.
+    const waitedMs = now.busyMs === last.busyMs ? 0 : Math.max(0, passedMs - (now.idleMs - last.idleMs))
+    return { ranMs: now.ranMs - last.ranMs, waitedMs }
+  }
+}
+
+// The system may not have these files, the thread may have ended, or this process may be confined.
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'latin1')
+  } catch {
+    return ''
+  }
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder)
+  } catch {
+    return []
+  }
+}

@@ -1,0 +1,157 @@
+import { constants } from 'node:fs'
+import type { FileHandle } from 'node:fs/promises'
+import { open } from 'node:fs/promises'
+import { SandboxError } from '../../errors/sandbox-error'
+import type { DiskFile } from '../disk'
+import type { DiskOperation } from '../disk-error'
+import { checkByteCount, checkWritable, diskError } from '../disk-error'
+import { diskIoError } from './disk-io-error'
+
+/** Larger reads first check the file's length. */
+const LARGE_READ_BYTES = 1024 * 1024
+
+export class RealDiskFile implements DiskFile {
+  readonly path: string
+  readonly #handle: FileHandle
+  readonly #readOnly: boolean
+  /** Opened with O_DSYNC; undefined until needed, null if unsupported. */
+  #durable: Promise<FileHandle | null> | undefined
+  readonly #running = new Set<Promise<unknown>>()
+  #closing: Promise<void> | undefined
+
+  constructor(path: string, handle: FileHandle, readOnly: boolean) {
+    this.path = path
+    this.#handle = handle
+    this.#readOnly = readOnly
+  }
+
+  read(position: number, length: number): Promise<Uint8Array> {
+    return this.#run('read', () => {
+      checkByteCount(position, 'position of a read', this.path)
+      checkByteCount(length, 'length of a read', this.path)
+      return readUpTo(this.#handle, position, length)
+    })
+  }
+
+  write(position: number, bytes: Uint8Array): Promise<void> {
+    return this.#run('write', () => {
+      checkByteCount(position, 'position of a write', this.path)
+      checkWritable(this.#readOnly, 'write', this.path)
+      return writeAll(this.#handle, position, bytes)
+    })
+  }
+
+  writeMany(position: number, parts: readonly Uint8Array[]): Promise<void> {
+    return this.#run('write', async () => {
+      checkByteCount(position, 'position of a write', this.path)
+      checkWritable(this.#readOnly, 'write', this.path)
+      const filled = parts.filter((part) => part.length > 0)
+      if (filled.length > 0) await writeParts(this.#handle, position, filled)
+    })
+  }
+
+  writeDurably(position: number, bytes: Uint8Array): Promise<void> {
+    return this.#run('write', async () => {
+      checkByteCount(position, 'position of a write', this.path)
+      checkWritable(this.#readOnly, 'write', this.path)
+      const durable = await (this.#durable ??= openDurable(this.#handle))
+      await writeAll(durable ?? this.#handle, position, bytes)
+      if (durable === null) await this.#handle.datasync()
+    })
+  }
+
+  truncate(size: number): Promise<void> {
+    return this.#run('truncate', () => {
+      checkByteCount(size, 'new size', this.path)
+      checkWritable(this.#readOnly, 'truncate', this.path)
+      return this.#handle.truncate(size)
+    })
+  }
+
+  sync(): Promise<void> {
+    return this.#run('sync', () => {
+      checkWritable(this.#readOnly, 'sync', this.path)
+      return this.#handle.datasync()
+    })
+  }
+
+  size(): Promise<number> {
+    return this.#run('size', () => sizeOf(this.#handle))
+  }
+
+  /** Waits for running operations. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close().catch((error: unknown) => {
+      throw diskIoError('close', this.path, error)
+    })
+    return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    await Promise.allSettled(this.#running)
+    try {
+      await this.#handle.close()
+    } finally {
+      await (await this.#durable)?.close()
+    }
+  }
+
+  async #run<T>(operation: DiskOperation, body: () => Promise<T>): Promise<T> {
+    if (this.#closing !== undefined) throw diskError('DISK_CLOSED', operation, this.path, 'the file is closed')
+    // Errors thrown for invalid arguments become rejections, too.
+    const result = Promise.resolve().then(body)
+    this.#running.add(result)
+    try {
+      return await result
+    } catch (error) {
+      throw error instanceof SandboxError ? error : diskIoError(operation, this.path, error)
+    } finally {
+      this.#running.delete(result)
+    }
+  }
+}
+
+/** /proc lists open files even if their path has changed. */
+async function openDurable(handle: FileHandle): Promise<FileHandle | null> {
+  if (process.platform !== 'linux') return null
+  try {
+    return await open(`/proc/self/fd/${String(handle.fd)}`, constants.O_WRONLY | constants.O_DSYNC)
+  } catch {
+    // The caller writes and syncs instead.
+    return null
+  }
+}
+
+const sizeOf = async (handle: FileHandle): Promise<number> => (await handle.stat()).size
+
+async function readUpTo(handle: FileHandle, position: number, length: number): Promise<Uint8Array> {
+  const readable = length < LARGE_READ_BYTES ? length : Math.min(length, (await sizeOf(handle)) - position)
+  const bytes = new Uint8Array(Math.max(0, readable))
+  let filled = 0
+  while (filled < bytes.length) {
+    const { bytesRead } = await handle.read(bytes, filled, bytes.length - filled, position + filled)
+    if (bytesRead === 0) return bytes.slice(0, filled)
+    filled += bytesRead
+  }
+  return bytes
+}
+
+async function writeAll(handle: FileHandle, position: number, bytes: Uint8Array): Promise<void> {
+  let written = 0
+  while (written < bytes.length) {
+    const { bytesWritten } = await handle.write(bytes, written, bytes.length - written, position + written)
+    written += bytesWritten
+  }
+}
+
+async function writeParts(handle: FileHandle, position: number, parts: readonly Uint8Array[]): Promise<void> {
+  let { bytesWritten } = await handle.writev(parts, position)
+  // A write may stop anywhere.
+  let end = position
+  for (const part of parts) {
+    const done = Math.min(bytesWritten, part.length)
+    bytesWritten -= done
+    if (done < part.length) await writeAll(handle, end + done, part.subarray(done))
+    end += part.length
+  }
+}

@@ -1,0 +1,24 @@
+import { randomBytes } from 'node:crypto'
+import type { Env } from '../env'
+import { SeededRandom } from '../seeded-random'
+import { AccountSecrets } from './account-secrets'
+import { memoryUsage } from './memory-usage'
+import { openFiles } from './open-file-limit'
+import { RealClock } from '../time/real-clock'
+import { RealDisk } from './real-disk'
+import { RealNetwork } from './real-network'
+import { realRemoteAccess } from './real-remote-access'
+
+/** @param options `secretsDirectory`: where this account's nodes publish their secrets */
+export function realEnv(options: { readonly secretsDirectory?: string } = {}): Env {
+  return {
+    clock: new RealClock(),
+    random: new SeededRandom(randomBytes(16)),
+    disk: new RealDisk(),
+    network: new RealNetwork(),
+    secrets: options.secretsDirectory === undefined ? undefined : new AccountSecrets(options.secretsDirectory),
+    remoteAccess: realRemoteAccess,
+    memory: memoryUsage,
+    openFiles,
+  }
+}

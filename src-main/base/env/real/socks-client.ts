@@ -1,0 +1,54 @@
+import { once } from 'node:events'
+import type { Socket } from 'node:net'
+import { connect } from 'node:net'
+import { assert } from '../../errors/assert'
+
+/** RFC 1928: version 5, one method, no authentication. */
+const GREETING = Buffer.from([5, 1, 0])
+const VERSION_AND_METHOD_BYTES = 2
+/** The length of a reply with an IPv4 address, which is what `ssh` sends. */
+const REPLY_BYTES = 10
+const MOST_NAME_BYTES = 255
+
+/**
+ * Opens a connection to a SOCKS5 proxy on this machine, and checks that it is one.
+ *
+ * @throws Error if it is not
+ */
+export async function connectToProxy(port: number): Promise<Socket> {
+  const socket = connect({ host: '127.0.0.1', port })
+  // `readBytes` reports them.
+  socket.on('error', () => undefined)
+  socket.write(GREETING)
+  const answer = await readBytes(socket, VERSION_AND_METHOD_BYTES)
+  if (answer[0] === 5 && answer[1] === 0) return socket
+  socket.destroy()
+  throw new Error('The proxy does not speak SOCKS5 without authentication.')
+}
+
+/** @param host the other side resolves it @throws Error if the proxy refuses */
+export async function connectThroughProxy(port: number, host: string, targetPort: number): Promise<Socket> {
+  const name = Buffer.from(host)
+  // The proxy would take the rest of a longer name for data, and send it on.
+  assert(name.length <= MOST_NAME_BYTES, 'the length fits into one byte')
+  const socket = await connectToProxy(port)
+  // Type 3, a name. `ssh` also takes addresses in this form.
+  const target = [Buffer.from([5, 1, 0, 3, name.length]), name, Buffer.from([targetPort >> 8, targetPort & 0xff])]
+  socket.write(Buffer.concat(target))
+  const reply = await readBytes(socket, REPLY_BYTES)
+  if (reply[1] === 0) return socket
+  socket.destroy()
+  throw new Error(`The proxy refused the connection with code ${String(reply[1])}.`)
+}
+
+async function readBytes(socket: Socket, count: number): Promise<Buffer> {
+  for (;;) {
+    const bytes = socket.read(count) as Buffer | null
+    if (bytes?.length === count) return bytes
+    const isOpen = await Promise.race([
+      once(socket, 'readable').then(() => true),
+      once(socket, 'close').then(() => false),
+    ])
+    if (!isOpen) throw new Error('The proxy closed the connection.')
+  }
+}

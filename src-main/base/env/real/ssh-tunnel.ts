@@ -1,0 +1,203 @@
+import type { ChildProcess } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import type { IncomingMessage } from 'node:http'
+import { createServer } from 'node:http'
+import type { AddressInfo, Server, Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { formatVia, isHostPort, parseHostPort } from '../../strings/host-port'
+import { SandboxError } from '../../errors/sandbox-error'
+import { text } from '../../../words/text'
+import { listenError } from '../listen-error'
+import type { Tunnel } from '../remote-access'
+import { isSshHost } from '../remote-access'
+import { systemErrorName } from './disk-io-error'
+import { connectThroughProxy, connectToProxy } from './socks-client'
+
+/** Long enough to log in through jump hosts. */
+const LOGIN_TIMEOUT_MS = 20_000
+const LOGIN_CHECK_MS = 50
+const MOST_OUTPUT = 1_000
+
+/**
+ * Runs `ssh -D`, a SOCKS5 proxy that resolves names on the other side, and in front of it one HTTP proxy for all
+ * addresses, because gRPC does not speak SOCKS. It does not restart: open another tunnel.
+ */
+export class SshTunnel implements Tunnel {
+  readonly #sshHost: string
+  readonly #sockets = new Set<Socket>()
+  /** The port of the proxy, after the login. */
+  readonly #proxy: Promise<number>
+  #entrance: Promise<Server> | undefined
+  #process: ChildProcess | undefined
+  #output = ''
+  #failure: SandboxError | undefined
+  #isClosed = false
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  constructor(sshHost: string) {
+    if (!isSshHost(sshHost)) {
+      throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.notAnSshHost', { host: sshHost }), {
+        details: { sshHost },
+      })
+    }
+    this.#sshHost = sshHost
+    this.#proxy = this.#start()
+    // `ready` reports it.
+    this.#proxy.catch(() => undefined)
+  }
+
+  get output(): readonly string[] {
+    return this.#output.split(/[\r\n]+/).filter((line) => line.trim() !== '')
+  }
+
+  async ready(): Promise<void> {
+    await this.#proxy
+    if (this.#failure !== undefined) throw this.#failure
+  }
+
+  async entranceTo(address: string): Promise<string> {
+    if (this.#isClosed) throw this.#failed('it was closed')
+    if (!isHostPort(address)) {
+      throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.notAnAddress', { address }), {
+        advice: text('advice.enterAddress'),
+      })
+    }
+    this.#entrance ??= this.#listen().catch((thrown: unknown) => {
+      // The next call tries again.
+      this.#entrance = undefined
+      throw thrown
+    })
+    const server = await this.#entrance
+    if (!server.listening) throw this.#failed('it was closed')
+    return formatVia(address, `127.0.0.1:${String((server.address() as AddressInfo).port)}`)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#kill()
+    for (const socket of this.#sockets) socket.destroy()
+    // `entranceTo` reports its failure.
+    const server = await this.#entrance?.catch(() => undefined)
+    server?.close()
+    await this.#proxy.catch(() => undefined)
+  }
+
+  async #start(): Promise<number> {
+    const port = await freePort()
+    if (this.#isClosed) throw this.#failed('the tunnel was closed')
+    const child = spawn('ssh', argumentsOf(port, this.#sshHost), {
+      stdio: ['ignore', 'ignore', 'pipe'],
+      windowsHide: true,
+    })
+    this.#process = child
+    process.once('exit', this.#kill)
+    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      this.#output = (this.#output + text).slice(-MOST_OUTPUT)
+    })
+    child.once('error', (error) => {
+      const isMissing = systemErrorName(error) === 'ENOENT'
+      this.#failure = this.#failed(isMissing ? 'the program ssh is not installed' : error.message)
+    })
+    // After the last output.
+    child.once('close', () => {
+      process.off('exit', this.#kill)
+      this.#failure ??= this.#failed(this.output.join('; ') || 'ssh ended')
+    })
+    const endsAtMs = performance.now() + LOGIN_TIMEOUT_MS
+    for (;;) {
+      await sleep(LOGIN_CHECK_MS)
+      if (this.#failure !== undefined) throw this.#failure
+      const isOpen = await connectToProxy(port).then(
+        (socket) => socket.destroy(),
+        () => undefined,
+      )
+      if (isOpen !== undefined) return port
+      if (performance.now() > endsAtMs) {
+        this.#failure = this.#failed(`no login within ${String(LOGIN_TIMEOUT_MS / 1_000)} s. ${this.output.join('; ')}`)
+        this.#kill()
+      }
+    }
+  }
+
+  readonly #kill = (): void => {
+    this.#process?.kill()
+  }
+
+  async #listen(): Promise<Server> {
+    const server = createServer((_request, response) => response.destroy())
+    server.on('connection', (socket) => this.#track(socket))
+    server.on('connect', ({ url = '' }: IncomingMessage, socket: Socket, head: Buffer) => {
+      // The caller sees a closed connection, and `output` has the reason.
+      this.#forward(socket, url, head).catch(() => socket.destroy())
+    })
+    await listenHere(server)
+    return server
+  }
+
+  async #forward(socket: Socket, address: string, head: Buffer): Promise<void> {
+    if (!isHostPort(address)) throw new Error('The target is not an address.')
+    // At once, like `ssh` itself.
+    socket.write('HTTP/1.1 200 OK\r\n\r\n')
+    socket.unshift(head)
+    const { host, port } = parseHostPort(address)
+    const target = await connectThroughProxy(await this.#proxy, host, port)
+    this.#track(target)
+    if (socket.destroyed) target.destroy()
+    // A silent target would keep a half-closed connection open for ever.
+    socket.once('end', () => socket.destroy())
+    socket.once('close', () => target.destroy())
+    target.once('close', () => socket.destroy())
+    socket.pipe(target).pipe(socket)
+  }
+
+  #track(socket: Socket): void {
+    if (this.#isClosed) socket.destroy()
+    socket.setNoDelay(true)
+    // 'close' follows.
+    socket.on('error', () => undefined)
+    this.#sockets.add(socket)
+    socket.once('close', () => this.#sockets.delete(socket))
+  }
+
+  #failed(cause: string): SandboxError {
+    const reason = cause.trim().replace(/\.$/, '')
+    const details = { sshHost: this.#sshHost, reason }
+    return new SandboxError('SSH_FAILED', text('sessionErrors.sshFailed', details), {
+      advice: text('error.known.SSH_FAILED.next'),
+      details,
+    })
+  }
+}
+
+const argumentsOf = (port: number, sshHost: string): readonly string[] => [
+  // No command and no terminal, only the proxy.
+  ...['-N', '-T', '-D', `127.0.0.1:${String(port)}`],
+  ...['-o', 'ExitOnForwardFailure=yes'],
+  // Ends a dead connection after 30 s.
+  ...['-o', 'ServerAliveInterval=15', '-o', 'ServerAliveCountMax=2'],
+  // A prompt would never be answered.
+  ...['-o', 'BatchMode=yes', '-o', 'ConnectTimeout=10'],
+  // A shared connection of the user would keep the proxy open after our end.
+  ...['-o', 'ControlMaster=no', '-o', 'ControlPath=none'],
+  ...['--', sshHost],
+]
+
+/** `ssh` cannot choose one itself. If another program takes it first, `ssh` ends. */
+async function freePort(): Promise<number> {
+  const server = createServer()
+  await listenHere(server)
+  const { port } = server.address() as AddressInfo
+  server.close()
+  await once(server, 'close')
+  return port
+}
+
+/** At any free port of this machine. @throws the errors of listenError */
+async function listenHere(server: Server): Promise<void> {
+  const endpoint = { host: '127.0.0.1', port: 0 }
+  server.listen(endpoint)
+  await once(server, 'listening').catch((thrown: unknown) => {
+    throw listenError(endpoint, thrown as Error)
+  })
+}

@@ -1,0 +1,44 @@
+import { RealClock } from '../time/real-clock'
+import { ProcessClock } from './processes/process-clock'
+import { processorMeter } from './processes/processor-meter'
+
+/** A measurement takes up to 1 ms. */
+const MEASURE_EVERY_MS = 100
+/** In clock time, a limit lasts at most this many times its length. */
+const MOST_SLOWDOWN = 20
+
+/**
+ * A clock for time limits, so that work gets as far on a busy machine as on an idle one. Its monotonic time is the processor
+ * time of this process and of those that it has started, and the time in which they wait for something else, such as the
+ * disk. Threads that run at the same time count once. It can stop for a moment, so do not measure short calls with it.
+ */
+export class WorkClock extends RealClock {
+  readonly #meter: ReturnType<typeof processorMeter>
+  readonly #mainThread: Pick<RealClock, 'monotonicMs'>
+  #measured: { readonly atMs: number; readonly mainMs: number; readonly workedMs: number }
+  #latestMs = 0
+
+  /** @param mainThread stops while the main thread waits for a processor */
+  constructor(meter = processorMeter(), mainThread: Pick<RealClock, 'monotonicMs'> = new ProcessClock()) {
+    super()
+    this.#meter = meter
+    this.#mainThread = mainThread
+    this.#measured = { atMs: super.monotonicMs(), mainMs: mainThread.monotonicMs(), workedMs: 0 }
+  }
+
+  override monotonicMs(): number {
+    const [atMs, mainMs] = [super.monotonicMs(), this.#mainThread.monotonicMs()]
+    const passedMs = atMs - this.#measured.atMs
+    let countedMs = mainMs - this.#measured.mainMs
+    const { workedMs } = this.#measured
+    if (passedMs >= MEASURE_EVERY_MS) {
+      const { ranMs, waitedMs } = this.#meter(passedMs)
+      // Threads can wait at the same time, so the sum of their waits can be too high.
+      countedMs = Math.min(countedMs, Math.max(ranMs, passedMs - waitedMs))
+      countedMs = Math.max(countedMs, passedMs / MOST_SLOWDOWN)
+      this.#measured = { atMs, mainMs, workedMs: workedMs + countedMs }
+    }
+    this.#latestMs = Math.max(this.#latestMs, workedMs + countedMs)
+    return this.#latestMs
+  }
+}

@@ -1,0 +1,94 @@
+import { compareBytes } from '../../bytes/bytes'
+import { ByteStore } from './byte-store'
+import { SECTOR_BYTES } from './crash-options'
+import type { Mutation } from './disk-event'
+import type { StoredFile, UnsyncedChange } from './stored-file'
+import type { StoredTree } from './stored-tree'
+
+/** `torn`: only a part of a write has survived. `fileLost`: the file of the change no longer has a name. */
+export type Fate = 'kept' | 'lost' | 'torn' | 'fileLost'
+
+/** A change that was not synced, and what happened to it in a crash. */
+export interface ChangeFate {
+  readonly cause: Mutation
+  /** The bytes that a write has changed. */
+  readonly written?: { readonly position: number; readonly length: number }
+  /** The length in bytes that a truncation has set. */
+  readonly size?: number
+  readonly fate: Fate
+  /** The ranges of the file that a torn write has not reached. Each includes its start, but not its end. */
+  readonly missing?: ReadonlyArray<readonly [start: number, end: number]>
+}
+
+/**
+ * Finds out what a crash does, by comparing the tree before and after it. Call it directly before the crash.
+ *
+ * @returns a function to call directly after the crash, which lists the unsynced changes in their order
+ */
+export function watchFates(tree: StoredTree, dirtyFiles: Iterable<StoredFile>): () => readonly ChangeFate[] {
+  const names = tree.journal.unsynced
+  const files = [...dirtyFiles].map((file) => ({
+    file,
+    changes: file.unsynced,
+    synced: copyOf(file.durable),
+    latest: copyOf(file.visible),
+  }))
+  const namedBefore = new Set(tree.filesBelow(tree.root))
+  return () => {
+    const named = new Set(tree.filesBelow(tree.root))
+    const fates: ChangeFate[] = []
+    for (const { cause, isDurable } of names) if (cause) fates.push({ cause, fate: isDurable ? 'kept' : 'lost' })
+    for (const { file, changes, synced, latest } of files) {
+      // It was deleted, and stays so.
+      if (!named.has(file) && !namedBefore.has(file)) continue
+      for (const change of changes) {
+        if (change.cause === undefined) continue
+        const fate = named.has(file) ? fateOf(change, synced, latest, file.durable) : 'fileLost'
+        const extent =
+          change.kind === 'write'
+            ? { written: { position: change.position, length: change.bytes.length } }
+            : { size: change.size }
+        const isTorn = fate === 'torn' && change.kind === 'write'
+        const missing = isTorn && { missing: missingRanges(change.position, change.bytes, file.durable) }
+        fates.push({ cause: change.cause, ...extent, fate, ...missing })
+      }
+    }
+    return fates.sort((one, other) => one.cause.number - other.cause.number)
+  }
+}
+
+/** @param synced the file without any unsynced change @param latest with all of them @param left after the crash */
+function fateOf(change: UnsyncedChange, synced: ByteStore, latest: ByteStore, left: ByteStore): Fate {
+  if (change.kind === 'truncate') {
+    const hasChanged = change.size > synced.size ? left.size >= change.size : left.size < synced.size
+    return hasChanged || left.size === change.size || left.size === latest.size ? 'kept' : 'lost'
+  }
+  const { position, bytes } = change
+  const found = left.read(position, bytes.length)
+  if (compareBytes(found, bytes) === 0) return 'kept'
+  // A later change has replaced these bytes, and has survived.
+  if (found.length > 0 && compareBytes(found, latest.read(position, bytes.length)) === 0) return 'kept'
+  const old = synced.read(position, bytes.length)
+  return found.some((byte, index) => byte === bytes[index] && byte !== (old[index] ?? 0)) ? 'torn' : 'lost'
+}
+
+/** Compares sector by sector, and joins neighbours. */
+function missingRanges(position: number, bytes: Uint8Array, left: ByteStore): Array<[number, number]> {
+  const ranges: Array<[number, number]> = []
+  for (let start = position; start < position + bytes.length;) {
+    const end = Math.min(position + bytes.length, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES)
+    if (compareBytes(left.read(start, end - start), bytes.subarray(start - position, end - position)) !== 0) {
+      const last = ranges.at(-1)
+      if (last?.[1] === start) last[1] = end
+      else ranges.push([start, end])
+    }
+    start = end
+  }
+  return ranges
+}
+
+function copyOf(store: ByteStore): ByteStore {
+  const copy = new ByteStore()
+  copy.copyFrom(store)
+  return copy
+}

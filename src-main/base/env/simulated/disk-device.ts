@@ -1,0 +1,345 @@
+import type { FileSystem } from '../common/file-systems'
+import type { SandboxError } from '../../errors/sandbox-error'
+import type { DiskCapacity, DiskLock } from '../disk'
+import type { DiskOperation } from '../disk-error'
+import { diskError } from '../disk-error'
+import type { Random } from '../random'
+import type { ChangeFate } from './change-fates'
+import { watchFates } from './change-fates'
+import type { CrashOptions } from './crash-options'
+import { crashPolicy } from './crash-options'
+import type { DelayDistribution } from './delay-distribution'
+import { checkDelayDistribution, drawDelayMs } from './delay-distribution'
+import type { DiskEvent, Mutation } from './disk-event'
+import { DiskFaults } from './disk-faults'
+import type { SimulatedClock } from './simulated-clock'
+import type { NameChange, StoredDirectory } from './stored-directory'
+import type { FailureExtent, StoredFile } from './stored-file'
+import { StoredTree } from './stored-tree'
+
+/** With 0, the default, operations complete without an event of the clock. */
+export interface DiskLatency {
+  readonly read?: DelayDistribution
+  /** The time of a write or a truncation. */
+  readonly write?: DelayDistribution
+  /** The time to sync a file or a directory. */
+  readonly sync?: DelayDistribution
+  /** Open, create, rename, remove, list, status, lock. */
+  readonly name?: DelayDistribution
+}
+
+/** Where to crash a run. */
+export interface CrashPoint {
+  /** Counted from 1; see {@link DiskDevice.mutationCount}. */
+  readonly mutation: number
+  /** If given, the first operation of this kind from there on. */
+  readonly operation?: DiskOperation
+  /** `after`: the operation takes full effect, but its caller never gets an answer. */
+  readonly moment: 'before' | 'after'
+  readonly options?: CrashOptions
+  /** Called before any other event of the simulation. */
+  readonly onCrash?: () => void
+}
+
+type LatencyClass = keyof DiskLatency | 'none'
+
+const LATENCY_CLASS: Readonly<Record<DiskOperation, LatencyClass>> = {
+  open: 'name',
+  create: 'name',
+  read: 'read',
+  write: 'write',
+  truncate: 'write',
+  sync: 'sync',
+  size: 'none',
+  close: 'none',
+  rename: 'name',
+  remove: 'name',
+  list: 'name',
+  'make-directory': 'name',
+  'make-private': 'name',
+  status: 'name',
+  capacity: 'none',
+  'sync-directory': 'sync',
+  lock: 'name',
+}
+
+/** Operations that can change what a crash leaves. */
+export const MUTATIONS: ReadonlySet<DiskOperation> = new Set([
+  'create',
+  'write',
+  'truncate',
+  'sync',
+  'rename',
+  'remove',
+  'make-directory',
+  'sync-directory',
+])
+
+/** Stores a disk outside of this process. It gets each change when readers can see it, before the change is answered. */
+export interface DiskKeeper {
+  /** The content from before, which the disk then changes. */
+  readonly tree: StoredTree
+  onNames(changes: readonly NameChange[]): void
+  /** @param bytes may be kept, but not changed */
+  onWrite(file: StoredFile, position: number, bytes: Uint8Array): void
+  onTruncate(file: StoredFile, size: number): void
+  /** Stores all changes so far. @throws SandboxError with which the sync fails */
+  save(): void
+}
+
+/** One run of a process that uses the device. */
+interface DeviceUser {
+  end(): void
+}
+
+/** Outlives the processes that use it. */
+export class DiskDevice {
+  tree: StoredTree
+  readonly random: Random
+  readonly clock: SimulatedClock
+  readonly faults: DiskFaults
+  crashPoint: CrashPoint | undefined
+  trace: ((event: DiskEvent) => void) | undefined
+  beforeMutation: ((event: Mutation) => void) | undefined
+  /** Whether operations of an ended process never settle. */
+  isSilentAfterEnd = false
+  fileSystem: FileSystem = 'strict'
+  /** The paths whose creation, rename or removal the last crash has undone. */
+  lostNames: readonly string[] = []
+  readonly #capacityBytes: number
+  readonly #latency: DiskLatency
+  readonly #keeper: DiskKeeper | undefined
+  readonly #locks = new Map<StoredDirectory, DeviceUser>()
+  readonly #mounts = new Set<DeviceUser>()
+  readonly #dirtyFiles = new Set<StoredFile>()
+  #usedBytes = 0
+  #operationCount = 0
+  #mutationCount = 0
+  #crashCount = 0
+  /** The most recent mutation. */
+  #mutation: Mutation | undefined
+
+  constructor(
+    random: Random,
+    clock: SimulatedClock,
+    options: { readonly capacityBytes?: number; readonly latency?: DiskLatency; readonly keeper?: DiskKeeper },
+  ) {
+    this.random = random
+    this.clock = clock
+    this.faults = new DiskFaults(random.fork('faults'))
+    this.#capacityBytes = options.capacityBytes ?? Infinity
+    this.#latency = options.latency ?? {}
+    this.#keeper = options.keeper
+    this.tree = options.keeper?.tree ?? new StoredTree()
+    this.#countUsedBytes()
+    for (const distribution of Object.values(this.#latency) as DelayDistribution[]) checkDelayDistribution(distribution)
+  }
+
+  get operationCount(): number {
+    return this.#operationCount
+  }
+
+  /** Operations that can change what a crash leaves. */
+  get mutationCount(): number {
+    return this.#mutationCount
+  }
+
+  get crashCount(): number {
+    return this.#crashCount
+  }
+
+  /** Includes unlinked files that are still open. */
+  get usedBytes(): number {
+    return this.#usedBytes
+  }
+
+  get capacity(): DiskCapacity | undefined {
+    const totalBytes = this.#capacityBytes
+    return totalBytes === Infinity ? undefined : { totalBytes, freeBytes: Math.max(0, totalBytes - this.#usedBytes) }
+  }
+
+  /** Replaces all data by that of another device, with the same unsynced changes. */
+  copyFrom(other: DiskDevice): void {
+    const { tree, files } = other.tree.copy()
+    this.tree = tree
+    this.#dirtyFiles.clear()
+    for (const file of files) if (file.isDirty) this.#dirtyFiles.add(file)
+    this.#countUsedBytes()
+  }
+
+  addMount(mount: DeviceUser): void {
+    this.#mounts.add(mount)
+  }
+
+  /** Ends a process's use of the disk. Its unsynced writes stay unsynced. */
+  endMount(mount: DeviceUser): void {
+    this.#mounts.delete(mount)
+    mount.end()
+  }
+
+  crash(options: CrashOptions): void {
+    this.#crashCount++
+    for (const mount of [...this.#mounts]) this.endMount(mount)
+    const policy = crashPolicy(options)
+    const unsynced = this.tree.unsyncedFiles().filter(({ isNameUnsynced }) => isNameUnsynced)
+    const before = new Map(unsynced.map(({ path }) => [path, this.tree.find(path)]))
+    const firstLostName = this.tree.journal.crash(policy, this.fileSystem, this.random)
+    this.lostNames = [...before].filter(([path, node]) => this.tree.find(path) !== node).map(([path]) => path)
+    for (const file of this.#dirtyFiles) {
+      if (this.fileSystem === 'ext4') {
+        file.commitTruncations(firstLostName - 1)
+        file.dropLengthsAfter(firstLostName)
+      }
+      file.crash(policy, this.fileSystem, this.random)
+    }
+    this.#dirtyFiles.clear()
+    this.#countUsedBytes()
+  }
+
+  /** Returns a function to call after the next crash, which lists what happened to each unsynced change. */
+  watchFates(): () => readonly ChangeFate[] {
+    return watchFates(this.tree, this.#dirtyFiles)
+  }
+
+  replace(): void {
+    this.crash({ writes: 'none', names: 'none' })
+    this.tree = new StoredTree()
+    this.#usedBytes = 0
+  }
+
+  /**
+   * Crashes before the operation if requested.
+   *
+   * @returns its number among the mutations, or 0
+   */
+  operationArrives(operation: DiskOperation, path: string, otherPath?: string): number {
+    this.#operationCount++
+    if (!MUTATIONS.has(operation)) return 0
+    this.#mutation = { operation, path, otherPath, number: this.#mutationCount + 1 }
+    this.beforeMutation?.(this.#mutation)
+    const number = ++this.#mutationCount
+    const point = this.crashPoint
+    if (point?.mutation !== number) return number
+    if ((point.operation ?? operation) !== operation) this.crashPoint = { ...point, mutation: number + 1 }
+    else if (point.moment === 'before') this.#crashAt(point)
+    return number
+  }
+
+  /** Crashes after the operation if requested. */
+  operationDone(number: number, operation: DiskOperation, path: string, error: SandboxError | undefined): void {
+    this.trace?.(error === undefined ? { operation, path } : { operation, path, error: error.code })
+    if (number === 0 || this.crashPoint?.mutation !== number || this.crashPoint.moment !== 'after') return
+    this.#crashAt(this.crashPoint)
+  }
+
+  latencyMs(operation: DiskOperation): number {
+    const latencyClass = LATENCY_CLASS[operation]
+    if (latencyClass === 'none') return 0
+    const distribution = this.#latency[latencyClass]
+    return distribution === undefined ? 0 : drawDelayMs(distribution, this.random)
+  }
+
+  /** Up to `end`, as far as the space allows. */
+  roomFor(file: StoredFile, end: number): number {
+    return Math.min(end, Math.max(0, file.visible.size + this.#capacityBytes - this.#usedBytes))
+  }
+
+  changeNames(changes: readonly NameChange[]): number {
+    this.#keeper?.onNames(changes)
+    return this.tree.journal.record(changes, this.#mutation)
+  }
+
+  writeFile(file: StoredFile, position: number, bytes: Uint8Array): number {
+    this.#keeper?.onWrite(file, position, bytes)
+    return this.#changeFile(file, () => file.write(position, bytes, this.tree.journal.lastSequence, this.#mutation))
+  }
+
+  truncateFile(file: StoredFile, size: number): number {
+    this.#keeper?.onTruncate(file, size)
+    return this.#changeFile(file, () => file.truncate(size, this.tree.journal.lastSequence, this.#mutation))
+  }
+
+  syncNames(directory: StoredDirectory, through: number, extent: FailureExtent): void {
+    this.#keeper?.save()
+    if (this.fileSystem === 'strict') this.tree.journal.synced(directory, through, extent, this.random)
+    else if (extent === 'all') this.#commitJournal(Infinity)
+  }
+
+  syncFile(file: StoredFile, through: number, extent: FailureExtent): void {
+    this.#keeper?.save()
+    const { journalThrough } = file
+    if (this.fileSystem === 'ext4' && extent === 'all' && journalThrough !== undefined)
+      this.#commitJournal(journalThrough)
+    file.synced(through, extent, this.random)
+    if (!file.isDirty) this.#dirtyFiles.delete(file)
+  }
+
+  fileUnlinked(file: StoredFile): void {
+    file.unlinked = true
+    this.#releaseSpace(file)
+  }
+
+  handleClosed(file: StoredFile): void {
+    file.openHandles--
+    this.#releaseSpace(file)
+  }
+
+  lock(mount: DeviceUser, directory: StoredDirectory, path: string): DiskLock {
+    if (this.#locks.has(directory)) {
+      throw diskError('DISK_LOCKED', 'lock', path, 'another process of the simulation holds the lock of the directory')
+    }
+    this.#locks.set(directory, mount)
+    let released = false
+    return {
+      release: () => {
+        if (!released && this.#locks.get(directory) === mount) this.#locks.delete(directory)
+        released = true
+        return Promise.resolve()
+      },
+    }
+  }
+
+  releaseLocksOf(mount: DeviceUser): void {
+    for (const [directory, holder] of this.#locks) if (holder === mount) this.#locks.delete(directory)
+  }
+
+  /** Flips `bits` bits at random places. */
+  flipBits(bytes: Uint8Array, bits: number): void {
+    if (bytes.length === 0) return
+    for (let flipped = 0; flipped < bits; flipped++) {
+      const position = this.random.integer(0, bytes.length - 1)
+      bytes[position] = (bytes[position] ?? 0) ^ (1 << this.random.integer(0, 7))
+    }
+  }
+
+  /** ext4 commits changes of names and truncations together and in order, when it syncs a file or directory. */
+  #commitJournal(throughName: number): void {
+    this.tree.journal.commit(throughName)
+    for (const file of this.#dirtyFiles) file.commitTruncations(throughName + 1)
+  }
+
+  #countUsedBytes(): void {
+    this.#usedBytes = 0
+    for (const file of this.tree.filesBelow(this.tree.root)) this.#usedBytes += file.visible.size
+  }
+
+  #crashAt(point: CrashPoint): void {
+    this.crashPoint = undefined
+    this.crash(point.options ?? {})
+    point.onCrash?.()
+  }
+
+  #changeFile(file: StoredFile, change: () => number): number {
+    const sizeBefore = file.visible.size
+    const sequence = change()
+    this.#usedBytes += file.visible.size - sizeBefore
+    this.#dirtyFiles.add(file)
+    return sequence
+  }
+
+  #releaseSpace(file: StoredFile): void {
+    if (!file.unlinked || file.openHandles > 0 || file.released) return
+    file.released = true
+    this.#usedBytes -= file.visible.size
+  }
+}

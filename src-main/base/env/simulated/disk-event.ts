@@ -1,0 +1,17 @@
+import type { ErrorCode } from '../../errors/error-codes'
+import type { DiskOperation } from '../disk-error'
+
+/** An operation on a simulated disk. */
+export interface DiskEvent {
+  readonly operation: DiskOperation
+  readonly path: string
+  readonly error?: ErrorCode
+}
+
+/** An operation that can change what a crash leaves. */
+export interface Mutation extends DiskEvent {
+  /** Its position among the mutations of its disk, from 1. */
+  readonly number: number
+  /** The new path of a rename. */
+  readonly otherPath: string | undefined
+}

@@ -1,0 +1,162 @@
+import { joinBytes } from '../../bytes/bytes'
+import { SandboxError } from '../../errors/sandbox-error'
+import type { DiskFile } from '../disk'
+import type { DiskOperation } from '../disk-error'
+import { checkByteCount, checkWritable, diskError } from '../disk-error'
+import type { DiskDevice } from './disk-device'
+import type { FailureExtent, StoredFile } from './stored-file'
+
+/** One operation on its way through the device. */
+export interface OperationSteps<T> {
+  readonly operation: DiskOperation
+  readonly path: string
+  /** The second path of a rename. */
+  readonly otherPath?: string
+  /** What happens when the operation arrives: checks, visible effects, the result. `part`: only a beginning of it, where that exists. */
+  readonly start: (extent: 'part' | 'all') => T
+  /** Effects when the operation ends, before the caller is notified. `extent`: how much of a failed operation took effect. */
+  readonly finish?: (extent: FailureExtent) => void
+}
+
+/** The run of a process that has the file open. */
+interface FileUser {
+  readonly device: DiskDevice
+  run<T>(steps: OperationSteps<T>): Promise<T>
+  handleClosed(file: SimulatedDiskFile): void
+}
+
+export class SimulatedDiskFile implements DiskFile {
+  readonly path: string
+  readonly stored: StoredFile
+  readonly #mount: FileUser
+  readonly #readOnly: boolean
+  #closed = false
+
+  constructor(mount: FileUser, path: string, stored: StoredFile, readOnly: boolean) {
+    this.#mount = mount
+    this.path = path
+    this.stored = stored
+    this.#readOnly = readOnly
+  }
+
+  read(position: number, length: number): Promise<Uint8Array> {
+    return this.#run(
+      'read',
+      () => {
+        checkByteCount(position, 'position of a read', this.path)
+        checkByteCount(length, 'length of a read', this.path)
+      },
+      { start: () => this.stored.visible.read(position, length) },
+    )
+  }
+
+  write(position: number, bytes: Uint8Array): Promise<void> {
+    return this.#write(position, () => bytes.slice())
+  }
+
+  writeMany(position: number, parts: readonly Uint8Array[]): Promise<void> {
+    return this.#write(position, () => joinBytes(parts))
+  }
+
+  truncate(size: number): Promise<void> {
+    const { device } = this.#mount
+    let sequence = 0
+    return this.#run(
+      'truncate',
+      () => {
+        checkByteCount(size, 'new size', this.path)
+        checkWritable(this.#readOnly, 'truncate', this.path)
+      },
+      {
+        start: () => {
+          if (device.roomFor(this.stored, size) < size) throw diskError('DISK_FULL', 'truncate', this.path)
+          sequence = device.truncateFile(this.stored, size)
+        },
+        finish: () => {
+          this.stored.changeResolved(sequence)
+        },
+      },
+    )
+  }
+
+  /** A crash can happen in between. */
+  async writeDurably(position: number, bytes: Uint8Array): Promise<void> {
+    await this.write(position, bytes)
+    await this.sync()
+  }
+
+  sync(): Promise<void> {
+    const { device } = this.#mount
+    const through = this.stored.resolvedThrough
+    return this.#run(
+      'sync',
+      () => {
+        checkWritable(this.#readOnly, 'sync', this.path)
+      },
+      {
+        start: () => undefined,
+        finish: (extent) => {
+          device.syncFile(this.stored, through, extent)
+        },
+      },
+    )
+  }
+
+  size(): Promise<number> {
+    return this.#run('size', undefined, { start: () => this.stored.visible.size })
+  }
+
+  close(): Promise<void> {
+    if (this.#closed) return Promise.resolve()
+    const closing = this.#run('close', undefined, { start: () => undefined })
+    this.#closed = true
+    this.#mount.handleClosed(this)
+    return closing
+  }
+
+  #write(position: number, copyBytes: () => Uint8Array): Promise<void> {
+    const { device } = this.#mount
+    let sequence = 0
+    return this.#run(
+      'write',
+      () => {
+        checkByteCount(position, 'position of a write', this.path)
+        checkWritable(this.#readOnly, 'write', this.path)
+      },
+      {
+        start: (extent) => {
+          const all = copyBytes()
+          const bytes = extent === 'all' ? all : all.subarray(0, device.random.integer(0, all.length))
+          if (bytes.length === 0) return
+          const end = position + bytes.length
+          const reachable = device.roomFor(this.stored, end)
+          if (reachable < end) {
+            // A real disk also writes what fits before it fails.
+            if (reachable > position) {
+              device.writeFile(this.stored, position, bytes.subarray(0, reachable - position))
+            }
+            throw diskError('DISK_FULL', 'write', this.path)
+          }
+          sequence = device.writeFile(this.stored, position, bytes)
+        },
+        finish: () => {
+          this.stored.changeResolved(sequence)
+        },
+      },
+    )
+  }
+
+  #run<T>(
+    operation: DiskOperation,
+    check: (() => void) | undefined,
+    steps: Pick<OperationSteps<T>, 'start' | 'finish'>,
+  ): Promise<T> {
+    if (this.#closed) return Promise.reject(diskError('DISK_CLOSED', operation, this.path, 'the file is closed'))
+    try {
+      check?.()
+    } catch (error) {
+      return Promise.reject(SandboxError.from(error))
+    }
+    return this.#mount.run<T>({ operation, path: this.path, ...steps })
+  }
+}

@@ -1,0 +1,208 @@
+import type { FileSystem } from '../common/file-systems'
+import type { Clock } from '../time/clock'
+import type { Disk } from '../disk'
+import { diskError } from '../disk-error'
+import { normalizePath } from '../disk-path'
+import { ForwardingDisk } from '../forwarding-disk'
+import type { Random } from '../random'
+import type { ChangeFate } from './change-fates'
+import type { CrashOptions } from './crash-options'
+import type { CrashPoint, DiskKeeper, DiskLatency } from './disk-device'
+import { DiskDevice } from './disk-device'
+import type { DiskEvent, Mutation } from './disk-event'
+import type { DiskFaults } from './disk-faults'
+import { DiskMount } from './disk-mount'
+import { SimulatedClock } from './simulated-clock'
+import type { StoredFile } from './stored-file'
+import type { UnsyncedFile } from './stored-tree'
+
+export interface SimulatedDiskOptions {
+  /** Decides crashes, failures and latencies. */
+  readonly random: Random
+  /** Default: `strict`. A fork inherits the file system of its origin. */
+  readonly fileSystem?: FileSystem
+  /** The clock on which latencies pass. */
+  readonly clock?: SimulatedClock
+  /** Default: operations complete at once. */
+  readonly latency?: DiskLatency
+  /** Then operations fail with DISK_FULL. Default: no limit. */
+  readonly capacityBytes?: number
+  readonly trace?: (event: DiskEvent) => void
+  /** Called before each operation that can change what a crash leaves. May {@link SimulatedDisk.fork} the disk. */
+  readonly beforeMutation?: (event: Mutation) => void
+  /**
+   * Operations of a process that has ended never settle, so that its code stops where it is. Default: they fail with
+   * DISK_CLOSED.
+   */
+  readonly silentAfterEnd?: boolean
+  /** Does not know about {@link SimulatedDisk.crash}, `replace` and `damage`. Default: the data ends with this object. */
+  readonly keeper?: DiskKeeper
+}
+
+export interface DamagePlace {
+  /** Default 0. */
+  readonly position?: number
+  /** Default: up to the end of the file. */
+  readonly length?: number
+  /** Number of bits to flip. Default 1. */
+  readonly bits?: number
+}
+
+/**
+ * Tracks which changes are durable, and can crash, fail, stall and corrupt data; see docs/env.md. Used directly, it is
+ * the disk of one process, and after {@link crash} or {@link endProcess} that of the next. {@link mount} creates a Disk
+ * for each process.
+ */
+export class SimulatedDisk extends ForwardingDisk {
+  readonly #device: DiskDevice
+  readonly #clock: Clock
+  #mount: DiskMount
+
+  constructor(options: SimulatedDiskOptions) {
+    super(() => this.#mount)
+    const clock = options.clock ?? new SimulatedClock()
+    this.#device = new DiskDevice(options.random, clock, options)
+    this.#device.trace = options.trace
+    this.#device.beforeMutation = options.beforeMutation
+    this.#device.isSilentAfterEnd = options.silentAfterEnd ?? false
+    this.#device.fileSystem = options.fileSystem ?? 'strict'
+    this.#clock = clock
+    this.#mount = this.#newMount(clock)
+  }
+
+  get faults(): DiskFaults {
+    return this.#device.faults
+  }
+
+  get fileSystem(): FileSystem {
+    return this.#device.fileSystem
+  }
+
+  /** The paths whose creation, rename or removal the last crash has undone. */
+  get lostNames(): readonly string[] {
+    return this.#device.lostNames
+  }
+
+  get operationCount(): number {
+    return this.#device.operationCount
+  }
+
+  get mutationCount(): number {
+    return this.#device.mutationCount
+  }
+
+  get crashCount(): number {
+    return this.#device.crashCount
+  }
+
+  get usedBytes(): number {
+    return this.#device.usedBytes
+  }
+
+  /** A disk with the same data and the same unsynced changes, which then changes on its own. */
+  fork(options: SimulatedDiskOptions): SimulatedDisk {
+    const fork = new SimulatedDisk({ fileSystem: this.fileSystem, ...options })
+    fork.#device.copyFrom(this.#device)
+    return fork
+  }
+
+  /** For another process. Ends with the next crash. */
+  mount(clock: Clock = this.#clock): Disk {
+    return this.#newMount(clock)
+  }
+
+  /** Operations of that process then fail with DISK_CLOSED. Written data remains. */
+  unmount(mount: Disk): void {
+    if (mount instanceof DiskMount && mount.device === this.#device) this.#device.endMount(mount)
+  }
+
+  /** Like {@link unmount} for the process that uses this object. The next process can use it again. */
+  endProcess(): void {
+    this.#device.endMount(this.#mount)
+    this.#mount = this.#newMount(this.#clock)
+  }
+
+  /** Simulates a power loss: some unsynced changes survive, and all handles, locks and mounts end. */
+  crash(options: CrashOptions = {}): void {
+    this.#device.crash(options)
+    this.#mount = this.#newMount(this.#clock)
+  }
+
+  /** Calls {@link crash}. @returns what happened to each unsynced change, in order */
+  crashAndExplain(options: CrashOptions = {}): readonly ChangeFate[] {
+    const fates = this.#device.watchFates()
+    this.crash(options)
+    return fates()
+  }
+
+  /** Like {@link crash}, but nothing survives. Faults and counters remain. */
+  replace(): void {
+    this.#device.replace()
+    this.#mount = this.#newMount(this.#clock)
+  }
+
+  /** Replaces an earlier request; undefined cancels it. */
+  crashAt(point: CrashPoint | undefined): void {
+    this.#device.crashPoint =
+      point === undefined
+        ? undefined
+        : {
+            ...point,
+            onCrash: () => {
+              this.#mount = this.#newMount(this.#clock)
+              point.onCrash?.()
+            },
+          }
+  }
+
+  /**
+   * Flips stored bits, as a failing medium does. Bytes not yet synced are damaged only until their sync.
+   *
+   * @throws SandboxError DISK_NOT_FOUND, or DISK_IO if there are no bytes at that place
+   */
+  damage(path: string, place: DamagePlace = {}): void {
+    const { random } = this.#device
+    const file = this.#fileAt(path)
+    const first = place.position ?? 0
+    const end = Math.min(file.visible.size, first + (place.length ?? Infinity))
+    if (end <= first) throw diskError('DISK_IO', 'read', path, 'there are no bytes to damage at that position')
+    for (let flipped = 0; flipped < (place.bits ?? 1); flipped++) {
+      const position = random.integer(first, end - 1)
+      const bit = random.integer(0, 7)
+      file.visible.flipBit(position, bit)
+      if (position < file.durable.size) file.durable.flipBit(position, bit)
+    }
+  }
+
+  /** By path. Not counted as an operation. */
+  visibleFiles(): ReadonlyMap<string, Uint8Array> {
+    return this.#device.tree.files('visible')
+  }
+
+  /** Files that would differ after a crash. */
+  unsyncedFiles(): readonly UnsyncedFile[] {
+    return this.#device.tree.unsyncedFiles()
+  }
+
+  /** The files that survive any crash, by path. */
+  durableFiles(): ReadonlyMap<string, Uint8Array> {
+    return this.#device.tree.files('durable')
+  }
+
+  /** The names in a directory that survive any crash. Unlike {@link durableFiles}, it copies no content. */
+  durableNames(directory: string): readonly string[] {
+    return this.#device.tree.durableNames(directory)
+  }
+
+  #newMount(clock: Clock): DiskMount {
+    const mount = new DiskMount(this.#device, clock)
+    this.#device.addMount(mount)
+    return mount
+  }
+
+  #fileAt(path: string): StoredFile {
+    const node = this.#device.tree.find(normalizePath(path))
+    if (node?.kind !== 'file') throw diskError('DISK_NOT_FOUND', 'read', path)
+    return node
+  }
+}

@@ -1,0 +1,93 @@
+import { SandboxError } from '../../errors/sandbox-error'
+import type { Random } from '../random'
+import type { RandomSeed } from '../seeded-random'
+import { SeededRandom } from '../seeded-random'
+import type { DiskLatency } from './disk-device'
+import type { DiskEvent } from './disk-event'
+import { SimulatedClock } from './simulated-clock'
+import { SimulatedDisk } from './simulated-disk'
+import { SimulatedNetwork } from './simulated-network'
+import { SimulatedNode } from './simulated-node'
+import type { NodeClockOptions } from './simulated-node-clock'
+import { TimedRandom } from './timed-random'
+
+/** `atMs` is the time since the start. */
+export interface SimulationEvent {
+  readonly atMs: number
+  readonly node: string
+  readonly event: DiskEvent
+}
+
+export interface SimulationOptions {
+  /** The same seed and code give the same run. */
+  readonly seed: RandomSeed
+  /** For runs that may be shortened, see {@link TimedRandom}. Default false. */
+  readonly drawsByTime?: boolean
+  /** Wall time at the start. Default 2026-01-01. */
+  readonly epochMs?: number
+  /** For all disks. Default: none. */
+  readonly diskLatency?: DiskLatency
+  /** Per disk. Default: no limit. */
+  readonly diskCapacityBytes?: number
+  readonly trace?: (event: SimulationEvent) => void
+}
+
+/** Machines that share a clock and a network. */
+export class Simulation {
+  readonly clock: SimulatedClock
+  readonly network = new SimulatedNetwork()
+  /** For the test. Does not affect the generators of the simulation. */
+  readonly random: Random
+  readonly #root: Random
+  readonly #options: SimulationOptions
+  readonly #nodes = new Map<string, SimulatedNode>()
+
+  constructor(options: SimulationOptions) {
+    this.#options = options
+    this.clock = new SimulatedClock(options.epochMs === undefined ? {} : { epochMs: options.epochMs })
+    const { seed, drawsByTime = false } = options
+    this.#root = drawsByTime ? new TimedRandom(this.clock, String(seed)) : new SeededRandom(seed)
+    this.random = this.#root.fork('staging')
+  }
+
+  get nodes(): readonly SimulatedNode[] {
+    return [...this.#nodes.values()]
+  }
+
+  /**
+   * With an empty disk and a running process.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if the name is taken
+   */
+  addNode(name: string, clock: NodeClockOptions = {}): SimulatedNode {
+    if (this.#nodes.has(name)) {
+      throw new SandboxError('INVALID_ARGUMENT', `The simulation already has a node ${name}: choose another name.`)
+    }
+    const { trace, diskLatency, diskCapacityBytes } = this.#options
+    const disk = new SimulatedDisk({
+      random: this.#root.fork(`disk ${name}`),
+      clock: this.clock,
+      ...(diskLatency !== undefined && { latency: diskLatency }),
+      ...(diskCapacityBytes !== undefined && { capacityBytes: diskCapacityBytes }),
+      ...(trace !== undefined && {
+        trace: (event: DiskEvent) => {
+          trace({ atMs: this.clock.monotonicMs(), node: name, event })
+        },
+      }),
+    })
+    const node = new SimulatedNode(name, this, disk, this.#root.fork(`node ${name}`), clock)
+    this.#nodes.set(name, node)
+    return node
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  node(name: string): SimulatedNode {
+    const node = this.#nodes.get(name)
+    if (node !== undefined) return node
+    throw new SandboxError('INVALID_ARGUMENT', `The simulation has no node ${name}.`)
+  }
+}
+
+export function simulatedEnv(options: SimulationOptions): Simulation {
+  return new Simulation(options)
+}

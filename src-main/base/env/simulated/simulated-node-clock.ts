@@ -1,0 +1,208 @@
+import { SandboxError } from '../../errors/sandbox-error'
+import type { Clock, Timer } from '../time/clock'
+import { checkDelay, checkPeriod } from '../time/delay'
+import { sleepOn } from '../time/sleep'
+import { SimulatedEvent } from './event-heap'
+import type { SimulatedClock } from './simulated-clock'
+import { toMicroseconds } from './simulated-clock'
+
+export interface NodeClockOptions {
+  /** Added to the wall time. Default 0. */
+  readonly wallOffsetMs?: number
+  /** Relative to the simulation, above 0. Default 1. */
+  readonly rate?: number
+}
+
+/**
+ * The clock of one run of a node. It can be wrong, run fast or slow, and be paused. Nothing fires after it has stopped.
+ */
+export class SimulatedNodeClock implements Clock {
+  readonly #master: SimulatedClock
+  readonly #pending = new Set<NodeTimer>()
+  #overdue: NodeTimer[] = []
+  #wallOffsetMs: number
+  #rate = 1
+  /** The master clock's time at the last {@link #advance}. */
+  #originMasterUs = 0
+  #originUs = 0
+  #paused = false
+  /** Times that the pending timers still had, in microseconds of the simulation. */
+  #suspended: ReadonlyMap<NodeTimer, number> | undefined
+  /** The time that the machine has slept, which the monotonic time leaves out. */
+  #sleptUs = 0
+  #stopped = false
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  constructor(master: SimulatedClock, options: NodeClockOptions = {}) {
+    this.#master = master
+    this.#wallOffsetMs = options.wallOffsetMs ?? 0
+    this.setRate(options.rate ?? 1)
+  }
+
+  wallTimeMs(): number {
+    return Math.floor(this.#master.epochMs + this.#wallOffsetMs + (this.#nowUs() + this.#sleptUs) / 1000)
+  }
+
+  monotonicMs(): number {
+    return this.#nowUs() / 1000
+  }
+
+  setTimer(delayMs: number, callback: () => void): Timer {
+    checkDelay(delayMs)
+    return this.#start(new NodeTimer(this, callback, undefined), delayMs)
+  }
+
+  setRepeatingTimer(periodMs: number, callback: () => void): Timer {
+    checkPeriod(periodMs)
+    return this.#start(new NodeTimer(this, callback, periodMs), periodMs)
+  }
+
+  /** Each event is a turn of its own. */
+  atEndOfTurn(callback: () => void): void {
+    queueMicrotask(callback)
+  }
+
+  sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
+    return sleepOn(this, delayMs, signal)
+  }
+
+  get pendingCount(): number {
+    return this.#pending.size
+  }
+
+  get paused(): boolean {
+    return this.#paused
+  }
+
+  get stopped(): boolean {
+    return this.#stopped
+  }
+
+  /**
+   * Pending timers keep their due time.
+   *
+   * @throws SandboxError INVALID_ARGUMENT
+   */
+  setRate(rate: number): void {
+    if (!(rate > 0 && rate < Infinity)) {
+      throw new SandboxError('INVALID_ARGUMENT', `The rate of a clock must be above 0, not ${String(rate)}.`)
+    }
+    this.#advance()
+    this.#rate = rate
+  }
+
+  /** Shifts wall time, as setting the machine's clock does. */
+  setWallOffset(wallOffsetMs: number): void {
+    this.#wallOffsetMs = wallOffsetMs
+  }
+
+  /** Like SIGSTOP: time continues, but no timer runs. */
+  pause(): void {
+    this.#paused = true
+  }
+
+  /** As when the machine sleeps: only the wall clock continues, and timers wait as much longer. */
+  suspend(): void {
+    if (this.#stopped || this.#suspended !== undefined) return
+    this.pause()
+    this.#advance()
+    const waiting = [...this.#pending].filter(({ heapIndex }) => heapIndex >= 0)
+    this.#suspended = new Map(waiting.map((timer) => [timer, timer.dueUs - this.#master.nowUs]))
+    for (const timer of waiting) this.#master.unschedule(timer)
+  }
+
+  /** Runs overdue timers in order. */
+  resume(): void {
+    if (!this.#paused) return
+    this.#wakeUp()
+    this.#paused = false
+    const overdue = this.#overdue
+    this.#overdue = []
+    for (const timer of overdue) if (this.#pending.has(timer)) this.#master.schedule(timer, 0)
+  }
+
+  /** Drops all timers, and ignores new ones. */
+  stop(): void {
+    this.#stopped = true
+    for (const timer of this.#pending) this.#master.unschedule(timer)
+    this.#pending.clear()
+    this.#overdue = []
+  }
+
+  timerIsDue(timer: NodeTimer): void {
+    if (this.#paused) {
+      this.#overdue.push(timer)
+      return
+    }
+    if (timer.periodMs === undefined) this.#pending.delete(timer)
+    else this.#schedule(timer, timer.periodMs)
+    timer.callback()
+  }
+
+  cancelTimer(timer: NodeTimer): void {
+    this.#master.unschedule(timer)
+    this.#pending.delete(timer)
+  }
+
+  #advance(): void {
+    const masterUs = this.#master.nowUs
+    this.#originUs = this.#nowUs()
+    if (this.#suspended !== undefined) this.#sleptUs += masterUs - this.#originMasterUs
+    this.#originMasterUs = masterUs
+  }
+
+  #wakeUp(): void {
+    const suspended = this.#suspended
+    if (suspended === undefined) return
+    this.#advance()
+    this.#suspended = undefined
+    for (const [timer, delayUs] of suspended) if (this.#pending.has(timer)) this.#master.schedule(timer, delayUs)
+  }
+
+  #start(timer: NodeTimer, delayMs: number): NodeTimer {
+    if (this.#stopped) return timer
+    this.#pending.add(timer)
+    this.#schedule(timer, delayMs)
+    return timer
+  }
+
+  #schedule(timer: NodeTimer, delayMs: number): void {
+    const delayUs = toMicroseconds(delayMs)
+    this.#master.schedule(timer, this.#rate === 1 ? delayUs : this.#masterDelayUs(delayUs))
+  }
+
+  /** Rounded up so that no timer is early. */
+  #masterDelayUs(delayUs: number): number {
+    const dueUs = this.#nowUs() - this.#originUs + delayUs
+    const passedUs = this.#master.nowUs - this.#originMasterUs
+    return Math.max(0, Math.ceil(dueUs / this.#rate - 1e-6) - passedUs)
+  }
+
+  #nowUs(): number {
+    if (this.#suspended !== undefined) return this.#originUs
+    const passedUs = this.#master.nowUs - this.#originMasterUs
+    // The tolerance absorbs rounding errors.
+    return this.#originUs + (this.#rate === 1 ? passedUs : Math.floor(passedUs * this.#rate + 1e-3))
+  }
+}
+
+class NodeTimer extends SimulatedEvent implements Timer {
+  readonly #clock: SimulatedNodeClock
+  readonly callback: () => void
+  readonly periodMs: number | undefined
+
+  constructor(clock: SimulatedNodeClock, callback: () => void, periodMs: number | undefined) {
+    super()
+    this.#clock = clock
+    this.callback = callback
+    this.periodMs = periodMs
+  }
+
+  fire(): void {
+    this.#clock.timerIsDue(this)
+  }
+
+  cancel(): void {
+    this.#clock.cancelTimer(this)
+  }
+}

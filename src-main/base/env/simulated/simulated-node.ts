@@ -1,0 +1,143 @@
+import { SandboxError } from '../../errors/sandbox-error'
+import type { Disk } from '../disk'
+import type { Env, MemoryUsage } from '../env'
+import type { Random } from '../random'
+import type { CrashOptions } from './crash-options'
+import type { SimulatedClock } from './simulated-clock'
+import type { SimulatedDisk } from './simulated-disk'
+import type { Network } from '../network'
+import type { NodeClockOptions } from './simulated-node-clock'
+import { SimulatedNodeClock } from './simulated-node-clock'
+
+const GIB = 2 ** 30
+/** Constant, so that equal seeds give equal runs. */
+const MEMORY: MemoryUsage = {
+  ...{ totalBytes: 8 * GIB, freeBytes: 4 * GIB },
+  ...{ heapUsedBytes: GIB / 16, externalBytes: GIB / 16, residentBytes: GIB / 4, peakResidentBytes: GIB / 4 },
+}
+
+interface ProcessRun {
+  readonly env: Env
+  readonly clock: SimulatedNodeClock
+  readonly disk: Disk
+}
+
+export interface SimulationParts {
+  readonly clock: SimulatedClock
+  readonly network: Network
+}
+
+/**
+ * A permanent disk, and a process that can be killed, crashed and restarted. Each run gets a new Env. The old one is
+ * harmless: its timers never fire, and its disk fails.
+ */
+export class SimulatedNode {
+  readonly name: string
+  readonly disk: SimulatedDisk
+  readonly #parts: SimulationParts
+  readonly #random: Random
+  #clockOptions: NodeClockOptions
+  #run: ProcessRun | undefined
+  #runCount = 0
+
+  constructor(name: string, parts: SimulationParts, disk: SimulatedDisk, random: Random, clock: NodeClockOptions) {
+    this.name = name
+    this.disk = disk
+    this.#parts = parts
+    this.#random = random
+    this.#clockOptions = clock
+    this.start()
+  }
+
+  get isRunning(): boolean {
+    return this.#run !== undefined
+  }
+
+  get runCount(): number {
+    return this.#runCount
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if the process is not running */
+  get env(): Env {
+    return this.#running().env
+  }
+
+  /**
+   * To pause the process or change its time.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if it is not running
+   */
+  get clock(): SimulatedNodeClock {
+    return this.#running().clock
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if the process is already running */
+  start(): Env {
+    if (this.#run !== undefined) {
+      throw new SandboxError(
+        'INVALID_ARGUMENT',
+        `The simulated node ${this.name} is already running: kill or crash it first.`,
+      )
+    }
+    this.#runCount++
+    const clock = new SimulatedNodeClock(this.#parts.clock, this.#clockOptions)
+    const { network } = this.#parts
+    const disk = this.disk.mount(clock)
+    const random = this.#random.fork(`run ${String(this.#runCount)}`)
+    this.#run = { clock, disk, env: { clock, random, disk, network, memory: () => MEMORY } }
+    return this.#run.env
+  }
+
+  /** Like SIGKILL: written data remains, synced or not. */
+  kill(): void {
+    const run = this.#run
+    if (run === undefined) return
+    this.#run = undefined
+    run.clock.stop()
+    this.disk.unmount(run.disk)
+  }
+
+  /** Simulates a power loss; see {@link SimulatedDisk.crash}. */
+  crash(options: CrashOptions = {}): void {
+    this.kill()
+    this.disk.crash(options)
+  }
+
+  /** Kills the process, and gives the node an empty disk. */
+  replaceDisk(): void {
+    this.kill()
+    this.disk.replace()
+  }
+
+  /** @param mutation counted from 1; see {@link SimulatedDisk.mutationCount} */
+  crashAt(mutation: number, moment: 'before' | 'after', options: CrashOptions = {}): void {
+    this.disk.crashAt({
+      mutation,
+      moment,
+      options,
+      onCrash: () => {
+        this.kill()
+      },
+    })
+  }
+
+  get clockOptions(): NodeClockOptions {
+    return this.#clockOptions
+  }
+
+  /** Kills the process if it runs, and starts a new one. */
+  restart(): Env {
+    this.kill()
+    return this.start()
+  }
+
+  /** Applies from the next start. */
+  setClockOptions(options: NodeClockOptions): void {
+    this.#clockOptions = options
+  }
+
+  #running(): ProcessRun {
+    if (this.#run !== undefined) return this.#run
+    throw new SandboxError('INVALID_ARGUMENT', `The simulated node ${this.name} is not running: start it first.`)
+  }
+}

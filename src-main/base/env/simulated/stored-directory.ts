@@ -1,0 +1,155 @@
+import type { FileSystem } from '../common/file-systems'
+import type { Random } from '../random'
+import type { CrashPolicy } from './crash-options'
+import { drawSurvival, drawSurvivors } from './crash-options'
+import type { Mutation } from './disk-event'
+import type { FailureExtent, StoredFile } from './stored-file'
+
+export type StoredNode = StoredFile | StoredDirectory
+
+/** Knows the entries as readers see them, and as a crash is sure to leave them. */
+export class StoredDirectory {
+  readonly kind = 'directory'
+  entries = new Map<string, StoredNode>()
+  readonly durableEntries = new Map<string, StoredNode>()
+}
+
+/** `node` is undefined if the name was removed. */
+export interface NameChange {
+  readonly directory: StoredDirectory
+  readonly name: string
+  readonly node: StoredNode | undefined
+}
+
+/** One operation on directories. It can change several names: a rename changes two. */
+interface NameOperation {
+  readonly sequence: number
+  readonly changes: readonly NameChange[]
+  /** Must be synced before the operation is durable. */
+  readonly unsyncedDirectories: Set<StoredDirectory>
+  readonly cause: Mutation | undefined
+  isDurable: boolean
+}
+
+/**
+ * The unsynced changes of names, in order. An operation survives a crash only with all earlier ones on the same name: a
+ * rename needs the creation.
+ */
+export class NameJournal {
+  #unsynced: NameOperation[] = []
+  #lastSequence = 0
+  #resolvedThrough = 0
+
+  /** The last operation whose caller got its answer. A sync that begins now must cover it. */
+  get resolvedThrough(): number {
+    return this.#resolvedThrough
+  }
+
+  /** The operations that a crash could lose, in their order. After the crash, `isDurable` says whether each one survived. */
+  get unsynced(): ReadonlyArray<Pick<NameOperation, 'cause' | 'isDurable'>> {
+    return this.#unsynced
+  }
+
+  /** The last operation that has begun. */
+  get lastSequence(): number {
+    return this.#lastSequence
+  }
+
+  record(changes: readonly NameChange[], cause?: Mutation): number {
+    for (const { directory, name, node } of changes) setEntry(directory.entries, name, node)
+    this.#unsynced.push({
+      sequence: ++this.#lastSequence,
+      changes,
+      unsyncedDirectories: new Set(changes.map((change) => change.directory)),
+      cause,
+      isDurable: false,
+    })
+    return this.#lastSequence
+  }
+
+  operationResolved(sequence: number): void {
+    if (sequence > this.#resolvedThrough) this.#resolvedThrough = sequence
+  }
+
+  /**
+   * @param through the last resolved operation when the sync began
+   * @param extent see {@link StoredFile.synced}
+   */
+  synced(directory: StoredDirectory, through: number, extent: FailureExtent, random: Random): void {
+    if (extent === 'none') return
+    for (const operation of this.#unsynced) {
+      if (operation.sequence > through) break
+      if (extent === 'part' && !random.chance(0.5)) continue
+      operation.unsyncedDirectories.delete(directory)
+    }
+    this.#keep((operation) => operation.unsyncedDirectories.size === 0)
+  }
+
+  /** Makes all operations up to this one durable, in every directory. */
+  commit(through: number): void {
+    this.#keep(({ sequence }) => sequence <= through)
+  }
+
+  /** @param copyOf returns the copy of a file or directory */
+  copy(copyOf: <Node extends StoredNode>(node: Node) => Node): NameJournal {
+    const copy = new NameJournal()
+    copy.#unsynced = this.#unsynced.map(({ sequence, changes, unsyncedDirectories, cause }) => ({
+      sequence,
+      cause,
+      isDurable: false,
+      changes: changes.map(({ directory, name, node }) => {
+        return { directory: copyOf(directory), name, node: node && copyOf(node) }
+      }),
+      unsyncedDirectories: new Set([...unsyncedDirectories].map(copyOf)),
+    }))
+    copy.#lastSequence = this.#lastSequence
+    copy.#resolvedThrough = this.#resolvedThrough
+    return copy
+  }
+
+  /**
+   * Decides which unsynced operations survive.
+   *
+   * @returns the first one that was not chosen, or the number that the next operation would get
+   */
+  crash(policy: CrashPolicy, fileSystem: FileSystem, random: Random): number {
+    const touched = new Set(this.#unsynced.flatMap((operation) => operation.changes.map((change) => change.directory)))
+    const drawn = drawSurvival(policy.names, random)
+    const survival = fileSystem === 'ext4' && drawn === 'subset' ? 'prefix' : drawn
+    const survivors = drawSurvivors(survival, this.#unsynced.length, random)
+    const firstLost = this.#unsynced[survivors.indexOf(false)]?.sequence ?? this.#lastSequence + 1
+    this.#keep((_, index) => survivors[index] === true)
+    this.#unsynced = []
+    for (const directory of touched) directory.entries = new Map(directory.durableEntries)
+    return firstLost
+  }
+
+  /** Keeps the chosen operations, and the earlier ones that they depend on. */
+  #keep(chosen: (operation: NameOperation, index: number) => boolean): void {
+    const restedOn = new Map<StoredDirectory, Set<string>>()
+    const durable = new Set<NameOperation>()
+    for (let index = this.#unsynced.length - 1; index >= 0; index--) {
+      const operation = this.#unsynced[index] as NameOperation
+      const isNeeded = operation.changes.some(({ directory, name }) => restedOn.get(directory)?.has(name) === true)
+      if (!isNeeded && !chosen(operation, index)) continue
+      durable.add(operation)
+      for (const { directory, name } of operation.changes) {
+        const names = restedOn.get(directory)
+        if (names === undefined) restedOn.set(directory, new Set([name]))
+        else names.add(name)
+      }
+    }
+    if (durable.size === 0) return
+    this.#unsynced = this.#unsynced.filter((operation) => {
+      if (!durable.has(operation)) return true
+      operation.isDurable = true
+      for (const { directory, name, node } of operation.changes) setEntry(directory.durableEntries, name, node)
+      return false
+    })
+  }
+}
+
+function setEntry(entries: Map<string, StoredNode>, name: string, node: StoredNode | undefined): void {
+  if (node === undefined) entries.delete(name)
+  else entries.set(name, node)
+}

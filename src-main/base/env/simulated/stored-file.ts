@@ -1,0 +1,255 @@
+import { pushAll } from '../../collections'
+import type { FileSystem } from '../common/file-systems'
+import type { Random } from '../random'
+import { ByteStore } from './byte-store'
+import type { CrashPolicy, DrawnSurvival } from './crash-options'
+import { drawSurvival, drawSurvivors, SECTOR_BYTES } from './crash-options'
+import type { Mutation } from './disk-event'
+
+/** A write or truncation that no sync has covered yet. */
+export type UnsyncedChange = (
+  | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
+  | { readonly kind: 'truncate'; readonly size: number }
+) & {
+  readonly sequence: number
+  /** The last operation on names before this change. */
+  readonly afterName: number
+  readonly cause: Mutation | undefined
+}
+
+type UnsyncedWrite = Extract<UnsyncedChange, { kind: 'write' }>
+
+/** The unit in which a system caches files. */
+const PAGE_BYTES = 4096
+
+/** How much of a failed operation took effect. */
+export type FailureExtent = 'none' | 'part' | 'all'
+
+/** Knows the content as readers see it, and as a crash is sure to leave it. */
+export class StoredFile {
+  readonly kind = 'file'
+  readonly visible = new ByteStore()
+  readonly durable = new ByteStore()
+  #unsynced: UnsyncedChange[] = []
+  #lastSequence = 0
+  #resolvedThrough = 0
+  /** Readers still see changes that a failed sync has dropped. */
+  #gaveUpChanges = false
+  /** Later bytes have no blocks yet, even if the file is longer. */
+  #writtenEnd = 0
+  /**
+   * The last operation on names when the file was created, or last got another length or more blocks. To sync it, ext4 must
+   * commit its journal that far. Undefined if a sync has done so.
+   */
+  journalThrough: number | undefined
+  /** An unlinked file uses space until its last handle is closed. */
+  openHandles = 0
+  unlinked = false
+  released = false
+
+  /** With the same unsynced changes, but no open handles. */
+  copy(): StoredFile {
+    const copy = new StoredFile()
+    copy.visible.copyFrom(this.visible)
+    copy.durable.copyFrom(this.durable)
+    copy.#unsynced = [...this.#unsynced]
+    copy.#lastSequence = this.#lastSequence
+    copy.#resolvedThrough = this.#resolvedThrough
+    copy.#gaveUpChanges = this.#gaveUpChanges
+    copy.#writtenEnd = this.#writtenEnd
+    copy.journalThrough = this.journalThrough
+    return copy
+  }
+
+  /** The changes that a crash could lose, in their order. */
+  get unsynced(): readonly UnsyncedChange[] {
+    return this.#unsynced
+  }
+
+  /** Whether a crash could change the content. */
+  get isDirty(): boolean {
+    return this.#unsynced.length > 0 || this.#gaveUpChanges
+  }
+
+  /** The last change whose caller got its answer. A sync that begins now must cover it. */
+  get resolvedThrough(): number {
+    return this.#resolvedThrough
+  }
+
+  /** Keeps the array, so it must be a copy. @param afterName the last operation on names so far */
+  write(position: number, bytes: Uint8Array, afterName = 0, cause?: Mutation): number {
+    if (position + bytes.length > this.#writtenEnd) {
+      this.#writtenEnd = position + bytes.length
+      this.journalThrough = afterName
+    }
+    this.visible.write(position, bytes)
+    this.#unsynced.push({ kind: 'write', sequence: ++this.#lastSequence, afterName, cause, position, bytes })
+    return this.#lastSequence
+  }
+
+  /** @param afterName the last operation on names so far */
+  truncate(size: number, afterName = 0, cause?: Mutation): number {
+    this.#writtenEnd = Math.min(this.#writtenEnd, size)
+    this.journalThrough = afterName
+    this.visible.truncate(size)
+    this.#unsynced.push({ kind: 'truncate', sequence: ++this.#lastSequence, afterName, cause, size })
+    return this.#lastSequence
+  }
+
+  changeResolved(sequence: number): void {
+    if (sequence > this.#resolvedThrough) this.#resolvedThrough = sequence
+  }
+
+  /**
+   * @param through the last resolved change when the sync began
+   * @param extent what a failed sync still wrote; no later sync writes the rest, as in systems that mark pages clean
+   * despite an error
+   */
+  synced(through: number, extent: FailureExtent, random: Random): void {
+    if (extent === 'all' && !this.#gaveUpChanges && this.#unsynced.every(({ sequence }) => sequence <= through)) {
+      this.#unsynced = []
+      this.durable.copyFrom(this.visible)
+      this.journalThrough = undefined
+      return
+    }
+    const cache = this.#oldestCache()
+    let covered = 0
+    for (const change of this.#unsynced) {
+      if (change.sequence > through) break
+      covered++
+      if (extent === 'all') applyWhole(change, this.durable)
+      if (extent !== 'part') continue
+      applyWhole(change, cache)
+      if (!random.chance(0.5)) continue
+      if (change.kind === 'truncate') applyWhole(change, this.durable)
+      else this.#storeSectors(cache, change.position, change.position + change.bytes.length)
+    }
+    if (covered > 0 && extent !== 'all') this.#gaveUpChanges = true
+    if (covered === this.#unsynced.length) this.#unsynced = []
+    else this.#unsynced.splice(0, covered)
+  }
+
+  /** Makes all truncations before this operation on names durable. ext4 has both in one journal. */
+  commitTruncations(beforeName: number): void {
+    let kept: UnsyncedChange[] = []
+    for (const change of this.#unsynced) {
+      if (change.kind === 'truncate' && change.afterName < beforeName) {
+        this.durable.truncate(change.size)
+        kept = kept.flatMap((earlier) => partBefore(change.size, earlier))
+      } else kept.push(change)
+    }
+    this.#unsynced = kept
+  }
+
+  /** Forgets the changes of length that came after this operation on names. ext4 cannot keep them without it. */
+  dropLengthsAfter(name: number): void {
+    const kept: UnsyncedChange[] = []
+    let size = this.durable.size
+    for (const change of this.#unsynced) {
+      if (change.afterName < name) {
+        size = change.kind === 'truncate' ? change.size : Math.max(size, change.position + change.bytes.length)
+        kept.push(change)
+      } else if (change.kind === 'truncate') break
+      else pushAll(kept, partBefore(size, change))
+    }
+    this.#unsynced = kept
+  }
+
+  /** Decides which unsynced changes survive. Each sector is left as it was at one moment. */
+  crash(policy: CrashPolicy, fileSystem: FileSystem, random: Random): void {
+    const survival = drawSurvival(policy.writes, random)
+    const survivors = drawSurvivors(survival, this.#unsynced.length, random)
+    const cache = this.#oldestCache()
+    this.#unsynced.forEach((change, index) => {
+      applyWhole(change, cache)
+      const survives = survivors[index] === true
+      if (change.kind === 'truncate') {
+        if (survives) applyWhole(change, this.durable)
+        else if (fileSystem === 'ext4' && survival === 'subset') this.#eraseWithoutLength(cache, random)
+      } else if (survives) this.#applySurvivor(change, cache, survival, policy, random)
+      else if (survival === 'subset') this.#extendWithoutBytes(change, random)
+    })
+    this.#unsynced = []
+    this.#gaveUpChanges = false
+    this.#writtenEnd = Math.min(this.#writtenEnd, this.durable.size)
+    this.visible.copyFrom(this.durable)
+  }
+
+  #applySurvivor(
+    { position, bytes }: UnsyncedWrite,
+    cache: ByteStore,
+    survival: DrawnSurvival,
+    policy: CrashPolicy,
+    random: Random,
+  ): void {
+    const torn = survival !== 'all' && random.chance(policy.tearProbability)
+    if (torn) this.#applyTorn(cache, position, position + bytes.length, random)
+    else this.#storeSectors(cache, position, position + bytes.length)
+    if (policy.corruptProbability > 0 && random.chance(policy.corruptProbability)) {
+      const end = Math.min(position + bytes.length, this.durable.size)
+      if (end > position) this.durable.flipBit(random.integer(position, end - 1), random.integer(0, 7))
+    }
+  }
+
+  /** Keeps some of the written sectors. Lost ones read as zeros if the file grew. */
+  #applyTorn(cache: ByteStore, position: number, end: number, random: Random): void {
+    const firstPartOnly = random.chance(0.5)
+    let cut = false
+    for (let start = position; start < end;) {
+      const sectorEnd = Math.min(end, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES)
+      const kept = random.chance(0.5)
+      if (!kept) cut = true
+      if (kept && !(firstPartOnly && cut)) this.#storeSectors(cache, start, sectorEnd)
+      start = sectorEnd
+    }
+    if (random.chance(0.5)) this.#extendTo(end)
+  }
+
+  /** A device only writes whole sectors, so if a change survives, so do all earlier ones in its sectors. */
+  #storeSectors(cache: ByteStore, start: number, end: number): void {
+    const first = Math.floor(start / SECTOR_BYTES) * SECTOR_BYTES
+    const last = Math.min(Math.ceil(end / SECTOR_BYTES) * SECTOR_BYTES, Math.max(end, this.durable.size))
+    // After a truncation, the cache is shorter, and the rest of its last sector is zero.
+    const sectors = new Uint8Array(last - first)
+    sectors.set(cache.read(first, sectors.length))
+    this.durable.write(first, sectors)
+  }
+
+  /** The content before the unsynced changes. With each of them applied in turn, it is what the system's cache held then. */
+  #oldestCache(): ByteStore {
+    const cache = new ByteStore()
+    cache.copyFrom(this.durable)
+    return cache
+  }
+
+  /** A truncation erases the rest of the last page, which ext4 can write before it commits the new length. */
+  #eraseWithoutLength(cache: ByteStore, random: Random): void {
+    const end = Math.min(Math.ceil(cache.size / PAGE_BYTES) * PAGE_BYTES, this.durable.size)
+    if (end > cache.size && random.chance(0.25)) this.#storeSectors(cache, cache.size, end)
+  }
+
+  /** A lost write can still extend the file: to its end, or to a page boundary within it, as on ext4. */
+  #extendWithoutBytes({ position, bytes }: UnsyncedWrite, random: Random): void {
+    const drawn = random.fraction()
+    if (drawn >= 0.25) return
+    const end = position + bytes.length
+    const border = (Math.floor(position / PAGE_BYTES) + 1) * PAGE_BYTES
+    this.#extendTo(drawn < 0.1 ? Math.min(border, end) : end)
+  }
+
+  /** The length became durable, the bytes did not. */
+  #extendTo(size: number): void {
+    if (size > this.durable.size) this.durable.truncate(size)
+  }
+}
+
+/** The part of a write before a position, if it has one. */
+function partBefore(end: number, change: UnsyncedChange): UnsyncedChange[] {
+  if (change.kind === 'truncate') return [change]
+  return change.position < end ? [{ ...change, bytes: change.bytes.subarray(0, end - change.position) }] : []
+}
+
+function applyWhole(change: UnsyncedChange, store: ByteStore): void {
+  if (change.kind === 'write') store.write(change.position, change.bytes)
+  else store.truncate(change.size)
+}

@@ -1,0 +1,27 @@
+import { SandboxError } from '../../errors/sandbox-error'
+import type { Clock } from './clock'
+
+/** Implements {@link Clock.sleep}. */
+export function sleepOn(clock: Pick<Clock, 'setTimer'>, delayMs: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    if (signal === undefined) {
+      clock.setTimer(delayMs, resolve)
+      return
+    }
+    const cancelled = (): SandboxError =>
+      new SandboxError('CANCELLED', 'The wait was cancelled by its caller.', { cause: signal.reason })
+    if (signal.aborted) {
+      reject(cancelled())
+      return
+    }
+    const onAbort = (): void => {
+      timer.cancel()
+      reject(cancelled())
+    }
+    const timer = clock.setTimer(delayMs, () => {
+      signal.removeEventListener('abort', onAbort)
+      resolve()
+    })
+    signal.addEventListener('abort', onAbort, { once: true })
+  })
+}

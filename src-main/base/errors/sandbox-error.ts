@@ -1,0 +1,98 @@
+import type { ErrorCode } from './error-codes'
+import { errorCodes } from './error-codes'
+import { withoutRepeatedAdvice } from './repeated-advice'
+import type { Sentences } from '../../words/text'
+import { english, readSentences } from '../../words/text'
+
+/** Plain data, which survives serialization. */
+export type ErrorDetail =
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | readonly ErrorDetail[]
+  | { readonly [name: string]: ErrorDetail }
+
+export type ErrorDetails = Readonly<Record<string, ErrorDetail>>
+
+/** An error as sent to another process, without its stack. */
+export interface SerializedSandboxError {
+  readonly code: ErrorCode
+  readonly message: string
+  readonly details: ErrorDetails
+  /** The message, for other languages. Absent if the words are those of another program. */
+  readonly text?: Sentences | undefined
+  readonly advice?: Sentences | undefined
+}
+
+/** The only error class. Its message says what failed, where, and what to do; code compares `code`. */
+export class SandboxError extends Error {
+  override readonly name = 'SandboxError'
+  readonly code: ErrorCode
+  readonly details: ErrorDetails
+  readonly text: Sentences | undefined
+  readonly advice: Sentences | undefined
+
+  /**
+   * @param words what failed and where: a text of the catalogue, or the words of another program
+   * @param options.advice what to do, if `words` is a text; the message ends with it, and has it only there
+   * @param options.message as another process sent it; by default the English words
+   */
+  constructor(
+    code: ErrorCode,
+    words: Sentences | string,
+    options: {
+      readonly details?: ErrorDetails | undefined
+      readonly cause?: unknown
+      readonly advice?: Sentences | undefined
+      readonly message?: string | undefined
+    } = {},
+  ) {
+    const { details = {}, cause, advice, message } = options
+    const said = typeof words === 'string' ? words : withoutRepeatedAdvice(words, advice)
+    super(message ?? messageOf(said, advice), cause === undefined ? undefined : { cause })
+    this.code = code
+    this.details = details
+    this.text = typeof said === 'string' ? undefined : said
+    this.advice = advice
+  }
+
+  /** The message, for a text that contains it. */
+  get words(): Sentences | string {
+    if (this.text === undefined) return this.message
+    return this.advice === undefined ? this.text : [this.text, this.advice]
+  }
+
+  static is(value: unknown, code?: ErrorCode): value is SandboxError {
+    return value instanceof SandboxError && (code === undefined || value.code === code)
+  }
+
+  /** Wraps errors of other classes in one with this code. */
+  static from(thrown: unknown, code: ErrorCode = 'INTERNAL'): SandboxError {
+    if (thrown instanceof SandboxError) return thrown
+    const message = thrown instanceof Error ? thrown.message : String(thrown)
+    return new SandboxError(code, message, { cause: thrown })
+  }
+
+  serialize(): SerializedSandboxError {
+    const { code, message, details, text, advice } = this
+    return { code, message, details, ...(text !== undefined && { text }), ...(advice !== undefined && { advice }) }
+  }
+
+  /** A code that this version does not know becomes INTERNAL, and of an unknown text only the message remains. */
+  static deserialize(data: SerializedSandboxError): SandboxError {
+    const isKnown = Object.hasOwn(errorCodes, data.code)
+    const details = isKnown ? data.details : { ...data.details, unknownCode: data.code }
+    return new SandboxError(isKnown ? data.code : 'INTERNAL', readSentences(data.text) ?? data.message, {
+      details,
+      advice: readSentences(data.advice),
+      message: data.message,
+    })
+  }
+}
+
+function messageOf(words: Sentences | string, advice: Sentences | undefined): string {
+  const sentence = typeof words === 'string' ? words : english(words)
+  return advice === undefined ? sentence : `${sentence} ${english(advice)}`
+}

@@ -1,0 +1,119 @@
+import { SandboxError } from './errors/sandbox-error'
+
+/** Runs one task at a time, in the order of the calls. */
+export class SerialQueue {
+  #last: Promise<unknown> = Promise.resolve()
+
+  /** Runs the task when all earlier ones have settled. */
+  run<Result>(task: () => Promise<Result>): Promise<Result> {
+    const done = this.#last.then(task)
+    // Only its caller handles its failure.
+    this.#last = done.catch(() => undefined)
+    return done
+  }
+}
+
+/** Runs one task at a time for each key, in the order of the calls. Tasks of different keys run concurrently. */
+export class KeyedQueue<Key> {
+  readonly #last = new Map<Key, Promise<void>>()
+
+  /** Runs the task when all earlier ones of the key have settled. */
+  run<Result>(key: Key, task: () => Promise<Result>): Promise<Result> {
+    const before = this.#last.get(key) ?? Promise.resolve()
+    const result = before.then(task)
+    const ended = result.then(
+      () => undefined,
+      () => undefined,
+    )
+    this.#last.set(key, ended)
+    void ended.then(() => {
+      if (this.#last.get(key) === ended) this.#last.delete(key)
+    })
+    return result
+  }
+
+  /** Runs the task alone for several keys. */
+  runAll<Result>(keys: readonly Key[], task: () => Promise<Result>): Promise<Result> {
+    // In the same order everywhere, so that two tasks never wait for each other.
+    const sorted = [...new Set(keys)].sort((left, right) => (left < right ? -1 : 1))
+    return sorted.reduceRight((inner, key) => () => this.run(key, inner), task)()
+  }
+
+  /** Resolves when all tasks so far have settled. */
+  async idle(): Promise<void> {
+    await Promise.all(this.#last.values())
+  }
+}
+
+/** Runs one task for all items that were added while the last one ran. */
+export class JoiningQueue<Item> {
+  readonly #run: (items: readonly Item[]) => Promise<void>
+  #waiting: Item[] = []
+  #next: Promise<void> | undefined
+  #running: Promise<void> | undefined
+
+  constructor(run: (items: readonly Item[]) => Promise<void>) {
+    this.#run = run
+  }
+
+  /** Resolves when a task has ended that included the item. @throws the error of that task */
+  add(item: Item): Promise<void> {
+    this.#waiting.push(item)
+    return (this.#next ??= this.#runNext())
+  }
+
+  async #runNext(): Promise<void> {
+    // The caller that waits for the last task handles its failure.
+    await this.#running?.catch(() => undefined)
+    const items = this.#waiting
+    this.#waiting = []
+    this.#running = this.#next
+    this.#next = undefined
+    await this.#run(items)
+  }
+}
+
+/** Runs at most `count` tasks at a time, in the order of the calls. */
+export class Slots {
+  #free: number
+  #waiting: Array<() => void> = []
+
+  /** @param count 1 or more */
+  constructor(count: number) {
+    this.#free = count
+  }
+
+  /**
+   * Runs the task when one of the slots is free.
+   *
+   * @param signal ends the wait, not the task
+   * @throws SandboxError CANCELLED if the signal aborts during the wait
+   */
+  async run<Result>(task: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
+    if (this.#free > 0) this.#free -= 1
+    else await this.#wait(signal)
+    try {
+      return await task()
+    } finally {
+      const next = this.#waiting.shift()
+      if (next === undefined) this.#free += 1
+      else next()
+    }
+  }
+
+  #wait(signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const start = (): void => {
+        signal?.removeEventListener('abort', giveUp)
+        resolve()
+      }
+      const giveUp = (): void => {
+        this.#waiting = this.#waiting.filter((each) => each !== start)
+        reject(new SandboxError('CANCELLED', 'The wait was cancelled by its caller.', { cause: signal?.reason }))
+      }
+      this.#waiting.push(start)
+      if (signal?.aborted === true) giveUp()
+      else signal?.addEventListener('abort', giveUp, { once: true })
+    })
+  }
+}

@@ -1,0 +1,107 @@
+import { bytesToHex } from '../bytes/hex'
+
+// Escapes begin with a backslash, so that no two keys look the same: `\n`, `\r`, `\t`, `\\`, `\u{200b}` for one
+// character, and `\x00ff` for bytes that are not text.
+
+/** Scripts that use joiners: Persian separates letters with U+200C, Sinhala forms clusters with U+200D. */
+const JOINED = ['Arab', 'Syrc', 'Nkoo', 'Mong', 'Deva', 'Beng', 'Guru', 'Gujr', 'Orya', 'Taml', 'Telu', 'Knda', 'Mlym']
+  .concat('Sinh', 'Khmr', 'Mymr')
+  .map((script) => String.raw`\p{Script_Extensions=${script}}`)
+  .join('')
+
+/** After these characters, U+FE0F changes nothing. */
+const EMOJI = String.raw`(?:(?!\p{Emoji_Presentation})\p{Extended_Pictographic}\uFE0F|\p{Extended_Pictographic})\p{Emoji_Modifier}?`
+
+/** Invisible characters that change how the text looks. */
+const MEANINGFUL = [
+  // The flags of England, Scotland and Wales.
+  String.raw`\u{1F3F4}[\u{E0030}-\u{E0039}\u{E0061}-\u{E007A}]{3,6}\u{E007F}`,
+  String.raw`${EMOJI}(?:\u200D${EMOJI})*`,
+  String.raw`[0-9#*]\uFE0F\u20E3`,
+  String.raw`(?<=[${JOINED}])[\u200C\u200D](?=[${JOINED}])`,
+  // Variants of a Chinese character, and of Mongolian letters.
+  String.raw`(?<=\p{Script=Han})[\u{E0100}-\u{E01EF}]`,
+  String.raw`(?<=\p{Script=Mongolian})[\u180B-\u180F]`,
+].join('|')
+
+/** Control characters, bidi overrides, other invisible characters, and unusual spaces. */
+const HIDDEN = String.raw`\p{Cc}\p{Cn}\p{Co}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\uFFF9-\uFFFB\u00A0\u1680\u2000-\u200A\u202F\u205F\u2800`
+
+/** Unicode properties make a pattern slow to compile, and most commands need none of these. */
+function lazyPattern(source: string, flags: string): () => RegExp {
+  let pattern: RegExp | undefined
+  return () => (pattern ??= new RegExp(source, flags))
+}
+
+const hidden = lazyPattern(`[${HIDDEN}]`, 'u')
+const looksEscaped = /\\[\\nrtux]/
+const parts = lazyPattern(String.raw`(${MEANINGFUL})|[\\${HIDDEN}]`, 'gu')
+const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\\': '\\\\' }
+
+/** The text on one line, with escapes for invisible and misleading characters. Unambiguous. */
+export function visibleText(text: string): string {
+  // A path like C:\data stays as it is.
+  if (!hidden().test(text) && !looksEscaped.test(text)) return text
+  return text.replace(parts(), (part: string, meaningful: string | undefined) => meaningful ?? escaped(part))
+}
+
+/** Control characters other than line breaks and tabs, bidi controls, and invisible characters. */
+const MISLEADING = String.raw`(?![\uFE00-\uFE0F\n\t]|\r\n)[\p{Cc}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\uFFF9-\uFFFB]`
+const misleading = lazyPattern(MISLEADING, 'u')
+const misleadingParts = lazyPattern(`(${MEANINGFUL})|${MISLEADING}`, 'gu')
+
+/**
+ * The text without characters that would control a terminal or reorder a line: they become escapes such as `\u001b`.
+ * JSON keeps its meaning, because it has the same escapes. For everything that is shown and may contain names of others.
+ */
+export function printableText(text: string): string {
+  if (!misleading().test(text)) return text
+  return text.replace(
+    misleadingParts(),
+    (part: string, meaningful: string | undefined) => meaningful ?? jsonEscaped(part),
+  )
+}
+
+/** As {@link printableText}, but on one line. For names. */
+export const printableLine = (text: string): string =>
+  printableText(text).replace(/[\n\r\t]/g, (character) => escaped(character))
+
+/** Characters beyond U+FFFF become two escapes. */
+const jsonEscaped = (character: string): string =>
+  [...Array(character.length).keys()]
+    .map((at) => `\\u${character.charCodeAt(at).toString(16).padStart(4, '0')}`)
+    .join('')
+
+const escaped = (character: string): string =>
+  shortEscapes[character] ?? `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`
+
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+
+/** Undefined if the bytes are not UTF-8, or look like binary data. */
+export function decodeText(bytes: Uint8Array): string | undefined {
+  let text: string
+  try {
+    text = decoder.decode(bytes)
+  } catch {
+    return undefined
+  }
+  // eslint-disable-next-line no-control-regex -- control characters are what is counted
+  const controls = text.match(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f]/g)
+  return controls !== null && (controls.includes('\0') || controls.length * 4 > text.length) ? undefined : text
+}
+
+/** The bytes on one line: {@link visibleText}, or `\x` and hex. Unambiguous. */
+export function textOfBytes(bytes: Uint8Array): string {
+  const text = decodeText(bytes)
+  if (text !== undefined) return visibleText(text)
+  return `\\x${bytesToHex(bytes)}`
+}
+
+/** At most `mostBytes` bytes, without splitting a UTF-8 character. */
+export function beginningOf(bytes: Uint8Array, mostBytes: number): Uint8Array {
+  if (bytes.length <= mostBytes) return bytes
+  let end = mostBytes
+  const isInsideCharacter = () => ((bytes[end] ?? 0) & 0xc0) === 0x80
+  while (end > Math.max(0, mostBytes - 4) && isInsideCharacter()) end -= 1
+  return bytes.subarray(0, end)
+}

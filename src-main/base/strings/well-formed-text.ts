@@ -1,0 +1,19 @@
+import { SandboxError } from '../errors/sandbox-error'
+import { text } from '../../words/text'
+
+/** Whether UTF-8 can represent the text. `TextEncoder` would silently write U+FFFD for half of a surrogate pair. */
+export const isWellFormed = (words: string): boolean =>
+  // The first pattern is much faster, and decides most texts.
+  !/[\uD800-\uDFFF]/.test(words) ||
+  !/[\uD800-\uDBFF](?![\uDC00-\uDFFF])|(?<![\uD800-\uDBFF])[\uDC00-\uDFFF]/.test(words)
+
+/** Returns the text if UTF-8 can represent it. @throws SandboxError INVALID_ARGUMENT */
+export function expectWellFormed(words: string): string {
+  if (isWellFormed(words)) return words
+  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.notWellFormed'))
+}
+
+const encoder = new TextEncoder()
+
+/** Encodes a user's text as UTF-8. @throws SandboxError INVALID_ARGUMENT if that would change it */
+export const encodeExactly = (words: string): Uint8Array => encoder.encode(expectWellFormed(words))

@@ -1,0 +1,17 @@
+// This is not in shell-words.ts, because `--help` quotes words and should not load the texts of errors.
+import { SandboxError } from '../errors/sandbox-error'
+import type { SplitOptions } from './shell-words'
+import { typedWords } from './shell-words'
+import { text } from '../../words/text'
+
+/**
+ * Splits a complete command as {@link typedWords} does.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for an open quote, a pipe, a redirection or a second command
+ */
+export function wordsOfLine(line: string, options?: SplitOptions): readonly string[] {
+  const { words, isUnfinished, operator } = typedWords(line, options)
+  if (isUnfinished) throw new SandboxError('INVALID_ARGUMENT', text('advice.closeQuote'))
+  if (operator !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('advice.quoteOperator', { operator }))
+  return words
+}

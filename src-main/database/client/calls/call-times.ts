@@ -1,0 +1,80 @@
+import type { ResponseInfo, TimeInfo } from '../../rpc/generated/dingodb/common_pb'
+import type { CommitWait, EngineStep, RequestTimes } from '../../tracing/common/request-times'
+
+/** Where the time of one call or pause went. */
+export interface CallTimes {
+  /** They add up to its duration. */
+  readonly parts: RequestTimes['parts']
+  readonly commitWait?: CommitWait | undefined
+  readonly engineSteps?: readonly EngineStep[]
+  readonly wasPaused?: boolean | undefined
+}
+
+/** The clocks of two machines can differ a little in speed and in resolution. */
+const CLOCK_TOLERANCE = 1.05
+/** For figures that are each rounded to nanoseconds. */
+const ROUNDING_MS = 0.001
+/** DingoDB reports at most ten for a call. */
+export const MOST_ENGINE_STEPS = 12
+
+const READING_METHOD = /Get|Scan|Search|Query|Count/
+
+/** Breaks down the duration of a successful store call by the figures in its response, if they are plausible. */
+export function callTimesOf(method: string, response: object, durationMs: number): CallTimes {
+  const info = (response as { readonly responseInfo?: ResponseInfo }).responseInfo?.timeInfo
+  const reportedMs = msOf(info?.totalRpcTimeNs ?? 0n)
+  const wasPaused = info?.sandbox?.wasPaused
+  // A store of a simulation can really take no time.
+  const isReported = reportedMs > 0 || (reportedMs === 0 && info?.sandbox !== undefined)
+  if (info === undefined || !isReported || reportedMs > durationMs * CLOCK_TOLERANCE + ROUNDING_MS) {
+    return { parts: { unexplained: durationMs }, wasPaused }
+  }
+  const inStoreMs = Math.min(reportedMs, durationMs)
+  const outside = durationMs - inStoreMs
+  const engineSteps = engineStepsOf(info, reportedMs)
+  const steps = Object.entries(consecutiveSteps(info))
+  const stepsMs = steps.reduce((sum, [, ms]) => sum + ms, 0)
+  if (steps.some(([, ms]) => ms < 0) || stepsMs > reportedMs + ROUNDING_MS) {
+    return { parts: { store: inStoreMs, outside }, engineSteps, wasPaused }
+  }
+  const scale = stepsMs === 0 ? 0 : inStoreMs / Math.max(reportedMs, stepsMs)
+  const parts: RequestTimes['parts'] = {
+    ...Object.fromEntries(steps.map(([part, ms]) => [part, ms * scale])),
+    [READING_METHOD.test(method) ? 'read' : 'store']: Math.max(0, inStoreMs - stepsMs * scale),
+    outside,
+  }
+  const { commitStoreId = 0n, commitStoreLeads: isLeader = false } = info.sandbox ?? {}
+  const commitWait = { storeId: Number(commitStoreId), isLeader, ms: parts.commit ?? 0 }
+  return { parts, commitWait: commitStoreId > 0n ? commitWait : undefined, engineSteps, wasPaused }
+}
+
+/** Each begins where the one before ends. The writes to the engine and to indexes are within `raft_apply_time`, if there is a log. */
+function consecutiveSteps(info: TimeInfo) {
+  const writesNs = info.storeWriteTimeNs + info.vectorIndexWriteTimeNs + info.documentIndexWriteTimeNs
+  return {
+    queue: msOf(info.serviceQueueWaitTimeNs),
+    confirm: msOf(info.sandbox?.confirmTimeNs ?? 0n),
+    prepare: msOf(info.prepairCommitTimeNs),
+    commit: msOf(info.raftCommitTimeNs),
+    applyQueue: msOf(info.raftQueueWaitTimeNs),
+    apply: msOf(info.raftApplyTimeNs === 0n ? writesNs : info.raftApplyTimeNs),
+  }
+}
+
+function engineStepsOf({ elapsedTimes }: TimeInfo, totalMs: number): readonly EngineStep[] {
+  return elapsedTimes
+    .slice(0, MOST_ENGINE_STEPS)
+    .map(({ name, timeUs, skipVersion, storageEnginePerfSummary: figures }) => ({
+      // Terminals print it.
+      name: name.slice(0, 40).replaceAll(/[^\w:.-]/g, '?'),
+      ms: Number(timeUs) / 1_000,
+      ioMs: msOf(figures?.ioTimeNs ?? 0n),
+      missedBlocks: Number(figures?.missBlockCount ?? 0n),
+      skippedVersions: Math.max(0, Number(skipVersion)),
+      skippedKeys: Number(figures?.internalSkippedCount ?? 0n),
+      tombstones: Number(figures?.internalTombstoneCount ?? 0n),
+    }))
+    .filter(({ ms }) => ms <= totalMs + ROUNDING_MS)
+}
+
+const msOf = (nanoseconds: bigint): number => Number(nanoseconds) / 1e6

@@ -1,0 +1,127 @@
+import type { Budget } from '../../../base/budget'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { Clock, Timer } from '../../../base/env'
+import type { CallObserver } from './call-observer'
+import type { Stopwatch } from './stopwatch'
+
+export interface OperationOptions {
+  /** Includes retries. Default: the client's. */
+  readonly timeoutMs?: number | undefined
+  /** Cancels the operation: CANCELLED. */
+  readonly signal?: AbortSignal | undefined
+  readonly traceId?: string | undefined
+  /** Observes each call. Its trace id applies unless `traceId` is set. */
+  readonly observer?: CallObserver | undefined
+  /** Whether the user has asked for this operation, which allows expensive calls. */
+  readonly isRequested?: boolean | undefined
+  /** For all answers together, also those of other operations: CLIENT_TOO_LARGE. Only for reads. */
+  readonly budget?: Budget | undefined
+  /** Default: that of `ClusterClient.timed`. Set it to undefined for calls that the user does not wait for. */
+  readonly stopwatch?: Stopwatch | undefined
+}
+
+/** The time limit of one operation, shared by all its calls. */
+export class Deadline {
+  readonly timeoutMs: number
+  readonly signal: AbortSignal | undefined
+  readonly traceId: string | undefined
+  readonly observer: CallObserver | undefined
+  readonly stopwatch: Stopwatch | undefined
+  readonly #isRequested: boolean | undefined
+  readonly #budget: Budget | undefined
+  readonly #clock: Clock
+  readonly #endsAtMs: number
+
+  constructor(clock: Clock, timeoutMs: number, options: Omit<OperationOptions, 'timeoutMs'> = {}) {
+    const { signal, observer, traceId = observer?.traceId, isRequested } = options
+    this.#clock = clock
+    this.timeoutMs = timeoutMs
+    this.signal = signal
+    this.traceId = traceId
+    this.observer = observer
+    this.stopwatch = options.stopwatch
+    this.#isRequested = isRequested
+    this.#budget = options.budget
+    this.#endsAtMs = clock.monotonicMs() + timeoutMs
+  }
+
+  get remainingMs(): number {
+    return Math.max(0, this.#endsAtMs - this.#clock.monotonicMs())
+  }
+
+  /** Options for one call, which ends at the deadline or after `atMostMs`. */
+  callOptions(atMostMs = Infinity): Required<OperationOptions> {
+    const { signal, traceId, observer, stopwatch } = this
+    const timeoutMs = Math.max(1, Math.min(atMostMs, this.remainingMs))
+    return { timeoutMs, signal, traceId, observer, stopwatch, isRequested: this.#isRequested, budget: this.#budget }
+  }
+
+  /** Runs a step, whose time belongs to one part of the request's times. */
+  timed<Result>(part: Parameters<Stopwatch['wait']>[0], step: () => Promise<Result>): Promise<Result> {
+    return this.stopwatch === undefined ? step() : this.stopwatch.wait(part, step)
+  }
+
+  after(delayMs: number, callback: () => void): Timer {
+    return this.#clock.setTimer(delayMs, callback)
+  }
+
+  /**
+   * Waits before a retry.
+   *
+   * @param lastFailure becomes the cause of the timeout error
+   * @param what begins the error message
+   * @throws SandboxError CANCELLED; CLIENT_TIMED_OUT at once if the wait would exceed the deadline
+   */
+  async pause(delayMs: number, lastFailure: unknown, what: Text): Promise<void> {
+    const remainingMs = this.remainingMs
+    if (delayMs >= remainingMs) throw this.timedOut(lastFailure, what)
+    await this.timed('retry', () => this.#clock.sleep(delayMs, this.signal))
+  }
+
+  timedOut(lastFailure: unknown, what: Text): SandboxError {
+    const timedOut = text('requestErrors.timedOut', { what, time: Math.round(this.timeoutMs) })
+    return new SandboxError('CLIENT_TIMED_OUT', [timedOut, ...lastError(lastFailure)], {
+      details: { timeoutMs: this.timeoutMs },
+      cause: lastFailure,
+    })
+  }
+}
+
+/** For the end of a message. Nothing if there was no error. */
+export const lastError = (failure: unknown): readonly Text[] =>
+  failure instanceof Error ? [text('requestErrors.lastError', { reason: SandboxError.from(failure).words })] : []
+
+const FIRST_PAUSE_MS = 20
+const LONGEST_PAUSE_MS = 250
+/** Waits longer after slow polls, which mean much data or a busy cluster. */
+const PAUSE_PER_POLL = 4
+const LONGEST_PAUSE_AFTER_SLOW_POLL_MS = 2_000
+
+export class PollPace {
+  readonly #deadline: Deadline
+  readonly #what: Text
+  #pauseMs = FIRST_PAUSE_MS
+  #leftAtPollMs: number
+
+  /** @param what begins the timeout error */
+  constructor(deadline: Deadline, what: Text) {
+    this.#deadline = deadline
+    this.#what = what
+    this.#leftAtPollMs = deadline.remainingMs
+  }
+
+  /**
+   * @param obstacle what currently prevents success, for the timeout error
+   * @throws SandboxError CLIENT_TIMED_OUT, CANCELLED
+   */
+  async pause(obstacle?: unknown): Promise<void> {
+    const leftMs = this.#deadline.remainingMs
+    const pollMs = this.#leftAtPollMs - leftMs
+    const longMs = Math.min(pollMs * PAUSE_PER_POLL, LONGEST_PAUSE_AFTER_SLOW_POLL_MS, leftMs / 2)
+    await this.#deadline.pause(Math.max(this.#pauseMs, longMs), obstacle, this.#what)
+    this.#leftAtPollMs = this.#deadline.remainingMs
+    this.#pauseMs = Math.min(LONGEST_PAUSE_MS, this.#pauseMs * 1.5)
+  }
+}

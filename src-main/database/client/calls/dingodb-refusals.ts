@@ -1,0 +1,42 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+
+const notMerged = (reason: Text): Text => text('regionErrors.refused.merge', { reason })
+
+/** The first match counts. Error numbers would not do: DingoDB uses one number for many reasons. */
+const reasons: ReadonlyArray<readonly [RegExp, Text]> = [
+  [/Validate(Job|TaskList)Conflict \w+ conflict/, text('regionErrors.refused.otherJob')],
+  [/^Not enough stores for create/, text('regionErrors.refused.tooFewStores')],
+  [/^region range is overlaping/, text('regionErrors.refused.overlap')],
+  [/^region (range illegal|prefix|has no prefix)|^This api can only create/, text('regionErrors.refused.range')],
+  [/^(table|index)_name\[.*\] is exist/, text('regionErrors.refused.nameTaken')],
+  [/vector index (version|epoch) is not equal|snapshot_epoch_version\(\)/, text('regionErrors.refused.tooSoon')],
+  [/^(store|new_leader_store_id) state is not/, text('regionErrors.refused.storeOffline')],
+  [
+    /region.* is not ready|all peer online failed|region state is not normal|not REGION_ONLINE|leader_store_id\S* (==|is) 0/,
+    text('regionErrors.refused.notReady'),
+  ],
+  [
+    /^region store engine not match|^Region not support|^(SplitRegion|Merge_to_region) disable/,
+    text('regionErrors.refused.engine'),
+  ],
+  [/merge_from_region_id == merge_to_region_id/, text('regionErrors.mergedWithItself')],
+  [/^Peers is differenc/, notMerged(text('regionErrors.otherStores'))],
+  [/has different part_id/, notMerged(text('regionErrors.otherPartition'))],
+  [/has not continuous range/, notMerged(text('regionErrors.notNeighbours'))],
+  [/has different store_engine/, notMerged(text('regionErrors.otherStoreEngine'))],
+  [/has different raw_engine/, notMerged(text('regionErrors.otherRawEngine'))],
+  [/has different (region|vector index) type/, notMerged(text('regionErrors.otherType'))],
+]
+
+/**
+ * Rewords a refusal by DingoDB's coordinators, which quotes their source code, as a plain sentence. The details keep the error
+ * number, and the original as `errmsg`. Returns other errors unchanged.
+ */
+export function explainRefusal(thrown: unknown): unknown {
+  if (!SandboxError.is(thrown, 'DINGODB_ERROR') || thrown.text !== undefined) return thrown
+  const [, words] = reasons.find(([pattern]) => pattern.test(thrown.message)) ?? []
+  if (words === undefined) return thrown
+  return new SandboxError(thrown.code, words, { details: { ...thrown.details, errmsg: thrown.message }, cause: thrown })
+}

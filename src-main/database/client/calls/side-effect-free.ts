@@ -1,0 +1,28 @@
+/**
+ * Reads that leave no trace in a node unless it must ask other nodes. Each is proven by
+ * test/tools/simulation/cluster/inspection.slow.test.ts.
+ */
+const methods: ReadonlySet<string> = new Set(
+  Object.entries({
+    'dingodb.pb.store.StoreService': ['KvGet'],
+    'dingodb.pb.coordinator.CoordinatorService': [
+      ...['GetCoordinatorMap', 'GetStoreMap', 'GetRegionMap', 'GetStoreMetrics', 'QueryRegion', 'ScanRegions'],
+      ...['GetJobList'],
+    ],
+    'dingodb.pb.meta.MetaService': [
+      'GetSchemas',
+      'GetSchemaByName',
+      'GetTablesBySchema',
+      'GetTableByName',
+      'GetTableRange',
+    ],
+    'dingodb.pb.node.NodeService': ['GetNodeInfo', 'GetRegionInfo', 'GetRaftStatus'],
+    'dingodb.sandbox.inspection.v2.InspectionService': [
+      ...['GetRaftState', 'ReadRaftLog', 'ReadRaftLogEntry', 'GetRegionRecord', 'GetEngine', 'LocateKey'],
+    ],
+    'dingodb.pb.debug.DebugService': ['Debug', 'DumpRegion'],
+  }).flatMap(([service, names]) => names.map((name) => `${service}/${name}`)),
+)
+
+/** @param method such as `dingodb.pb.store.StoreService/KvGet` */
+export const isSideEffectFree = (method: string): boolean => methods.has(method)

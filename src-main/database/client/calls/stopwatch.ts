@@ -1,0 +1,142 @@
+import type { Clock } from '../../../base/env'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { FallibleResponse } from '../../rpc/errors/response-error'
+import type { CommitWait, EngineStep, RequestTimes, TimePartId } from '../../tracing/common/request-times'
+import type { CallTimes } from './call-times'
+import { callTimesOf, MOST_ENGINE_STEPS } from './call-times'
+
+/** A call or a pause. */
+interface Span extends CallTimes {
+  readonly startMs: number
+  readonly endMs: number
+  readonly isCall: boolean
+}
+
+/** `frozenMs` is that of a `FreezableClock`, which the debugger stops. */
+type StopwatchClock = Pick<Clock, 'monotonicMs'> & { readonly frozenMs?: number }
+
+/** Shorter times are rounding errors. */
+const SHORTEST_MS = 1e-5
+
+/** Finds out where the time of a request goes. It watches the calls of `ClusterClient.timed`, and makes none itself. */
+export class Stopwatch {
+  readonly #clock: StopwatchClock
+  readonly #spans: Span[] = []
+  #calls = 0
+  #totalMs = 0
+  #wasPaused = false
+
+  constructor(clock: StopwatchClock) {
+    this.#clock = clock
+  }
+
+  /** Counts the duration of the work as time that the user waits. It can be called again once the work has finished. */
+  async run<Result>(work: () => Promise<Result>): Promise<Result> {
+    const { frozenMs } = this.#clock
+    const startMs = this.#clock.monotonicMs()
+    try {
+      return await work()
+    } finally {
+      this.#totalMs += this.#clock.monotonicMs() - startMs
+      this.#wasPaused ||= this.#clock.frozenMs !== frozenMs
+    }
+  }
+
+  /** Times a call to a store. One that fails or is refused counts as a retry. */
+  async call<Response extends object>(method: string, send: () => Promise<Response>): Promise<Response> {
+    const startMs = this.#clock.monotonicMs()
+    let response: Response | undefined
+    try {
+      return (response = await send())
+    } finally {
+      const endMs = this.#clock.monotonicMs()
+      const ms = endMs - startMs
+      const { errcode = Errno.OK } = (response as FallibleResponse | undefined)?.error ?? {}
+      const times = response && errcode === Errno.OK ? callTimesOf(method, response, ms) : { parts: { retry: ms } }
+      this.#calls += 1
+      this.#spans.push({ startMs, endMs, isCall: true, ...times })
+    }
+  }
+
+  /** Times a wait that belongs to one part as a whole: a call to the coordinators, or the pause before a retry. */
+  async wait<Result>(part: 'lookup' | 'timestamp' | 'retry', begin: () => Promise<Result>): Promise<Result> {
+    const startMs = this.#clock.monotonicMs()
+    try {
+      return await begin()
+    } finally {
+      const endMs = this.#clock.monotonicMs()
+      if (part !== 'retry') this.#calls += 1
+      this.#spans.push({ startMs, endMs, isCall: part !== 'retry', parts: { [part]: endMs - startMs } })
+    }
+  }
+
+  /** How many have ended so far. */
+  get calls(): number {
+    return this.#calls
+  }
+
+  /** Covers everything that {@link run} has waited for. */
+  get times(): RequestTimes {
+    const path = criticalPath(this.#spans)
+    const sums = new Map<TimePartId, number>()
+    let restMs = this.#totalMs
+    for (const span of path) {
+      for (const [part, ms] of Object.entries(span.parts) as Array<[TimePartId, number]>) {
+        sums.set(part, (sums.get(part) ?? 0) + ms)
+        restMs -= ms
+      }
+    }
+    // Between its calls, the client itself works.
+    sums.set('outside', (sums.get('outside') ?? 0) + restMs)
+    const { calls } = this
+    return {
+      totalMs: this.#totalMs,
+      parts: Object.fromEntries([...sums].filter(([, ms]) => ms >= SHORTEST_MS)),
+      calls,
+      parallelCalls: calls - path.filter(({ isCall }) => isCall).length,
+      longestCommitMs: path.reduce((most, { parts }) => Math.max(most, parts.commit ?? 0), 0),
+      commitWaits: commitWaitsOf(path),
+      engineSteps: engineStepsIn(path),
+      wasPaused: this.#wasPaused || this.#spans.some(({ wasPaused }) => wasPaused === true),
+    }
+  }
+}
+
+/**
+ * The critical path: the last span to finish, then the last that finished before that one began, and so on.
+ *
+ * @param spans sorted by end time
+ */
+function criticalPath(spans: readonly Span[]): readonly Span[] {
+  const path: Span[] = []
+  let untilMs = Infinity
+  for (const span of [...spans].reverse()) {
+    if (span.endMs > untilMs) continue
+    path.push(span)
+    untilMs = span.startMs
+  }
+  return path.reverse()
+}
+
+function commitWaitsOf(path: readonly Span[]): readonly CommitWait[] {
+  const waits = new Map<string, CommitWait>()
+  for (const { commitWait: wait } of path) {
+    if (wait === undefined) continue
+    const key = [wait.storeId, wait.isLeader].join()
+    waits.set(key, { ...wait, ms: wait.ms + (waits.get(key)?.ms ?? 0) })
+  }
+  return [...waits.values()].sort((one, other) => other.ms - one.ms)
+}
+
+const ENGINE_FIGURES = ['ms', 'ioMs', 'missedBlocks', 'skippedVersions', 'skippedKeys', 'tombstones'] as const
+
+/** Added up by name. */
+function engineStepsIn(path: readonly Span[]): readonly EngineStep[] {
+  const steps = new Map<string, EngineStep>()
+  for (const step of path.flatMap(({ engineSteps }) => engineSteps ?? [])) {
+    const sum = { ...step }
+    for (const figure of ENGINE_FIGURES) sum[figure] += steps.get(step.name)?.[figure] ?? 0
+    steps.set(step.name, sum)
+  }
+  return [...steps.values()].slice(0, MOST_ENGINE_STEPS)
+}

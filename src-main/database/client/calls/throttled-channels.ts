@@ -1,0 +1,32 @@
+import type { Clock } from '../../../base/env'
+import { withClock } from '../../rpc/clocked-channels'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { RpcChannels } from '../../rpc/rpc-channel'
+import { wrapChannels } from '../../rpc/rpc-channel'
+import { Slots } from '../../../base/queues'
+import { errorIn } from '../regions/region-caller'
+
+/** DingoDB shares its workers among all clients: a node that inspection keeps busy slows down its users. */
+const CALLS_PER_NODE = 2
+/** The pause after a node has answered EREQUEST_FULL. */
+const BUSY_PAUSE_MS = 1_000
+
+/** Sends at most two calls at a time to each node, and waits when a node has too many requests. */
+export function throttled(channels: RpcChannels, clock: Clock): RpcChannels {
+  const slotsOf = new Map<string, Slots>()
+  const waiting = wrapChannels(channels, (channel) => {
+    const slots = slotsOf.get(channel.address) ?? new Slots(CALLS_PER_NODE)
+    slotsOf.set(channel.address, slots)
+    return (method, request, options = {}) =>
+      slots.run(async () => {
+        const response = await channel.unary(method, request, options)
+        if (errorIn(response)?.errcode === Errno.EREQUEST_FULL) {
+          // If the time of the call ends first, its caller gets this answer.
+          await clock.sleep(BUSY_PAUSE_MS, options.signal).catch(() => undefined)
+        }
+        return response
+      }, options.signal)
+  })
+  // Outside, so that the time limit of a call includes its wait.
+  return withClock(waiting, clock)
+}

@@ -1,0 +1,123 @@
+import type { DescMessage, DescMethodUnary, DescService, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { parseVia } from '../../base/strings/host-port'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { LOGICAL_BITS } from '../model/keys/timestamp'
+import { text } from '../../words/text'
+import type { AddressMap } from '../rpc/address-map'
+import type { ClusterRole } from '../rpc/generated/dingodb/common_pb'
+import { DebugService } from '../rpc/generated/dingodb/debug_pb'
+import type { TsoResponse } from '../rpc/generated/dingodb/meta_pb'
+import { NodeService } from '../rpc/generated/dingodb/node_pb'
+import { needsNodeRole } from '../rpc/reading-methods'
+import { guardRequest } from '../rpc/request-guard'
+import type { CallOptions, RpcChannel, RpcChannels } from '../rpc/rpc-channel'
+import type { OperationOptions } from './calls/deadline'
+
+/**
+ * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Closing it ends the
+ * retries of running operations.
+ */
+export class ClientChannels implements RpcChannels {
+  /**
+   * Refuses requests that could change or harm the cluster with CLIENT_READ_ONLY. Applies from the next call on. If it was
+   * true at first, harmful reads are refused for ever.
+   */
+  isReadOnly: boolean
+  readonly #channels: RpcChannels
+  readonly #addressMap: Pick<AddressMap, 'resolve'>
+  /** Clients that begin read-only belong to clusters of others, which some reads would harm. */
+  readonly #isGuarded: boolean
+  /** The newest one that the coordinators have reported. */
+  #currentTimestamp = 0n
+  #isClosed = false
+
+  constructor(channels: RpcChannels, addressMap: Pick<AddressMap, 'resolve'>, isReadOnly: boolean) {
+    this.#channels = channels
+    this.#addressMap = addressMap
+    this.isReadOnly = isReadOnly
+    this.#isGuarded = isReadOnly
+  }
+
+  /** @param address `host:port`, as the node announces it */
+  to(address: string): RpcChannel {
+    if (this.#isClosed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
+    return {
+      address,
+      unary: (method, request, options?: CallOptions & Pick<OperationOptions, 'stopwatch'>) => {
+        const send = () =>
+          this.isReadOnly || this.#isGuarded || canEndNodes(method.parent)
+            ? this.#callGuarded(address, method, request, options)
+            : this.#call(address, method, request, options)
+        return options?.stopwatch === undefined ? send() : options.stopwatch.call(method.name, send)
+      },
+    }
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.#channels.close()
+  }
+
+  #call<Input extends DescMessage, Output extends DescMessage>(
+    address: string,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CallOptions | undefined,
+  ): Promise<MessageShape<Output>> {
+    const reachable = this.#addressMap.resolve(address)
+    if (reachable === address) return this.#channels.to(address).unary(method, request, options)
+    const call = async () => {
+      const channel = this.#channels.to(await reachable)
+      try {
+        return await channel.unary(method, request, { ...options, announcedAddress: address })
+      } catch (thrown) {
+        throw namingNode(thrown, address, parseVia(channel.address).target)
+      }
+    }
+    return call()
+  }
+
+  async #callGuarded<Input extends DescMessage, Output extends DescMessage>(
+    address: string,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CallOptions = {},
+  ): Promise<MessageShape<Output>> {
+    const fullName = `${method.parent.typeName}.${method.name}`
+    const decision = guardRequest(fullName, request, {
+      mayChange: !this.isReadOnly,
+      isRequested: options.isRequested,
+      currentTimestamp: this.#currentTimestamp,
+      nodeRole: needsNodeRole(fullName) ? await this.#roleOf(address, options) : undefined,
+    })
+    if (!decision.isAllowed) {
+      throw new SandboxError('CLIENT_READ_ONLY', decision.reason, { details: { method: fullName } })
+    }
+    const response = await this.#call(address, method, decision.request, options)
+    if (fullName === 'dingodb.pb.meta.MetaService.TsoService') {
+      const { physical = 0n, logical = 0n } = (response as unknown as TsoResponse).startTimestamp ?? {}
+      const timestamp = (physical << LOGICAL_BITS) + logical
+      if (timestamp > this.#currentTimestamp) this.#currentTimestamp = timestamp
+    }
+    return response
+  }
+
+  /** Not cached: after a restart, another kind of node can have the address. */
+  async #roleOf(address: string, { timeoutMs, signal }: CallOptions): Promise<ClusterRole | undefined> {
+    const { nodeInfo } = await this.#call(address, NodeService.method.getNodeInfo, {}, { timeoutMs, signal })
+    return nodeInfo?.role
+  }
+}
+
+/** Several kinds of nodes have these services, and some calls end the process of the wrong kind. */
+const canEndNodes = (service: DescService): boolean => service === NodeService || service === DebugService
+
+/** The error names only the address that was called. */
+function namingNode(thrown: unknown, announced: string, called: string): SandboxError {
+  const { code, words, details } = SandboxError.from(thrown)
+  const named = text('requestErrors.otherAddress', { address: called, node: announced })
+  return new SandboxError(code, called === announced ? words : [words, named], {
+    details: { ...details, announced },
+    cause: thrown,
+  })
+}

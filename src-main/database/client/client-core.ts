@@ -1,0 +1,244 @@
+import type { PlainFields } from '../rpc/messages/plain'
+import { messageOf } from '../rpc/messages/plain'
+import { retryPauseMs } from './calls/retry-policy'
+import { rangeContains } from '../model/key-range'
+import type { KeyRange } from '../model/key-range'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Clock, Random } from '../../base/env'
+import type { CoordinatorChannel } from '../rpc/coordinator-channel'
+import { LeaderSearch } from '../rpc/leader-search'
+import type { CallOptions, RpcChannels } from '../rpc/rpc-channel'
+import type { OperationOptions } from './calls/deadline'
+import { Deadline, lastError } from './calls/deadline'
+import { explainRefusal } from './calls/dingodb-refusals'
+import { RegionCaller } from './regions/region-caller'
+import type { RegionRoute } from './regions/region-route'
+import { RegionRouter } from './regions/region-router'
+import type { Stopwatch } from './calls/stopwatch'
+import { throttled } from './calls/throttled-channels'
+import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
+import { compareBytes } from '../../base/bytes/bytes'
+import { storeKeyText } from '../model/keys/store-key'
+import { text } from '../../words/text'
+
+export const DEFAULT_TIMEOUT_MS = 10_000
+/** For all regions of a cluster: a large answer over a slow line. */
+const MAP_TIMEOUT_MS = 30_000
+
+export interface MapOptions extends OperationOptions, Pick<CallOptions, 'onLeftOut'> {
+  /** Passed on as `CallOptions.onSlice`. */
+  readonly onSlice?: CallOptions['onSlice']
+}
+
+/** For scans of ranges that may include the regions of vector indexes and document indexes. */
+export interface IndexRegionOptions {
+  /** If set, the scan leaves out the regions of index nodes and document nodes, which have no pairs, and reports each here. */
+  readonly onIndexRegion?: ((route: RegionRoute) => void) | undefined
+}
+
+interface ClientCoreOptions {
+  readonly clock: Clock
+  readonly random: Random
+  readonly channels: RpcChannels
+  readonly coordinators: CoordinatorChannel
+  readonly timeoutMs: number | undefined
+  readonly retryUnknown: boolean
+}
+
+export class ClientCore {
+  readonly clock: Clock
+  readonly random: Random
+  readonly channels: RpcChannels
+  readonly coordinators: CoordinatorChannel
+  readonly caller: RegionCaller
+  /** For reads that must not burden a cluster of others. */
+  readonly throttledCaller: RegionCaller
+  /** Scans use version 1 as soon as a store has refused version 2. */
+  readonly learned: { scanVersion: 1 | 2 }
+  /** Refusals of InspectionService, by address and method: DingoDB's own nodes will never know it. */
+  readonly unknownInspections: Map<string, SandboxError>
+  readonly #options: ClientCoreOptions
+  readonly #stopwatch: Stopwatch | undefined
+  readonly #router: RegionRouter
+  readonly #timeoutMs: number
+  readonly #mapTimeoutMs: number
+  readonly #state: { isClosed: boolean }
+
+  /** @param timing see {@link timed} */
+  constructor(options: ClientCoreOptions, timing?: { readonly core: ClientCore; readonly stopwatch: Stopwatch }) {
+    this.#options = options
+    this.clock = options.clock
+    this.random = options.random
+    this.channels = options.channels
+    this.coordinators = options.coordinators
+    this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
+    this.#mapTimeoutMs = options.timeoutMs ?? MAP_TIMEOUT_MS
+    this.#stopwatch = timing?.stopwatch
+    const core = timing?.core
+    this.learned = core?.learned ?? { scanVersion: 2 }
+    this.unknownInspections = core?.unknownInspections ?? new Map<string, SandboxError>()
+    this.#state = core === undefined ? { isClosed: false } : core.#state
+    this.#router = core === undefined ? new RegionRouter(options.coordinators) : core.#router
+    const shared = { ...options, router: this.#router, leaders: new LeaderSearch(options.clock) }
+    this.caller = core?.caller ?? new RegionCaller({ ...shared, isWatched: true })
+    // Its calls wait in a queue, which says nothing about the leader.
+    this.throttledCaller =
+      core?.throttledCaller ??
+      new RegionCaller({ ...shared, channels: throttled(options.channels, options.clock), isWatched: false })
+  }
+
+  /** Shares this client's caches, so it makes the same calls. Its operations report to the stopwatch. */
+  timed(stopwatch: Stopwatch): ClientCore {
+    return new ClientCore(this.#options, { core: this, stopwatch })
+  }
+
+  /**
+   * Starts the time limit of an operation.
+   *
+   * @throws SandboxError CLIENT_CLOSED; CLIENT_TOO_LARGE if the budget is used up; INVALID_ARGUMENT for an invalid `timeoutMs`
+   */
+  deadline(options: OperationOptions, defaultTimeoutMs = this.#timeoutMs): Deadline {
+    if (this.#state.isClosed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
+    options.budget?.check()
+    const timeoutMs = options.timeoutMs ?? defaultTimeoutMs
+    if (!(timeoutMs >= 0)) {
+      throw new SandboxError('INVALID_ARGUMENT', `Invalid timeout: ${String(timeoutMs)}. Use 0 ms or more.`)
+    }
+    const stopwatch = this.#stopwatch
+    return new Deadline(this.clock, timeoutMs, stopwatch === undefined ? options : { stopwatch, ...options })
+  }
+
+  /** Waits while a split or merge moves the key. */
+  async routeOf(key: Uint8Array, deadline: Deadline): Promise<RegionRoute> {
+    return this.#waitForRoute(key, deadline, () => this.#router.routeOf(key, deadline))
+  }
+
+  /** The first key of the range that is in any region. With `onIndexRegion`, only the regions of stores count. */
+  async firstHeldKey(
+    range: KeyRange,
+    deadline: Deadline,
+    { onIndexRegion }: IndexRegionOptions = {},
+  ): Promise<Uint8Array | undefined> {
+    const route = await this.#waitForRoute(range.start, deadline, () => this.#router.firstRouteIn(range, deadline))
+    if (route === 'none') return undefined
+    const key = rangeContains(route.range, range.start) ? range.start : route.range.start
+    if (key !== range.start && !rangeContains(range, key)) return undefined
+    if (onIndexRegion === undefined || route.type === 'STORE_REGION') return key
+    if ((await this.#router.roleOf(route, deadline)) === 'store') return key
+    onIndexRegion(route)
+    const rest = { start: route.range.end, end: range.end }
+    return compareBytes(key, rest.start) < 0 && rangeContains(range, rest.start)
+      ? this.firstHeldKey(rest, deadline, { onIndexRegion })
+      : undefined
+  }
+
+  /**
+   * Calls the leading coordinator, with retries until the deadline. The request has numbers for ids.
+   *
+   * @throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CANCELLED, RPC_FAILED, CLIENT_READ_ONLY, DINGODB_ERROR
+   */
+  ask<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: PlainFields<MessageShape<Input>>,
+    deadline: Deadline,
+  ): Promise<MessageShape<Output>> {
+    return deadline.timed(method.name === 'TsoService' ? 'timestamp' : 'lookup', () =>
+      this.coordinators.call(method, messageOf(method.input, request), deadline.callOptions()),
+    )
+  }
+
+  /** Like {@link ask}, for answers with all regions of the cluster or of a store. */
+  askForMap<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: PlainFields<MessageShape<Input>>,
+    options: MapOptions,
+  ): Promise<MessageShape<Output>> {
+    const deadline = this.deadline(options, this.#mapTimeoutMs)
+    const { onSlice, onLeftOut } = options
+    return this.coordinators.call(method, messageOf(method.input, request), {
+      ...deadline.callOptions(),
+      isLarge: true,
+      onSlice,
+      onLeftOut,
+    })
+  }
+
+  /**
+   * Like {@link ask}, for idempotent changes.
+   *
+   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN if the change may have been made
+   */
+  change<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: PlainFields<MessageShape<Input>>,
+    deadline: Deadline,
+  ): Promise<MessageShape<Output>> {
+    return this.#change(method, request, deadline, true)
+  }
+
+  /** Like {@link change}, without repeating a call that may have taken effect. */
+  changeOnce<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: PlainFields<MessageShape<Input>>,
+    deadline: Deadline,
+  ): Promise<MessageShape<Output>> {
+    return this.#change(method, request, deadline, false)
+  }
+
+  async #change<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: PlainFields<MessageShape<Input>>,
+    deadline: Deadline,
+    idempotent: boolean,
+  ): Promise<MessageShape<Output>> {
+    try {
+      return await this.coordinators.call(method, messageOf(method.input, request), {
+        ...deadline.callOptions(),
+        idempotent,
+      })
+    } catch (thrown) {
+      const { code, details } = SandboxError.from(thrown)
+      const isOpen = code === 'RPC_DEADLINE_EXCEEDED' || (code === 'RPC_UNAVAILABLE' && details.sent !== false)
+      if (!isOpen && details.mayBeDone !== true) throw explainRefusal(thrown)
+      const mayBeDone = text('requestErrors.mayBeDone', { what: method.name })
+      throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', [mayBeDone, ...lastError(thrown)], {
+        advice: text('advice.checkCluster'),
+        details: { method: method.name },
+        cause: thrown,
+      })
+    }
+  }
+
+  forgetRoutes(): void {
+    this.#router.cache.clear()
+  }
+
+  close(): void {
+    this.#state.isClosed = true
+  }
+
+  async #waitForRoute<Result>(
+    key: Uint8Array,
+    deadline: Deadline,
+    findRoute: () => Promise<Result | undefined>,
+  ): Promise<Result> {
+    for (let looks = 1; ; looks += 1) {
+      const found = await findRoute()
+      if (found !== undefined) return found
+      await deadline.pause(
+        retryPauseMs(looks, this.random),
+        undefined,
+        text('requestErrors.findingRegion', { key: storeKeyText(key) }),
+      )
+    }
+  }
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if the start is empty or not before the end */
+export function checkClientRange(range: KeyRange): void {
+  if (range.start.length > 0 && compareBytes(range.start, range.end) <= 0) return
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    text('requestErrors.invalidRange', { start: storeKeyText(range.start), end: storeKeyText(range.end) }),
+  )
+}

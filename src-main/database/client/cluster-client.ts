@@ -1,0 +1,139 @@
+import type { Clock, Random } from '../../base/env'
+import { AddressMap } from '../rpc/address-map'
+import { CoordinatorChannel } from '../rpc/coordinator-channel'
+import type { RpcChannels } from '../rpc/rpc-channel'
+import { ClientCore } from './client-core'
+import { ComposedClient } from './composed-client'
+import { InspectionClient } from './inspection-client'
+import { KvClient } from './kv-client'
+import { ClientChannels } from './client-channels'
+import { RegionClient } from './regions/region-client'
+import { SchedulingClient } from './scheduling-client'
+import type { Stopwatch } from './calls/stopwatch'
+import { StoreClient } from './store-client'
+import { TableClient } from './table-client'
+import { TransactionClient } from './transactions/transaction-client'
+import { TransactionalReads } from './transactional-reads'
+import { VectorClient } from './vectors/vector-client'
+
+export type { OperationOptions } from './calls/deadline'
+export type { NodeInspection } from './inspection-client'
+export { addressOf } from './regions/region-route'
+export type { ScanOptions } from './regions/region-scan'
+export type { RegionProgress } from './table-calls'
+export type { DefinedTable } from './table-client'
+export type { VectorTable, VectorTableDescription } from './vectors/vector-table'
+export { storageEngineName } from './table-description'
+export { TableKeys } from './table-description'
+
+export interface ClusterClientOptions {
+  /** `host:port`; at least one. */
+  readonly coordinators: readonly string[]
+  /** Closed with the client. */
+  readonly channels: RpcChannels
+  readonly clock: Clock
+  readonly random: Random
+  /** For nodes that announce addresses which cannot be reached from here. */
+  readonly addressMap?: Pick<AddressMap, 'resolve'> | undefined
+  /** See {@link ClusterClient.isReadOnly}. Default false. */
+  readonly readOnly?: boolean | undefined
+  /** Limit per operation. Default 10,000, and 30,000 to read all regions. */
+  readonly timeoutMs?: number | undefined
+  /** Repeats puts and deletes with an unknown outcome, which may overwrite another client's write. Default false. */
+  readonly retryUnknown?: boolean | undefined
+}
+
+/** Client for any cluster that speaks DingoDB's protocol. It connects with the first call. */
+export class ClusterClient {
+  readonly kv: KvClient
+  readonly transactions: TransactionClient
+  readonly transactionalReads: TransactionalReads
+  readonly tables: TableClient
+  readonly vectors: VectorClient
+  readonly regions: RegionClient
+  readonly stores: StoreClient
+  readonly scheduling: SchedulingClient
+  readonly inspection: InspectionClient
+  readonly composed: ComposedClient
+  readonly #core: ClientCore
+  readonly #channels: ClientChannels
+  readonly #options: ClusterClientOptions
+
+  /** @param timing see {@link timed} */
+  constructor(
+    options: ClusterClientOptions,
+    timing?: { readonly client: ClusterClient; readonly stopwatch: Stopwatch },
+  ) {
+    this.#options = options
+    if (timing === undefined) {
+      const { clock, random, readOnly = false, retryUnknown = false, timeoutMs } = options
+      const channels = new ClientChannels(options.channels, options.addressMap ?? new AddressMap(), readOnly)
+      this.#channels = channels
+      const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
+      this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
+    } else {
+      this.#channels = timing.client.#channels
+      this.#core = timing.client.#core.timed(timing.stopwatch)
+    }
+    this.kv = new KvClient(this.#core)
+    this.transactionalReads = new TransactionalReads(this.#core)
+    this.transactions = new TransactionClient(this.#core, this.transactionalReads)
+    this.tables = new TableClient(this.#core)
+    this.vectors = new VectorClient(this.#core)
+    this.regions = new RegionClient(this.#core)
+    this.stores = new StoreClient(this.#core)
+    this.scheduling = new SchedulingClient(this.#core)
+    this.inspection = new InspectionClient(this.#core)
+    this.composed = new ComposedClient(this.#core)
+  }
+
+  get clock(): Clock {
+    return this.#core.clock
+  }
+
+  /** `host:port`, as given. */
+  get coordinators(): readonly string[] {
+    return this.#options.coordinators
+  }
+
+  /** Whether any coordinator has ever answered. */
+  get isConnected(): boolean {
+    return this.#core.coordinators.isConnected
+  }
+
+  /** Whether it refuses requests that could change or harm the cluster: CLIENT_READ_ONLY. */
+  get isReadOnly(): boolean {
+    return this.#channels.isReadOnly
+  }
+
+  /** Applies from the next call on, also to the retries of running operations. */
+  set isReadOnly(isReadOnly: boolean) {
+    this.#channels.isReadOnly = isReadOnly
+  }
+
+  /**
+   * Another client, which only reads, and takes the same way to the nodes. Do not close it.
+   *
+   * @param wrap observes its calls
+   */
+  observed(wrap: (channels: RpcChannels) => RpcChannels): ClusterClient {
+    const channels = wrap({ to: (address) => this.#channels.to(address), close: () => Promise.resolve() })
+    return new ClusterClient({ ...this.#options, channels, addressMap: undefined, readOnly: true })
+  }
+
+  /** The same client, with the same caches and calls, which reports their times. Use it within `stopwatch.run`, and do not close it. */
+  timed(stopwatch: Stopwatch): ClusterClient {
+    return new ClusterClient(this.#options, { client: this, stopwatch })
+  }
+
+  /** Call it when another cluster uses the same addresses. */
+  forgetRoutes(): void {
+    this.#core.forgetRoutes()
+  }
+
+  /** Running operations fail with CLIENT_CLOSED, and writes that were already sent with CLIENT_OUTCOME_UNKNOWN. */
+  async close(): Promise<void> {
+    this.#core.close()
+    await this.#channels.close()
+  }
+}

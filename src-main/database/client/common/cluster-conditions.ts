@@ -1,0 +1,218 @@
+import { groupBy } from '../../../base/collections'
+import type { CoordinatorOutage } from './coordinator-outage'
+import { outageWords } from './coordinator-outage'
+import type { NodeFaultKind } from '../../model/node-fault'
+import type { SwitchName } from '../../model/switches'
+import type { Sentences, Text } from '../../../words/text'
+import { text } from '../../../words/text'
+
+/** A store that makes the cluster read-only. */
+export interface Shortage {
+  readonly storeId: number
+  /** The reason as the store has worded it. */
+  readonly reason: string
+}
+
+/** The nodes that report the same kind of fault about themselves. */
+export interface NodeFaultCondition {
+  readonly kind: NodeFaultKind
+  /** A coordinator has no `storeId`. `reason` is the error as the node has worded it. */
+  readonly nodes: ReadonlyArray<{
+    readonly storeId: number | undefined
+    readonly address: string
+    readonly reason: string
+  }>
+}
+
+/** A backup or restore of DingoDB's tool. While it runs, garbage collection and all automatic work are off. */
+export interface RunningBackup {
+  readonly kind: 'backup' | 'restore'
+  readonly name: string
+}
+
+/** It is `none` only if all coordinators have said so. */
+export type BackupState = RunningBackup | 'none' | 'unknown'
+
+/** Automatic work that is switched off on at least one node. */
+export interface SwitchedOff {
+  readonly name: SwitchName
+  /** The first three: ids of stores, or addresses of coordinators. */
+  readonly nodes: readonly string[]
+  /** The number of nodes. */
+  readonly count: number
+}
+
+/** A state of the whole cluster in which nodes and regions look healthy, and something is wrong. Times are wall times in ms. */
+export type ClusterCondition =
+  | NodeFaultCondition
+  | CoordinatorOutage
+  /** `reason` is that of the coordinators. */
+  | { readonly kind: 'read-only'; readonly shortages: readonly Shortage[]; readonly reason: string }
+  | { readonly kind: 'forced-read-only'; readonly reason: string }
+  /** `lastMs` is undefined if they have no leader. */
+  | { readonly kind: 'timestamps-stalled'; readonly lastMs: number | undefined }
+  | { readonly kind: 'gc-stopped'; readonly backup?: BackupState }
+  | { readonly kind: 'switched-off'; readonly switches: readonly SwitchedOff[]; readonly backup?: BackupState }
+  | { readonly kind: 'safe-point-stuck'; readonly safePointMs: number }
+
+/** How serious each condition is. With an error, requests fail. */
+export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error' | 'warning'>> = {
+  'coordinator-outage': 'error',
+  'node-damaged': 'error',
+  'node-failed': 'error',
+  'node-errors': 'warning',
+  'node-restored': 'warning',
+  'read-only': 'error',
+  'forced-read-only': 'error',
+  'timestamps-stalled': 'error',
+  'gc-stopped': 'warning',
+  'switched-off': 'warning',
+  'safe-point-stuck': 'warning',
+}
+
+export interface ConditionWords {
+  /** Names the cause. */
+  readonly title: Text
+  readonly effect: Sentences
+  readonly advice: Sentences
+}
+
+/** Formats values in the reader's language. */
+export interface ConditionFormats {
+  /** Formats a time with its date. */
+  readonly time: (wallTimeMs: number) => string
+  readonly list: (items: readonly string[]) => string
+}
+
+const MOST_STORES = 3
+
+/** Describes a condition, its effects, and what to do. For Overview, `doctor` and `status`. */
+export function conditionWords(condition: ClusterCondition, formats: ConditionFormats): ConditionWords {
+  const { time, list } = formats
+  switch (condition.kind) {
+    case 'node-damaged':
+    case 'node-failed':
+    case 'node-errors':
+    case 'node-restored':
+      return faultWords(condition, list)
+    case 'coordinator-outage':
+      return outageWords(condition)
+    case 'read-only':
+      return readOnlyWords(condition.shortages, condition.reason, list)
+    case 'forced-read-only': {
+      const { reason } = condition
+      return {
+        title: text('conditions.forced.title'),
+        effect: [...(reason ? [text('conditions.forced.reason', { reason })] : []), text('conditions.readOnly.effect')],
+        advice: text('conditions.forced.advice'),
+      }
+    }
+    case 'timestamps-stalled': {
+      const { lastMs } = condition
+      const last = lastMs === undefined ? [] : [text('conditions.timestamps.last', { time: time(lastMs) })]
+      return {
+        title: text(lastMs === undefined ? 'conditions.timestamps.none' : 'conditions.timestamps.stalled'),
+        effect: [...last, text('conditions.timestamps.effect')],
+        advice: text('conditions.timestamps.advice'),
+      }
+    }
+    case 'gc-stopped':
+      return gcStoppedWords(condition.backup ?? 'unknown')
+    case 'switched-off':
+      return switchedOffWords(condition.switches, condition.backup ?? 'unknown', formats)
+    case 'safe-point-stuck':
+      return {
+        title: text('conditions.gc.stuck'),
+        effect: [text('conditions.gc.safePoint', { time: time(condition.safePointMs) }), text('conditions.gc.effect')],
+        advice: text('conditions.gc.advance'),
+      }
+  }
+}
+
+function gcStoppedWords(backup: BackupState): ConditionWords {
+  const effect = text('conditions.gc.effect')
+  if (typeof backup === 'object') {
+    const title = text(`conditions.gc.during.${backup.kind}`, { name: backup.name })
+    return { title, effect, advice: waitFor(backup) }
+  }
+  const advice = text(backup === 'none' ? 'conditions.gc.startNow' : 'conditions.gc.start')
+  return { title: text('conditions.gc.stopped'), effect, advice }
+}
+
+const waitFor = ({ kind, name }: RunningBackup): Text => text(`conditions.backup.wait.${kind}`, { name })
+
+const splitsOrMerges = ({ name }: SwitchedOff): boolean => name === 'split' || name === 'merge'
+
+function switchedOffWords(
+  switches: readonly SwitchedOff[],
+  backup: BackupState,
+  { list }: ConditionFormats,
+): ConditionWords {
+  const names = switches.map(({ name }) => text(`conditions.switches.name.${name}`))
+  const byNodes = groupBy(switches, ({ nodes, count }) => [count, ...nodes].join())
+  const places = Array.from(byNodes.values(), (same): Text => {
+    const { nodes = [], count = 0 } = same[0] ?? {}
+    const named = count > nodes.length ? `${nodes.join(', ')} …` : list(nodes)
+    const work = joined(same.map(({ name }) => text(`conditions.switches.name.${name}`)))
+    const id = same.length === 1 ? 'conditions.switches.offOn' : 'conditions.switches.severalOffOn'
+    return { id, parameters: { work, nodes: named, count } }
+  })
+  const effects = switches.map(({ name }) => text(`conditions.switches.effect.${name}`))
+  const title: Text = { id: 'conditions.switches.title', parameters: { work: joined(names), count: names.length } }
+  const effect = [...effects, ...places]
+  if (typeof backup === 'object') return { title, effect, advice: waitFor(backup) }
+  const advice = [text(`conditions.backup.${backup}`)]
+  if (switches.some(splitsOrMerges)) advice.push(text('conditions.switches.startSplits'))
+  if (!switches.every(splitsOrMerges)) advice.push(text('conditions.switches.startBalancing'))
+  return { title, effect, advice }
+}
+
+/** Such as "a, b and c", in the reader's language. */
+function joined([first, ...others]: readonly Text[]): Text | string {
+  if (first === undefined || others.length === 0) return first ?? ''
+  const rest = joined(others)
+  return text(others.length === 1 ? 'conditions.switches.and' : 'conditions.switches.comma', { first, rest })
+}
+
+function faultWords({ kind, nodes }: NodeFaultCondition, list: ConditionFormats['list']): ConditionWords {
+  const named = nodes.slice(0, MOST_STORES).map(({ storeId, address, reason }) => ({
+    node: storeId === undefined ? `Coordinator ${address}` : `Store ${String(storeId)}`,
+    reason,
+  }))
+  const names = named.map(({ node }) => node)
+  const all = nodes.length > MOST_STORES ? `${names.join(', ')} …` : list(names)
+  // A saved cluster with hidden keys has no reasons.
+  const reasons = named.filter(({ reason }) => reason !== '').map((each) => text('conditions.nodeReason', each))
+  return {
+    title: { id: `conditions.${kind}.title`, parameters: { nodes: all, count: nodes.length } },
+    effect: [text(`conditions.${kind}.effect`), ...reasons],
+    advice: text(`conditions.${kind}.advice`),
+  }
+}
+
+function readOnlyWords(shortages: readonly Shortage[], reason: string, list: ConditionFormats['list']): ConditionWords {
+  const resources = new Set(shortages.map(resourceOf))
+  const [resource = 'other'] = resources.size === 1 ? resources : []
+  const named = shortages.slice(0, MOST_STORES)
+  const ids = named.map(({ storeId }) => String(storeId))
+  const stores = shortages.length > MOST_STORES ? `${ids.join(', ')} …` : list(ids)
+  const reasons = named.flatMap((each) =>
+    each.reason ? text('conditions.reason', { store: String(each.storeId), reason: each.reason }) : [],
+  )
+  // The coordinators name the store that began it, which may have recovered.
+  if (reason !== '' && !shortages.some(({ storeId }) => reason.includes(`[store_id: ${String(storeId)}]`)))
+    reasons.push(text('conditions.readOnly.reason', { reason }))
+  const advice = { disk: 'freeDisk', memory: 'freeMemory', other: 'lookAtStores' } as const
+  return {
+    title:
+      named.length === 0
+        ? text('conditions.readOnly.unknown')
+        : { id: `conditions.readOnly.${resource}`, parameters: { stores, count: shortages.length } },
+    effect: [text('conditions.readOnly.effect'), ...reasons],
+    advice: [text(`conditions.readOnly.${advice[resource]}`), text('conditions.readOnly.resumes')],
+  }
+}
+
+/** By the beginnings of DingoDB's sentences (store_metrics_manager.cc). */
+export const resourceOf = ({ reason }: Shortage) =>
+  reason.startsWith('Disk') ? 'disk' : reason.startsWith('Memory') ? 'memory' : 'other'

@@ -1,0 +1,88 @@
+// Colours as vectors: CIE L*a*b* with the D65 white point, in which equal distances look about equally different.
+import type { VectorIndexDefinition } from '../../model/vector-index'
+
+type Triple = readonly [number, number, number]
+type Matrix = readonly [Triple, Triple, Triple]
+
+/** The name of the example. If another table has it, the example is `colours_2`, and so on. */
+export const COLOUR_TABLE = 'colours'
+
+/** Few links, so that even 139 vectors have several levels. */
+export const COLOUR_INDEX = {
+  type: 'hnsw',
+  metric: 'l2',
+  dimension: 3,
+  hnsw: { nlinks: 4, efConstruction: 40 },
+  scalarSchema: [{ key: 'name', type: 'STRING', isSpedUp: false }],
+} as const
+
+/** With it, the three levels have 139, 35 and 6 colours. Other indexes get a random seed, but lessons rely on this graph. */
+export const COLOUR_SEED = 75
+
+/** A lesson writes the colours to a table of its own. */
+export const LESSON_COLOUR_TABLE = 'lesson_colours'
+
+interface NamedIndex {
+  readonly name: string
+  readonly index: VectorIndexDefinition
+}
+
+/** Whether a table is the example or that of a lesson, so that its vectors can be shown as colours. */
+export const isColourTable = (table: NamedIndex): boolean =>
+  /^(?:lesson_)?colours(?:_\d+)?$/.test(table.name) && isColourIndex(table.index)
+
+/** Vector tables have no comment, so the name and the index mark the table of a lesson. */
+export const isLessonColourTable = (table: NamedIndex): boolean =>
+  table.name.startsWith(LESSON_COLOUR_TABLE) && isColourTable(table)
+
+/** Whether an index is defined like that of the example. */
+export function isColourIndex(index: VectorIndexDefinition): boolean {
+  const { metric, dimension, hnsw } = COLOUR_INDEX
+  const hasSameGraph = index.hnsw?.nlinks === hnsw.nlinks && index.hnsw.efConstruction === hnsw.efConstruction
+  return index.metric === metric && index.dimension === dimension && hasSameGraph
+}
+
+/** IEC 61966-2-1. */
+const XYZ_OF_RGB: Matrix = [
+  [0.4124564, 0.3575761, 0.1804375],
+  [0.2126729, 0.7151522, 0.072175],
+  [0.0193339, 0.119192, 0.9503041],
+]
+const RGB_OF_XYZ: Matrix = [
+  [3.2404542, -1.5371385, -0.4985314],
+  [-0.969266, 1.8760108, 0.041556],
+  [0.0556434, -0.2040259, 1.0572252],
+]
+const WHITE: Triple = [0.95047, 1, 1.08883]
+/** Below it, the curve of L*a*b* is a straight line. */
+const KNEE = 6 / 29
+
+const times = (matrix: Matrix, [x = 0, y = 0, z = 0]: readonly number[]) =>
+  matrix.map(([a, b, c]) => a * x + b * y + c * z)
+
+/** L*, a* and b* of `#rrggbb` or `rrggbb`; undefined for other texts. Rounded to hundredths, so that all machines agree. */
+export function vectorOfColour(colour: string): Float32Array | undefined {
+  const channels = /^#?([\da-f]{2})([\da-f]{2})([\da-f]{2})$/i.exec(colour)?.slice(1)
+  if (channels === undefined) return undefined
+  const light = channels
+    .map((hex) => Number.parseInt(hex, 16) / 255)
+    .map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4))
+  const [x = 0, y = 0, z = 0] = times(XYZ_OF_RGB, light)
+    .map((part, at) => part / (WHITE[at] ?? 1))
+    .map((part) => (part > KNEE ** 3 ? Math.cbrt(part) : part / (3 * KNEE ** 2) + 4 / 29))
+  // Adding 0 turns -0 into 0.
+  return Float32Array.from([116 * y - 16, 500 * (x - y), 200 * (y - z)], (part) => Math.round(part * 100) / 100 + 0)
+}
+
+/** The reverse of {@link vectorOfColour}, as `#rrggbb`. Channels that a screen cannot show are clamped. */
+export function colourOfVector(values: ArrayLike<number>): string {
+  const [lightness = 0, a = 0, b = 0] = Array.from(values)
+  const y = (lightness + 16) / 116
+  const xyz = [y + a / 500, y, y - b / 200]
+    .map((part) => (part > KNEE ? part ** 3 : 3 * KNEE ** 2 * (part - 4 / 29)))
+    .map((part, at) => part * (WHITE[at] ?? 1))
+  const channels = times(RGB_OF_XYZ, xyz)
+    .map((part) => (part <= 0.0031308 ? part * 12.92 : 1.055 * part ** (1 / 2.4) - 0.055))
+    .map((part) => Math.round(255 * Math.min(1, Math.max(0, part || 0))))
+  return `#${channels.map((part) => part.toString(16).padStart(2, '0')).join('')}`
+}

@@ -1,0 +1,55 @@
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+
+/** The coordinators cannot do their work. All addresses are `host:port`. */
+export type CoordinatorOutage = Readonly<{
+  kind: 'coordinator-outage'
+  answering: readonly string[]
+  silent: readonly string[]
+  /** Whether the list of coordinators is complete. Followers of DingoDB do not name the others. */
+  knowsAll: boolean
+  /** The coordinator that still says that it leads, although it reaches no majority. */
+  claimant?: string
+}>
+
+/** The outage that has caused an error; undefined if it has another cause, or if the coordinators were not asked. */
+export function outageOf({ code, details }: Pick<SerializedSandboxError, 'code' | 'details'>) {
+  if (details['outage'] !== undefined) return details['outage'] as CoordinatorOutage
+  const { address, reason } = details
+  // The other reasons show that the address is wrong.
+  const mayBeDown = reason === 'refused' || reason === 'no-answer' || reason === 'unreachable'
+  if (code !== 'COORDINATOR_NOT_REACHED' || !mayBeDown || typeof address !== 'string') return undefined
+  const outage: CoordinatorOutage = {
+    kind: 'coordinator-outage',
+    answering: [],
+    silent: address.split(', '),
+    knowsAll: false,
+  }
+  return outage
+}
+
+const MOST_NAMED = 7
+
+const named = (addresses: readonly string[]) => ({
+  nodes: addresses.slice(0, MOST_NAMED).join(', ') + (addresses.length > MOST_NAMED ? ', …' : ''),
+  count: addresses.length,
+})
+
+/** Says who answers, who does not, what fails because of it, and what to do. */
+export function outageWords({ answering, silent, knowsAll, claimant }: CoordinatorOutage) {
+  const effect: Text[] = []
+  if (answering.length > 0) effect.push(text('conditions.outage.answering', named(answering)))
+  if (silent.length > 0) effect.push(text('conditions.outage.silent', named(silent)))
+  if (answering.length === 0) {
+    effect.push(text('conditions.outage.ifDown'), text('conditions.outage.unknown'))
+    return { title: text('conditions.outage.noAnswer'), effect, advice: [text('conditions.outage.reach')] }
+  }
+  if (claimant !== undefined) effect.push(text('conditions.outage.claimant', { address: claimant }))
+  effect.push(text('conditions.outage.effect'))
+  if (claimant === undefined) effect.push(text('conditions.outage.noLookups'), text('conditions.outage.unknown'))
+  const isMinority = claimant !== undefined || silent.length >= answering.length
+  const advice = [text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.connect')]
+  if (!knowsAll && silent.length === 0) advice.push(text('conditions.outage.nameAll'))
+  return { title: text(isMinority ? 'conditions.outage.noMajority' : 'conditions.outage.noLeader'), effect, advice }
+}

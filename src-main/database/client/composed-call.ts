@@ -1,0 +1,83 @@
+import type { Message, DescMessage, DescMethodUnary, JsonValue, MessageShape } from '@bufbuild/protobuf'
+import { fromJson } from '@bufbuild/protobuf'
+import type { KeyValue } from '../../base/bytes/bytes'
+import { parseExactJson } from '../../base/strings/exact-json'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { RangeWithOptions } from '../rpc/generated/dingodb/common_pb'
+import type { Context } from '../rpc/generated/dingodb/store_pb'
+import { StoreService } from '../rpc/generated/dingodb/store_pb'
+import type { CallEffect } from './regions/region-caller'
+
+/** A request that a user wrote as JSON. */
+export interface ComposedCall {
+  readonly method: DescMethodUnary
+  readonly effect: CallEffect
+  /** The client completes `context`. */
+  readonly request: Message & { readonly context?: Context }
+  /** At least one; all in the same region. */
+  readonly keys: readonly Uint8Array[]
+}
+
+/** By method name. */
+const effects: Readonly<Record<string, CallEffect>> = {
+  KvGet: 'read',
+  KvBatchGet: 'read',
+  KvPut: 'write',
+  KvBatchPut: 'write',
+  KvPutIfAbsent: 'conditional',
+  KvBatchPutIfAbsent: 'conditional',
+  KvCompareAndSet: 'conditional',
+  KvBatchCompareAndSet: 'conditional',
+  KvBatchDelete: 'write',
+  KvDeleteRange: 'write',
+}
+
+/** The fields of these requests that contain keys. */
+interface WithKeys {
+  readonly key?: Uint8Array
+  readonly keys?: readonly Uint8Array[]
+  readonly kv?: KeyValue
+  readonly kvs?: readonly KeyValue[]
+  readonly range?: RangeWithOptions
+}
+
+const keysOf = ({ key, keys, kv, kvs, range }: WithKeys): ReadonlyArray<Uint8Array | undefined> =>
+  keys ?? kvs?.map((pair) => pair.key) ?? [key ?? kv?.key ?? range?.range?.startKey]
+
+/**
+ * @param json protobuf JSON: bytes as base64, 64-bit numbers with or without quotes
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function parseComposedCall(name: string, json: string): ComposedCall {
+  const method = StoreService.methods.find(
+    (each): each is DescMethodUnary => each.name === name && each.methodKind === 'unary',
+  )
+  const effect = Object.hasOwn(effects, name) ? effects[name] : undefined
+  if (effect === undefined || method === undefined) {
+    throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.notComposed', { method: name }), {
+      advice: text('advice.oneOf', { names: Object.keys(effects).join(', ') }),
+      details: { field: 'operation' },
+    })
+  }
+  const request = parseRequest(method.input, json)
+  const keys = keysOf(request as WithKeys)
+  if (keys.length === 0 || keys.some((key) => key === undefined || key.length === 0)) {
+    throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.needsKey'), { details: { field: 'json' } })
+  }
+  return { method, effect, request, keys: keys.filter((key) => key !== undefined) }
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function parseRequest<Schema extends DescMessage>(schema: Schema, json: string): MessageShape<Schema> {
+  try {
+    // `fromJsonString` rounds 64-bit numbers without quotes.
+    return fromJson(schema, JSON.parse(JSON.stringify(parseExactJson(json))) as JsonValue)
+  } catch (thrown) {
+    const reason = thrown instanceof Error ? thrown.message : String(thrown)
+    throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.invalidJson', { type: schema.name, reason }), {
+      details: { field: 'json', reason },
+      cause: thrown,
+    })
+  }
+}

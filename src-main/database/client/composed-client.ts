@@ -1,0 +1,61 @@
+import type { Message } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import { rangeContains } from '../model/key-range'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { ContextSchema } from '../rpc/generated/dingodb/store_pb'
+import type { ComposedCall } from './composed-call'
+import type { ClientCore } from './client-core'
+import type { OperationOptions } from './calls/deadline'
+import type { KvWriteOptions } from './kv-client'
+import type { RegionRoute } from './regions/region-route'
+
+export class ComposedClient {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  /**
+   * Sends the request to the region of its keys. Retries replace its region id and epoch by the current ones.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if the keys are in different regions; the errors of KvClient
+   */
+  async run(call: ComposedCall, options: OperationOptions & Pick<KvWriteOptions, 'expiresAtMs'>): Promise<Message> {
+    const { method, effect, keys, request } = call
+    const [key] = keys
+    if (key === undefined) throw new SandboxError('INTERNAL', 'A composed call has no key.')
+    let tries = 0
+    const { response } = await this.#core.caller.call(
+      {
+        method,
+        key,
+        effect,
+        expiresAtMs: options.expiresAtMs,
+        stage: effect === 'read' ? 'client.kvGet' : 'client.kvPut',
+        request: (context, route) => {
+          checkKeys(call, route)
+          tries += 1
+          const written = tries === 1 ? request.context : undefined
+          const filled = create(ContextSchema, context)
+          if (request.context !== undefined) filled.isolationLevel = request.context.isolationLevel
+          if (written !== undefined && written.regionId !== 0n) filled.regionId = written.regionId
+          if (written?.regionEpoch !== undefined) filled.regionEpoch = written.regionEpoch
+          return { ...request, context: filled } as Message
+        },
+      },
+      this.#core.deadline(options),
+    )
+    return response
+  }
+}
+
+function checkKeys({ keys }: ComposedCall, route: RegionRoute): void {
+  const regionId = route.id
+  if (keys.every((key) => rangeContains(route.range, key))) return
+  throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.severalRegions', { region: regionId }), {
+    advice: text('advice.oneRegion'),
+    details: { field: 'json', regionId },
+  })
+}

@@ -1,0 +1,409 @@
+import type { RegionMap, StoreMap, StoreMetrics } from '../rpc/generated/dingodb/common_pb'
+import type {
+  ClusterState,
+  GetCoordinatorMapResponse,
+  GetGCSafePointResponse,
+  ScanRegionInfo,
+} from '../rpc/generated/dingodb/coordinator_pb'
+import { ClusterStateSchema, CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import type { TsoResponse } from '../rpc/generated/dingodb/meta_pb'
+import { MetaService, TsoOpType } from '../rpc/generated/dingodb/meta_pb'
+import { create } from '@bufbuild/protobuf'
+import type { CallOptions } from '../rpc/rpc-channel'
+import type { PlainFields } from '../rpc/messages/plain'
+import { messageOf } from '../rpc/messages/plain'
+import type { ClientCore, MapOptions } from './client-core'
+import { findJob, readJobs, readJobsFrom } from './regions/read-jobs'
+import type { OperationOptions } from './calls/deadline'
+import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
+import { Budget, MEBIBYTE } from '../../base/budget'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { epochMessage, wireRangeOf } from '../rpc/messages/region'
+import type { RunningBackup } from './common/cluster-conditions'
+import type { SwitchName } from '../model/switches'
+import { QUERY_VALUE, switchFlags } from '../model/switches'
+import type { Job } from '../model/job'
+import type { Region } from '../model/region'
+import type { Store } from '../model/store'
+import type { StorageEngineName } from '../model/rows/table-description'
+import { servedEngines } from '../model/rows/table-description'
+import { lenient } from '../rpc/messages/lenient'
+import { storeOf } from '../rpc/messages/store'
+import type { KeyRange } from '../model/key-range'
+import type { DebugResponse, DebugType, DumpRegionResponse } from '../rpc/generated/dingodb/debug_pb'
+import { DebugService } from '../rpc/generated/dingodb/debug_pb'
+import { IndexService } from '../rpc/generated/dingodb/index_pb'
+import type { RaftStatusEntry } from '../rpc/generated/dingodb/node_pb'
+import { NodeService } from '../rpc/generated/dingodb/node_pb'
+import { StoreService } from '../rpc/generated/dingodb/store_pb'
+import type { Region as StoreRegion } from '../rpc/generated/dingodb/store_internal_pb'
+import { checked } from './regions/region-caller'
+import type {
+  EngineCall,
+  GetEngineResponse,
+  GetMetricsResponse,
+  GetRaftStateResponse,
+  GetRegionRecordResponse,
+  GetStoreContentsResponse,
+  LocateKeyResponse,
+  LockWait,
+  ReadRaftLogEntryResponse,
+  ReadRaftLogResponse,
+} from '../rpc/generated/sandbox/inspection_pb'
+import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
+import type { NodeIdentity } from '../rpc/messages/node-identity'
+import { nodeIdentityOf } from '../rpc/messages/node-identity'
+import { vectorRowOf } from '../rpc/messages/vector-row'
+import type { VectorRow } from '../model/vector-row'
+import { vectorIdsOf } from '../model/keys/vector-key'
+import { askForRegionsIn } from './regions/regions-in-range'
+import { ALL_TENANTS } from '../model/region'
+import { DocumentService } from '../rpc/generated/dingodb/document_pb'
+import type { StoreRole } from '../model/store'
+import { NodeNames, ownNodeNames } from '../model/node-names'
+
+const MAX_FINISHED_JOBS = 1_000
+
+/** For answers that are collected from all nodes. */
+const ofSmallAnswer = (options: NodeCallOptions): NodeCallOptions => ({
+  ...options,
+  budget: new Budget('node', { bytes: MEBIBYTE / 8, entries: 1_000 }),
+})
+
+/**
+ * Reads the state of the cluster. Stores and jobs are records of the model; the other answers are protocol messages,
+ * unknown fields included.
+ *
+ * Every method throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CANCELLED, CLIENT_CLOSED, CLIENT_TOO_LARGE, DINGODB_ERROR.
+ */
+export class InspectionClient {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  async coordinatorMap(options: OperationOptions = {}): Promise<GetCoordinatorMapResponse> {
+    const method = CoordinatorService.method.getCoordinatorMap
+    return this.#core.ask(method, { getCoordinatorMap: true }, this.#core.deadline(options))
+  }
+
+  /** The stores as the coordinators describe them. Numbers above 2^53 become the largest safe integer. */
+  async stores(options: OperationOptions = {}): Promise<Store[]> {
+    return ((await this.storeMap(options))?.stores ?? []).map(lenient(storeOf))
+  }
+
+  /** The message behind {@link stores}; undefined if the answer is empty. */
+  async storeMap(options: OperationOptions = {}): Promise<StoreMap | undefined> {
+    const method = CoordinatorService.method.getStoreMap
+    return (await this.#core.ask(method, { epoch: 0n }, this.#core.deadline(options))).storemap
+  }
+
+  /** Without metrics. More than 200,000 regions need `onLeftOut`. */
+  async regionMap(options: MapOptions = {}): Promise<RegionMap | undefined> {
+    const method = CoordinatorService.method.getRegionMap
+    const request = { epoch: 0n, tenantId: ALL_TENANTS }
+    return (await this.#core.askForMap(method, request, options)).regionmap
+  }
+
+  /** Like `regions.scan`, but with all that the coordinators say about each region. */
+  async scanRegions(range: KeyRange, options: OperationOptions = {}): Promise<ScanRegionInfo[]> {
+    return askForRegionsIn(this.#core, range, options)
+  }
+
+  async regionCount(options: OperationOptions = {}): Promise<number> {
+    const method = CoordinatorService.method.getRegionCount
+    return Number((await this.#core.ask(method, { epoch: 0n }, this.#core.deadline(options))).regionCount)
+  }
+
+  /** Such as `v4.0.0`; empty for a build without a version. */
+  async versionTag(options: OperationOptions = {}): Promise<string> {
+    const request = { isJustVersionInfo: true }
+    const { versionInfo } = await this.#core.ask(CoordinatorService.method.hello, request, this.#core.deadline(options))
+    return versionInfo?.gitTagName ?? ''
+  }
+
+  /** Returns the names that users see for the nodes of this cluster. */
+  async nodeNames(options: OperationOptions = {}): Promise<NodeNames> {
+    if (isSandboxVersion(await this.versionTag(options))) return ownNodeNames
+    return new NodeNames(false, await this.stores(options))
+  }
+
+  /** Returns whether the stores have this engine. DingoDB would accept a region of MemEngine, but no store would create it. */
+  async servesEngine(engine: StorageEngineName, options: OperationOptions = {}): Promise<boolean> {
+    return servedEngines(false).includes(engine) || isSandboxVersion(await this.versionTag(options))
+  }
+
+  /** Whether the cluster refuses writes, and why. */
+  async clusterState(options: OperationOptions = {}): Promise<ClusterState> {
+    const { clusterState } = await this.#core.ask(CoordinatorService.method.hello, {}, this.#core.deadline(options))
+    return clusterState ?? create(ClusterStateSchema)
+  }
+
+  /** Of garbage collection, for the default tenant. */
+  safePoint(options: OperationOptions = {}): Promise<GetGCSafePointResponse> {
+    return this.#core.ask(CoordinatorService.method.getGCSafePoint, {}, this.#core.deadline(options))
+  }
+
+  /** The newest timestamp, and the clock of the coordinator that hands them out. Allocates none. */
+  timestampInfo(options: OperationOptions = {}): Promise<TsoResponse> {
+    const request = { opType: TsoOpType.OP_QUERY_TSO_INFO }
+    return this.#core.ask(MetaService.method.tsoService, request, this.#core.deadline(options))
+  }
+
+  /** @param storeId default: all stores */
+  async storeMetrics(storeId?: number, options: MapOptions = {}): Promise<StoreMetrics[]> {
+    const method = CoordinatorService.method.getStoreMetrics
+    const request = { storeId }
+    return (await this.#core.askForMap(method, request, options)).storeMetrics
+  }
+
+  /**
+   * @param options.finished includes the newest finished jobs, at most 1,000
+   * @param options.jobId returns only this job, also if it has finished
+   */
+  async jobs(
+    options: OperationOptions & { readonly finished?: boolean | undefined; readonly jobId?: number | undefined } = {},
+  ): Promise<readonly Job[]> {
+    const { finished = false, jobId } = options
+    const deadline = this.#core.deadline(options)
+    if (jobId === undefined) return readJobs(this.#core, finished ? MAX_FINISHED_JOBS : 0, deadline)
+    const job = await findJob(this.#core, jobId, deadline)
+    return job === undefined ? [] : [job]
+  }
+
+  /** The open jobs, and at most 1,000 finished ones from this id on. */
+  jobsFrom(firstId: number, options: OperationOptions = {}): Promise<readonly Job[]> {
+    return readJobsFrom(this.#core, firstId, MAX_FINISHED_JOBS, this.#core.deadline(options))
+  }
+
+  /** @param address announced server address, `host:port` */
+  node(address: string): NodeInspection {
+    return new NodeInspection(this.#core, address)
+  }
+}
+
+/**
+ * Reads the state of one node, without retries, so it works while others are down.
+ *
+ * Every method throws SandboxError RPC_UNAVAILABLE, RPC_FAILED, RPC_DEADLINE_EXCEEDED, CANCELLED, CLIENT_CLOSED, DINGODB_ERROR
+ * (ENOT_SUPPORT if the node does not serve the call).
+ */
+export class NodeInspection {
+  /** `host:port`. */
+  readonly address: string
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore, address: string) {
+    this.#core = core
+    this.address = address
+  }
+
+  async nodeInfo(options: NodeCallOptions = {}): Promise<NodeIdentity | undefined> {
+    return nodeIdentityOf(await this.#call(NodeService.method.getNodeInfo, {}, ofSmallAnswer(options)))
+  }
+
+  /** Such as `v4.0.0`; empty for a build without a version. */
+  async versionTag(role: 'coordinator' | StoreRole, options: OperationOptions = {}): Promise<string> {
+    const request = { isJustVersionInfo: true }
+    const small = ofSmallAnswer(options)
+    const hello = {
+      coordinator: () => this.#call(CoordinatorService.method.hello, request, small),
+      store: () => this.#call(StoreService.method.hello, request, small),
+      index: () => this.#call(IndexService.method.hello, request, small),
+      document: () => this.#call(DocumentService.method.hello, request, small),
+    }
+    const { versionInfo } = await hello[role]()
+    return versionInfo?.gitTagName ?? ''
+  }
+
+  /** Asks this coordinator, and follows no redirection. With `onlyAsLeader`, a follower refuses with ERAFT_NOTLEADER. */
+  coordinatorMap(onlyAsLeader: boolean, options: OperationOptions = {}): Promise<GetCoordinatorMapResponse> {
+    const request = { getCoordinatorMap: onlyAsLeader }
+    return this.#call(CoordinatorService.method.getCoordinatorMap, request, ofSmallAnswer(options))
+  }
+
+  /**
+   * Reads which automatic work this node has switched off, without changing it. Undefined if its answer has no values, as before
+   * DingoDB 4.0.0. With `isLogged`, the node has written the question to its log as an error.
+   */
+  async switches(role: 'coordinator' | 'store' | 'index', options: OperationOptions = {}) {
+    const names: readonly SwitchName[] =
+      role === 'coordinator' ? ['balanceLeaders', 'balanceRegions'] : ['split', 'merge']
+    const request = { controlConfigVariable: names.map((name) => ({ name: switchFlags[name], value: QUERY_VALUE })) }
+    const service = role === 'index' ? IndexService : StoreService
+    const { controlConfigVariable: answers } =
+      role === 'coordinator'
+        ? await this.#call(CoordinatorService.method.controlConfig, request, ofSmallAnswer(options))
+        : await this.#call(service.method.controlConfig, request, ofSmallAnswer(options))
+    const valueOf = (name: SwitchName) => answers.find((answer) => answer.name === switchFlags[name])?.value
+    if (!names.some((name) => valueOf(name) === 'true' || valueOf(name) === 'false')) return undefined
+    return {
+      off: names.filter((name) => valueOf(name) === 'false'),
+      isLogged: answers.some(({ isErrorOccurred }) => isErrorOccurred),
+    }
+  }
+
+  /** Reads the backup or restore that DingoDB's tool has registered with this coordinator. */
+  async backupState(options: OperationOptions = {}): Promise<RunningBackup | 'none'> {
+    const { registerBackupStatus, registerRestoreStatus } = CoordinatorService.method
+    const backup = await this.#call(registerBackupStatus, {}, ofSmallAnswer(options))
+    if (backup.isBackingUp) return { kind: 'backup', name: backup.backupName }
+    const restore = await this.#call(registerRestoreStatus, {}, ofSmallAnswer(options))
+    return restore.isRestoring ? { kind: 'restore', name: restore.restoreName } : 'none'
+  }
+
+  async regionInfo(regionIds: readonly number[], options: OperationOptions = {}): Promise<StoreRegion[]> {
+    return (await this.#call(NodeService.method.getRegionInfo, { regionIds }, options)).regions
+  }
+
+  async raftStatus(regionIds: readonly number[], options: OperationOptions = {}): Promise<RaftStatusEntry[]> {
+    return (await this.#call(NodeService.method.getRaftStatus, { regionIds }, options)).entries
+  }
+
+  /** @param regionIds default: all regions */
+  async debug(
+    type: DebugType,
+    regionIds: readonly number[] = [],
+    options: OperationOptions = {},
+  ): Promise<DebugResponse> {
+    return this.#call(DebugService.method.debug, { type, regionIds }, options)
+  }
+
+  /** Reads a page of a region's stored versions, including deletions. */
+  async dumpRegion(
+    regionId: number,
+    page: { readonly range?: KeyRange | undefined; readonly offset: number; readonly limit: number },
+    options: OperationOptions = {},
+  ): Promise<DumpRegionResponse> {
+    const { range, offset, limit } = page
+    const request = {
+      regionId,
+      ...(range === undefined ? {} : { range: wireRangeOf(range) }),
+      offset,
+      limit,
+    }
+    return this.#call(DebugService.method.dumpRegion, request, options)
+  }
+
+  /** How many vectors the index of the leader has, without deleted ones, and whether its disk has any. */
+  async indexedVectors(
+    region: Region,
+    options: OperationOptions = {},
+  ): Promise<{ readonly count: number; readonly hasStored: boolean }> {
+    const { metrics } = await this.#call(IndexService.method.vectorGetRegionMetrics, requestTo(region), options)
+    const { currentCount = 0n, deletedCount = 0n, minId = 0n } = metrics ?? {}
+    return { count: Number(currentCount - deletedCount), hasStored: minId > 0n }
+  }
+
+  /** A page of the leader's stored vectors, without scalar values, because reading those can crash a DingoDB node. */
+  async scanVectors(
+    region: Region,
+    fromId: bigint,
+    limit: number,
+    options: OperationOptions = {},
+  ): Promise<VectorRow[]> {
+    const request = {
+      ...requestTo(region),
+      vectorIdStart: fromId,
+      vectorIdEnd: vectorIdsOf(region.range).end - 1n,
+      maxScanCount: limit,
+      withoutScalarData: true,
+      withoutTableData: true,
+    }
+    return (await this.#call(IndexService.method.vectorScanQuery, request, options)).vectors.map(vectorRowOf)
+  }
+
+  /** Starts a new build of the region's vector index on this store, and does not wait for it. A read-only client refuses. */
+  async rebuildIndex(regionId: number, options: OperationOptions = {}): Promise<void> {
+    await this.#call(DebugService.method.triggerRebuildVectorIndex, { vectorIndexId: regionId }, options)
+  }
+
+  /** The leader reads all keys of the region to count them. A read-only client needs `isRequested`. */
+  async storedVectors(region: Region, options: OperationOptions = {}): Promise<number> {
+    return Number((await this.#call(IndexService.method.vectorCount, requestTo(region), options)).count)
+  }
+
+  // Only nodes of this program serve the following calls; others refuse with `UNIMPLEMENTED` in the details.
+
+  /** @param regionId 0 for a coordinator */
+  raftState(regionId: number, options: OperationOptions = {}): Promise<GetRaftStateResponse> {
+    return this.#call(InspectionService.method.getRaftState, { regionId }, options)
+  }
+
+  raftLog(
+    regionId: number,
+    page: { readonly fromIndex: number; readonly limit: number },
+    options: OperationOptions = {},
+  ): Promise<ReadRaftLogResponse> {
+    return this.#call(InspectionService.method.readRaftLog, { regionId, ...page }, options)
+  }
+
+  raftLogEntry(regionId: number, index: number, options: OperationOptions = {}): Promise<ReadRaftLogEntryResponse> {
+    return this.#call(InspectionService.method.readRaftLogEntry, { regionId, index }, options)
+  }
+
+  regionRecord(regionId: number, options: OperationOptions = {}): Promise<GetRegionRecordResponse> {
+    return this.#call(InspectionService.method.getRegionRecord, { regionId }, options)
+  }
+
+  storeContents(regionId: number, options: OperationOptions = {}): Promise<GetStoreContentsResponse> {
+    return this.#call(InspectionService.method.getStoreContents, { regionId }, options)
+  }
+
+  engine(options: OperationOptions = {}): Promise<GetEngineResponse> {
+    return this.#call(InspectionService.method.getEngine, {}, options)
+  }
+
+  async flush(options: OperationOptions = {}): Promise<void> {
+    await this.#call(InspectionService.method.flush, {}, options)
+  }
+
+  /** @param columnFamily default: all */
+  async compact(columnFamily: string | undefined, options: OperationOptions = {}): Promise<void> {
+    await this.#call(InspectionService.method.compact, { columnFamily: columnFamily ?? '' }, options)
+  }
+
+  locateKey(key: Uint8Array, options: OperationOptions = {}): Promise<LocateKeyResponse> {
+    return this.#call(InspectionService.method.locateKey, { key }, options)
+  }
+
+  async tracedCalls(traceId: string, options: OperationOptions = {}): Promise<readonly EngineCall[]> {
+    return (await this.#call(InspectionService.method.getTracedCalls, { traceId }, options)).calls
+  }
+
+  async lockWaits(options: OperationOptions = {}): Promise<readonly LockWait[]> {
+    return (await this.#call(InspectionService.method.getLockWaits, {}, options)).waits
+  }
+
+  metrics(options: OperationOptions & { readonly takesKeyLoads?: boolean } = {}): Promise<GetMetricsResponse> {
+    return this.#call(InspectionService.method.getMetrics, { takesKeyLoads: options.takesKeyLoads }, options)
+  }
+
+  async #call<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: PlainFields<MessageShape<Input>>,
+    options: NodeCallOptions,
+  ): Promise<MessageShape<Output>> {
+    const { channels, unknownInspections } = this.#core
+    const callOptions = { ...this.#core.deadline(options).callOptions(), isNodeBack: options.isNodeBack }
+    const call = `${this.address} ${method.name}`
+    const isOurs = method.parent === InspectionService
+    const refusal = isOurs ? unknownInspections.get(call) : undefined
+    if (refusal !== undefined) throw refusal
+    try {
+      return checked(await channels.to(this.address).unary(method, messageOf(method.input, request), callOptions))
+    } catch (thrown) {
+      const error = SandboxError.from(thrown)
+      if (isOurs && error.details['grpcCode'] === 'UNIMPLEMENTED') unknownInspections.set(call, error)
+      throw thrown
+    }
+  }
+}
+
+const requestTo = ({ id, epoch }: Region) => ({ context: { regionId: id, regionEpoch: epochMessage(epoch) } })
+
+type NodeCallOptions = OperationOptions & Pick<CallOptions, 'isNodeBack'>
+
+/** Whether a node belongs to a cluster of this program. @param tag the result of `versionTag` */
+export const isSandboxVersion = (tag: string): boolean => tag.startsWith('dingodb-store-sandbox-')

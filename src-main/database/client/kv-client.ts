@@ -1,0 +1,381 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { Budget } from '../../base/budget'
+import { rangeContains } from '../model/key-range'
+import type { KeyRange } from '../model/key-range'
+import { compareBytes, keyAfter, noBytes, smallerKey } from '../../base/bytes/bytes'
+import type { KeyValue } from '../../base/bytes/bytes'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { errnoOf } from '../rpc/errors/dingo-error'
+import { DebugService, DumpRegionResponse_ValueFlag } from '../rpc/generated/dingodb/debug_pb'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { ContextSchema } from '../rpc/generated/dingodb/store_pb'
+import { StoreService } from '../rpc/generated/dingodb/store_pb'
+import { firstThatFit, isOfPair, MOST_KEYS_OF_CALL } from './calls/call-sizes'
+import type { ClientCore } from './client-core'
+import type { OperationOptions, Deadline } from './calls/deadline'
+import { checkClientRange } from './client-core'
+import { outcomeUnknown } from './regions/region-caller'
+import type { ScanOptions } from './regions/region-scan'
+import { scanRegions } from './regions/region-scan'
+import type { RegionRoute } from './regions/region-route'
+
+/** A version of a key as it is stored. */
+export interface KeyVersion {
+  readonly timestamp: bigint
+  /** Undefined for a deletion. */
+  readonly value: Uint8Array | undefined
+  /** Unix time in ms; undefined if it never expires. */
+  readonly expiresAtMs: number | undefined
+}
+
+export interface KvReadOptions extends OperationOptions {
+  /** Reads the newest version up to this TSO timestamp. Default: no limit. */
+  readonly timestamp?: bigint | undefined
+}
+
+export interface KvWriteOptions extends OperationOptions {
+  /** Default: unlimited. */
+  readonly ttlMs?: number | undefined
+  /** Instead of `ttlMs`: wall time in whole ms, which stays the same however long the write takes. */
+  readonly expiresAtMs?: number | undefined
+}
+
+/** A pair that {@link KvClient.batchPut} has not written. */
+export interface UnwrittenPair<Pair> {
+  readonly pair: Pair
+  /** Why a store has refused it, such as for its length. Undefined if its key already has a value. */
+  readonly error?: SandboxError
+}
+
+/**
+ * Reads and writes raw key-value pairs. Keys include the namespace byte. Operations on several keys are atomic only
+ * within a region.
+ *
+ * Every method throws SandboxError CLIENT_NO_REGION, CLIENT_TIMED_OUT, CLIENT_CLOSED, CANCELLED, DINGODB_ERROR,
+ * RPC_FAILED, RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED; writes also CLIENT_READ_ONLY, CLIENT_OUTCOME_UNKNOWN.
+ */
+export class KvClient {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  async get(key: Uint8Array, options: KvReadOptions = {}): Promise<Uint8Array | undefined> {
+    const { caller } = this.#core
+    const deadline = this.#core.deadline(options)
+    const { response } = await caller.call(
+      {
+        method: StoreService.method.kvGet,
+        key: checkKey(key),
+        effect: 'read',
+        request: (context) => ({ context, key, ts: options.timestamp ?? 0n }),
+      },
+      deadline,
+    )
+    if (response.value.length > 0) return response.value
+    // KvGet returns the same for an empty and a missing value. KvBatchGet returns only existing ones.
+    const [found] = await this.batchGet([key], { ...options, timeoutMs: deadline.remainingMs })
+    return found?.value
+  }
+
+  /** In any order, without missing ones. */
+  async batchGet(keys: readonly Uint8Array[], options: KvReadOptions = {}): Promise<KeyValue[]> {
+    const found: KeyValue[] = []
+    await forEachRegion(
+      this.#core,
+      keys.map(checkKey),
+      (key) => key,
+      { budget: new Budget('rows'), ...options },
+      async (take, key, deadline) => {
+        const { response } = await this.#core.caller.call(
+          {
+            method: StoreService.method.kvBatchGet,
+            key,
+            effect: 'read',
+            request: (context, route) => ({ context, keys: take(route), ts: options.timestamp ?? 0n }),
+          },
+          deadline,
+        )
+        for (const { key: foundKey, value } of response.kvs) found.push({ key: foundKey, value })
+      },
+    )
+    return found
+  }
+
+  /** Newest first, with deletions and expired versions. Any replica may answer, so the latest writes can be missing. */
+  async versions(key: Uint8Array, limit: number, options: OperationOptions = {}): Promise<KeyVersion[]> {
+    const { response } = await this.#core.caller.call(
+      {
+        method: DebugService.method.dumpRegion,
+        key: checkKey(key),
+        effect: 'read',
+        request: ({ regionId = 0n }) => ({
+          regionId,
+          range: { startKey: key, endKey: keyAfter(key) },
+          limit: BigInt(limit),
+        }),
+      },
+      this.#core.deadline(options),
+    )
+    // DingoDB ignores the range, and returns the first keys of the region.
+    const own = (response.data?.kvs ?? []).filter((version) => compareBytes(version.key, key) === 0)
+    return own.map(({ ts, flag, ttl, value }) => ({
+      timestamp: ts,
+      value: flag === DumpRegionResponse_ValueFlag.DELETE ? undefined : value,
+      expiresAtMs: flag === DumpRegionResponse_ValueFlag.PUT_WITH_TTL ? Number(ttl) : undefined,
+    }))
+  }
+
+  /** @returns the timestamp of the new version */
+  async put(key: Uint8Array, value: Uint8Array, options: KvWriteOptions = {}): Promise<bigint> {
+    const kv = { key: checkKey(key), value }
+    const { response } = await this.#core.caller.call(
+      {
+        method: StoreService.method.kvPut,
+        key,
+        effect: 'write',
+        expiresAtMs: options.expiresAtMs,
+        request: (context) => ({ context, kv, ttl: requestTtl(this.#core.clock, options) }),
+      },
+      this.#core.deadline(options),
+    )
+    return response.ts
+  }
+
+  /** @returns false if the key already has a value */
+  async putIfAbsent(key: Uint8Array, value: Uint8Array, options: KvWriteOptions = {}): Promise<boolean> {
+    const kv = { key: checkKey(key), value }
+    const { response } = await this.#core.caller.call(
+      {
+        method: StoreService.method.kvPutIfAbsent,
+        key,
+        effect: 'conditional',
+        expiresAtMs: options.expiresAtMs,
+        request: (context) => ({ context, kv, ttl: requestTtl(this.#core.clock, options) }),
+      },
+      this.#core.deadline(options),
+    )
+    return response.keyState
+  }
+
+  /**
+   * Writes pairs with different keys, in one call for each region. With `ifAbsent`, it skips keys that have a value.
+   *
+   * @returns the pairs that it has not written, in any order
+   * @throws after all calls have ended; any of the pairs may have been written
+   */
+  async batchPut<Pair extends KeyValue>(
+    pairs: readonly Pair[],
+    { ifAbsent = false, ...options }: OperationOptions & { readonly ifAbsent?: boolean } = {},
+  ): Promise<Array<UnwrittenPair<Pair>>> {
+    const { kvBatchPut, kvBatchPutIfAbsent } = StoreService.method
+    const { caller } = this.#core
+    const unwritten: Array<UnwrittenPair<Pair>> = []
+    const putInRegion: CallForItems<Pair> = async (take, key, deadline) => {
+      let sent: Pair[] = []
+      const request = (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => {
+        sent = take(route)
+        return { context, kvs: sent.map((pair) => ({ key: pair.key, value: pair.value })) }
+      }
+      try {
+        if (!ifAbsent) {
+          await caller.call({ method: kvBatchPut, key, effect: 'write', request }, deadline)
+          return
+        }
+        const call = { method: kvBatchPutIfAbsent, key, effect: 'conditional', request } as const
+        const { keyStates } = (await caller.call(call, deadline)).response
+        if (keyStates.length !== sent.length) throw outcomeUnknown(kvBatchPutIfAbsent.name, key, undefined)
+        for (const [place, pair] of sent.entries()) if (keyStates[place] === false) unwritten.push({ pair })
+      } catch (thrown) {
+        const [first] = sent
+        if (first === undefined || !isOfPair(thrown)) throw thrown
+        if (sent.length === 1) {
+          unwritten.push({ pair: first, error: thrown })
+          return
+        }
+        // The store does not say which pair it refuses.
+        await putAll(sent.slice(0, sent.length >> 1))
+        await putAll(sent.slice(sent.length >> 1))
+      }
+    }
+    const bytesOf = ({ key, value }: Pair) => key.length + value.length
+    const putAll = (some: readonly Pair[]) =>
+      forEachRegion(this.#core, some, ({ key }) => key, options, putInRegion, MOST_KEYS_OF_CALL, bytesOf)
+    for (const { key } of pairs) checkKey(key)
+    await putAll(pairs)
+    return unwritten
+  }
+
+  /**
+   * The protocol cannot distinguish empty values from missing ones, so they are refused with INVALID_ARGUMENT.
+   *
+   * @param expected undefined: the key must have no value
+   * @param value undefined: deletes the key
+   * @returns whether it wrote
+   */
+  async compareAndSet(
+    key: Uint8Array,
+    expected: Uint8Array | undefined,
+    value: Uint8Array | undefined,
+    options: KvWriteOptions = {},
+  ): Promise<boolean> {
+    if (expected?.length === 0 || value?.length === 0) {
+      throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyCompared'), {
+        details: { field: expected?.length === 0 ? 'expected' : 'value' },
+      })
+    }
+    const kv = { key: checkKey(key), value: value ?? noBytes }
+    try {
+      const { response } = await this.#core.caller.call(
+        {
+          method: StoreService.method.kvCompareAndSet,
+          key,
+          effect: 'conditional',
+          expiresAtMs: options.expiresAtMs,
+          request: (context) => ({
+            context,
+            kv,
+            expectValue: expected ?? noBytes,
+            ttl: requestTtl(this.#core.clock, options),
+          }),
+        },
+        this.#core.deadline(options),
+      )
+      return response.keyState
+    } catch (thrown) {
+      // DingoDB returns this error if the key has no value, but none if it has an unexpected one.
+      if (errnoOf(thrown) === Errno.EKEY_NOT_FOUND) return false
+      throw thrown
+    }
+  }
+
+  /** @returns `timestamp`: the deletion's version. `existed` can be wrong after a retry with `retryUnknown`. */
+  async delete(
+    key: Uint8Array,
+    options: OperationOptions = {},
+  ): Promise<{ readonly existed: boolean; readonly timestamp: bigint }> {
+    const { response } = await this.#core.caller.call(
+      {
+        method: StoreService.method.kvBatchDelete,
+        key: checkKey(key),
+        effect: 'write',
+        request: (context) => ({ context, keys: [key] }),
+      },
+      this.#core.deadline(options),
+    )
+    return { existed: response.keyStates[0] ?? false, timestamp: response.ts }
+  }
+
+  async deleteRange(range: KeyRange, options: OperationOptions = {}): Promise<void> {
+    checkClientRange(range)
+    const deadline = this.#core.deadline(options)
+    for (let start = range.start; ;) {
+      const key = await this.#core.firstHeldKey({ start, end: range.end }, deadline)
+      if (key === undefined) return
+      let endKey = range.end
+      await this.#core.caller.call(
+        {
+          method: StoreService.method.kvDeleteRange,
+          key,
+          effect: 'write',
+          request: (context, route) => {
+            endKey = smallerKey(range.end, route.range.end)
+            return { context, range: { range: { startKey: key, endKey }, withStart: true, withEnd: false } }
+          },
+        },
+        deadline,
+      )
+      if (!rangeContains({ start, end: range.end }, endKey)) return
+      start = endKey
+    }
+  }
+
+  /** By key. Continues when regions move or split. */
+  scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
+    checkClientRange(range)
+    return scanRegions(this.#core, range, options)
+  }
+
+  /** Counts the keys of a range by reading them all. */
+  async count(range: KeyRange, options: KvReadOptions = {}): Promise<number> {
+    let count = 0
+    const pairs = this.scan(range, { ...options, keysOnly: true })
+    while ((await pairs.next()).done !== true) count++
+    return count
+  }
+}
+
+/** The `ttl` of a write, computed for each attempt. 0 means no expiry. */
+export function requestTtl(clock: ClientCore['clock'], { ttlMs = 0, expiresAtMs }: KvWriteOptions): bigint {
+  return BigInt(Math.round(expiresAtMs === undefined ? ttlMs : Math.max(1, expiresAtMs - clock.wallTimeMs())))
+}
+
+function checkKey(key: Uint8Array): Uint8Array {
+  if (key.length > 0) return key
+  throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyKey'), { advice: text('advice.oneByte') })
+}
+
+/** `take` selects the region's items for each attempt, because the region may have been split. */
+export type CallForItems<Item> = (
+  take: (route: RegionRoute, atMost?: number) => Item[],
+  key: Uint8Array,
+  deadline: Deadline,
+) => Promise<void>
+
+/**
+ * Calls all regions of the items concurrently. Items that a split has moved, and those beyond the limits of a request, follow in another call.
+ *
+ * @param most items of one call
+ * @param bytesOf the size of an item in a request; by default that of its key
+ * @throws the first error, after all calls have ended
+ */
+export async function forEachRegion<Item>(
+  core: ClientCore,
+  items: readonly Item[],
+  keyOf: (item: Item) => Uint8Array,
+  options: OperationOptions,
+  call: CallForItems<Item>,
+  most = Infinity,
+  bytesOf = (item: Item) => keyOf(item).length,
+): Promise<void> {
+  const deadline = core.deadline(options)
+  const groups = await groupByRegion(core, items, keyOf, deadline)
+  const outcomes = await Promise.allSettled(
+    groups.map(async (group) => {
+      for (let pending = group; pending[0] !== undefined;) {
+        let rest = pending
+        const all = pending
+        const take = (route: RegionRoute, atMost = most): Item[] => {
+          const inRegion = all.filter((item) => rangeContains(route.range, keyOf(item)))
+          const taken = firstThatFit(inRegion, Math.min(most, atMost), bytesOf)
+          const isTaken = new Set(taken)
+          rest = all.filter((item) => !isTaken.has(item))
+          return taken
+        }
+        await call(take, keyOf(pending[0]), deadline)
+        pending = rest
+      }
+    }),
+  )
+  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+}
+
+async function groupByRegion<Item>(
+  core: ClientCore,
+  items: readonly Item[],
+  keyOf: (item: Item) => Uint8Array,
+  deadline: Deadline,
+): Promise<Item[][]> {
+  const groups = new Map<number, Item[]>()
+  let route: RegionRoute | undefined
+  for (const item of items) {
+    const key = keyOf(item)
+    if (route === undefined || !rangeContains(route.range, key)) route = await core.routeOf(key, deadline)
+    const group = groups.get(route.id)
+    if (group === undefined) groups.set(route.id, [item])
+    else group.push(item)
+  }
+  return [...groups.values()]
+}

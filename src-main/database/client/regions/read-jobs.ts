@@ -1,0 +1,65 @@
+import { Budget } from '../../../base/budget'
+import type { Job } from '../../model/job'
+import type { Job as JobMessage } from '../../rpc/generated/dingodb/coordinator_pb'
+import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { jobOf } from '../../rpc/messages/job'
+import { lenient } from '../../rpc/messages/lenient'
+import type { ClientCore } from '../client-core'
+import type { Deadline } from '../calls/deadline'
+
+/** An id has a few bytes. */
+const MOST_IDS = 1_000_000
+/** Of one answer. A job has about twenty. */
+const MOST_PARTS = 500_000
+
+/**
+ * The coordinators' jobs in the form of this program, which differs from DingoDB's in the status and the next step.
+ *
+ * @param finished how many finished ones to read as well, the newest
+ * @throws SandboxError CLIENT_TOO_LARGE, and the errors of the coordinators
+ */
+export async function readJobs(core: ClientCore, finished: number, deadline: Deadline): Promise<readonly Job[]> {
+  const ask = (request: { readonly archiveStartId?: bigint; readonly archiveLimit?: number; getJobIdOnly?: boolean }) =>
+    core.coordinators.call(
+      CoordinatorService.method.getJobList,
+      { ...request, includeArchive: request.archiveLimit !== undefined },
+      {
+        ...deadline.callOptions(),
+        budget: new Budget('jobs', { entries: MOST_PARTS + (request.getJobIdOnly ? MOST_IDS : 0) }),
+      },
+    )
+  if (finished === 0) return (await ask({})).jobList.map(ownForm)
+  // The archive begins with the oldest ones.
+  const ids = (await ask({ archiveLimit: MOST_IDS, getJobIdOnly: true })).jobList.map(({ id }) => id)
+  const newest = ids.sort((left, right) => Number(left - right)).slice(-finished)
+  return (await ask({ archiveStartId: newest[0] ?? 0n, archiveLimit: finished })).jobList.map(ownForm)
+}
+
+/** The open jobs, and at most `limit` finished ones from an id on. */
+export async function readJobsFrom(
+  core: ClientCore,
+  firstId: number,
+  limit: number,
+  deadline: Deadline,
+): Promise<Job[]> {
+  const request = { includeArchive: true, archiveStartId: firstId, archiveLimit: limit }
+  return (await core.ask(CoordinatorService.method.getJobList, request, deadline)).jobList.map(ownForm)
+}
+
+/** Finds a job, even one that has finished. */
+export async function findJob(core: ClientCore, jobId: number, deadline: Deadline): Promise<Job | undefined> {
+  const request = { jobId, includeArchive: true, archiveLimit: 1 }
+  const [job] = (await core.ask(CoordinatorService.method.getJobList, request, deadline)).jobList
+  // DingoDB answers with an empty job for an unknown id.
+  return job === undefined || job.id === 0n ? undefined : ownForm(job)
+}
+
+function ownForm(message: JobMessage): Job {
+  const job = lenient(jobOf)(message)
+  const given = job.status === '' && job.finishedAtMs === undefined ? 'running' : job.status
+  // DingoDB archives a cancelled job as a success, too. Only the steps that are left show it.
+  const ended = job.nextStep < job.steps.length ? 'CANCELLED' : 'DONE'
+  const status = given === 'success' ? ended : given.toUpperCase()
+  // At the end, the next step is one that does not exist.
+  return { ...job, status, nextStep: Math.min(job.nextStep, Math.max(0, job.steps.length - 1)) }
+}

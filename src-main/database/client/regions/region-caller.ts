@@ -1,0 +1,383 @@
+import { messageOf } from '../../rpc/messages/plain'
+import type { RegionRoute } from './region-route'
+import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import type { StageName } from '../../tracing/common/stages'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { storeKeyText } from '../../model/keys/store-key'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { Random } from '../../../base/env'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { RaftNodeState } from '../../rpc/generated/dingodb/common_pb'
+import { NodeService } from '../../rpc/generated/dingodb/node_pb'
+import type { Error as ErrorMessage } from '../../rpc/generated/dingodb/error_pb'
+import type { ContextSchema } from '../../rpc/generated/dingodb/store_pb'
+import { StoreService } from '../../rpc/generated/dingodb/store_pb'
+import { responseError, throwIfError } from '../../rpc/errors/response-error'
+import type { RpcChannels } from '../../rpc/rpc-channel'
+import type { LeaderSearch, VoterGroup } from '../../rpc/leader-search'
+import type { Deadline } from '../calls/deadline'
+import { lastError } from '../calls/deadline'
+import { addressOf, requestContextOf } from './region-route'
+import type { RegionRouter } from './region-router'
+import { reactionTo, retryPauseMs } from '../calls/retry-policy'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { FallibleResponse } from '../../rpc/errors/response-error'
+import { markCovered } from '../../../base/coverage-points'
+
+/**
+ * Whether to repeat a call whose answer was lost:
+ * - `read`: always;
+ * - `write`: only on request, because it may overwrite another client's write;
+ * - `conditional`: never, because the result would differ;
+ * - `idempotent`: always. If no answer arrives at all, the outcome is unknown, as for a write.
+ */
+export type CallEffect = 'read' | 'write' | 'conditional' | 'idempotent'
+
+export interface RegionCall<Input extends DescMessage, Output extends DescMessage> {
+  readonly method: DescMethodUnary<Input, Output>
+  /** The same method in the service that the region's nodes have. Default: `method`. */
+  methodIn?(route: RegionRoute): DescMethodUnary<Input, Output>
+  readonly key: Uint8Array
+  readonly effect: CallEffect
+  /** The client's stage in traces. */
+  readonly stage?: StageName | undefined
+  /** See database/rpc/expiry.ts. */
+  readonly expiresAtMs?: number | undefined
+  /** Called for each attempt. */
+  request(context: MessageInitShape<typeof ContextSchema>, route: RegionRoute): MessageInitShape<Input>
+}
+
+export interface RegionAnswer<Output extends DescMessage> {
+  readonly response: MessageShape<Output>
+  readonly route: RegionRoute
+  readonly address: string
+  /** An earlier attempt got no response and may have written. If the region has split since, it may have covered more keys than the last attempt. */
+  readonly isRepeated: boolean
+}
+
+/** After more redirects, wait until the nodes agree on the leader and the epoch. */
+const REDIRECTS_WITHOUT_PAUSE = 2
+/** More than the pause before an attempt and a store's wait for its index together. */
+const LAST_ATTEMPT_MS = 1_500
+
+/** Finds the leader, uses the hints in errors, and retries until the deadline. */
+export class RegionCaller {
+  readonly #router: RegionRouter
+  readonly #channels: RpcChannels
+  readonly #random: Random
+  readonly #retryUnknown: boolean
+  readonly #leaders: LeaderSearch
+  readonly #isWatched: boolean
+
+  constructor(options: {
+    readonly router: RegionRouter
+    readonly channels: RpcChannels
+    readonly random: Random
+    readonly retryUnknown: boolean
+    readonly leaders: LeaderSearch
+    /** Whether a call that may be repeated stops waiting for its answer as soon as another voter leads. */
+    readonly isWatched: boolean
+  }) {
+    this.#isWatched = options.isWatched
+    this.#leaders = options.leaders
+    this.#router = options.router
+    this.#channels = options.channels
+    this.#random = options.random
+    this.#retryUnknown = options.retryUnknown
+  }
+
+  /**
+   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN (writes only), CLIENT_TIMED_OUT, CLIENT_NO_REGION, CLIENT_READ_ONLY,
+   * CANCELLED, RPC_FAILED, DINGODB_ERROR; INVALID_ARGUMENT if the region's nodes do not serve the method
+   */
+  async call<Input extends DescMessage, Output extends DescMessage>(
+    call: RegionCall<Input, Output>,
+    deadline: Deadline,
+  ): Promise<RegionAnswer<Output>> {
+    const attempt = new Attempts(call, deadline, this.#random, this.#retryUnknown)
+    const { method, stage } = call
+    const { observer } = deadline
+    for (;;) {
+      attempt.checkCancelled()
+      attempt.checkTime()
+      const foundBy =
+        observer === undefined || this.#router.cache.find(call.key) !== undefined ? 'cache' : 'coordinators'
+      const route = await attempt.guard(() => this.#router.routeOf(call.key, deadline))
+      if (route === undefined) {
+        await attempt.pause()
+        continue
+      }
+      if (route.type !== 'STORE_REGION') await attempt.guard(() => this.#checkService(call, route, deadline))
+      const address = route.leader
+      if (address === undefined) {
+        await this.#findLeader(route, attempt)
+        continue
+      }
+      const request = call.request(requestContextOf(route), route)
+      if (observer !== undefined && stage !== undefined) {
+        const sent = { method, stage, request: create(method.input, request) }
+        const { failures, lastFailure } = attempt
+        await observer.routed({ ...sent, route, address, foundBy, attempt: failures + 1, lastFailure })
+        attempt.checkCancelled()
+      }
+      const response = await this.#try(call, request, attempt, route, address) // @stage client.kvPut client.kvGet
+      if (response === undefined) continue
+      const error = errorIn(response)
+      if (error === undefined) {
+        this.#router.cache.setLeader(route, address)
+        return { response, route, address, isRepeated: attempt.isOutcomeUnknown } // @stage client.result
+      }
+      await this.#react(error, attempt, route, address)
+    }
+  }
+
+  /** Index nodes and document nodes have no StoreService. @throws SandboxError INVALID_ARGUMENT */
+  async #checkService<Input extends DescMessage, Output extends DescMessage>(
+    call: RegionCall<Input, Output>,
+    route: RegionRoute,
+    deadline: Deadline,
+  ): Promise<void> {
+    const method = call.methodIn?.(route) ?? call.method
+    if (method.parent !== StoreService) return
+    const role = await this.#router.roleOf(route, deadline)
+    if (role === 'store') return
+    const values = { region: String(route.id), method: method.name }
+    throw new SandboxError('INVALID_ARGUMENT', text(`requestErrors.notOnStores.${role}`, values), {
+      details: { regionId: route.id },
+    })
+  }
+
+  /** Puts the leader into the cache, if one is found within a second. */
+  async #findLeader(route: RegionRoute, attempt: Attempts): Promise<void> {
+    const { remainingMs, signal } = attempt.deadline
+    const { leader, failure, isHopeless } = await attempt.deadline.timed('lookup', () =>
+      this.#leaders.find(this.#groupOf(route), remainingMs, signal),
+    )
+    if (leader !== undefined) {
+      this.#router.cache.setLeader(route, leader)
+      return
+    }
+    attempt.lastFailure = failure ?? attempt.lastFailure
+    if (isHopeless !== true) return
+    if (failure !== undefined && failure.code !== 'DINGODB_ERROR') throw attempt.final(failure)
+    // None of these stores has the region any longer.
+    this.#router.cache.drop(route)
+    await attempt.pause()
+  }
+
+  #groupOf(route: RegionRoute): VoterGroup {
+    const { id, voters } = route
+    const ask = async (voter: string, timeoutMs: number) => {
+      const method = NodeService.method.getRaftStatus
+      const request = messageOf(method.input, { regionIds: [id] })
+      const response = await this.#channels.to(voter).unary(method, request, { timeoutMs })
+      // A region with one replica may have no Raft group.
+      if (voters.length === 1) return voter
+      const { entries } = checked(response)
+      if (entries.some(({ raftStatus }) => raftStatus?.raftState === RaftNodeState.STATE_LEADER)) return voter
+      throw dingoError(Errno.ERAFT_NOTLEADER, text('requestErrors.noRegionLeader', { region: String(id) }))
+    }
+    return { id, voters, ask, onNoLeader: () => void this.#router.refresh(route) }
+  }
+
+  /** Returns undefined if another attempt is needed. */
+  async #try<Input extends DescMessage, Output extends DescMessage>(
+    call: RegionCall<Input, Output>,
+    request: MessageInitShape<Input>,
+    attempt: Attempts,
+    route: RegionRoute,
+    address: string,
+  ): Promise<MessageShape<Output> | undefined> {
+    try {
+      const options = attempt.deadline.callOptions()
+      const method = call.methodIn?.(route) ?? call.method
+      const send = (signal = options.signal) =>
+        this.#channels.to(address).unary(method, request, { ...options, signal, expiresAtMs: call.expiresAtMs })
+      if (!this.#isWatched || !attempt.mayRepeat) return await send()
+      return await this.#leaders.whileLeading(this.#groupOf(route), { address, method, signal: options.signal }, send)
+    } catch (thrown) {
+      this.#replaceLeader(route, address, undefined)
+      attempt.noAnswer(thrown)
+      await attempt.pause()
+      return undefined
+    }
+  }
+
+  /** @param named the leader that the failed address has named, if any */
+  #replaceLeader(route: RegionRoute, failed: string, named: string | undefined): void {
+    this.#leaders.forget(route.id, failed)
+    this.#router.cache.setLeader(route, named === failed ? undefined : named)
+  }
+
+  async #react(error: ErrorMessage, attempt: Attempts, route: RegionRoute, address: string): Promise<void> {
+    attempt.refused(error)
+    const reaction = reactionTo(error.errcode)
+    switch (reaction) {
+      case 'redirect': {
+        const leader = addressOf(error.leaderLocation)
+        this.#replaceLeader(route, address, leader)
+        if (leader === undefined || leader === address || ++attempt.redirects > REDIRECTS_WITHOUT_PAUSE) {
+          await attempt.pause()
+        }
+        return
+      }
+      case 'replace': {
+        markCovered('a region has changed since a client looked it up')
+        const isKnown = this.#router.replace(route, error.storeRegionInfo)
+        if (!isKnown) this.#router.cache.drop(route)
+        if (!isKnown || ++attempt.redirects > REDIRECTS_WITHOUT_PAUSE) await attempt.pause()
+        return
+      }
+      case 'look-up':
+        this.#router.cache.drop(route)
+        await attempt.pause()
+        return
+      case 'moving':
+        markCovered('a client meets a region that is being merged')
+        this.#router.cache.vacate(route)
+        await attempt.pause()
+        return
+      case 'wait':
+        await attempt.pause()
+        return
+      case 'unknown':
+        markCovered('a leader cannot say whether it has written')
+        attempt.mayHaveHappened()
+        await attempt.pause()
+        return
+      case 'fail':
+        throw attempt.final(attempt.lastFailure)
+    }
+  }
+}
+
+/** The failures of one call so far. They decide whether it may be repeated, and which error it ends with. */
+class Attempts {
+  readonly deadline: Deadline
+  readonly mayRepeat: boolean
+  lastFailure: unknown
+  redirects = 0
+  failures = 0
+  isOutcomeUnknown = false
+  readonly #method: string
+  readonly #key: Uint8Array
+  readonly #random: Random
+  #pauses = 0
+  /** A store waits for its index before it refuses. If the deadline ends this wait, the last refusal explains more. */
+  #lateRefusal: unknown
+  readonly #isRead: boolean
+
+  constructor(
+    call: { readonly method: DescMethodUnary; readonly key: Uint8Array; readonly effect: CallEffect },
+    deadline: Deadline,
+    random: Random,
+    retryUnknown: boolean,
+  ) {
+    this.deadline = deadline
+    this.#isRead = call.effect === 'read'
+    this.mayRepeat = this.#isRead || call.effect === 'idempotent' || (call.effect === 'write' && retryUnknown)
+    this.#method = call.method.name
+    this.#key = call.key
+    this.#random = random
+  }
+
+  get #what(): Text {
+    return text('requestErrors.forKey', { method: this.#method, key: storeKeyText(this.#key) })
+  }
+
+  checkCancelled(): void {
+    const { signal } = this.deadline
+    if (signal?.aborted !== true) return
+    throw this.final(
+      new SandboxError('CANCELLED', text('requestErrors.wasCancelled', { what: this.#what }), { cause: signal.reason }),
+    )
+  }
+
+  /** A store can ask for a retry each time, so every attempt checks the time. */
+  checkTime(): void {
+    if (this.deadline.remainingMs <= 0) throw this.final(this.deadline.timedOut(this.lastFailure, this.#what))
+  }
+
+  refused(error: ErrorMessage): void {
+    this.failures++
+    this.lastFailure = responseError({ error })
+    const isLate = error.errcode === Errno.EVECTOR_INDEX_NOT_READY && this.deadline.remainingMs < LAST_ATTEMPT_MS
+    this.#lateRefusal = isLate ? this.lastFailure : undefined
+  }
+
+  /** @throws SandboxError if another attempt cannot help or could write twice */
+  noAnswer(thrown: unknown): void {
+    this.failures++
+    this.lastFailure = thrown
+    const failure = SandboxError.from(thrown)
+    const mayHaveHappened = failure.code === 'RPC_DEADLINE_EXCEEDED' || failure.code === 'CANCELLED'
+    if (mayHaveHappened || (failure.code === 'RPC_UNAVAILABLE' && failure.details.sent !== false)) {
+      if (failure.code === 'CANCELLED') throw this.#isRead ? failure : this.#unknown(failure)
+      this.mayHaveHappened()
+    } else if (failure.code !== 'RPC_UNAVAILABLE') {
+      throw this.final(failure)
+    }
+  }
+
+  /** @throws SandboxError CLIENT_OUTCOME_UNKNOWN unless the call may be repeated */
+  mayHaveHappened(): void {
+    if (this.#isRead) return
+    markCovered('a client does not learn whether it has written')
+    this.isOutcomeUnknown = true
+    if (!this.mayRepeat) throw this.#unknown(this.lastFailure)
+  }
+
+  async pause(): Promise<void> {
+    this.redirects = 0
+    if (SandboxError.is(this.lastFailure, 'RPC_DEADLINE_EXCEEDED'))
+      this.lastFailure = this.#lateRefusal ?? this.lastFailure
+    const pauseMs = retryPauseMs(++this.#pauses, this.#random)
+    await this.guard(() => this.deadline.pause(pauseMs, this.lastFailure, this.#what))
+  }
+
+  async guard<Result>(step: () => Promise<Result>): Promise<Result> {
+    try {
+      return await step()
+    } catch (thrown) {
+      // The deadline may pass while the coordinators are asked.
+      const isOver = SandboxError.is(thrown, 'RPC_DEADLINE_EXCEEDED')
+      throw this.final(isOver ? this.deadline.timedOut(thrown, this.#what) : thrown)
+    }
+  }
+
+  /** An earlier attempt may have written. */
+  final(failure: unknown): unknown {
+    return this.isOutcomeUnknown ? this.#unknown(failure) : failure
+  }
+
+  #unknown(failure: unknown): SandboxError {
+    return outcomeUnknown(this.#method, this.#key, failure)
+  }
+}
+
+/** Creates the CLIENT_OUTCOME_UNKNOWN error for a call that failed after an attempt that may have written. */
+export function outcomeUnknown(method: string, key: Uint8Array, failure: unknown): SandboxError {
+  if (SandboxError.is(failure, 'CLIENT_OUTCOME_UNKNOWN')) return failure
+  const what = text('requestErrors.forKey', { method, key: storeKeyText(key) })
+  const mayBeWritten = text('requestErrors.mayBeWritten', { what })
+  return new SandboxError('CLIENT_OUTCOME_UNKNOWN', [mayBeWritten, ...lastError(failure)], {
+    advice: text('advice.readKey'),
+    details: { method, key: bytesToHex(key) },
+    cause: failure,
+  })
+}
+
+/** Undefined if the response succeeded, which includes errcode OK. */
+export function errorIn(response: object): ErrorMessage | undefined {
+  const { error } = response as FallibleResponse
+  return error === undefined || error.errcode === Errno.OK ? undefined : error
+}
+
+/** @throws SandboxError DINGODB_ERROR if the response contains an error */
+export function checked<Response extends object>(response: Response): Response {
+  throwIfError(response as FallibleResponse)
+  return response
+}

@@ -1,0 +1,107 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { dingoError, fromErrorMessage } from '../../rpc/errors/dingo-error'
+import type { TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { Job } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { CommandType } from '../../model/region-command'
+import type { Error as ErrorMessage } from '../../rpc/generated/dingodb/error_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { commandErrorMessage } from '../../rpc/messages/region-command'
+import type { ClientCore } from '../client-core'
+import type { Deadline, OperationOptions } from '../calls/deadline'
+import { PollPace } from '../calls/deadline'
+import { findJob, readJobs } from './read-jobs'
+
+/** For splits, merges and moves. `timeoutMs` limits the request, and then the wait; default 10,000 and 300,000. */
+export interface ChangeRegionOptions extends OperationOptions {
+  /** Waits until the stores have made the change. Default false: only until the coordinators have accepted it. */
+  readonly wait?: boolean | undefined
+  /** Called with each state of the coordinators' job; only with `wait`. */
+  readonly onProgress?: ((job: Job) => void) | undefined
+}
+
+const WAIT_MS = 300_000
+const MOST_FINISHED_JOBS = 1_000
+
+const changes: ReadonlySet<CommandType> = new Set(['CMD_SPLIT', 'CMD_MERGE', 'CMD_CHANGE_PEER', 'CMD_TRANSFER_LEADER'])
+
+/**
+ * Waits until the newest job that changes the range or the replicas of a region has ended.
+ *
+ * @param known the job to wait for instead of the newest
+ * @throws SandboxError CLIENT_TIMED_OUT or CANCELLED with `isUnderWay` in its details, because the cluster continues the change;
+ * DINGODB_ERROR if the job failed or was cancelled; CLIENT_NOT_FOUND without such a job
+ */
+export async function awaitRegionChange(
+  core: ClientCore,
+  regionId: number,
+  options: ChangeRegionOptions,
+  known?: Job,
+): Promise<void> {
+  const deadline = core.deadline(options, WAIT_MS)
+  const pace = new PollPace(deadline, text('requestErrors.waitingForChange', { region: regionId }))
+  let job = known ?? (await findRegionChange(core, regionId, deadline))
+  const jobId = job.id
+  try {
+    for (;;) {
+      options.onProgress?.(job)
+      if (job.finishedAtMs !== undefined) break
+      await pace.pause()
+      job = (await findJob(core, jobId, deadline)) ?? job
+    }
+  } catch (thrown) {
+    const isCancelled = SandboxError.is(thrown, 'CANCELLED')
+    if (!isCancelled && !SandboxError.is(thrown, 'CLIENT_TIMED_OUT')) throw thrown
+    const change = { region: regionId, job: jobId }
+    const stillChanging = isCancelled
+      ? text('regionErrors.stillChanging', change)
+      : text('regionErrors.stillChangingAfter', { ...change, time: deadline.timeoutMs })
+    throw new SandboxError(thrown.code, [stillChanging, text('regionErrors.continues'), ...reasonOf(job)], {
+      details: { timeoutMs: deadline.timeoutMs, isUnderWay: true },
+      cause: thrown,
+    })
+  }
+  if (job.status !== 'FAILED' && job.status !== 'CANCELLED') return
+  const id = job.status === 'FAILED' ? 'regionErrors.changeFailed' : 'regionErrors.changeCancelled'
+  const notChanged = [text(id, { region: regionId, job: jobId }), ...reasonOf(job)]
+  throw dingoError(lastErrorOf(job)?.errcode ?? Errno.EINTERNAL, notChanged, { details: { jobId } })
+}
+
+/** The newest job that changes the range or the replicas of a region. @throws SandboxError CLIENT_NOT_FOUND */
+export async function findRegionChange(core: ClientCore, regionId: number, deadline: Deadline): Promise<Job> {
+  const job = await findNewestJob(core, regionId, changes, deadline)
+  if (job !== undefined) return job
+  throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: regionId }), {
+    details: { regionId },
+  })
+}
+
+/** Finds the newest job that has a command of one of these types for a region. */
+export async function findNewestJob(
+  core: ClientCore,
+  regionId: number,
+  types: ReadonlySet<CommandType>,
+  deadline: Deadline,
+): Promise<Job | undefined> {
+  const isWanted = (job: Job): boolean =>
+    commandsOf(job).some((command) => types.has(command.type) && command.regionId === regionId)
+  // A short job has already ended.
+  for (const finished of [0, MOST_FINISHED_JOBS]) {
+    const found = (await readJobs(core, finished, deadline)).filter(isWanted)
+    if (found.length > 0) return found.reduce((newest, job) => (job.id > newest.id ? job : newest))
+  }
+  return undefined
+}
+
+/** What last went wrong in a job. */
+export function lastErrorOf({ steps }: Job): ErrorMessage | undefined {
+  const errors = steps.flat().flatMap((operation) => operation.errors)
+  const last = errors.findLast(({ errno }) => errno !== 0)
+  return last && commandErrorMessage(last)
+}
+
+function reasonOf(job: Job): readonly TextValue[] {
+  const error = lastErrorOf(job)
+  return error === undefined ? [] : [fromErrorMessage(error).words]
+}

@@ -1,0 +1,413 @@
+import { wireRangeOf, keyRangeOf } from '../../rpc/messages/region'
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import { isEmptyRange } from '../../model/key-range'
+import type { KeyRange } from '../../model/key-range'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { storeKeyText } from '../../model/keys/store-key'
+import type { StorageEngineName } from '../../model/rows/table-description'
+import { text } from '../../../words/text'
+import { dingoError, errnoOf } from '../../rpc/errors/dingo-error'
+import type { Job } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { Region } from '../../model/region'
+import { StoreInState, StoreType } from '../../rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { DebugService } from '../../rpc/generated/dingodb/debug_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { SplitKeyService } from '../../rpc/generated/sandbox/scheduling_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import { mappedRegionOf } from '../../rpc/messages/mapped-region'
+import { messageOf } from '../../rpc/messages/plain'
+import type { MappedRegion } from '../../model/mapped-region'
+import type { ClientCore, MapOptions } from '../client-core'
+import { checkClientRange } from '../client-core'
+import type { Deadline, OperationOptions } from '../calls/deadline'
+import { findMappedRegion } from './find-mapped-region'
+import { askForRegionsIn } from './regions-in-range'
+import { InspectionClient, isSandboxVersion } from '../inspection-client'
+import type { ChangeRegionOptions } from './region-changes'
+import { awaitRegionChange, findNewestJob, findRegionChange } from './region-changes'
+import type { LeaderWait } from './region-creations'
+import { awaitLeaders, awaitStores } from './region-creations'
+import type { DeletionOptions } from './region-deletions'
+import { awaitDeletion, DELETION_TIMEOUT_MS } from './region-deletions'
+import type { RegionRoute } from './region-route'
+import { listedRouteOf } from './region-route'
+import { storageEngineOf } from '../table-description'
+import { ALL_TENANTS } from '../../model/region'
+
+/** Both keys of its range start with the same namespace byte (`r`, `t`, `w` or `x`) and have at least 8 bytes. */
+export interface RegionToCreate extends Pick<Region, 'name' | 'range'> {
+  /** Default: {@link RegionClient.defaultReplicas}. */
+  readonly replicas?: number | undefined
+  /** Default `raft`. */
+  readonly engine?: StorageEngineName | undefined
+}
+
+/** `timeoutMs` includes the wait; default 30,000. */
+export interface CreateRegionOptions extends OperationOptions {
+  /** Waits for a leader. Default true. */
+  readonly wait?: boolean | undefined
+  readonly onProgress?: ((region: MappedRegion) => void) | undefined
+}
+
+const CREATE_TIMEOUT_MS = 30_000
+/** DingoDB's default number of replicas. */
+const USUAL_REPLICAS = 3
+
+/**
+ * Every method throws SandboxError CLIENT_NOT_FOUND, CLIENT_CLOSED, CANCELLED, RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED,
+ * DINGODB_ERROR.
+ */
+export class RegionClient {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  /** Without sizes, and without merged regions, which keep an empty range for a while. */
+  async list(options: MapOptions = {}): Promise<MappedRegion[]> {
+    const method = CoordinatorService.method.getRegionMap
+    const request = { epoch: 0n, tenantId: ALL_TENANTS }
+    const { regionmap } = await this.#core.askForMap(method, request, options)
+    return (regionmap?.regions ?? [])
+      .filter(({ definition }) => definition?.range === undefined || !isEmptyRange(keyRangeOf(definition.range)))
+      .map(mappedRegionOf)
+  }
+
+  /** Reads one region, with its size. */
+  async get(regionId: number, options: OperationOptions = {}): Promise<MappedRegion> {
+    return this.#query(regionId, this.#core.deadline(options))
+  }
+
+  /** The regions that overlap with the range, by key. */
+  async scan(range: KeyRange, options: OperationOptions = {}): Promise<RegionRoute[]> {
+    return (await askForRegionsIn(this.#core, range, options)).map(listedRouteOf)
+  }
+
+  /** 3 with Raft, but at most one per store that is not leaving; 1 with the other engines. */
+  async defaultReplicas(engine: StorageEngineName = 'raft', options: OperationOptions = {}): Promise<number> {
+    return defaultReplicas(this.#core, engine, this.#core.deadline(options))
+  }
+
+  /**
+   * Like {@link defaultReplicas}, but waits up to 5 s for the stores of a new cluster.
+   *
+   * @param onWait called once if it waits
+   */
+  async replicasToCreate(
+    engine: StorageEngineName = 'raft',
+    { onWait, ...options }: OperationOptions & { readonly onWait?: () => void } = {},
+  ): Promise<number> {
+    return replicasToCreate(this.#core, { engine }, this.#core.deadline(options), onWait)
+  }
+
+  /** Waits for the leaders of new regions that the caller reads. `timeoutMs` is required. @throws as {@link awaitLeaders} */
+  async awaitLeaders(wait: LeaderWait, options: OperationOptions & { readonly timeoutMs: number }): Promise<void> {
+    await awaitLeaders(this.#core, this.#core.deadline(options), wait)
+  }
+
+  /**
+   * Creates a region and waits until it has a leader.
+   *
+   * @returns the region's id
+   * @throws SandboxError DINGODB_ERROR with the stores' error if too many of them refuse the region
+   */
+  async create(description: RegionToCreate, options: CreateRegionOptions = {}): Promise<number> {
+    checkClientRange(description.range)
+    const deadline = this.#core.deadline(options, CREATE_TIMEOUT_MS)
+    const { engine = 'raft' } = description
+    await requireServedEngine(this.#core, engine, options)
+    const replicas = await replicasToCreate(this.#core, description, deadline)
+    // With an id from the start, a retry cannot create a second region.
+    const allocated = await this.#core.ask(CoordinatorService.method.createRegionId, { count: 1 }, deadline)
+    const id = toNumber(allocated.regionIds[0] ?? 0n, 'The id of a region')
+    try {
+      await this.#core.change(
+        CoordinatorService.method.createRegion,
+        {
+          regionId: id,
+          regionName: description.name,
+          range: wireRangeOf(description.range),
+          replicaNum: replicas,
+          storeEngine: storageEngineOf(engine),
+        },
+        deadline,
+      )
+    } catch (thrown) {
+      // The first attempt may have created it.
+      if (errnoOf(thrown) === undefined || (await findMappedRegion(this.#core, id, deadline)) === undefined)
+        throw thrown
+    }
+    if (options.wait ?? true) await this.#waitForLeader(id, options, deadline)
+    return id
+  }
+
+  /** @throws SandboxError CLIENT_TIMED_OUT, CANCELLED, CLIENT_NOT_FOUND */
+  async waitUntilReady(regionId: number, options: Omit<CreateRegionOptions, 'wait'> = {}): Promise<MappedRegion> {
+    return this.#waitForLeader(regionId, options, this.#core.deadline(options, CREATE_TIMEOUT_MS))
+  }
+
+  /**
+   * Makes the replica on this store the leader of the region.
+   *
+   * @throws SandboxError DINGODB_ERROR with ERAFT_TRANSFER_LEADER if the store has no replica that votes, or does not
+   * take over in time
+   */
+  async transferLeadership(regionId: number, storeId: number, options: OperationOptions = {}): Promise<void> {
+    const deadline = this.#core.deadline(options)
+    const { entry } = await this.#query(regionId, deadline)
+    await this.#core.caller.call(
+      {
+        method: DebugService.method.transferLeader,
+        key: entry.range.start,
+        // A repeated call finds that the store leads already.
+        effect: 'read',
+        request: () => messageOf(DebugService.method.transferLeader.input, { regionId, peer: { storeId } }),
+      },
+      deadline,
+    )
+  }
+
+  /**
+   * Like {@link transferLeadership}, but as a job of the coordinators.
+   *
+   * @param options.force transfers even if the region has had a request in the last 6 s, which DingoDB otherwise refuses
+   * @throws with `wait` as {@link awaitRegionChange}, with `needsForce` in the details after such a refusal
+   */
+  async planTransfer(
+    regionId: number,
+    storeId: number,
+    { force = false, ...options }: ChangeRegionOptions & { readonly force?: boolean | undefined } = {},
+  ): Promise<void> {
+    const request = { regionId, leaderStoreId: storeId, isForce: force }
+    await this.#core.change(CoordinatorService.method.transferLeaderRegion, request, this.#core.deadline(options))
+    await this.#waitForChange(regionId, options).catch((thrown: unknown) => {
+      // Stores of this program use the same code for other reasons.
+      if (errnoOf(thrown) !== Errno.EREGION_BUSY || !String(thrown).includes('Region is busy')) throw thrown
+      throw dingoError(Errno.EREGION_BUSY, text('regionErrors.busy', { region: regionId }), {
+        advice: text('advice.forceTransfer'),
+        details: { regionId, needsForce: true },
+        cause: thrown,
+      })
+    })
+  }
+
+  /**
+   * Cancels a job of the coordinators. Those of this program undo what it did; DingoDB's do not. Does nothing if it has ended.
+   *
+   * @throws SandboxError DINGODB_ERROR EREGION_CMD_ONGOING_CONFLICT if it cannot be undone any more
+   */
+  async cancelJob(jobId: number, options: OperationOptions = {}): Promise<void> {
+    const request = { jobId }
+    await this.#core.change(CoordinatorService.method.cleanJobList, request, this.#core.deadline(options))
+  }
+
+  /**
+   * Splits the region that has the key, which begins the second part.
+   *
+   * @returns the id of the new region, which gets the first part
+   * @throws SandboxError CLIENT_NO_REGION; with `wait` as {@link awaitRegionChange}
+   */
+  async split(key: Uint8Array, options: ChangeRegionOptions = {}): Promise<number> {
+    const deadline = this.#core.deadline(options)
+    const [region] = (await this.#core.ask(CoordinatorService.method.scanRegions, { key }, deadline)).regions
+    if (region === undefined) {
+      const none = text('requestErrors.noRegionForKey', { key: storeKeyText(key) })
+      throw new SandboxError('CLIENT_NO_REGION', none, { details: { key: bytesToHex(key) } })
+    }
+    const regionId = toNumber(region.regionId, 'The id of a region')
+    if (compareBytes(region.range?.startKey ?? noBytes, key) === 0) {
+      const begins = text('regionErrors.firstKey', { region: regionId, key: storeKeyText(key) })
+      throw new SandboxError('INVALID_ARGUMENT', begins, {
+        advice: text('advice.laterKey'),
+        details: { key: bytesToHex(key), regionId },
+      })
+    }
+    // DingoDB chooses the id of the new region, and refuses requests with one.
+    const request = { splitRequest: { splitFromRegionId: regionId, splitWatershedKey: key } }
+    let refusal: unknown
+    try {
+      await this.#core.change(CoordinatorService.method.splitRegion, request, deadline)
+    } catch (thrown) {
+      if (errnoOf(thrown) === undefined) throw thrown
+      refusal = thrown
+    }
+    const split = await this.#latestSplit(regionId, key, deadline)
+    // An earlier attempt, whose answer was lost, may have begun the split.
+    if (refusal !== undefined && (split === undefined || split.hasFailed)) throw refusal
+    await this.#waitForChange(regionId, options)
+    if (split !== undefined) return split.newRegionId
+    throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: regionId }))
+  }
+
+  /** Asks the leader for the key that halves the region's bytes. Undefined if there is none, and in DingoDB, which has no such call. */
+  async estimateMiddle({ id, range }: Region, options: OperationOptions = {}): Promise<Uint8Array | undefined> {
+    if (!isSandboxVersion(await new InspectionClient(this.#core).versionTag(options))) return undefined
+    const { response } = await this.#core.caller.call(
+      {
+        method: SplitKeyService.method.findSplitKey,
+        key: range.start,
+        effect: 'read',
+        request: () => ({ regionId: BigInt(id) }),
+      },
+      this.#core.deadline(options),
+    )
+    return response.key.length === 0 ? undefined : response.key
+  }
+
+  /** Undefined if the newest change of the region is not a split at this key. */
+  async #latestSplit(regionId: number, key: Uint8Array, deadline: Deadline) {
+    const job = await findRegionChange(this.#core, regionId, deadline).catch((thrown: unknown) => {
+      if (SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) return undefined
+      throw thrown
+    })
+    if (job === undefined) return undefined
+    for (const command of commandsOf(job)) {
+      if (command.type !== 'CMD_SPLIT' || compareBytes(command.key, key) !== 0) continue
+      return { newRegionId: command.childId, hasFailed: job.status === 'FAILED' || job.status === 'CANCELLED' }
+    }
+    return undefined
+  }
+
+  /** Merges a region into its neighbour. @throws with `wait` as {@link awaitRegionChange} */
+  async merge(sourceId: number, targetId: number, options: ChangeRegionOptions = {}): Promise<void> {
+    const mergeRequest = { sourceRegionId: sourceId, targetRegionId: targetId }
+    await this.#core.change(CoordinatorService.method.mergeRegion, { mergeRequest }, this.#core.deadline(options))
+    await this.#waitForChange(sourceId, options)
+  }
+
+  /**
+   * Moves, adds or removes a replica in one job, so that the region has one on each of these stores. DingoDB refuses a move:
+   * `changeReplicas` in `inspection/` makes it with two jobs.
+   *
+   * @throws with `wait` as {@link awaitRegionChange}
+   */
+  async setStores(regionId: number, storeIds: readonly number[], options: ChangeRegionOptions = {}): Promise<void> {
+    const peers = storeIds.map((storeId) => ({ storeId }))
+    const request = { changePeerRequest: { regionDefinition: { id: regionId, peers } } }
+    await this.#core.change(CoordinatorService.method.changePeerRegion, request, this.#core.deadline(options))
+    await this.#waitForChange(regionId, options)
+  }
+
+  /** The newest split, merge or change of replicas, also if it has ended. @throws SandboxError CLIENT_NOT_FOUND */
+  async latestChange(regionId: number, options: OperationOptions = {}): Promise<Job> {
+    return findRegionChange(this.#core, regionId, this.#core.deadline(options))
+  }
+
+  /** Returns the newest job that adds or removes a replica of the region, also if it has ended. */
+  async latestPeerChange(regionId: number, options: OperationOptions = {}): Promise<Job | undefined> {
+    return findNewestJob(this.#core, regionId, new Set(['CMD_CHANGE_PEER']), this.#core.deadline(options))
+  }
+
+  /** Waits until this job of the region has ended. @throws as {@link awaitRegionChange} */
+  async awaitJob(regionId: number, job: Job, options: Omit<ChangeRegionOptions, 'wait'> = {}): Promise<void> {
+    await awaitRegionChange(this.#core, regionId, options, job)
+  }
+
+  /** Resolves when the coordinators have accepted it; the stores delete the data later. */
+  async drop(regionId: number, options: OperationOptions = {}): Promise<void> {
+    const method = CoordinatorService.method.dropRegion
+    const request = { regionId }
+    const deadline = this.#core.deadline(options)
+    await this.#query(regionId, deadline)
+    try {
+      await this.#core.change(method, request, deadline)
+    } catch (thrown) {
+      // The first attempt may have deleted it.
+      if (errnoOf(thrown) !== Errno.EREGION_NOT_FOUND) throw thrown
+    }
+  }
+
+  /**
+   * Waits until dropped regions count as deleted.
+   *
+   * @param what names the owner of the regions in error messages
+   * @throws as {@link awaitDeletion}
+   */
+  async awaitDeletion(
+    what: 'table' | 'region',
+    regionIds: readonly number[],
+    options: DeletionOptions = {},
+  ): Promise<void> {
+    await awaitDeletion(this.#core, what, regionIds, this.#core.deadline(options, DELETION_TIMEOUT_MS), options)
+  }
+
+  async #waitForChange(regionId: number, options: ChangeRegionOptions): Promise<void> {
+    if (options.wait === true) await awaitRegionChange(this.#core, regionId, options)
+  }
+
+  async #waitForLeader(
+    regionId: number,
+    { onProgress }: CreateRegionOptions,
+    deadline: Deadline,
+  ): Promise<MappedRegion> {
+    let region = undefined as MappedRegion | undefined
+    await awaitLeaders(this.#core, deadline, {
+      look: async () => {
+        region = await this.#query(regionId, deadline)
+        onProgress?.(region)
+        return hasLeader(region) ? undefined : [regionId]
+      },
+      progress: () => text('regionErrors.withoutLeader', { region: regionId }),
+    })
+    return region as MappedRegion
+  }
+
+  async #query(regionId: number, deadline: Deadline): Promise<MappedRegion> {
+    const region = await findMappedRegion(this.#core, regionId, deadline)
+    if (region !== undefined) return region
+    throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
+      details: { regionId },
+    })
+  }
+}
+
+/** Whether a new region can be used. */
+const hasLeader = ({ entry, status }: MappedRegion): boolean =>
+  entry.state !== 'REGION_NEW' && status.lastLeaderId !== undefined
+
+/** @throws SandboxError INVALID_ARGUMENT if the stores do not have this engine */
+export async function requireServedEngine(
+  core: ClientCore,
+  engine: StorageEngineName,
+  options: OperationOptions,
+): Promise<void> {
+  if (await new InspectionClient(core).servesEngine(engine, options)) return
+  throw new SandboxError('INVALID_ARGUMENT', text('newTable.problem.engineRefused'))
+}
+
+export async function defaultReplicas(
+  core: ClientCore,
+  engine: StorageEngineName,
+  deadline: Deadline,
+): Promise<number> {
+  if (engine !== 'raft') return 1
+  const method = CoordinatorService.method.getStoreMap
+  const { storemap } = await core.ask(method, { epoch: 0n }, deadline)
+  const stores = (storemap?.stores ?? []).filter(
+    ({ storeType, inState }) => storeType === StoreType.NODE_TYPE_STORE && inState === StoreInState.STORE_IN,
+  )
+  return Math.min(USUAL_REPLICAS, Math.max(1, stores.length))
+}
+
+export async function replicasToCreate(
+  core: ClientCore,
+  { replicas, engine = 'raft' }: Pick<RegionToCreate, 'replicas' | 'engine'>,
+  deadline: Deadline,
+  onWait?: () => void,
+): Promise<number> {
+  await awaitStores(core, replicas ?? (engine === 'raft' ? USUAL_REPLICAS : 1), deadline, onWait)
+  return replicas ?? defaultReplicas(core, engine, deadline)
+}
+
+/** The default for a vector table. DingoDB puts it on index nodes, of which it can have fewer than stores. */
+export async function replicasForVectors(core: ClientCore, deadline: Deadline): Promise<number> {
+  const { storemap } = await core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
+  const nodes = (storemap?.stores ?? []).filter(
+    ({ storeType, inState }) => storeType === StoreType.NODE_TYPE_INDEX && inState === StoreInState.STORE_IN,
+  )
+  return nodes.length > 0 ? Math.min(USUAL_REPLICAS, nodes.length) : replicasToCreate(core, {}, deadline)
+}

@@ -1,0 +1,254 @@
+import { backOffMs } from '../../../base/back-off'
+import { maxOf } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError, errnoOf, fromErrorMessage } from '../../rpc/errors/dingo-error'
+import type { Job } from '../../rpc/generated/dingodb/coordinator_pb'
+import { CoordinatorService, RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { Error as ErrorMessage } from '../../rpc/generated/dingodb/error_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import type { ClientCore } from '../client-core'
+import { DEFAULT_TIMEOUT_MS } from '../client-core'
+import type { Deadline, OperationOptions } from '../calls/deadline'
+import { PollPace } from '../calls/deadline'
+import type { Store } from '../../model/store'
+import { storeOf } from '../../rpc/messages/store'
+
+interface CreationRefusal {
+  readonly regionId: number
+  readonly storeId: number
+  readonly tries: number
+  readonly error: ErrorMessage
+  /** The coordinators have stopped trying this store. */
+  readonly isGivenUp: boolean
+  /** Too many stores have refused for the region to ever get a leader. */
+  readonly isFinal: boolean
+}
+
+/** Most regions are ready before the first check. */
+const FIRST_CHECK_AFTER_MS = 1_000
+const MAX_CHECK_INTERVAL_MS = 5_000
+const ARCHIVE_PAGE = 1_000
+
+/**
+ * Finds out why new regions are not ready: stores report refusals only in the coordinators' jobs. Reads these long
+ * lists only from time to time.
+ */
+class CreationWatch {
+  readonly #core: ClientCore
+  #nextCheckMs: number
+  #checks = 0
+  #last: CreationRefusal | undefined
+  #fewestMissing = Infinity
+
+  constructor(core: ClientCore) {
+    this.#core = core
+    this.#nextCheckMs = core.clock.monotonicMs() + FIRST_CHECK_AFTER_MS
+  }
+
+  /**
+   * @param regionIds regions without a leader
+   * @returns the reason for one of them, if known
+   * @throws SandboxError DINGODB_ERROR with the store's errno if one can never get a leader
+   */
+  async look(regionIds: readonly number[], options: OperationOptions = {}): Promise<SandboxError | undefined> {
+    const { clock } = this.#core
+    // Progress means no errors, and the jobs of a large table take megabytes.
+    if (regionIds.length < this.#fewestMissing && this.#fewestMissing < Infinity) {
+      this.#nextCheckMs = clock.monotonicMs() + backOffMs(this.#checks + 1, FIRST_CHECK_AFTER_MS, MAX_CHECK_INTERVAL_MS)
+    }
+    this.#fewestMissing = Math.min(this.#fewestMissing, regionIds.length)
+    if (clock.monotonicMs() >= this.#nextCheckMs) {
+      const refusals = await findRefusals(this.#core, new Set(regionIds), this.#core.deadline(options))
+      this.#nextCheckMs = clock.monotonicMs() + backOffMs(this.#checks + 1, FIRST_CHECK_AFTER_MS, MAX_CHECK_INTERVAL_MS)
+      this.#checks += 1
+      const final = refusals.find(({ isFinal }) => isFinal)
+      if (final !== undefined) throw refusalError(final)
+      this.#last = refusals[0]
+    }
+    return this.#last === undefined || !regionIds.includes(this.#last.regionId) ? undefined : refusalError(this.#last)
+  }
+}
+
+/** Finds the stores' refusals to create these regions, the final refusals first. */
+async function findRefusals(
+  core: ClientCore,
+  regionIds: ReadonlySet<number>,
+  deadline: Deadline,
+): Promise<CreationRefusal[]> {
+  const found = new Map<string, CreationRefusal>()
+  for (let archiveStartId = 0n; ;) {
+    const request = { includeArchive: true, archiveStartId, archiveLimit: ARCHIVE_PAGE }
+    const { jobList } = await core.ask(CoordinatorService.method.getJobList, request, deadline)
+    for (const refusal of jobList.flatMap((job) => refusalsIn(job, regionIds))) {
+      found.set(`${String(refusal.regionId)} ${String(refusal.storeId)}`, refusal)
+    }
+    const endedIds = jobList.filter(hasEnded).map(({ id }) => id)
+    const lastId = endedIds.reduce((last, id) => (id > last ? id : last), -1n)
+    // Coordinators without paging return the same jobs again.
+    if (endedIds.length < ARCHIVE_PAGE || lastId < archiveStartId) break
+    archiveStartId = lastId + 1n
+  }
+  return [...found.values()].sort((left, right) => Number(right.isFinal) - Number(left.isFinal))
+}
+
+function refusalsIn(job: Job, regionIds: ReadonlySet<number>): CreationRefusal[] {
+  const creations = job.tasks
+    .flatMap(({ storeOperations }) => storeOperations)
+    .flatMap((operation) => operation.regionCmds.map((command) => ({ operation, command })))
+    .filter(({ command }) => command.regionCmdType === RegionCmdType.CMD_CREATE)
+    .filter(({ command }) => regionIds.has(Number(command.regionId)))
+  const refused = creations.flatMap(({ operation, command }) => {
+    const error = operation.errors.at(-1) ?? command.error
+    if (operation.isSuccess || error === undefined || error.errcode === Errno.OK) return []
+    return [{ operation, command, error }]
+  })
+  const isGivenUp = hasEnded(job)
+  const majority = Math.floor(creations.length / 2) + 1
+  const isFinal = isGivenUp && creations.length - refused.length < majority
+  return refused.map(({ operation, command, error }) => ({
+    regionId: toNumber(command.regionId, 'The id of a region'),
+    storeId: toNumber(operation.storeId, 'The id of a store'),
+    tries: operation.retryCount,
+    error,
+    isGivenUp,
+    isFinal,
+  }))
+}
+
+/** How to wait for the leaders of new regions; see {@link awaitLeaders}. */
+export interface LeaderWait {
+  /** Reads the regions. Returns the ids of those without a leader, or undefined when the wait is over. */
+  readonly look: () => Promise<readonly number[] | undefined>
+  /** The progress of the creation, as the beginning of a sentence: "Region 7 has no leader". */
+  readonly progress: () => Text
+  /**
+   * Called after each look with the current obstacle, if any. With this callback, the wait continues while the coordinators do not
+   * answer; without it, their error ends the wait.
+   */
+  readonly onObstacle?: ((obstacle: SandboxError | undefined) => void) | undefined
+}
+
+/** Codes of errors after which coordinators may answer again soon, for instance after an election. */
+export const PASSING_ERRORS: ReadonlySet<string> = new Set([
+  'RPC_UNAVAILABLE',
+  'RPC_DEADLINE_EXCEEDED',
+  'CLIENT_TIMED_OUT',
+])
+
+/**
+ * Waits until new regions have leaders.
+ *
+ * @throws SandboxError CLIENT_TIMED_OUT or CANCELLED with `isUnderWay` in its details, because the cluster continues the creation;
+ * DINGODB_ERROR if a region can never have a leader; and what `look` throws
+ */
+export async function awaitLeaders(
+  core: ClientCore,
+  deadline: Deadline,
+  { look, progress, onObstacle }: LeaderWait,
+): Promise<void> {
+  const pace = new PollPace(deadline, text('requestErrors.waitingForLeaders'))
+  const watch = new CreationWatch(core)
+  const longestCallMs = onObstacle === undefined ? Infinity : DEFAULT_TIMEOUT_MS
+  try {
+    for (;;) {
+      let obstacle: SandboxError | undefined
+      try {
+        const waitingIds = await look()
+        if (waitingIds === undefined) return
+        obstacle = await watch.look(waitingIds, deadline.callOptions(longestCallMs))
+      } catch (thrown) {
+        obstacle = SandboxError.from(thrown)
+        if (onObstacle === undefined || !PASSING_ERRORS.has(obstacle.code)) throw thrown
+      }
+      onObstacle?.(obstacle)
+      await pace.pause(obstacle)
+    }
+  } catch (thrown) {
+    throw waitError(thrown, deadline, progress())
+  }
+}
+
+/** After a timeout or when cancelled, adds the progress of the creation. */
+function waitError(thrown: unknown, deadline: Deadline, progress: Text): unknown {
+  const { timeoutMs } = deadline
+  if (deadline.signal?.aborted === true) {
+    if (!SandboxError.is(thrown, 'CANCELLED')) return thrown
+    const unfinished = text('regionErrors.unfinished', { progress })
+    return new SandboxError('CANCELLED', [unfinished, text('regionErrors.continues')], {
+      details: { timeoutMs, isUnderWay: true },
+      cause: thrown,
+    })
+  }
+  const isOver = deadline.remainingMs === 0 || SandboxError.is(thrown, 'CLIENT_TIMED_OUT')
+  if (!isOver || errnoOf(thrown) !== undefined) return thrown
+  const unfinished = [
+    text('regionErrors.unfinishedAfter', { progress, time: timeoutMs }),
+    text('regionErrors.continues'),
+    ...(thrown instanceof Error && thrown.cause instanceof Error ? [SandboxError.from(thrown.cause).words] : []),
+  ]
+  return new SandboxError('CLIENT_TIMED_OUT', unfinished, { details: { timeoutMs, isUnderWay: true }, cause: thrown })
+}
+
+const hasEnded = ({ finishTime }: Job): boolean => finishTime !== ''
+
+function refusalError({ regionId, storeId, tries, error, isFinal }: CreationRefusal): SandboxError {
+  const reason = text('regionErrors.refusedCreation', {
+    store: storeId,
+    times: text('regionErrors.times', { count: Math.max(1, tries) }),
+    errno: Errno[error.errcode] ?? error.errcode,
+    reason: fromErrorMessage(error).words,
+  })
+  return dingoError(
+    error.errcode,
+    text(isFinal ? 'regionErrors.notCreated' : 'regionErrors.notReady', { region: regionId, reason }),
+    { advice: isFinal ? text('advice.createAgain') : undefined, details: { regionId, storeId, tries } },
+  )
+}
+
+/** If no store has registered for this long, no more are expected. */
+const SETTLED_AFTER_MS = 3_000
+const MAX_WAIT_MS = 5_000
+
+/**
+ * Waits for the stores of a cluster that is just starting: a region created earlier would have too few replicas.
+ *
+ * @param onWait called once if it waits
+ * @throws SandboxError CLIENT_TIMED_OUT, CANCELLED
+ */
+export async function awaitStores(
+  core: ClientCore,
+  count: number,
+  deadline: Deadline,
+  onWait?: () => void,
+): Promise<void> {
+  const pace = new PollPace(deadline, text('requestErrors.waitingForStores'))
+  let isWaiting = false
+  let isOver = false
+  const timer = deadline.after(MAX_WAIT_MS, () => {
+    isOver = true
+  })
+  try {
+    for (;;) {
+      const { storemap } = await core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
+      const stores = (storemap?.stores ?? []).map(storeOf).filter(({ type }) => type === 'NODE_TYPE_STORE')
+      if (isOver || stores.filter(takesReplicas).length >= count || !mayMoreRegister(stores)) return
+      if (!isWaiting) onWait?.()
+      isWaiting = true
+      await pace.pause()
+    }
+  } finally {
+    timer.cancel()
+  }
+}
+
+const takesReplicas = ({ state, inState }: Store): boolean => state === 'STORE_NORMAL' && inState === 'STORE_IN'
+
+/** All timestamps are from the coordinators' clock. */
+function mayMoreRegister(stores: readonly Store[]): boolean {
+  const newestMs = maxOf(stores.map(({ createdAtMs }) => createdAtMs))
+  const lastSeenMs = maxOf(stores.map(({ lastSeenAtMs }) => lastSeenAtMs))
+  return stores.length === 0 || (newestMs > 0 && lastSeenMs - newestMs < SETTLED_AFTER_MS)
+}

@@ -1,0 +1,140 @@
+import { Budget } from '../../../base/budget'
+import type { Job } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { MappedRegion } from '../../model/mapped-region'
+import { storeIdsOf } from '../../model/region'
+import { Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { ClientCore } from '../client-core'
+import { DEFAULT_TIMEOUT_MS } from '../client-core'
+import type { Deadline, OperationOptions } from '../calls/deadline'
+import { lastError, PollPace } from '../calls/deadline'
+import { findMappedRegion } from './find-mapped-region'
+import { readJobs } from './read-jobs'
+import { PASSING_ERRORS } from './region-creations'
+
+/** The progress of one region's stores in deleting it. */
+export interface DeletionCount {
+  /** The stores that have reported the deletion. */
+  readonly finishedStoreIds: readonly number[]
+  /** All stores with a replica of the region. */
+  readonly storeIds: readonly number[]
+  /** The region counts as deleted when this many have reported: more than half. */
+  readonly needed: number
+}
+
+/** The progress of a cluster in deleting dropped regions. */
+export interface DeletionProgress {
+  /** The regions that do not count as deleted yet. */
+  readonly left: readonly MappedRegion[]
+  /** The count for the region that lacks the most reports. Undefined if none is left, and on DingoDB, which does not count them. */
+  readonly count: DeletionCount | undefined
+}
+
+/** `timeoutMs` includes the wait; default {@link DELETION_TIMEOUT_MS}. */
+export interface DeletionOptions extends OperationOptions {
+  /** Called each time the regions have been read. */
+  readonly onProgress?: ((progress: DeletionProgress) => void) | undefined
+  /** Called when the coordinators do not answer. The wait continues. */
+  readonly onObstacle?: ((obstacle: SandboxError) => void) | undefined
+}
+
+/** The default time limit for a drop that waits for the stores. */
+export const DELETION_TIMEOUT_MS = 30_000
+const PARALLEL_READS = 8
+
+/**
+ * Waits until the coordinators have removed dropped regions. Ours do so when more than half of a region's stores have deleted it.
+ *
+ * @param what names the owner of the regions in error messages
+ * @throws SandboxError CLIENT_OUTCOME_UNKNOWN after the deadline, or CANCELLED; both with `isUnderWay` in their details, because the
+ * cluster continues
+ */
+export async function awaitDeletion(
+  core: ClientCore,
+  what: 'table' | 'region',
+  regionIds: readonly number[],
+  deadline: Deadline,
+  { onProgress, onObstacle }: DeletionOptions,
+): Promise<void> {
+  const pace = new PollPace(deadline, text('requestErrors.waitingForDeletion'))
+  let leftIds = regionIds
+  let count: DeletionCount | undefined
+  let obstacle: SandboxError | undefined
+  try {
+    while (leftIds.length > 0) {
+      try {
+        const progress = await readProgress(core, leftIds, deadline)
+        leftIds = progress.left.map(({ entry }) => entry.id)
+        count = progress.count
+        obstacle = undefined
+        onProgress?.(progress)
+      } catch (thrown) {
+        const error = SandboxError.from(thrown)
+        if (!PASSING_ERRORS.has(error.code)) throw error
+        // The last call has only the remaining time, so its failure says nothing about the coordinators.
+        if (deadline.remainingMs > 0) obstacle = error
+        onObstacle?.(error)
+      }
+      if (leftIds.length > 0) await pace.pause()
+    }
+  } catch (thrown) {
+    const isCancelled = SandboxError.is(thrown, 'CANCELLED')
+    if (!isCancelled && !SandboxError.is(thrown, 'CLIENT_TIMED_OUT')) throw thrown
+    const progress = count === undefined ? text('regionErrors.deletionUnknown') : deletionCountText(count)
+    const words = [text(`regionErrors.beingDeleted.${what}`, { progress }), ...lastError(obstacle)]
+    throw new SandboxError(isCancelled ? 'CANCELLED' : 'CLIENT_OUTCOME_UNKNOWN', words, {
+      advice: text('advice.startStoresToDelete'),
+      details: { timeoutMs: deadline.timeoutMs, isUnderWay: true },
+      cause: thrown,
+    })
+  }
+}
+
+/** Says how many stores have finished, such as "1 of 3 stores has finished; 2 are needed". */
+export const deletionCountText = ({ finishedStoreIds, storeIds, needed }: DeletionCount): Text =>
+  text('regionErrors.storesFinished', {
+    count: finishedStoreIds.length,
+    stores: text('regionErrors.stores', { count: storeIds.length }),
+    needed: text('regionErrors.storesNeeded', { count: needed }),
+  })
+
+async function readProgress(
+  core: ClientCore,
+  regionIds: readonly number[],
+  whole: Deadline,
+): Promise<DeletionProgress> {
+  const budget = new Budget('regions', { entries: 5_000_000 })
+  // Without the trace id: a trace shows the deletion, not who watches it.
+  const forOneCall = () =>
+    core.deadline({ timeoutMs: whole.callOptions(DEFAULT_TIMEOUT_MS).timeoutMs, signal: whole.signal, budget })
+  // Jobs first: then a region that is still there had too few reports when they were read.
+  const awaited = awaitedStores(await readJobs(core, 0, forOneCall()))
+  const slots = new Slots(PARALLEL_READS)
+  const found = await Promise.all(regionIds.map((id) => slots.run(() => findMappedRegion(core, id, forOneCall()))))
+  const left = found.filter((region) => region !== undefined)
+  const counts = left
+    .filter(({ entry }) => entry.state === 'REGION_DELETING')
+    .map(({ entry }) => countOf(storeIdsOf(entry), awaited.get(entry.id)))
+  const missing = ({ needed, finishedStoreIds }: DeletionCount) => needed - finishedStoreIds.length
+  return { left, count: counts.sort((one, other) => missing(other) - missing(one))[0] }
+}
+
+/** The stores that still have to delete a region, by its id. */
+function awaitedStores(openJobs: readonly Job[]): ReadonlyMap<number, ReadonlySet<number>> {
+  const awaited = new Map<number, Set<number>>()
+  for (const { type, status, regionId, storeId } of openJobs.flatMap(commandsOf)) {
+    if (type !== 'CMD_DELETE' || status === 'STATUS_DONE') continue
+    awaited.set(regionId, (awaited.get(regionId) ?? new Set<number>()).add(storeId))
+  }
+  return awaited
+}
+
+/** @param awaited undefined while the region is being merged: its stores are only asked to delete it afterwards */
+const countOf = (storeIds: readonly number[], awaited: ReadonlySet<number> | undefined): DeletionCount => ({
+  finishedStoreIds: awaited === undefined ? [] : storeIds.filter((storeId) => !awaited.has(storeId)),
+  storeIds,
+  needed: Math.floor(storeIds.length / 2) + 1,
+})

@@ -1,0 +1,83 @@
+import { formatHostPort } from '../../../base/strings/host-port'
+import type { RegionEntry } from '../../model/region'
+import { enumName } from '../../rpc/messages/enums'
+import { epochMessage, epochOf, keyRangeOf } from '../../rpc/messages/region'
+import type { KeyRange } from '../../model/key-range'
+import type { Location, Peer } from '../../rpc/generated/dingodb/common_pb'
+import { PeerRole, RegionType } from '../../rpc/generated/dingodb/common_pb'
+import type { ScanRegionInfo } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { StoreRegionInfo } from '../../rpc/generated/dingodb/error_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import { lenient } from '../../rpc/messages/lenient'
+
+/** A region as ScanRegions and the errors of stores describe it, with the addresses at which a client calls it. */
+export interface RegionRoute extends Pick<RegionEntry, 'id' | 'type' | 'epoch' | 'range'> {
+  /** `host:port`; undefined if unknown. */
+  readonly leader: string | undefined
+  /** `host:port`. Every voter can name the leader. */
+  readonly voters: readonly string[]
+}
+
+/** `host:port`; undefined without a host or port. */
+export function addressOf(location: Pick<Location, 'host' | 'port'> | undefined): string | undefined {
+  if (location === undefined || location.host === '' || location.port <= 0) return undefined
+  return formatHostPort(location)
+}
+
+/** As {@link addressOf}; empty if it is not reachable. */
+export const formatLocation = (location: Pick<Location, 'host' | 'port'> | undefined): string =>
+  addressOf(location) ?? ''
+
+/** More than any Raft group has. The client calls them all at once. */
+const MOST_VOTERS = 100
+
+/** A copy: decoded keys keep their whole answer in memory. */
+const ownRange = ({ start, end }: KeyRange): KeyRange => ({ start: start.slice(), end: end.slice() })
+
+const addressesOf = (locations: ReadonlyArray<Location | undefined>): string[] =>
+  locations
+    .slice(0, MOST_VOTERS)
+    .map(addressOf)
+    .filter((address) => address !== undefined)
+
+function scannedRouteOf(info: ScanRegionInfo): RegionRoute {
+  return {
+    id: toNumber(info.regionId, 'The id of a region'),
+    type: enumName(RegionType, info.status?.regionType ?? RegionType.STORE_REGION),
+    range: ownRange(keyRangeOf(info.range)),
+    epoch: epochOf(info.regionEpoch),
+    leader: addressOf(info.leader),
+    voters: addressesOf(info.voters),
+  }
+}
+
+/** For sending requests. Undefined for placeholders without a range or epoch. */
+export const routeOfScan = (info: ScanRegionInfo): RegionRoute | undefined =>
+  info.range === undefined || info.regionEpoch === undefined ? undefined : scannedRouteOf(info)
+
+/** For lists. A placeholder has an empty range, and numbers above 2^53 become the largest safe integer. */
+export const listedRouteOf = lenient(scannedRouteOf)
+
+/** From an EREGION_VERSION error; undefined without a range or epoch. */
+export function routeOfHint(
+  info: StoreRegionInfo,
+  { leader, type }: Pick<RegionRoute, 'leader' | 'type'>,
+): RegionRoute | undefined {
+  const { currentRegionEpoch: epoch, currentRange: range } = info
+  if (epoch === undefined || range === undefined) return undefined
+  const voters = info.peers.filter((peer: Peer) => peer.role === PeerRole.VOTER)
+  return {
+    id: toNumber(info.regionId, 'The id of a region'),
+    type,
+    range: ownRange(keyRangeOf(range)),
+    epoch: epochOf(epoch),
+    leader,
+    voters: addressesOf(voters.map((peer) => peer.serverLocation)),
+  }
+}
+
+/** What each request to a region carries, so that its store can refuse one that was meant for other keys. */
+export const requestContextOf = ({ id, epoch }: Pick<RegionRoute, 'id' | 'epoch'>) => ({
+  regionId: BigInt(id),
+  regionEpoch: epochMessage(epoch),
+})

@@ -1,0 +1,270 @@
+import { MEBIBYTE } from '../../../base/budget'
+import { rangeContains, rangesOverlap, isEmptyRange } from '../../model/key-range'
+import type { KeyRange } from '../../model/key-range'
+import type { Epoch } from '../../model/epoch'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { StoreRegionInfo } from '../../rpc/generated/dingodb/error_pb'
+import type { CoordinatorCallOptions, CoordinatorChannel } from '../../rpc/coordinator-channel'
+import { messageOf } from '../../rpc/messages/plain'
+import type { Deadline } from '../calls/deadline'
+import type { RegionRoute } from './region-route'
+import { routeOfHint, routeOfScan } from './region-route'
+import { lowerBound } from '../../../base/collections'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { storeKeyText } from '../../model/keys/store-key'
+import { text } from '../../../words/text'
+import type { StoreRole } from '../../model/store'
+import { roleForRegion, roleOfReplicas } from '../../model/store'
+import { lenient } from '../../rpc/messages/lenient'
+import { storeOf } from '../../rpc/messages/store'
+
+const SCAN_LIMIT = 64
+const LOOK_UP_TIMEOUT_MS = 1_000
+
+interface ScanRequest {
+  readonly key: Uint8Array
+  readonly rangeEnd?: Uint8Array
+  readonly limit?: number
+}
+
+export class RegionRouter {
+  readonly #coordinators: CoordinatorChannel
+  readonly cache = new RegionCache()
+  /** The roles that nodes of the cluster are known to have. */
+  readonly #roles = new Set<StoreRole>(['store'])
+
+  constructor(coordinators: CoordinatorChannel) {
+    this.#coordinators = coordinators
+  }
+
+  /**
+   * Undefined if a split or merge has moved the key and the coordinators do not know it yet.
+   *
+   * @throws SandboxError CLIENT_NO_REGION
+   */
+  async routeOf(key: Uint8Array, deadline: Deadline): Promise<RegionRoute | undefined> {
+    const cached = this.cache.find(key)
+    if (cached !== undefined) return cached
+    const { refused } = await this.#lookUp({ key }, deadline)
+    const found = this.cache.find(key)
+    if (found !== undefined || refused.some((route) => rangeContains(route.range, key)) || this.cache.isVacated(key))
+      return found
+    throw noRegion(key)
+  }
+
+  /** `none` if no region overlaps with the range; undefined as for {@link routeOf}. */
+  async firstRouteIn(range: KeyRange, deadline: Deadline): Promise<RegionRoute | 'none' | undefined> {
+    const cached = this.cache.find(range.start)
+    if (cached !== undefined) return cached
+    const request = { key: range.start, rangeEnd: range.end, limit: SCAN_LIMIT }
+    const { refused, regionIds } = await this.#lookUp(request, deadline)
+    const found = this.cache.find(range.start)
+    if (found !== undefined || this.cache.isVacated(range.start)) return found
+    // The cache may be newer than the answer.
+    const routes = regionIds.map((regionId) => this.cache.byId(regionId)).filter((route) => route !== undefined)
+    const first = routes.find((route) => rangesOverlap(route.range, range))
+    // The coordinators' region for the skipped keys is outdated, so their new one is still unknown.
+    const skipped = { start: range.start, end: first?.range.start ?? range.end }
+    return refused.some((route) => rangesOverlap(route.range, skipped)) ? undefined : (first ?? 'none')
+  }
+
+  /** The role of the region's nodes. The type of the region is not enough, because the stores of this program take all types. */
+  async roleOf(route: RegionRoute, deadline: Deadline): Promise<StoreRole> {
+    const usual = roleForRegion(route)
+    if (this.#roles.has(usual)) return usual
+    const { storemap } = await deadline.timed('lookup', () =>
+      this.#coordinators.call(CoordinatorService.method.getStoreMap, {}, deadline.callOptions()),
+    )
+    const role = roleOfReplicas(route, (storemap?.stores ?? []).map(lenient(storeOf)))
+    this.#roles.add(role)
+    return role
+  }
+
+  /** Looks up a region without a leader again, because its replicas may have moved to other stores. Never rejects. */
+  async refresh(route: RegionRoute): Promise<void> {
+    try {
+      const routes = await this.#scan({ key: route.range.start }, { timeoutMs: LOOK_UP_TIMEOUT_MS })
+      if (this.cache.byId(route.id)?.leader !== undefined) return
+      if (routes.length === 0) this.cache.drop(route)
+      // The coordinators may still name the old leader.
+      for (const found of routes) this.cache.put({ ...found, leader: undefined })
+    } catch {
+      // The voters may still answer, so the region stays in the cache.
+    }
+  }
+
+  /** Returns false if the hint is unusable. */
+  replace(route: RegionRoute, info: StoreRegionInfo | undefined): boolean {
+    const current = info === undefined ? undefined : routeOfHint(info, route)
+    if (current === undefined || current.id !== route.id) return false
+    return this.cache.put(current)
+  }
+
+  /** @returns the regions of the answer, in order, and those that the cache refused as outdated */
+  async #lookUp(
+    request: ScanRequest,
+    deadline: Deadline,
+  ): Promise<{ readonly refused: readonly RegionRoute[]; readonly regionIds: readonly number[] }> {
+    const routes = await deadline.timed('lookup', () => this.#scan(request, deadline.callOptions()))
+    const refused = routes.filter((route) => !this.cache.put(route))
+    return { refused, regionIds: routes.map(({ id }) => id) }
+  }
+
+  async #scan(request: ScanRequest, options: CoordinatorCallOptions): Promise<RegionRoute[]> {
+    const method = CoordinatorService.method.scanRegions
+    const { regions } = await this.#coordinators.call(method, messageOf(method.input, request), options)
+    return regions
+      .slice(0, SCAN_LIMIT)
+      .map(routeOfScan)
+      .filter((route) => route !== undefined)
+  }
+}
+
+function noRegion(key: Uint8Array): SandboxError {
+  return new SandboxError('CLIENT_NO_REGION', text('requestErrors.noRegionForKey', { key: storeKeyText(key) }), {
+    advice: text('advice.createTable'),
+    details: { key: bytesToHex(key) },
+  })
+}
+
+/** Such ranges are short-lived; the oldest are dropped. */
+const MAX_VACATED = 256
+
+/** Enough for 200,000 regions, and for the largest answer. */
+const MAX_CACHE_BYTES = 128 * MEBIBYTE
+/** Of the objects of a route, without keys and addresses. */
+const ROUTE_BYTES = 400
+
+const bytesOf = ({ range: { start, end }, voters }: RegionRoute): number =>
+  voters.reduce((sum, { length }) => sum + length, ROUTE_BYTES + start.length + end.length)
+
+/** The known regions, which never overlap. If there are too many, the oldest are dropped. */
+export class RegionCache {
+  readonly #routes: RegionRoute[] = []
+  readonly #byId = new Map<number, RegionRoute>()
+  /** Ranges that a split or merge moved to a region that is still unknown. */
+  #vacated: KeyRange[] = []
+  #bytes = 0
+
+  get size(): number {
+    return this.#routes.length
+  }
+
+  find(key: Uint8Array): RegionRoute | undefined {
+    const route = this.#routes[this.#firstAfter(key) - 1]
+    return route !== undefined && rangeContains(route.range, key) ? route : undefined
+  }
+
+  byId(regionId: number): RegionRoute | undefined {
+    return this.#byId.get(regionId)
+  }
+
+  /**
+   * Replaces regions that it overlaps. Ignores older information: coordinators learn of a split or merge later than the
+   * stores.
+   *
+   * @returns false if it was ignored
+   */
+  put(route: RegionRoute): boolean {
+    const known = this.#byId.get(route.id)
+    if (isEmptyRange(route.range) || (known !== undefined && isOlder(route.epoch, known.epoch))) return false
+    this.#vacateDifference(known, route)
+    if (known !== undefined) this.#remove(known)
+    const first = this.#firstOverlapping(route.range)
+    let end = first
+    for (
+      let other = this.#routes[end];
+      other !== undefined && rangesOverlap(other.range, route.range);
+      other = this.#routes[++end]
+    ) {
+      this.#byId.delete(other.id)
+      this.#bytes -= bytesOf(other)
+    }
+    this.#routes.splice(first, end - first, route)
+    this.#byId.set(route.id, route)
+    this.#bytes += bytesOf(route)
+    if (this.#bytes > MAX_CACHE_BYTES) this.#dropOldest()
+    this.#vacated = this.#vacated.flatMap((range) => without(range, route.range))
+    return true
+  }
+
+  /** Does nothing if the cache has a newer version. */
+  setLeader(route: RegionRoute, leader: string | undefined): void {
+    const known = this.#byId.get(route.id)
+    if (known === undefined || known.leader === leader || known.epoch.version !== route.epoch.version) return
+    const changed = { ...known, leader }
+    this.#routes[this.#routes.indexOf(known)] = changed
+    this.#byId.set(changed.id, changed)
+  }
+
+  /** Does nothing if the cache has a newer version. */
+  drop(route: RegionRoute): void {
+    const known = this.#byId.get(route.id)
+    if (known !== undefined && known.epoch.version === route.epoch.version) this.#remove(known)
+  }
+
+  /** Removes a region whose keys a split or merge has moved. */
+  vacate(route: RegionRoute): void {
+    this.drop(route)
+    this.#addVacated(route.range)
+  }
+
+  /** Whether a split or merge moved the key to a region that is still unknown. */
+  isVacated(key: Uint8Array): boolean {
+    return this.#vacated.some((range) => rangeContains(range, key))
+  }
+
+  clear(): void {
+    this.#routes.length = 0
+    this.#byId.clear()
+    this.#bytes = 0
+    this.#vacated = []
+  }
+
+  /** Call it only when the cache is full: a `Map` finds its first entry by walking over the deleted ones. */
+  #dropOldest(): void {
+    for (const oldest of this.#byId.values()) {
+      if (this.#bytes <= MAX_CACHE_BYTES) break
+      this.#remove(oldest)
+    }
+  }
+
+  #vacateDifference(before: RegionRoute | undefined, after: RegionRoute): void {
+    if (before !== undefined) for (const range of without(before.range, after.range)) this.#addVacated(range)
+  }
+
+  #addVacated(range: KeyRange): void {
+    this.#vacated.push({ start: range.start, end: range.end })
+    if (this.#vacated.length > MAX_VACATED) this.#vacated.shift()
+  }
+
+  #remove(route: RegionRoute): void {
+    this.#byId.delete(route.id)
+    this.#bytes -= bytesOf(route)
+    const position = this.#routes.indexOf(route)
+    if (position >= 0) this.#routes.splice(position, 1)
+  }
+
+  #firstAfter(key: Uint8Array): number {
+    return lowerBound(this.#routes, ({ range }) => compareBytes(range.start, key) <= 0)
+  }
+
+  #firstOverlapping(range: KeyRange): number {
+    const behind = this.#firstAfter(range.start)
+    const before = this.#routes[behind - 1]
+    return before !== undefined && rangesOverlap(before.range, range) ? behind - 1 : behind
+  }
+}
+
+const isOlder = (epoch: Epoch, than: Epoch): boolean =>
+  epoch.version < than.version || (epoch.version === than.version && epoch.confVersion < than.confVersion)
+
+function without(range: KeyRange, taken: KeyRange): KeyRange[] {
+  if (!rangesOverlap(range, taken)) return [range]
+  return [
+    { start: range.start, end: taken.start },
+    { start: taken.end, end: range.end },
+  ].filter((rest) => !isEmptyRange(rest))
+}

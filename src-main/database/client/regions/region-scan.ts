@@ -1,0 +1,243 @@
+import { rangeContains } from '../../model/key-range'
+import type { KeyRange } from '../../model/key-range'
+import { keyAfter, smallerKey } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { errnoOf } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { requestContextOf } from './region-route'
+import type { ClientCore, IndexRegionOptions } from '../client-core'
+import { reactionTo } from '../calls/retry-policy'
+import { StoreService } from '../../rpc/generated/dingodb/store_pb'
+import type { Deadline, OperationOptions } from '../calls/deadline'
+import type { RegionRoute } from './region-route'
+import { ScanProgress } from '../scan-progress'
+import { checked } from './region-caller'
+import { markCovered } from '../../../base/coverage-points'
+
+/** After this many interruptions without a new pair, the scan fails. */
+const MAX_INTERRUPTIONS_WITHOUT_PROGRESS = 5
+
+/** Continues after the last pair if a region's scan is lost, for example by a new leader, a split or a restart. */
+export async function* scanRegions(
+  core: ClientCore,
+  range: KeyRange,
+  options: ScanOptions,
+): AsyncGenerator<KeyValue, void, undefined> {
+  let { start } = range
+  let left = options.limit ?? Infinity
+  let interruptions = 0
+  const progress = new ScanProgress()
+  while (left > 0) {
+    const deadline = core.deadline(options)
+    const firstKey = await core.firstHeldKey({ start, end: range.end }, deadline, options)
+    if (firstKey === undefined) return
+    start = firstKey
+    let cursor: RegionCursor
+    try {
+      const rest = { start, end: range.end }
+      cursor = await openRegionCursor(core, rest, { ...options, limit: left }, deadline)
+    } catch (thrown) {
+      // A cached region no longer exists; look up the next one.
+      if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || ++interruptions > MAX_INTERRUPTIONS_WITHOUT_PROGRESS)
+        throw thrown
+      continue
+    }
+    const { address, route, endKey: end } = cursor
+    try {
+      for (let page = cursor.firstPage; page !== undefined; page = await cursor.nextPage(core.deadline(options))) {
+        // With version 1, the first page of every region is empty.
+        if (page === cursor.firstPage && page.length === 0) continue
+        progress.next({ address, route, range: { start, end }, items: page, hasMore: true })
+        for (const pair of page) {
+          yield pair
+          interruptions = 0
+          start = keyAfter(pair.key)
+          if (--left <= 0) return
+        }
+      }
+      start = progress.next({ address, route, range: { start, end }, items: [], hasMore: false })
+      if (!rangeContains(range, start)) return
+    } catch (thrown) {
+      if (!isLostCursor(thrown) || ++interruptions > MAX_INTERRUPTIONS_WITHOUT_PROGRESS) throw thrown
+      markCovered('a scan continues after a region has changed or moved')
+    } finally {
+      await release(cursor)
+    }
+  }
+}
+
+/** Whether a new scan through the current leader can continue. */
+function isLostCursor(thrown: unknown): boolean {
+  const errno = errnoOf(thrown)
+  if (errno === undefined) {
+    return SandboxError.is(thrown, 'RPC_UNAVAILABLE') || SandboxError.is(thrown, 'RPC_DEADLINE_EXCEEDED')
+  }
+  return errno === Errno.ESCAN_NOTFOUND || reactionTo(errno) !== 'fail'
+}
+
+async function release(cursor: RegionCursor): Promise<void> {
+  try {
+    await cursor.release()
+  } catch {
+    // The store closes unused scans.
+  }
+}
+
+/** `timeoutMs` applies to each step of the scan, not to the whole scan. */
+export interface ScanOptions extends OperationOptions, IndexRegionOptions {
+  /** Leaves the values empty. */
+  readonly keysOnly?: boolean | undefined
+  /** Pairs per call, 1 to 1,000. Default 1,000. */
+  readonly pageSize?: number | undefined
+  /** Ends after this many pairs. Default: never. */
+  readonly limit?: number | undefined
+  /**
+   * Reads the newest versions up to this TSO timestamp, so that all regions are read as of one moment. Default: the
+   * newest.
+   */
+  readonly timestamp?: bigint | undefined
+}
+
+/** A scan of one region, kept open by its leader. */
+export interface RegionCursor {
+  readonly address: string
+  readonly route: RegionRoute
+  readonly endKey: Uint8Array
+  readonly firstPage: readonly KeyValue[] | undefined
+  /** Undefined at the end. */
+  nextPage(deadline: Deadline): Promise<readonly KeyValue[] | undefined>
+  release(): Promise<void>
+}
+
+/** Stores return no more pairs than this in one page. */
+const MAX_PAGE_SIZE = 1_000
+/** Callers need not wait for it: stores close unused scans. */
+const releaseOptions = ({ stopwatch }: Deadline) => ({ timeoutMs: 1_000, stopwatch })
+
+/** Uses version 2 of the scan protocol if the store supports it. */
+export async function openRegionCursor(
+  core: ClientCore,
+  range: KeyRange,
+  options: ScanOptions,
+  deadline: Deadline,
+): Promise<RegionCursor> {
+  if (core.learned.scanVersion === 1) return openVersion1(core, range, options, deadline)
+  try {
+    return await openVersion2(core, range, options, deadline)
+  } catch (thrown) {
+    if (errnoOf(thrown) !== Errno.ENOT_SUPPORT) throw thrown
+    core.learned.scanVersion = 1
+    return openVersion1(core, range, options, deadline)
+  }
+}
+
+async function openVersion2(
+  core: ClientCore,
+  range: KeyRange,
+  options: ScanOptions,
+  deadline: Deadline,
+): Promise<RegionCursor> {
+  const service = StoreService.method
+  const maxFetchCnt = pageSizeOf(options)
+  let scanId = 0n
+  const { response, route, address } = await core.caller.call(
+    {
+      method: service.kvScanBeginV2,
+      key: range.start,
+      effect: 'read',
+      request: (context, current) => ({
+        // A lost answer may have left a scan with the previous id.
+        scanId: (scanId = newScanId(core)),
+        context,
+        range: rangeIn(range, current),
+        maxFetchCnt,
+        keyOnly: options.keysOnly ?? false,
+        disableAutoRelease: false,
+        ts: options.timestamp ?? 0n,
+      }),
+    },
+    deadline,
+  )
+  const channel = core.channels.to(address)
+  const context = requestContextOf(route)
+  let open = response.kvs.length > 0
+  return {
+    address,
+    route,
+    endKey: smallerKey(range.end, route.range.end),
+    firstPage: open ? response.kvs : undefined,
+    async nextPage(pageDeadline) {
+      if (!open) return undefined
+      const request = { context, scanId, maxFetchCnt }
+      const page = checked(await channel.unary(service.kvScanContinueV2, request, pageDeadline.callOptions()))
+      open = page.hasMore
+      return page.kvs.length > 0 || open ? page.kvs : undefined
+    },
+    async release() {
+      if (!open) return
+      open = false
+      checked(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions(deadline)))
+    },
+  }
+}
+
+async function openVersion1(
+  core: ClientCore,
+  range: KeyRange,
+  options: ScanOptions,
+  deadline: Deadline,
+): Promise<RegionCursor> {
+  const service = StoreService.method
+  const maxFetchCnt = pageSizeOf(options)
+  const { response, route, address } = await core.caller.call(
+    {
+      method: service.kvScanBegin,
+      key: range.start,
+      effect: 'read',
+      request: (context, current) => ({
+        context,
+        range: rangeIn(range, current),
+        // Some stores return no pairs with the first answer anyway.
+        maxFetchCnt: 0n,
+        keyOnly: options.keysOnly ?? false,
+        disableAutoRelease: true,
+        disableCoprocessor: true,
+        ts: options.timestamp ?? 0n,
+      }),
+    },
+    deadline,
+  )
+  const { scanId } = response
+  const channel = core.channels.to(address)
+  const context = requestContextOf(route)
+  let released = false
+  return {
+    address,
+    route,
+    endKey: smallerKey(range.end, route.range.end),
+    firstPage: response.kvs,
+    async nextPage(pageDeadline) {
+      const request = { context, scanId, maxFetchCnt }
+      const page = checked(await channel.unary(service.kvScanContinue, request, pageDeadline.callOptions()))
+      return page.kvs.length > 0 ? page.kvs : undefined
+    },
+    async release() {
+      if (released) return
+      released = true
+      checked(await channel.unary(service.kvScanRelease, { context, scanId }, releaseOptions(deadline)))
+    },
+  }
+}
+
+const pageSizeOf = ({ pageSize, limit }: ScanOptions): bigint =>
+  BigInt(Math.max(1, Math.min(pageSize ?? MAX_PAGE_SIZE, MAX_PAGE_SIZE, limit ?? Infinity)))
+
+const rangeIn = (range: KeyRange, route: RegionRoute) => ({
+  range: { startKey: range.start, endKey: smallerKey(range.end, route.range.end) },
+  withStart: true,
+  withEnd: false,
+})
+
+/** Random, so that ids of different clients do not collide. */
+const newScanId = ({ random }: ClientCore): bigint => (BigInt(random.uint32() >>> 1) << 32n) | BigInt(random.uint32())

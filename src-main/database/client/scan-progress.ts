@@ -1,0 +1,97 @@
+import { dingoError } from '../rpc/errors/dingo-error'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { MOST_REGIONS, tooManyEntries } from '../../base/budget'
+import { compareBytes, keyAfter } from '../../base/bytes/bytes'
+import type { KeyRange } from '../model/key-range'
+import { storeKeyText } from '../model/keys/store-key'
+import { text } from '../../words/text'
+import type { RegionRoute } from './regions/region-route'
+
+const MOST_IDLE_ANSWERS = 1_000
+/** In a row. A store examines many old versions for each answer, so a correct one stays far below this. */
+const MOST_EMPTY_ANSWERS = 10_000
+/** Stores accept no key of this length. */
+const MOST_KEY_BYTES = 64 * 1024
+
+/** An answer of a store to a scan. */
+export interface ScannedPage {
+  /** The announced address of the store. */
+  readonly address: string
+  readonly route: Pick<RegionRoute, 'id'>
+  /** The keys that were asked for. */
+  readonly range: KeyRange
+  readonly items: ReadonlyArray<{ readonly key: Uint8Array }>
+  readonly hasMore: boolean
+  /** The last key that the store has examined. Default: that of the last item. */
+  readonly lastKey?: Uint8Array | undefined
+}
+
+/**
+ * Checks the answers of one scan, so that it neither repeats rows nor runs for ever without any. Many answers without rows are fine while
+ * their last key advances, because the store may be skipping old versions.
+ */
+export class ScanProgress {
+  /** Answers in a row without progress. */
+  #idle = 0
+  /** Answers without rows since the last row, and regions without rows. */
+  #emptyAnswers = 0
+  #emptyRegions = 0
+
+  /**
+   * Call it for each answer, before its items are used.
+   *
+   * @returns the first key of the next request
+   * @throws SandboxError DINGODB_ERROR if keys repeat, are out of order or leave the range, or if the store makes no progress;
+   * CLIENT_TOO_LARGE after too many empty regions
+   */
+  next(page: ScannedPage): Uint8Array {
+    const { range, items, hasMore, lastKey = items.at(-1)?.key } = page
+    checkKeys(page)
+    if (items.length > 0) this.#idle = this.#emptyAnswers = this.#emptyRegions = 0
+    if (!hasMore) {
+      this.#idle = 0
+      if (++this.#emptyRegions > MOST_REGIONS) throw tooManyEntries('regions', MOST_REGIONS)
+      return range.end
+    }
+    if (lastKey !== undefined && compareBytes(lastKey, items.at(-1)?.key ?? range.start) < 0) {
+      throw defective(page, 'keysOutOfOrder')
+    }
+    if (items.length === 0) {
+      // If a store returns the start itself, `keyAfter` only appends a byte each time.
+      this.#idle = lastKey === undefined || hasPrefix(lastKey, range.start) ? this.#idle + 1 : 0
+      if (this.#idle > MOST_IDLE_ANSWERS || ++this.#emptyAnswers > MOST_EMPTY_ANSWERS) {
+        throw defective(page, 'keysNotReturned')
+      }
+    }
+    return lastKey === undefined ? range.start : keyAfter(lastKey)
+  }
+}
+
+function checkKeys(page: ScannedPage): void {
+  const { start, end } = page.range
+  let before: Uint8Array | undefined
+  for (const { key } of page.items) {
+    const isAscending = before === undefined ? compareBytes(key, start) >= 0 : compareBytes(key, before) > 0
+    if (!isAscending) throw defective(page, 'keysOutOfOrder')
+    if (key.length > MOST_KEY_BYTES) throw defective(page, 'keysNotAsked')
+    before = key
+  }
+  // The next region would return them again.
+  if (before !== undefined && compareBytes(before, end) >= 0) throw defective(page, 'keysNotAsked')
+}
+
+const hasPrefix = (key: Uint8Array, prefix: Uint8Array): boolean =>
+  compareBytes(key.subarray(0, prefix.length), prefix) === 0
+
+const defective = (
+  { address, route, range }: ScannedPage,
+  problem: 'keysOutOfOrder' | 'keysNotAsked' | 'keysNotReturned',
+) =>
+  dingoError(
+    Errno.EINTERNAL,
+    [
+      text(`requestErrors.${problem}`, { key: storeKeyText(range.start) }),
+      text('requestErrors.defectiveStore', { address, region: route.id }),
+    ],
+    { details: { address, regionId: route.id } },
+  )

@@ -1,0 +1,47 @@
+import { ControlService } from '../rpc/generated/sandbox/control_pb'
+import { toNumber } from '../rpc/messages/int64'
+import type { ClientCore } from './client-core'
+import type { OperationOptions } from './calls/deadline'
+
+/** Starting a store can take as long as starting a cluster. */
+const CHANGE_TIMEOUT_MS = 60_000
+
+export interface AddedStore {
+  readonly storeId: number
+  /** Such as `store-4`. */
+  readonly name: string
+  /** `host:port` */
+  readonly serverAddress: string
+}
+
+/** Adds and removes stores of a local cluster that another program on this machine runs. */
+export class StoreClient {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  /**
+   * Resolves when the store is running.
+   *
+   * @throws SandboxError DINGODB_ERROR ENOT_SUPPORT if the nodes were started one by one; CLIENT_OUTCOME_UNKNOWN
+   */
+  async add(options: OperationOptions = {}): Promise<AddedStore> {
+    const deadline = this.#core.deadline(options, CHANGE_TIMEOUT_MS)
+    const { storeId, name, serverAddress } = await this.#core.changeOnce(ControlService.method.addStore, {}, deadline)
+    return { storeId: toNumber(storeId, 'The id of the store'), name, serverAddress }
+  }
+
+  /**
+   * Also deletes the data of the store.
+   *
+   * @param options.force even if regions have replicas there
+   * @throws SandboxError DINGODB_ERROR ESTORE_IN_USE, ESTORE_NOT_FOUND, ENOT_SUPPORT; CLIENT_OUTCOME_UNKNOWN
+   */
+  async remove(storeId: number, options: OperationOptions & { readonly force?: boolean } = {}): Promise<void> {
+    const deadline = this.#core.deadline(options, CHANGE_TIMEOUT_MS)
+    const request = { storeId: BigInt(storeId), force: options.force ?? false }
+    await this.#core.changeOnce(ControlService.method.removeStore, request, deadline)
+  }
+}

@@ -1,0 +1,171 @@
+// Shared by the clients for tables and for vector tables.
+import { Budget } from '../../base/budget'
+import { ALL_TENANTS } from '../model/region'
+import { Slots } from '../../base/queues'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { errnoOf, isUnknownMethod } from '../rpc/errors/dingo-error'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { DingoCommonId, RangeDistribution, Schema } from '../rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
+import { toNumber } from '../rpc/messages/int64'
+import type { ClientCore } from './client-core'
+import type { Deadline, OperationOptions } from './calls/deadline'
+import { awaitLeaders } from './regions/region-creations'
+import type { DeletionOptions } from './regions/region-deletions'
+import { awaitDeletion } from './regions/region-deletions'
+import { addressOf } from './regions/region-route'
+import { commonId } from './table-description'
+import type { SchemaName, Tenant } from './tenants'
+import { schemaNamer } from './tenants'
+
+export interface NamedSchema extends SchemaName {
+  readonly id: number
+}
+
+/** A schema as the coordinators list it. */
+export interface ClusterSchema extends NamedSchema {
+  /** Whether it has vector tables or document indexes. */
+  readonly hasIndexes: boolean
+}
+
+export interface RegionProgress {
+  readonly ready: number
+  readonly total: number
+}
+
+const SCHEMAS_AT_ONCE = 8
+const CREATE_TIMEOUT_MS = 30_000
+/** A busy machine creates ten a second. */
+const CREATE_TIMEOUT_PER_PARTITION_MS = 100
+
+/** The default time limit for creating a table. */
+export const creationTimeoutMs = (partitions: number): number =>
+  CREATE_TIMEOUT_MS + partitions * CREATE_TIMEOUT_PER_PARTITION_MS
+
+/** DingoDB's id of a schema. */
+export const schemaIdOf = (schemaId: number): DingoCommonId =>
+  commonId(EntityType.SCHEMA, ReservedSchemaIds.ROOT_SCHEMA, schemaId)
+
+/** The schemas of all tenants, with ROOT. */
+export async function readSchemas(core: ClientCore, deadline: Deadline): Promise<ClusterSchema[]> {
+  const request = { schemaId: schemaIdOf(ReservedSchemaIds.ROOT_SCHEMA), tenantId: ALL_TENANTS }
+  const { schemas } = await core.ask(MetaService.method.getSchemas, request, deadline)
+  const nameOf = schemaNamer(schemas.some(({ tenantId }) => tenantId !== 0n) ? await readTenants(core, deadline) : [])
+  return schemas.map((schema) => clusterSchemaOf(schema, nameOf(Number(schema.tenantId), schema.name)))
+}
+
+async function readTenants(core: ClientCore, deadline: Deadline): Promise<Tenant[]> {
+  try {
+    const { tenants } = await core.ask(MetaService.method.getTenants, {}, deadline)
+    return tenants.map(({ id, name }) => ({ tenantId: Number(id), name }))
+  } catch (thrown) {
+    // Their ids then serve as names.
+    if (isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED')) return []
+    throw thrown
+  }
+}
+
+/** Finds a schema of the default tenant. @throws SandboxError CLIENT_NOT_FOUND */
+export async function schemaNamed(core: ClientCore, name: string, deadline: Deadline): Promise<ClusterSchema> {
+  const schema = await absentAs(Errno.ESCHEMA_NOT_FOUND, async () => {
+    return (await core.ask(MetaService.method.getSchemaByName, { schemaName: name }, deadline)).schema
+  })
+  if (schema?.id !== undefined) return clusterSchemaOf(schema, { name: schema.name })
+  const words = text(name.includes('/') ? 'tableErrors.schemaOfTenant' : 'tableErrors.noSchema', { schema: name })
+  throw new SandboxError('CLIENT_NOT_FOUND', words, { details: { schema: name } })
+}
+
+const clusterSchemaOf = ({ id, indexIds }: Schema, name: SchemaName): ClusterSchema => ({
+  ...name,
+  id: toNumber(id?.entityId ?? 0n, 'The id of a schema'),
+  hasIndexes: indexIds.length > 0,
+})
+
+/**
+ * Joins the lists of one schema, or of all.
+ *
+ * @param mayHaveAny false if the schema need not be asked
+ */
+export async function listInSchemas<Item>(
+  core: ClientCore,
+  options: OperationOptions & { readonly schema?: string | undefined },
+  list: (schema: NamedSchema, deadline: Deadline) => Promise<ReadonlyArray<Item | undefined>>,
+  mayHaveAny: (schema: ClusterSchema) => boolean = () => true,
+): Promise<Item[]> {
+  const budget = new Budget('tables')
+  const deadline = core.deadline({ budget, ...options })
+  const slots = new Slots(SCHEMAS_AT_ONCE)
+  const schemas =
+    options.schema === undefined
+      ? await readSchemas(core, deadline)
+      : [await schemaNamed(core, options.schema, deadline)]
+  const lists = await Promise.all(
+    schemas
+      .filter(mayHaveAny)
+      .filter((schema) => schema.id !== (ReservedSchemaIds.ROOT_SCHEMA as number))
+      .map((schema) =>
+        slots.run(() => {
+          budget.check()
+          return list(schema, deadline)
+        }),
+      ),
+  )
+  return lists.flat().filter((item) => item !== undefined)
+}
+
+/** Undefined instead of this error. */
+export async function absentAs<Found>(
+  errno: Errno,
+  find: () => Promise<Found | undefined>,
+): Promise<Found | undefined> {
+  try {
+    return await find()
+  } catch (thrown) {
+    if (errnoOf(thrown) === errno) return undefined
+    throw thrown
+  }
+}
+
+/** Waits until all `total` regions of a new table have leaders. @throws as {@link awaitLeaders} */
+export async function awaitTable(
+  core: ClientCore,
+  deadline: Deadline,
+  table: { readonly name: string; readonly total: number; readonly read: () => Promise<RangeDistribution[]> },
+  onProgress: ((progress: RegionProgress) => void) | undefined,
+): Promise<void> {
+  const { name, total, read } = table
+  let before = -1
+  await awaitLeaders(core, deadline, {
+    look: async () => {
+      const regions = await read()
+      const waiting = regions.filter((region) => addressOf(region.leader) === undefined)
+      const ready = regions.length - waiting.length
+      if (ready !== before) onProgress?.({ ready, total })
+      before = ready
+      return ready >= total ? undefined : waiting.map(regionIdIn)
+    },
+    progress: () => text('regionErrors.regionsWithLeader', { ready: Math.max(0, before), count: total, table: name }),
+  })
+}
+
+const regionIdIn = ({ id }: RangeDistribution): number => toNumber(id?.entityId ?? 0n, 'The id of a region')
+
+/** How to drop a table or a vector table. */
+export interface DropTableOptions extends DeletionOptions {
+  /** Waits until more than half of the stores of each region have deleted it. Default false: only until the coordinators accept. */
+  readonly wait?: boolean | undefined
+}
+
+/** Drops a table, and waits for its stores if the options say so. @throws as {@link awaitDeletion} */
+export async function dropAndAwaitTable(
+  core: ClientCore,
+  deadline: Deadline,
+  table: { readonly read: () => Promise<RangeDistribution[]>; readonly drop: () => Promise<unknown> },
+  options: DropTableOptions,
+): Promise<void> {
+  // Afterwards, the coordinators no longer say which regions the table had.
+  const regions = options.wait === true ? await table.read() : []
+  await table.drop()
+  await awaitDeletion(core, 'table', regions.map(regionIdIn), deadline, options)
+}

@@ -1,0 +1,232 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { TableDescription, TableProblem } from '../model/rows/table-description'
+import { checkTable, DEFAULT_SCHEMA, invalidTable, partitionCountOf } from '../model/rows/table-description'
+import { text } from '../../words/text'
+import { dingoError, errnoOf } from '../rpc/errors/dingo-error'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { RangeDistribution, TableDefinition } from '../rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
+import { toNumber } from '../rpc/messages/int64'
+import type { ClientCore } from './client-core'
+import type { Deadline, OperationOptions } from './calls/deadline'
+import { replicasToCreate, requireServedEngine } from './regions/region-client'
+import { DELETION_TIMEOUT_MS } from './regions/region-deletions'
+import type { ClusterSchema, DropTableOptions, NamedSchema, RegionProgress } from './table-calls'
+import {
+  absentAs,
+  awaitTable,
+  creationTimeoutMs,
+  dropAndAwaitTable,
+  listInSchemas,
+  readSchemas,
+  schemaIdOf,
+  schemaNamed,
+} from './table-calls'
+import { commonId, createTablesRequest, layoutOf, PARTITION_PREFIX_LENGTH, TableKeys } from './table-description'
+import { expectDefaultTenant } from './tenants'
+
+/** A table with its whole definition, as the coordinators keep it. */
+export interface DefinedTable {
+  readonly tableId: number
+  readonly name: string
+  readonly schemaId: number
+  /** `TENANT/SCHEMA` if it has a `tenant`. */
+  readonly schema: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
+  readonly definition: TableDefinition
+  /** Set for a document index that the coordinators list. Only its regions can be read. */
+  readonly isDocumentIndex?: boolean
+}
+
+/** `timeoutMs` includes the wait; default 30,000. */
+export interface CreateTableOptions extends OperationOptions {
+  /** Waits until every region has a leader. Default true. */
+  readonly wait?: boolean | undefined
+  readonly onProgress?: ((progress: RegionProgress) => void) | undefined
+}
+
+/** Problems that only some clusters refuse: the coordinators decide. */
+const LEFT_TO_THE_CLUSTER: ReadonlySet<TableProblem['code']> = new Set([
+  'nameInvalid',
+  'replicasRange',
+  'replicasWithoutRaft',
+])
+
+/**
+ * Every method throws SandboxError CLIENT_NOT_FOUND, CLIENT_CLOSED, CANCELLED, RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED,
+ * DINGODB_ERROR, CLIENT_TOO_LARGE.
+ */
+export class TableClient {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  async schemas(options: OperationOptions = {}): Promise<ClusterSchema[]> {
+    return readSchemas(this.#core, this.#core.deadline(options))
+  }
+
+  async list(options: OperationOptions & { readonly schema?: string | undefined } = {}): Promise<DefinedTable[]> {
+    return listInSchemas(this.#core, options, async (schema, deadline) => {
+      const request = { schemaId: schemaIdOf(schema.id) }
+      const { tableDefinitionWithIds } = await this.#core.ask(MetaService.method.getTablesBySchema, request, deadline)
+      return tableDefinitionWithIds.map(({ tableId, tableDefinition }) => asTable(schema, tableId, tableDefinition))
+    })
+  }
+
+  async get(
+    name: string,
+    options: OperationOptions & { readonly schema?: string | undefined } = {},
+  ): Promise<DefinedTable> {
+    return this.#named(name, options.schema, this.#core.deadline(options))
+  }
+
+  /** With a single call, because the schema DINGO has a fixed id. Undefined if it has no table with this name. */
+  async findInDefaultSchema(name: string, options: OperationOptions = {}): Promise<DefinedTable | undefined> {
+    const schema = { id: ReservedSchemaIds.DINGO_SCHEMA, name: DEFAULT_SCHEMA }
+    return this.#find(name, schema, this.#core.deadline(options))
+  }
+
+  /**
+   * After a cancelled wait or a timeout, the cluster continues to create the regions.
+   *
+   * @throws SandboxError INVALID_ARGUMENT for an invalid description; DINGODB_ERROR: ETABLE_EXISTS, or the stores'
+   * error if too many of them refuse a region
+   */
+  async create(description: TableDescription, options: CreateTableOptions = {}): Promise<DefinedTable> {
+    const problems = checkTable(description).filter(({ code }) => !LEFT_TO_THE_CLUSTER.has(code))
+    if (problems.length > 0) throw invalidTable(description.name, problems)
+    await requireServedEngine(this.#core, description.engine ?? 'raft', options)
+    const partitionCount = partitionCountOf(description)
+    const deadline = this.#core.deadline(options, creationTimeoutMs(partitionCount))
+    const schema = await schemaNamed(this.#core, description.schema ?? DEFAULT_SCHEMA, deadline)
+    const schemaId = schemaIdOf(schema.id)
+    const { ids } = await this.#core.ask(
+      MetaService.method.generateTableIds,
+      { schemaId, count: { hasTable: true, tablePartCount: partitionCount } },
+      deadline,
+    )
+    const tableId = toNumber(ids[0]?.tableId?.entityId ?? 0n, 'The id of a table')
+    const partitionIds = (ids[0]?.partIds ?? []).map((id) => toNumber(id.entityId, 'The id of a partition'))
+    const replicas = await replicasToCreate(this.#core, description, deadline)
+    const request = createTablesRequest(description, { schemaId: schema.id, tableId, partitionIds }, replicas)
+    try {
+      await this.#core.change(MetaService.method.createTables, request, deadline) // @stage client.askCoordinator
+    } catch (thrown) {
+      // The first attempt may have created it.
+      if (errnoOf(thrown) !== Errno.ETABLE_EXISTS) throw thrown
+      if ((await this.#find(description.name, schema, deadline))?.tableId !== tableId) throw thrown
+    }
+    const table = await this.#find(description.name, schema, deadline)
+    if (table === undefined) throw noTable(description.name, schema.name)
+    if (options.wait ?? true) {
+      const wait = { name: table.name, total: partitionCount, read: () => this.#regions(table, deadline) }
+      await awaitTable(this.#core, deadline, wait, options.onProgress) // @stage client.result:CreateTable
+    }
+    return table
+  }
+
+  /**
+   * Without `wait`, the cluster deletes the regions afterwards.
+   *
+   * @param which a name; or a table, so that a newer one with the same name is kept
+   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN if too few stores have finished in time; the cluster continues
+   */
+  async drop(
+    which: string | DefinedTable,
+    options: DropTableOptions & { readonly schema?: string | undefined } = {},
+  ): Promise<void> {
+    const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
+    const table = typeof which === 'string' ? await this.#named(which, options.schema, deadline) : which
+    expectDefaultTenant(table)
+    const calls = { read: () => this.#regions(table, deadline), drop: () => this.#drop(table, deadline) }
+    await dropAndAwaitTable(this.#core, deadline, calls, options) // @stage client.result:DropTable
+  }
+
+  async #drop(table: DefinedTable, deadline: Deadline): Promise<void> {
+    const request = { tableIds: [tableIdOf(table.schemaId, table.tableId)] }
+    try {
+      await this.#core.change(MetaService.method.dropTables, request, deadline) // @stage client.askCoordinator:DropTable
+    } catch (thrown) {
+      // The first attempt may have dropped it.
+      if (errnoOf(thrown) === Errno.ETABLE_NOT_FOUND) return
+      if (errnoOf(thrown) !== Errno.EILLEGAL_PARAMTETERS) throw thrown
+      const schema = { id: table.schemaId, name: table.schema }
+      if ((await this.#find(table.name, schema, deadline))?.tableId !== table.tableId) return
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.notDropped', { table: table.name }), {
+        advice: text('advice.deleteRows'),
+        details: { table: table.name },
+        cause: thrown,
+      })
+    }
+  }
+
+  async regions(table: DefinedTable, options: OperationOptions = {}): Promise<RangeDistribution[]> {
+    return this.#regions(table, this.#core.deadline(options))
+  }
+
+  keys(table: DefinedTable): TableKeys {
+    const partitions = table.definition.tablePartition?.partitions ?? []
+    const prefixes = partitions.flatMap(({ range }) =>
+      range === undefined ? [] : [range.startKey.subarray(0, PARTITION_PREFIX_LENGTH)],
+    )
+    if (prefixes.length === 0) {
+      throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.withoutPartitions', { table: table.name }))
+    }
+    return new TableKeys(table.name, prefixes, layoutOf(table.definition))
+  }
+
+  async #regions(table: DefinedTable, deadline: Deadline): Promise<RangeDistribution[]> {
+    if (table.isDocumentIndex === true) {
+      const indexId = commonId(EntityType.INDEX, table.schemaId, table.tableId)
+      const { indexRange } = await this.#core.ask(MetaService.method.getIndexRange, { indexId }, deadline)
+      return indexRange?.rangeDistribution ?? []
+    }
+    const request = { tableId: tableIdOf(table.schemaId, table.tableId) }
+    const { tableRange } = await this.#core.ask(MetaService.method.getTableRange, request, deadline)
+    return tableRange?.rangeDistribution ?? []
+  }
+
+  async #named(name: string, schemaName: string | undefined, deadline: Deadline): Promise<DefinedTable> {
+    const schema = await schemaNamed(this.#core, schemaName ?? DEFAULT_SCHEMA, deadline)
+    const table = await this.#find(name, schema, deadline)
+    if (table === undefined) throw noTable(name, schema.name)
+    return table
+  }
+
+  async #find(name: string, schema: NamedSchema, deadline: Deadline): Promise<DefinedTable | undefined> {
+    const request = { schemaId: schemaIdOf(schema.id), tableName: name }
+    return absentAs(Errno.ETABLE_NOT_FOUND, async () => {
+      const answer = await this.#core.ask(MetaService.method.getTableByName, request, deadline)
+      const found = answer.tableDefinitionWithId
+      return asTable(schema, found?.tableId, found?.tableDefinition)
+    })
+  }
+}
+
+function asTable(
+  schema: NamedSchema,
+  tableId: { readonly entityId: bigint } | undefined,
+  definition: TableDefinition | undefined,
+): DefinedTable | undefined {
+  // Some coordinators return an empty table for an unknown name.
+  if (tableId === undefined || tableId.entityId === 0n || definition === undefined) return undefined
+  return {
+    tableId: toNumber(tableId.entityId, 'The id of a table'),
+    name: definition.name,
+    schemaId: schema.id,
+    schema: schema.name,
+    tenant: schema.tenant,
+    definition,
+  }
+}
+
+const tableIdOf = (schemaId: number, tableId: number) => commonId(EntityType.TABLE, schemaId, tableId)
+
+function noTable(name: string, schema: string): SandboxError {
+  return new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noTableInSchema', { schema, table: name }), {
+    details: { table: name, schema },
+  })
+}

@@ -1,0 +1,268 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { wireRangeOf } from '../rpc/messages/region'
+import { bytesToHex, hexToBytes } from '../../base/bytes/hex'
+import type { CodecVersion, RowColumn } from '../model/rows/row-columns'
+import { newTableCodec, parseSqlType } from '../model/rows/row-columns'
+import type { StorageEngineName, TableDescription } from '../model/rows/table-description'
+import { columnsOf, keyColumnsOf, STORE_PROPERTY, storageEngineNames } from '../model/rows/table-description'
+import { describedRows } from '../model/rows/table-rows'
+import { StorageEngine } from '../rpc/generated/dingodb/common_pb'
+import type {
+  CreateTablesRequestSchema,
+  DingoCommonId,
+  TableDefinition,
+  TableDefinitionSchema,
+} from '../rpc/generated/dingodb/meta_pb'
+import { DingoCommonIdSchema, EntityType, PartitionStrategy, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
+import { isEmptyRange, prefixRange, rangesOverlap } from '../model/key-range'
+import type { KeyRange } from '../model/key-range'
+import { compareBytes, endOfPrefix, noBytes, concatBytes } from '../../base/bytes/bytes'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { murmurHash } from '../../base/env/murmur-hash'
+import { messageOf } from '../rpc/messages/plain'
+import { HashRing } from './regions/hash-ring'
+
+/** The table property with the start keys of the partitions. The protocol has no field for them. */
+export const BOUNDARIES_PROPERTY = 'dingo-sandbox.partition-boundaries'
+
+/** `ColumnDefinition.state` of a column that SQL does not show. */
+const HIDDEN_COLUMN = 2
+
+const engines: Readonly<Record<StorageEngineName, StorageEngine>> = {
+  raft: StorageEngine.STORE_ENG_RAFT_STORE,
+  rocks: StorageEngine.STORE_ENG_MONO_STORE,
+  memory: StorageEngine.STORE_ENG_MEMORY,
+}
+
+export const storageEngineOf = (name: StorageEngineName): StorageEngine => engines[name]
+
+export const storageEngineName = (engine: StorageEngine): StorageEngineName | undefined =>
+  storageEngineNames.find((name) => engines[name] === engine)
+
+function definitionOf(
+  description: TableDescription,
+  ids: { readonly tableId: number; readonly partitionIds: readonly number[] },
+  replicas: number,
+): MessageInitShape<typeof TableDefinitionSchema> {
+  const { name, partitions = 1, namespace = 'r', engine = 'raft', comment = '' } = description
+  const columns = columnsOf(description)
+  const keyColumns = keyColumnsOf(description)
+  const rows = describedRows(description)
+  const byHash = typeof partitions === 'number' && partitions > 1
+  return {
+    name,
+    comment,
+    version: 1,
+    replica: replicas,
+    storeEngine: storageEngineOf(engine),
+    tablePartition: {
+      columns: [...keyColumns],
+      strategy: byHash ? PartitionStrategy.PT_STRATEGY_HASH : PartitionStrategy.PT_STRATEGY_RANGE,
+      partitions: ids.partitionIds.map((partitionId, index) => ({
+        id: commonId(EntityType.PART, ids.tableId, partitionId),
+        name: `p${String(index)}`,
+        range: wireRangeOf(partitionRange(namespace, partitionId)),
+      })),
+    },
+    // Rows of a table without columns are key-value pairs, not rows of DingoDB.
+    codecVersion: rows === undefined ? 0 : newTableCodec(rows),
+    columns: columns.map((column) => {
+      const { sqlType, elementType = '', precision = 0, scale = 0 } = parseSqlType(column.sqlType)
+      return {
+        ...{ name: column.name, sqlType, elementType, precision, scale },
+        nullable: column.nullable ?? !keyColumns.includes(column.name),
+        indexOfKey: keyColumns.indexOf(column.name),
+      }
+    }),
+    properties: propertiesOf(description),
+  }
+}
+
+function propertiesOf({ partitions, storeId }: TableDescription): Record<string, string> {
+  const properties: Record<string, string> = {}
+  if (typeof partitions === 'object') properties[BOUNDARIES_PROPERTY] = partitions.boundaries.map(bytesToHex).join(',')
+  if (storeId !== undefined) properties[STORE_PROPERTY] = String(storeId)
+  return properties
+}
+
+/**
+ * For `CreateTables`, because DingoDB cannot drop tables that `CreateTable` has created.
+ *
+ * @param ids one partition id for each partition of `partitionCountOf`
+ */
+export function createTablesRequest(
+  description: TableDescription,
+  ids: { readonly schemaId: number; readonly tableId: number; readonly partitionIds: readonly number[] },
+  replicas: number,
+): MessageInitShape<typeof CreateTablesRequestSchema> & { readonly tableDefinitionWithIds: object[] } {
+  return {
+    schemaId: commonId(EntityType.SCHEMA, ReservedSchemaIds.ROOT_SCHEMA, ids.schemaId),
+    tableDefinitionWithIds: [
+      {
+        tableId: commonId(EntityType.TABLE, ids.schemaId, ids.tableId),
+        tableDefinition: definitionOf(description, ids, replicas),
+      },
+    ],
+  }
+}
+
+/** Whether the table was created without columns. Its definition has two, because DingoDB needs columns. */
+export function isKeyValueTable({ codecVersion, columns }: TableDefinition): boolean {
+  const usual = columnsOf({ name: '' })
+  return (
+    codecVersion === 0 &&
+    columns.length === usual.length &&
+    columns.every(({ name, sqlType }, index) => name === usual[index]?.name && sqlType === usual[index].sqlType)
+  )
+}
+
+/** The codec for new rows. A table can have rows of both versions. */
+export const codecForNewRows = ({ codecVersion }: TableDefinition): CodecVersion => (codecVersion === 2 ? 2 : 1)
+
+export function rowColumnsOf({ columns }: TableDefinition): readonly RowColumn[] {
+  return columns.map((column) => {
+    const type = parseSqlType(column.sqlType)
+    return {
+      name: column.name,
+      sqlType: type.sqlType,
+      elementType: column.elementType === '' ? type.elementType : column.elementType,
+      // Tables that do not say have 0 or a negative number.
+      precision: column.precision > 0 ? column.precision : type.precision,
+      scale: column.precision > 0 && column.scale >= 0 ? column.scale : type.scale,
+      nullable: column.nullable,
+      keyPosition: column.indexOfKey < 0 ? undefined : column.indexOfKey,
+      isHidden: column.state === HIDDEN_COLUMN,
+      defaultValue: column.defaultVal === '' ? undefined : column.defaultVal,
+    }
+  })
+}
+
+export function layoutOf(definition: TableDefinition): PartitionLayout {
+  const rule = definition.tablePartition
+  if ((rule?.partitions.length ?? 0) <= 1) return { strategy: 'single' }
+  if (rule?.strategy === PartitionStrategy.PT_STRATEGY_HASH) {
+    // Only the SQL layer sets the type.
+    const isOfSqlLayer = definition.tableType !== ''
+    const partitionIds = rule.partitions.map(({ id }) => Number(id?.entityId))
+    return { strategy: 'hash', ring: isOfSqlLayer ? new HashRing(partitionIds) : undefined }
+  }
+  const starts = (rule?.partitions ?? []).slice(1).map(({ range }) => range?.startKey.subarray(PARTITION_PREFIX_LENGTH))
+  // The SQL layer adds the boundaries to the start keys.
+  if (starts.every((start) => start !== undefined && start.length > 0)) {
+    return { strategy: 'range', boundaries: starts as Uint8Array[] }
+  }
+  const written = definition.properties[BOUNDARIES_PROPERTY]
+  const boundaries =
+    written
+      ?.split(',')
+      .map(hexToBytes)
+      .filter((boundary) => boundary !== undefined) ?? []
+  if (boundaries.length !== (rule?.partitions.length ?? 0) - 1) return { strategy: 'unknown' }
+  return { strategy: 'range', boundaries }
+}
+
+export const commonId = (entityType: EntityType, parentEntityId: number, entityId: number): DingoCommonId =>
+  messageOf(DingoCommonIdSchema, { entityType, parentEntityId, entityId })
+
+/** The first byte of a key: `r` for the SQL layer, `w` for programs that use the store directly. */
+export type KeyNamespace = 'r' | 'w' | 'x'
+
+export type PartitionLayout =
+  | { readonly strategy: 'single' }
+  /** Ascending keys at which the second and all later partitions start. */
+  | { readonly strategy: 'range'; readonly boundaries: readonly Uint8Array[] }
+  /** Without a ring: MurmurHash3 (32 bits, seed 0) of the key, modulo the number of partitions. */
+  | { readonly strategy: 'hash'; readonly ring: HashRing | undefined }
+  /** Tables of other programs may not define it. */
+  | { readonly strategy: 'unknown' }
+
+/** Namespace byte and partition id. */
+export const PARTITION_PREFIX_LENGTH = 9
+
+/** Keys consist of the namespace byte, the partition id (8 bytes, big-endian) and the user's key. */
+export function partitionRange(namespace: KeyNamespace, partitionId: number): KeyRange {
+  return { start: partitionPrefix(namespace, partitionId), end: partitionPrefix(namespace, partitionId + 1) }
+}
+
+export function partitionPrefix(namespace: KeyNamespace, partitionId: number): Uint8Array {
+  const prefix = new Uint8Array(PARTITION_PREFIX_LENGTH)
+  prefix[0] = namespace.charCodeAt(0)
+  new DataView(prefix.buffer).setBigUint64(1, BigInt(partitionId))
+  return prefix
+}
+
+export class TableKeys {
+  readonly tableName: string
+  readonly layout: PartitionLayout
+  readonly #prefixes: readonly Uint8Array[]
+
+  /** @param prefixes start keys of the partitions, in the order of the table's definition; at least one */
+  constructor(tableName: string, prefixes: readonly Uint8Array[], layout: PartitionLayout) {
+    this.tableName = tableName
+    this.layout = layout
+    this.#prefixes = prefixes
+  }
+
+  get partitionCount(): number {
+    return this.#prefixes.length
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if the layout is unknown */
+  encode(userKey: Uint8Array): Uint8Array {
+    const prefix = this.#prefixes[this.partitionOf(userKey)] ?? noBytes
+    return concatBytes(prefix, userKey)
+  }
+
+  /** One prefix for each partition that can have such keys. */
+  encodePrefix(userPrefix: Uint8Array): Uint8Array[] {
+    const { layout } = this
+    const isPossible = (partition: number): boolean => {
+      if (layout.strategy !== 'range') return true
+      const [start, end] = [layout.boundaries[partition - 1], layout.boundaries[partition]]
+      return rangesOverlap({ start, end }, prefixRange(userPrefix))
+    }
+    return this.#prefixes
+      .filter((_, partition) => isPossible(partition))
+      .map((prefix) => concatBytes(prefix, userPrefix))
+  }
+
+  /** Undefined for a key of another table. */
+  decode(key: Uint8Array): Uint8Array | undefined {
+    const prefix = this.#prefixes.find((each) => compareBytes(each, key.subarray(0, each.length)) === 0)
+    return prefix === undefined ? undefined : key.subarray(prefix.length)
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if the layout is unknown */
+  partitionOf(userKey: Uint8Array): number {
+    switch (this.layout.strategy) {
+      case 'single':
+        return 0
+      case 'range': {
+        const next = this.layout.boundaries.findIndex((boundary) => compareBytes(userKey, boundary) < 0)
+        return next < 0 ? this.layout.boundaries.length : next
+      }
+      case 'hash':
+        return this.layout.ring?.partitionOf(userKey) ?? murmurHash(userKey, 0) % this.partitionCount
+      case 'unknown':
+        throw new SandboxError(
+          'INVALID_ARGUMENT',
+          text('tableErrors.unknownPartitioning', { table: this.tableName, count: this.partitionCount }),
+          { advice: text('advice.completeKey') },
+        )
+    }
+  }
+
+  /**
+   * The ranges that hold the keys from `start` to `end`, one for each partition.
+   *
+   * @param end excluded; undefined for the end of the table
+   */
+  ranges(start: Uint8Array, end: Uint8Array | undefined): KeyRange[] {
+    return this.#prefixes.flatMap((prefix) => {
+      const last = end === undefined ? endOfPrefix(prefix) : concatBytes(prefix, end)
+      const range = { start: concatBytes(prefix, start), end: last ?? prefix }
+      return isEmptyRange(range) ? [] : [range]
+    })
+  }
+}

@@ -1,0 +1,41 @@
+import { groupBy } from '../../base/collections'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+
+/** A tenant of DingoDB. The default tenant has the id 0. */
+export interface Tenant {
+  readonly tenantId: number
+  readonly name: string
+}
+
+/** The name of a schema as users see and type it. */
+export interface SchemaName {
+  /** `TENANT/SCHEMA`, except in the default tenant: several tenants can have a schema of the same name. */
+  readonly name: string
+  /** The part before the slash. Undefined for the default tenant. */
+  readonly tenant?: string | undefined
+}
+
+/** Other names could be taken for an id, or for a schema or table. */
+const CLEAR_NAME = /^[^\d/.][^/.]*$/
+
+/** Returns a function that names schemas. It uses the id of a tenant whose name is unknown, unclear or not unique. */
+export function schemaNamer(tenants: readonly Tenant[]): (tenantId: number, schema: string) => SchemaName {
+  const byName = groupBy(tenants, ({ name }) => name)
+  const clear = tenants.filter(({ name }) => byName.get(name)?.length === 1 && CLEAR_NAME.test(name))
+  const names = new Map(clear.map(({ tenantId, name }) => [tenantId, name]))
+  return (tenantId, schema) => {
+    if (tenantId === 0) return { name: schema }
+    const tenant = names.get(tenantId) ?? String(tenantId)
+    return { name: `${tenant}/${schema}`, tenant }
+  }
+}
+
+/** Refuses a change to a table of another tenant. @throws SandboxError INVALID_ARGUMENT */
+export function expectDefaultTenant(table: SchemaName & { readonly schema: string }): void {
+  const { schema, name, tenant } = table
+  if (tenant === undefined) return
+  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.ofTenant', { schema, table: name, tenant }), {
+    advice: text('advice.useOwner'),
+  })
+}

@@ -1,0 +1,297 @@
+import type { DescMethodUnary, Message, MessageInitShape } from '@bufbuild/protobuf'
+import type { GenMessage } from '@bufbuild/protobuf/codegenv2'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { DocumentService } from '../rpc/generated/dingodb/document_pb'
+import { IndexService } from '../rpc/generated/dingodb/index_pb'
+import { MetaService, TsoOpType } from '../rpc/generated/dingodb/meta_pb'
+import type {
+  ContextSchema,
+  LockInfo,
+  TxnResultInfo,
+  TxnScanResponse,
+  WriteInfo,
+} from '../rpc/generated/dingodb/store_pb'
+import { IsolationLevel, StoreService } from '../rpc/generated/dingodb/store_pb'
+import { VersionService } from '../rpc/generated/dingodb/version_pb'
+import { dingoError } from '../rpc/errors/dingo-error'
+import { wireRangeOf } from '../rpc/messages/region'
+import { Budget } from '../../base/budget'
+import { compareBytes, keyAfter, smallerKey } from '../../base/bytes/bytes'
+import type { KeyValue } from '../../base/bytes/bytes'
+import { rangeContains } from '../model/key-range'
+import type { KeyRange } from '../model/key-range'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { storeKeyText } from '../model/keys/store-key'
+import { text } from '../../words/text'
+import { RowsPerRead } from './calls/call-sizes'
+import type { ClientCore, IndexRegionOptions } from './client-core'
+import { checkClientRange } from './client-core'
+import type { OperationOptions } from './calls/deadline'
+import type { CallForItems } from './kv-client'
+import { forEachRegion } from './kv-client'
+import type { RegionRoute } from './regions/region-route'
+import { ScanProgress } from './scan-progress'
+
+/** `timeoutMs` applies to each page. */
+export interface TransactionalScanOptions extends OperationOptions, IndexRegionOptions {
+  /** Leaves the values empty. */
+  readonly keysOnly?: boolean | undefined
+  /** Rows per call, 1 to 2,048. Default 200, and fewer if an answer would be too large. */
+  readonly pageSize?: number | undefined
+  /** Ends after this many rows. Default: never. */
+  readonly limit?: number | undefined
+}
+
+/** The entries of a key in the three column families of a transactional region. */
+export interface StoredTransactions {
+  readonly lock: LockInfo | undefined
+  /** Commits and rollbacks, newest first. */
+  readonly writes: ReadonlyArray<{ readonly commitTs: bigint; readonly info: WriteInfo }>
+  /** Values that are too long for `writes`, newest first. */
+  readonly values: ReadonlyArray<{ readonly startTs: bigint; readonly value: Uint8Array }>
+}
+
+const MAX_TS = 2n ** 63n - 1n
+const PAGE_SIZE = 200
+/** DingoDB 0.8 accepts no more. */
+const KEYS_PER_CALL = 1_024
+/** Regions can disappear between the look-up and the call. */
+const MAX_LOST_REGIONS = 5
+
+/**
+ * Stores remember the greatest `start_ts` of any read and let later transactions commit only above it. So reads use 1,
+ * and "read committed", which returns the newest version for any `start_ts` and ignores locks.
+ */
+const newestCommitted = { startTs: 1n, isolationLevel: IsolationLevel.ReadCommitted }
+/** Returns a page, but keeps no snapshot open for the next one. */
+const closeStream = { streamMeta: { close: true } }
+
+/**
+ * Reads data that was written by transactions, without any effect on the cluster.
+ *
+ * Every method throws SandboxError CLIENT_NO_REGION, CLIENT_TIMED_OUT, CLIENT_CLOSED, CANCELLED, DINGODB_ERROR,
+ * RPC_FAILED, RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED.
+ */
+export class TransactionalReads {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  /** The newest committed rows, by key. Each page is read at another moment. */
+  scan(range: KeyRange, options: TransactionalScanOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
+    return this.#read(range, options, {
+      methodOf: (service) => service.txnScan,
+      request: (context, part, limit) => ({
+        context: { ...context, isolationLevel: newestCommitted.isolationLevel },
+        range: { range: wireRangeOf(part), withStart: true, withEnd: false },
+        startTs: newestCommitted.startTs,
+        limit,
+        keyOnly: options.keysOnly ?? false,
+        ...closeStream,
+      }),
+      itemsOf: ({ kvs, txnResult }) => {
+        checkUnlocked(txnResult)
+        return kvs
+      },
+    })
+  }
+
+  /** The newest committed rows, in any order, without missing ones. */
+  async get(keys: readonly Uint8Array[], options: OperationOptions = {}): Promise<KeyValue[]> {
+    const found: KeyValue[] = []
+    const limited = { budget: new Budget('rows'), ...options }
+    const perRead = new RowsPerRead(KEYS_PER_CALL)
+    for (let pending = keys; pending.length > 0;) {
+      const some = pending.slice(0, KEYS_PER_CALL)
+      const unanswered: Uint8Array[] = []
+      const ask: CallForItems<Uint8Array> = async (take, key, deadline) => {
+        let sent: Uint8Array[] = []
+        const { response } = await perRead.read(some.length, (rows) =>
+          this.#core.throttledCaller.call(
+            {
+              method: StoreService.method.txnBatchGet,
+              methodIn: (route) => serviceOf(route).txnBatchGet,
+              key,
+              effect: 'read',
+              request: (context, route) => {
+                sent = take(route, rows)
+                return {
+                  context: { ...context, isolationLevel: newestCommitted.isolationLevel },
+                  keys: sent,
+                  startTs: newestCommitted.startTs,
+                }
+              },
+            },
+            deadline,
+          ),
+        )
+        checkUnlocked(response.txnResult)
+        // A missing row has an entry without a value. No row has an empty value.
+        for (const row of response.kvs) if (row.value.length > 0) found.push({ key: row.key, value: row.value })
+        for (const rest of keysAfterAnswer(sent, response.kvs)) unanswered.push(rest)
+      }
+      await forEachRegion(this.#core, some, (key) => key, limited, ask)
+      pending = unanswered.concat(pending.slice(KEYS_PER_CALL))
+    }
+    return found
+  }
+
+  /** The locks of a range, by key. */
+  locks(
+    range: KeyRange,
+    options: Omit<TransactionalScanOptions, 'keysOnly'> = {},
+  ): AsyncGenerator<LockInfo, void, undefined> {
+    return this.#read(range, options, {
+      methodOf: (service) => service.txnScanLock,
+      request: (context, { start, end }, limit) => {
+        return { context, maxTs: MAX_TS, startKey: start, endKey: end, limit, ...closeStream }
+      },
+      itemsOf: ({ locks }) => locks,
+    })
+  }
+
+  /**
+   * All versions of one key. Call it only at the user's request: the store logs the content, and has no limit for the
+   * answer.
+   */
+  async versions(key: Uint8Array, options: OperationOptions = {}): Promise<StoredTransactions> {
+    const { response } = await this.#core.throttledCaller.call(
+      {
+        method: StoreService.method.txnDump,
+        methodIn: (route) => serviceOf(route).txnDump,
+        key,
+        effect: 'read',
+        request: (context) => ({ context, startKey: key, endKey: keyAfter(key), startTs: MAX_TS, endTs: MAX_TS }),
+      },
+      this.#core.deadline({ ...options, isRequested: true }),
+    )
+    return {
+      lock: response.lockValues[0]?.lockInfo,
+      writes: response.writeKeys.flatMap(({ commitTs }, index) => {
+        const info = response.writeValues[index]?.writeInfo
+        return info === undefined ? [] : [{ commitTs, info }]
+      }),
+      values: response.dataKeys.flatMap(({ startTs }, index) => {
+        const value = response.dataValues[index]?.value
+        return value === undefined ? [] : [{ startTs, value }]
+      }),
+    }
+  }
+
+  /** The time that decides when locks expire, as `lockTtl`: in ms since TIMESTAMP_EPOCH_MS. Allocates no timestamp. */
+  async currentTimeMs(options: OperationOptions = {}): Promise<number> {
+    const { tsoService } = MetaService.method
+    const request = { opType: TsoOpType.OP_QUERY_TSO_INFO }
+    const { startTimestamp, systemTime } = await this.#core.ask(tsoService, request, this.#core.deadline(options))
+    // The last timestamp can be old in an idle cluster.
+    return Math.max(Number(startTimestamp?.physical ?? 0n), Number(systemTime))
+  }
+
+  /**
+   * The time zone in which the SQL layer stores TIMESTAMP, such as `Asia/Shanghai` or `GMT+08:00`. Undefined if there is no SQL
+   * layer, and for abbreviations: CST is a time in China and in America.
+   */
+  async sqlTimeZone(options: OperationOptions = {}): Promise<string | undefined> {
+    const name = await this.#sqlVariable('system_time_zone', options)
+    return /^(?:UTC|GMT)|\//.test(name) ? name : undefined
+  }
+
+  /** How long the SQL layer keeps old versions (`txn_history_duration`). Undefined if there is no SQL layer. */
+  async sqlHistoryMs(options: OperationOptions = {}): Promise<number | undefined> {
+    const seconds = await this.#sqlVariable('txn_history_duration', options)
+    return /^\d+$/.test(seconds) ? Number(seconds) * 1_000 : undefined
+  }
+
+  /** Empty if it is not set. */
+  async #sqlVariable(name: string, options: OperationOptions): Promise<string> {
+    const key = new TextEncoder().encode(`tenant:0:global_variables|0|${name}`)
+    const request = { key, rangeEnd: keyAfter(key), limit: 1n }
+    const { kvs } = await this.#core.ask(VersionService.method.kvRange, request, this.#core.deadline(options))
+    return new TextDecoder().decode(kvs[0]?.kv?.value)
+  }
+
+  /** Reads a range region by region, and each region in pages. */
+  async *#read<Request extends Message, Response extends PageResponse, Item extends { readonly key: Uint8Array }>(
+    range: KeyRange,
+    { limit = Infinity, pageSize = PAGE_SIZE, ...options }: TransactionalScanOptions,
+    { methodOf, request, itemsOf }: PagedMethod<Request, Response, Item>,
+  ): AsyncGenerator<Item, void, undefined> {
+    checkClientRange(range)
+    let { start } = range
+    let left = limit
+    let lostRegions = 0
+    const progress = new ScanProgress()
+    const perRead = new RowsPerRead(pageSize)
+    while (left > 0 && rangeContains(range, start)) {
+      const deadline = this.#core.deadline(options)
+      const firstKey = await this.#core.firstHeldKey({ start, end: range.end }, deadline, options)
+      if (firstKey === undefined) return
+      start = firstKey
+      let { end } = range
+      try {
+        const { response, ...store } = await perRead.read(left, (rows) =>
+          this.#core.throttledCaller.call(
+            {
+              method: methodOf(StoreService.method),
+              methodIn: (route) => methodOf(serviceOf(route)),
+              key: firstKey,
+              effect: 'read',
+              request: (context, route) => {
+                end = smallerKey(range.end, route.range.end)
+                return request(context, { start: firstKey, end }, rows)
+              },
+            },
+            deadline,
+          ),
+        )
+        const items = itemsOf(response)
+        const hasMore = response.hasMore || response.streamMeta?.hasMore === true
+        start = progress.next({ ...store, range: { start, end }, items, hasMore, lastKey: response.endKey })
+        // A store can ignore the limit.
+        yield* items.slice(0, left)
+        left -= items.length
+        lostRegions = 0
+      } catch (thrown) {
+        lostRegions++
+        if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || lostRegions > MAX_LOST_REGIONS) throw thrown
+      }
+    }
+  }
+}
+
+/** A store answers the keys in their order, and stops at 60 MiB without saying so. */
+export function keysAfterAnswer(sent: readonly Uint8Array[], answered: readonly KeyValue[]): readonly Uint8Array[] {
+  const last = answered.at(-1)
+  const lastSent = sent[answered.length - 1]
+  if (last === undefined || lastSent === undefined || compareBytes(last.key, lastSent) !== 0) return []
+  return sent.slice(answered.length)
+}
+
+type PageResponse = Message & Pick<TxnScanResponse, 'hasMore' | 'endKey' | 'streamMeta'>
+
+/** A method that reads a part of a region. */
+interface PagedMethod<Request extends Message, Response extends PageResponse, Item> {
+  readonly methodOf: (
+    service: ReturnType<typeof serviceOf>,
+  ) => DescMethodUnary<GenMessage<Request>, GenMessage<Response>>
+  readonly request: (
+    context: MessageInitShape<typeof ContextSchema>,
+    part: KeyRange,
+    limit: number,
+  ) => MessageInitShape<GenMessage<Request>>
+  readonly itemsOf: (response: Response) => readonly Item[]
+}
+
+/** Index and document nodes serve the same methods in their own services. */
+export function serviceOf({ type }: RegionRoute) {
+  if (type === 'INDEX_REGION') return IndexService.method
+  return type === 'DOCUMENT_REGION' ? DocumentService.method : StoreService.method
+}
+
+function checkUnlocked(result: TxnResultInfo | undefined): void {
+  const lock = result?.locked
+  if (lock === undefined) return
+  throw dingoError(Errno.ETXN_LOCK_CONFLICT, text('requestErrors.keyLocked', { key: storeKeyText(lock.key) }))
+}

@@ -1,0 +1,74 @@
+import type { DescMessage, DescMethod, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { MetaService, TsoOpType } from '../../rpc/generated/dingodb/meta_pb'
+import type { ContextSchema } from '../../rpc/generated/dingodb/store_pb'
+import { IsolationLevel } from '../../rpc/generated/dingodb/store_pb'
+import type { StageName } from '../../tracing/common/stages'
+import { LOGICAL_BITS } from '../../model/keys/timestamp'
+import type { ClientCore } from '../client-core'
+import type { Deadline } from '../calls/deadline'
+import type { RegionAnswer } from '../regions/region-caller'
+import type { RegionRoute } from '../regions/region-route'
+import { serviceOf } from '../transactional-reads'
+
+/** @throws SandboxError as {@link ClientCore.ask} */
+export async function newTimestamp(core: ClientCore, deadline: Deadline): Promise<bigint> {
+  const request = { opType: TsoOpType.OP_GEN_TSO, count: 1n }
+  const { startTimestamp } = await core.ask(MetaService.method.tsoService, request, deadline)
+  return ((startTimestamp?.physical ?? 0n) << LOGICAL_BITS) + (startTimestamp?.logical ?? 0n)
+}
+
+export const physicalMs = (timestamp: bigint): bigint => timestamp >> LOGICAL_BITS
+
+export const isolated = (
+  context: MessageInitShape<typeof ContextSchema>,
+  resolvedLocks: ReadonlySet<bigint> = new Set(),
+): MessageInitShape<typeof ContextSchema> => ({
+  ...context,
+  isolationLevel: IsolationLevel.SnapshotIsolation,
+  resolvedLocks: [...resolvedLocks],
+})
+
+const stageOf: Readonly<Record<string, StageName>> = {
+  TxnGet: 'client.txnGet',
+  TxnScan: 'client.txnGet',
+  TxnPessimisticLock: 'client.lockKeys',
+  TxnPrewrite: 'client.prewrite',
+  TxnCommit: 'client.commitPrimary',
+  TxnBatchRollback: 'client.rollback',
+  TxnPessimisticRollback: 'client.rollback',
+  TxnCheckTxnStatus: 'client.checkStatus',
+  TxnCheckSecondaryLocks: 'client.checkStatus',
+  TxnResolveLock: 'client.resolveLock',
+}
+
+/** Only these can have committed the transaction if their answer is lost. */
+const committing: ReadonlySet<string> = new Set(['TxnPrewrite', 'TxnCommit'])
+
+/**
+ * Calls the region of a key. All calls of transactions can be repeated: the store returns the first answer again.
+ *
+ * @throws SandboxError as `RegionCaller.call`
+ */
+export async function callRegion<Input extends DescMessage, Output extends DescMessage>(
+  ...call: Parameters<typeof askRegion<Input, Output>>
+): Promise<MessageShape<Output>> {
+  return (await askRegion(...call)).response
+}
+
+/** As {@link callRegion}, with the store that has answered. */
+export function askRegion<Input extends DescMessage, Output extends DescMessage>(
+  core: ClientCore,
+  method: DescMethodUnary<Input, Output>,
+  key: Uint8Array,
+  request: (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => MessageInitShape<Input>,
+  deadline: Deadline,
+  stage = stageOf[method.name],
+): Promise<RegionAnswer<Output>> {
+  const effect = committing.has(method.name) ? 'idempotent' : 'read'
+  const methodIn = (route: RegionRoute) => {
+    const methods: Readonly<Record<string, DescMethod>> = serviceOf(route)
+    // Index and document services have the same methods, with the same messages.
+    return (methods[method.localName] as typeof method | undefined) ?? method
+  }
+  return core.caller.call({ method, methodIn, key, stage, effect, request }, deadline)
+}

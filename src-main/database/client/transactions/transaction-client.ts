@@ -1,0 +1,91 @@
+import type { LockInfo } from '../../rpc/generated/dingodb/store_pb'
+import { endOfPrefix } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { OperationOptions } from '../calls/deadline'
+import type { TransactionalReads } from '../transactional-reads'
+import type { ClientCore } from '../client-core'
+import { retryPauseMs } from '../calls/retry-policy'
+import { LockResolver } from './lock-resolver'
+import { newTimestamp } from './transaction-calls'
+import type { TransactionOptions } from './transaction'
+import { Transaction } from './transaction'
+
+const MAX_TS = 2n ** 63n - 1n
+/** All keys that can have transactions: `t` for DingoDB's SQL layer, `x` for others. */
+const namespaces = ['t', 'x'].map((name) => {
+  const start = new TextEncoder().encode(name)
+  return { start, end: endOfPrefix(start) ?? start }
+})
+
+/** Reads and writes several rows at once, in any regions. Keys include the namespace byte `t` or `x`. */
+export class TransactionClient {
+  readonly #core: ClientCore
+  readonly #resolver: LockResolver
+  readonly #reads: TransactionalReads
+
+  constructor(core: ClientCore, reads: TransactionalReads) {
+    this.#core = core
+    this.#reads = reads
+    this.#resolver = new LockResolver(core)
+  }
+
+  /** @throws SandboxError as `KvClient`. Commit or roll back the transaction. */
+  async begin(options: TransactionOptions = {}): Promise<Transaction> {
+    const startTs = await newTimestamp(this.#core, this.#core.deadline(options))
+    return new Transaction(this.#core, this.#resolver, startTs, options)
+  }
+
+  /**
+   * Removes the locks of transactions that began up to a time, and rolls back those whose client is gone.
+   *
+   * @returns the time up to which no lock is left: that of the oldest transaction that still runs
+   */
+  async resolveLocks(beganUpTo: bigint, options: OperationOptions = {}): Promise<bigint> {
+    let reached = beganUpTo
+    for (const range of namespaces) {
+      for await (const lock of this.#reads.locks(range, options)) {
+        if (lock.lockTs > reached) continue
+        const outcome = await this.#resolver.resolve(lock, MAX_TS, this.#core.deadline(options))
+        if (outcome !== 'gone') reached = lock.lockTs - 1n
+      }
+    }
+    return reached
+  }
+
+  /**
+   * Ends a transaction that blocks others, even if it still looks alive: rolls it back, unless it has committed. Then removes its
+   * locks.
+   *
+   * @param locks of one transaction
+   * @returns when it committed; 0 if it was rolled back
+   */
+  end(locks: readonly [LockInfo, ...LockInfo[]], options: OperationOptions = {}): Promise<bigint> {
+    return this.#resolver.end(locks, this.#core.deadline(options))
+  }
+
+  /**
+   * Runs work in a transaction and commits it. If it conflicts with another one, the work runs again in a new transaction.
+   *
+   * @throws SandboxError as `Transaction.commit`; CLIENT_CONFLICT only at the end of the time limit
+   */
+  async run<Result>(
+    work: (transaction: Transaction) => Promise<Result>,
+    options: TransactionOptions = {},
+  ): Promise<Result> {
+    const deadline = this.#core.deadline(options)
+    for (let attempts = 1; ; attempts += 1) {
+      const transaction = await this.begin({ ...options, ...deadline.callOptions() })
+      try {
+        const result = await work(transaction)
+        await transaction.commit()
+        return result
+      } catch (thrown) {
+        await transaction.rollback()
+        if (!SandboxError.is(thrown, 'CLIENT_CONFLICT')) throw thrown
+        const pauseMs = retryPauseMs(attempts, this.#core.random)
+        if (pauseMs >= deadline.remainingMs) throw thrown
+        await deadline.timed('retry', () => this.#core.clock.sleep(pauseMs, deadline.signal))
+      }
+    }
+  }
+}

@@ -1,0 +1,37 @@
+import { colourRows } from '../common/colour-rows'
+import { COLOUR_INDEX, COLOUR_TABLE, isColourTable, isLessonColourTable } from '../common/colour-vector'
+import { DEFAULT_SCHEMA } from '../../model/rows/table-description'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ClusterClient } from '../cluster-client'
+import type { OperationOptions } from '../calls/deadline'
+import { absentAs } from '../table-calls'
+import type { VectorTable } from './vector-table'
+
+/**
+ * Creates the example `colours` unless it exists, and adds the colours that it lacks. Another table of that name is left alone: the
+ * example is then `colours_2`.
+ *
+ * @throws the errors of the client
+ */
+export async function ensureColourTable(client: ClusterClient, options: OperationOptions = {}): Promise<VectorTable> {
+  // Another client may create it at the same time.
+  const first = await absentAs(Errno.EINDEX_EXISTS, () => findOrCreate(client, options))
+  const table = first ?? (await findOrCreate(client, options))
+  const rows = colourRows()
+  const ids = rows.map(({ id }) => id)
+  const present = await client.vectors.get(table, ids, { ...options, idsOnly: true })
+  const missing = rows.filter((_, at) => present[at] === undefined)
+  await client.vectors.put(table, missing, options)
+  return table
+}
+
+async function findOrCreate({ tables, vectors }: ClusterClient, options: OperationOptions): Promise<VectorTable> {
+  const inSchema = { ...options, schema: DEFAULT_SCHEMA }
+  const [others, withVectors] = await Promise.all([tables.list(inSchema), vectors.list(inSchema)])
+  const known = withVectors.find((table) => isColourTable(table) && !isLessonColourTable(table))
+  if (known !== undefined) return known
+  const taken = new Set([...others, ...withVectors].map(({ name }) => name.toLowerCase()))
+  let name = COLOUR_TABLE
+  for (let number = 2; taken.has(name); number++) name = `${COLOUR_TABLE}_${String(number)}`
+  return vectors.create({ name, ...COLOUR_INDEX }, options)
+}

@@ -1,0 +1,344 @@
+import { create, toBinary } from '@bufbuild/protobuf'
+import { groupBy } from '../../../base/collections'
+import type { NearRow, VectorRow } from '../../model/vector-row'
+import { checkRowId, checkRowValues, MAX_VECTOR_WRITE_BYTES, mostVectorBytes } from '../../model/vector-row'
+import type { WatchedSearch } from '../../model/watched-search'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { DEFAULT_SCHEMA } from '../../model/rows/table-description'
+import { text } from '../../../words/text'
+import { errnoOf } from '../../rpc/errors/dingo-error'
+import { VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { IndexService } from '../../rpc/generated/dingodb/index_pb'
+import type { RangeDistribution } from '../../rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService } from '../../rpc/generated/dingodb/meta_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import { scalarDataMessage, vectorRowMessage, vectorRowOf } from '../../rpc/messages/vector-row'
+import { isAnswerTooLarge, RowsPerRead } from '../calls/call-sizes'
+import type { ClientCore } from '../client-core'
+import type { Deadline, OperationOptions } from '../calls/deadline'
+import { documentIndexOf } from '../document-indexes'
+import { InspectionClient, isSandboxVersion } from '../inspection-client'
+import type { CallForItems } from '../kv-client'
+import { forEachRegion, requestTtl } from '../kv-client'
+import { replicasForVectors, replicasToCreate } from '../regions/region-client'
+import { DELETION_TIMEOUT_MS } from '../regions/region-deletions'
+import type { DropTableOptions, NamedSchema } from '../table-calls'
+import {
+  absentAs,
+  awaitTable,
+  creationTimeoutMs,
+  dropAndAwaitTable,
+  listInSchemas,
+  schemaIdOf,
+  schemaNamed,
+} from '../table-calls'
+import type { CreateTableOptions, DefinedTable } from '../table-client'
+import { commonId } from '../table-description'
+import { expectDefaultTenant } from '../tenants'
+import type { NearestOptions, VectorIdBounds, VectorListOptions } from './vector-reads'
+import { countVectors, omittedParts, scanVectors, searchVectors, vectorsPerCall } from './vector-reads'
+import type { VectorTable, VectorTableDescription } from './vector-table'
+import { checkVectorTable, createIndexRequest, keyOfVector, vectorTableOf } from './vector-table'
+import type { WatchOptions } from './watch-search'
+import { watchVectorSearch } from './watch-search'
+
+type InSchema = OperationOptions & { readonly schema?: string | undefined }
+
+/**
+ * Vector tables and their vectors. While the leader of a region builds its index, calls wait for it until their time limit. Methods
+ * throw as those of `TableClient` and `KvClient`.
+ */
+export class VectorClient {
+  readonly #core: ClientCore
+
+  constructor(core: ClientCore) {
+    this.#core = core
+  }
+
+  /** Waits until each region has a leader. @throws SandboxError INVALID_ARGUMENT; DINGODB_ERROR: EINDEX_EXISTS, ENOT_SUPPORT */
+  async create(description: VectorTableDescription, options: CreateTableOptions = {}): Promise<VectorTable> {
+    checkVectorTable(description)
+    const core = this.#core
+    const { name, boundaries = [] } = description
+    const total = boundaries.length + 1
+    const deadline = core.deadline(options, creationTimeoutMs(total))
+    const schema = await schemaNamed(core, description.schema ?? DEFAULT_SCHEMA, deadline)
+    const wanted = { schemaId: schemaIdOf(schema.id), count: total + 1 }
+    const { tableIds } = await core.ask(MetaService.method.createTableIds, wanted, deadline)
+    const [indexId = 0, ...partitionIds] = tableIds.map(({ entityId }) => toNumber(entityId, 'The id of an index'))
+    const replicas =
+      description.replicas === undefined
+        ? await replicasForVectors(core, deadline)
+        : await replicasToCreate(core, description, deadline)
+    const request = createIndexRequest(description, { schemaId: schema.id, indexId, partitionIds }, replicas)
+    try {
+      await core.change(MetaService.method.createIndex, request, deadline)
+    } catch (thrown) {
+      // The first attempt may have created it.
+      if (errnoOf(thrown) !== Errno.EINDEX_EXISTS) throw thrown
+      if ((await this.#find(name, schema, deadline))?.indexId !== indexId) throw thrown
+    }
+    const table = await this.#named(name, schema, deadline)
+    const read = () => this.#regions(table, deadline)
+    if (options.wait ?? true) await awaitTable(core, deadline, { name, total, read }, options.onProgress)
+    return table
+  }
+
+  /** Those that the coordinators list; DingoDB's SQL layer keeps its own. */
+  async list(options: InSchema = {}): Promise<VectorTable[]> {
+    return (await this.listWithDocuments(options)).vectorTables
+  }
+
+  /** As {@link list}, with the document indexes, which the coordinators return in the same answers. */
+  async listWithDocuments(options: InSchema = {}): Promise<ListedIndexes> {
+    const listed = await listInSchemas(
+      this.#core,
+      options,
+      async (schema, deadline) => {
+        const request = { schemaId: schemaIdOf(schema.id) }
+        const { indexDefinitionWithIds } = await this.#core.ask(MetaService.method.getIndexes, request, deadline)
+        return indexDefinitionWithIds.map((found) => ({ schema, found }))
+      },
+      ({ hasIndexes }) => hasIndexes,
+    )
+    return {
+      vectorTables: listed.flatMap(({ schema, found }) => vectorTableOf(schema, found) ?? []),
+      documentIndexes: listed.flatMap(({ schema, found }) => documentIndexOf(schema, found) ?? []),
+    }
+  }
+
+  /** @throws SandboxError CLIENT_NOT_FOUND */
+  async table(name: string, options: InSchema = {}): Promise<VectorTable> {
+    const deadline = this.#core.deadline(options)
+    return this.#named(name, await schemaNamed(this.#core, options.schema ?? DEFAULT_SCHEMA, deadline), deadline)
+  }
+
+  /** Works like `TableClient.drop`: without `wait`, the cluster deletes the regions afterwards. */
+  async drop(table: VectorTable, options: DropTableOptions = {}): Promise<void> {
+    expectDefaultTenant(table)
+    const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
+    // The first attempt may have dropped it.
+    const drop = () =>
+      absentAs(Errno.EINDEX_NOT_FOUND, () => this.#core.change(MetaService.method.dropIndex, idOf(table), deadline))
+    await dropAndAwaitTable(this.#core, deadline, { read: () => this.#regions(table, deadline), drop }, options)
+  }
+
+  async regions(table: VectorTable, options: OperationOptions = {}): Promise<RangeDistribution[]> {
+    return this.#regions(table, this.#core.deadline(options))
+  }
+
+  /** The key of a vector, for instance to split its region there. @throws SandboxError INVALID_ARGUMENT */
+  key(table: VectorTable, id: bigint): Uint8Array {
+    return keyOfVector(table, id)
+  }
+
+  /** Checks a row for {@link put} without a call, and refuses one that has expired. @throws SandboxError INVALID_ARGUMENT */
+  check(table: VectorTable, row: VectorRow): void {
+    checkRowId(row.id)
+    checkRowValues(table, row.values)
+    scalarDataMessage(table.index, row)
+    checkVectorSize(table, row)
+    if ((row.expiresAtMs ?? Infinity) > this.#core.clock.wallTimeMs()) return
+    throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.expired'))
+  }
+
+  /**
+   * Adds or replaces vectors. All are checked first. The write is atomic only if they have the same region and expiry time, and
+   * fit into one call.
+   *
+   * @throws SandboxError INVALID_ARGUMENT
+   */
+  async put(table: VectorTable, rows: readonly VectorRow[], options: OperationOptions = {}): Promise<void> {
+    expectDefaultTenant(table)
+    const ids = new Set<bigint>()
+    const items = rows.map((row) => {
+      const { id, expiresAtMs } = row
+      checkRowId(id)
+      checkRowValues(table, row.values)
+      checkVectorSize(table, row)
+      if (ids.has(id)) throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.idTwice', { id: String(id) }))
+      ids.add(id)
+      return { id, expiresAtMs, bytes: mostVectorBytes(row), message: vectorRowMessage(table.index, row) }
+    })
+    const fragile = rows.find(crashesDingoDb)
+    if (fragile !== undefined && !isSandboxVersion(await new InspectionClient(this.#core).versionTag(options))) {
+      throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.unsafeExpiry', { id: String(fragile.id) }))
+    }
+    // A request has only one ttl.
+    for (const [expiresAtMs, group] of groupBy(items, (item) => item.expiresAtMs)) {
+      await this.#inRegions(table, group, options, async (take, key, deadline) => {
+        await this.#core.caller.call(
+          {
+            method: IndexService.method.vectorAdd,
+            key,
+            effect: 'write',
+            stage: 'client.kvPut',
+            expiresAtMs,
+            request: (context, route) => ({
+              context,
+              isUpdate: true,
+              ttl: requestTtl(this.#core.clock, { expiresAtMs }),
+              vectors: take(route).map(({ message }) => message),
+            }),
+          },
+          deadline,
+        )
+      })
+    }
+  }
+
+  /** In the order of the ids; undefined for those without a vector. */
+  async get(
+    table: VectorTable,
+    ids: readonly bigint[],
+    { idsOnly = false, ...options }: OperationOptions & Pick<VectorListOptions, 'idsOnly'> = {},
+  ): Promise<Array<VectorRow | undefined>> {
+    const found = new Map<bigint, VectorRow>()
+    const perRead = new RowsPerRead(Infinity)
+    const ask: CallForItems<{ readonly id: bigint }> = async (take, key, deadline) => {
+      const { response } = await perRead.read(Math.min(ids.length, vectorsPerCall(table)), (rows) =>
+        this.#core.caller.call(
+          {
+            method: IndexService.method.vectorBatchQuery,
+            key,
+            effect: 'read',
+            request: (context, route) => ({
+              context,
+              ...omittedParts(table, idsOnly),
+              vectorIds: take(route, rows).map(({ id }) => id),
+            }),
+          },
+          deadline,
+        ),
+      )
+      for (const vector of response.vectors) found.set(vector.id, vectorRowOf(vector))
+    }
+    await this.#inRegions(table, itemsOf(ids), options, ask)
+    return ids.map((id) => found.get(id))
+  }
+
+  /** @returns for each id, whether it had a vector. That can be wrong after a retry with `retryUnknown`. */
+  async delete(table: VectorTable, ids: readonly bigint[], options: OperationOptions = {}): Promise<boolean[]> {
+    expectDefaultTenant(table)
+    const existed = new Set<bigint>()
+    await this.#inRegions(table, itemsOf(ids), options, async (take, key, deadline) => {
+      let sent: bigint[] = []
+      const { response } = await this.#core.caller.call(
+        {
+          method: IndexService.method.vectorDelete,
+          key,
+          effect: 'write',
+          request: (context, route) => {
+            sent = take(route).map(({ id }) => id)
+            return { context, ids: sent }
+          },
+        },
+        deadline,
+      )
+      for (const [at, id] of sent.entries()) if (response.keyStates[at] === true) existed.add(id)
+    })
+    return ids.map((id) => existed.has(id))
+  }
+
+  /** By id. Continues when regions move or split. */
+  scan(table: VectorTable, options: VectorListOptions = {}): AsyncGenerator<VectorRow, void, undefined> {
+    return scanVectors(this.#core, table, options)
+  }
+
+  /** The stores count their keys. A read-only client needs `isRequested`. */
+  async count(table: VectorTable, options: OperationOptions & VectorIdBounds = {}): Promise<number> {
+    return countVectors(this.#core, table, options)
+  }
+
+  /** Asks every region, and returns the nearest of all, the nearest first. A read-only client needs `isRequested`. */
+  async search(table: VectorTable, values: VectorRow['values'], options: NearestOptions = {}): Promise<NearRow[]> {
+    try {
+      return await searchVectors(this.#core, table, values, options)
+    } catch (thrown) {
+      if (!isAnswerTooLarge(thrown)) throw thrown
+    }
+    // A search has no pages, so it asks only for the ids, whose rows can be read in several calls.
+    const nearest = await searchVectors(this.#core, { ...table, withoutScalars: true }, values, {
+      ...options,
+      withoutValues: true,
+    })
+    const rows = await this.get(
+      table,
+      nearest.map(({ id }) => id),
+      options,
+    )
+    return nearest.flatMap((near, at) => {
+      const row = rows[at]
+      // It was deleted after the search.
+      if (row === undefined) return []
+      return { ...row, values: options.withoutValues === true ? near.values : row.values, distance: near.distance }
+    })
+  }
+
+  /** A {@link search} whose leaders record their steps. @throws SandboxError RPC_FAILED unless the stores are those of this program */
+  async watch(table: VectorTable, values: VectorRow['values'], options: WatchOptions = {}): Promise<WatchedSearch> {
+    return watchVectorSearch(this.#core, table, values, options)
+  }
+
+  #inRegions<Item extends { readonly id: bigint; readonly bytes?: number }>(
+    table: VectorTable,
+    items: readonly Item[],
+    options: OperationOptions,
+    call: CallForItems<Item & { readonly key: Uint8Array }>,
+  ): Promise<void> {
+    const withKeys = items.map((item) => ({ ...item, key: keyOfVector(table, item.id) }))
+    return forEachRegion(
+      this.#core,
+      withKeys,
+      ({ key }) => key,
+      options,
+      call,
+      vectorsPerCall(table),
+      ({ bytes = 0 }) => bytes,
+    )
+  }
+
+  async #regions(table: VectorTable, deadline: Deadline): Promise<RangeDistribution[]> {
+    const { indexRange } = await this.#core.ask(MetaService.method.getIndexRange, idOf(table), deadline)
+    return indexRange?.rangeDistribution ?? []
+  }
+
+  async #named(name: string, schema: NamedSchema, deadline: Deadline): Promise<VectorTable> {
+    const table = await this.#find(name, schema, deadline)
+    if (table !== undefined) return table
+    const details = { table: name, schema: schema.name }
+    throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: name }), { details })
+  }
+
+  async #find(name: string, schema: NamedSchema, deadline: Deadline): Promise<VectorTable | undefined> {
+    const request = { schemaId: schemaIdOf(schema.id), indexName: name }
+    return absentAs(Errno.EINDEX_NOT_FOUND, async () => {
+      const answer = await this.#core.ask(MetaService.method.getIndexByName, request, deadline)
+      return vectorTableOf(schema, answer.indexDefinitionWithId)
+    })
+  }
+}
+
+/** The indexes that the coordinators list. */
+export interface ListedIndexes {
+  readonly vectorTables: VectorTable[]
+  readonly documentIndexes: DefinedTable[]
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if no request can hold the row */
+function checkVectorSize({ index }: VectorTable, row: VectorRow): void {
+  const most = MAX_VECTOR_WRITE_BYTES
+  if (mostVectorBytes(row) <= most) return
+  const bytes = toBinary(VectorWithIdSchema, create(VectorWithIdSchema, vectorRowMessage(index, row))).length
+  if (bytes > most) throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.longRow', { bytes, most }))
+}
+
+const idOf = ({ schemaId, indexId }: VectorTable) => ({ indexId: commonId(EntityType.INDEX, schemaId, indexId) })
+
+/** Whether a later read of the row's missing data would crash a DingoDB node; see `neverExpires`. */
+const crashesDingoDb = ({ expiresAtMs, scalars = {}, tableData }: VectorRow): boolean =>
+  expiresAtMs !== undefined &&
+  (Object.keys(scalars).length === 0 || !(tableData?.tableKey.length || tableData?.tableValue.length))
+
+const itemsOf = (ids: readonly bigint[]) => [...new Set(ids)].map((id) => ({ id }))

@@ -1,0 +1,19 @@
+import type { VectorRow } from '../../model/vector-row'
+import { vectorIdOf } from '../../model/keys/vector-key'
+import type { ClusterClient } from '../cluster-client'
+import type { VectorListOptions } from './vector-reads'
+import type { VectorTable } from './vector-table'
+
+/** The rows with the lowest ids within the bounds, also of a table that is partitioned by hash. @throws the errors of a scan */
+export async function firstVectors(
+  { vectors }: Pick<ClusterClient, 'vectors'>,
+  table: VectorTable,
+  options: VectorListOptions & { readonly limit: number },
+): Promise<VectorRow[]> {
+  const { partitions } = table
+  const isByRange = new Set(partitions.map(({ range }) => vectorIdOf(range.start))).size === partitions.length
+  const parts = isByRange ? [table] : partitions.map((partition) => ({ ...table, partitions: [partition] }))
+  const rows: VectorRow[] = []
+  for (const part of parts) for await (const row of vectors.scan(part, options)) rows.push(row)
+  return rows.sort((left, right) => Number(left.id - right.id)).slice(0, options.limit)
+}

@@ -1,0 +1,252 @@
+import { compareBytes, smallerKey } from '../../../base/bytes/bytes'
+import { MEBIBYTE } from '../../../base/budget'
+import type { KeyRange } from '../../model/key-range'
+import type { NearRow, ScalarCells, VectorRow } from '../../model/vector-row'
+import { checkRowValues } from '../../model/vector-row'
+import { Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isTransactionalKey } from '../../model/keys/store-key'
+import { VECTOR_ID_END, vectorIdOf, vectorIdsOf, vectorKeyIn } from '../../model/keys/vector-key'
+import { text } from '../../../words/text'
+import { VectorFilter, VectorFilterType } from '../../rpc/generated/dingodb/common_pb'
+import { IndexService } from '../../rpc/generated/dingodb/index_pb'
+import { vectorRowMessage, vectorRowOf } from '../../rpc/messages/vector-row'
+import { RowsPerRead } from '../calls/call-sizes'
+import type { ClientCore } from '../client-core'
+import type { Deadline, OperationOptions } from '../calls/deadline'
+import type { RegionRoute } from '../regions/region-route'
+import type { VectorTable } from './vector-table'
+
+/** The ids from `start` (included) to `end` (excluded). Default: all. */
+export interface VectorIdBounds {
+  readonly start?: bigint | undefined
+  readonly end?: bigint | undefined
+}
+
+/** `timeoutMs` applies to each page. */
+export interface VectorListOptions extends OperationOptions, VectorIdBounds {
+  readonly limit?: number | undefined
+  /** Leaves out the numbers and the scalar values. */
+  readonly idsOnly?: boolean | undefined
+}
+
+export interface NearestOptions extends OperationOptions {
+  /** How many to find, at most {@link MOST_NEAREST}. Default 10. */
+  readonly count?: number | undefined
+  /** How many candidates HNSW keeps. DingoDB's own nodes keep it for all later searches, so a read-only client refuses it. */
+  readonly efSearch?: number | undefined
+  /** Without `efSearch`, asks the stores of this program for a search that misses few vectors. DingoDB's own nodes ignore it. */
+  readonly isWide?: boolean | undefined
+  /** Compares with all vectors instead of using the index. */
+  readonly isExact?: boolean | undefined
+  /** Only vectors with these scalar values. */
+  readonly where?: ScalarCells | undefined
+  /** Leaves out this vector, such as the one whose numbers are searched for. The search can still pass it. */
+  readonly except?: bigint | undefined
+  /** Leaves out the numbers of the results. */
+  readonly withoutValues?: boolean | undefined
+}
+
+/**
+ * Whether the table is transactional, so its vectors have no `ttl`. A DingoDB 4.0.0 node crashes when it reads the scalar values or the
+ * `table_data` of a vector that has a `ttl` but no such data.
+ */
+export const neverExpires = ({ partitions }: VectorTable): boolean =>
+  partitions.every(({ range }) => isTransactionalKey(range.start))
+
+/** Whether a DingoDB node survives reading the scalar values: see {@link neverExpires}. A schema can require a value. */
+export const areScalarsSafe = (table: VectorTable): boolean =>
+  table.index.scalarSchema.some(({ isSpedUp }) => isSpedUp) || neverExpires(table)
+
+/** The request fields that select which parts of a vector are returned. */
+export const omittedParts = (table: VectorTable, idsOnly: boolean) => ({
+  withoutVectorData: idsOnly,
+  withoutScalarData: idsOnly || table.withoutScalars === true,
+  withoutTableData: idsOnly || table.withTableData !== true,
+})
+
+/** DingoDB's limit for the results of one search. */
+export const MOST_NEAREST = 4_096
+
+const REGIONS_AT_ONCE = 16
+
+/** How many vectors to send or ask for in one call. */
+export const vectorsPerCall = ({ index }: VectorTable): number =>
+  Math.max(1, Math.min(1_024, Math.floor(MEBIBYTE / index.dimension)))
+
+/** The keys of the ids in each partition that can have any. */
+function rangesOf({ partitions }: VectorTable, { start = 0n, end = VECTOR_ID_END }: VectorIdBounds): KeyRange[] {
+  return partitions.flatMap((partition) => {
+    const { range } = partition
+    const own = vectorIdsOf(range)
+    if (start >= own.end || end <= own.start || end <= start) return []
+    return {
+      start: start > own.start ? vectorKeyIn(partition, start) : range.start,
+      end: end < own.end ? vectorKeyIn(partition, end) : range.end,
+    }
+  })
+}
+
+/**
+ * Visits the regions of the ranges concurrently. A region may have been split or merged by the time it answers, so the keys that it does not
+ * have are visited afterwards.
+ *
+ * @param visit calls the region with the first key of the part, and returns it
+ */
+async function visitRegions(
+  core: ClientCore,
+  ranges: readonly KeyRange[],
+  deadline: Deadline,
+  visit: (part: KeyRange) => Promise<RegionRoute>,
+): Promise<void> {
+  const walk = async ({ start, end }: KeyRange, step: (part: KeyRange) => Promise<RegionRoute>) => {
+    for (let key = start; compareBytes(key, end) < 0;) key = (await step({ start: key, end })).range.end
+  }
+  const parts: KeyRange[] = []
+  for (const range of ranges) {
+    await walk(range, async ({ start, end }) => {
+      const route = await core.routeOf(start, deadline)
+      parts.push({ start, end: smallerKey(end, route.range.end) })
+      return route
+    })
+  }
+  const slots = new Slots(REGIONS_AT_ONCE)
+  const outcomes = await Promise.allSettled(parts.map((part) => slots.run(() => walk(part, visit))))
+  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+}
+
+/** See `VectorClient.count`. */
+export async function countVectors(
+  core: ClientCore,
+  table: VectorTable,
+  options: OperationOptions & VectorIdBounds,
+): Promise<number> {
+  const deadline = core.deadline(options)
+  let count = 0
+  await visitRegions(core, rangesOf(table, options), deadline, async ({ start, end }) => {
+    const { response, route } = await core.caller.call(
+      {
+        method: IndexService.method.vectorCount,
+        key: start,
+        effect: 'read',
+        request: (context, { range }) => {
+          const ids = vectorIdsOf({ start, end: smallerKey(end, range.end) })
+          return { context, vectorIdStart: ids.start, vectorIdEnd: ids.end }
+        },
+      },
+      deadline,
+    )
+    count += Number(response.count)
+    return route
+  })
+  return count
+}
+
+/** docs/vectors.md has the recall of this width. */
+const WIDE_EF_SEARCH = 200
+
+/** Makes a search ask for its steps. @param steps the field `sandbox` of the answer */
+type SearchWatcher = (regionId: number, steps: string) => void
+
+/** See `VectorClient.search`. */
+export async function searchVectors(
+  core: ClientCore,
+  table: VectorTable,
+  values: VectorRow['values'],
+  options: NearestOptions,
+  watcher?: SearchWatcher,
+): Promise<NearRow[]> {
+  checkRowValues(table, values)
+  const { count = 10, efSearch, except, where = {} } = options
+  if (!Number.isInteger(count) || count < 1 || count > MOST_NEAREST) {
+    throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.count', { most: MOST_NEAREST, given: count }))
+  }
+  const { type } = table.index
+  const hasWhere = Object.keys(where).length > 0
+  // A search has only one filter. Asking for one more result instead is the same for an exact index, but HNSW would take other steps.
+  const filtersId = except !== undefined && !hasWhere && (type === 'hnsw' || watcher !== undefined)
+  const topN = except === undefined || filtersId ? count : Math.min(count + 1, MOST_NEAREST)
+  const wideEf = options.isWide === true ? WIDE_EF_SEARCH : 0
+  const parameter = {
+    topN,
+    withoutVectorData: options.withoutValues === true,
+    withoutScalarData: table.withoutScalars === true,
+    withoutTableData: true,
+    // A flat index is exact anyway, and a node of DingoDB with binary vectors would end its process.
+    useBruteForce: options.isExact === true && type !== 'flat' && type !== 'binary-flat',
+    ...(type === 'hnsw' && { search: { case: 'hnsw', value: { efSearch: efSearch ?? 0, sandbox: wideEf } } as const }),
+    ...(hasWhere && {
+      vectorFilter: VectorFilter.SCALAR_FILTER,
+      vectorFilterType: VectorFilterType.QUERY_PRE,
+    }),
+    ...(filtersId && {
+      vectorFilter: VectorFilter.VECTOR_ID_FILTER,
+      vectorIds: [except],
+      isNegation: true,
+    }),
+  }
+  const vectorWithIds = [vectorRowMessage(table.index, { id: 0n, values, scalars: where })]
+  const deadline = core.deadline(options)
+  // By id, because a region that two have been merged into answers twice.
+  const found = new Map<bigint, NearRow>()
+  await visitRegions(core, rangesOf(table, {}), deadline, async ({ start: key }) => {
+    const { response, route } = await core.caller.call(
+      {
+        method: IndexService.method.vectorSearch,
+        key,
+        effect: 'read',
+        request: (context) => ({ context, parameter, vectorWithIds, sandbox: watcher !== undefined }),
+      },
+      deadline,
+    )
+    watcher?.(route.id, response.sandbox)
+    for (const { vectorWithId, distance } of response.batchResults[0]?.vectorWithDistances.slice(0, topN) ?? []) {
+      if (vectorWithId === undefined || vectorWithId.id === except) continue
+      found.set(vectorWithId.id, { ...vectorRowOf(vectorWithId), distance })
+    }
+    return route
+  })
+  const nearer = (left: NearRow, right: NearRow) => left.distance - right.distance || Number(left.id - right.id)
+  return [...found.values()].sort(nearer).slice(0, count)
+}
+
+/** See `VectorClient.scan`. */
+export async function* scanVectors(
+  core: ClientCore,
+  table: VectorTable,
+  options: VectorListOptions,
+): AsyncGenerator<VectorRow, void, undefined> {
+  const { idsOnly = false } = options
+  let left = options.limit ?? Infinity
+  const perRead = new RowsPerRead(vectorsPerCall(table))
+  for (const partition of table.partitions) {
+    const [range] = rangesOf({ ...table, partitions: [partition] }, options)
+    for (let key = range?.start; range && key && left > 0 && compareBytes(key, range.end) < 0;) {
+      const first = vectorIdOf(key) > 0n ? vectorIdOf(key) : 1n
+      const { end } = vectorIdsOf(range)
+      if (first >= end) break
+      const page = { vectorIdStart: first, vectorIdEnd: end - 1n, ...omittedParts(table, idsOnly) }
+      const from: Uint8Array = key
+      const { vectors, route, wanted } = await perRead.read(left, (count) => readPage(core, from, page, count, options))
+      // Each page must make progress, even if a node answers other ids.
+      const rows = vectors.filter(({ id }) => id >= first && id < end).slice(0, wanted)
+      yield* rows.map(vectorRowOf)
+      left -= rows.length
+      const last = rows.length < wanted ? undefined : rows.at(-1)
+      key = last === undefined ? route.range.end : vectorKeyIn(partition, last.id + 1n)
+    }
+  }
+}
+
+async function readPage(core: ClientCore, key: Uint8Array, page: object, wanted: number, options: OperationOptions) {
+  const { response, route } = await core.caller.call(
+    {
+      method: IndexService.method.vectorScanQuery,
+      key,
+      effect: 'read',
+      request: (context) => ({ context, ...page, maxScanCount: BigInt(wanted) }),
+    },
+    core.deadline(options),
+  )
+  return { vectors: response.vectors, route, wanted }
+}

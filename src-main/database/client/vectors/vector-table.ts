@@ -1,0 +1,144 @@
+import type { KeyRange } from '../../model/key-range'
+import type { HnswDefinition, ScalarColumn, VectorIndexDefinition, VectorMetric } from '../../model/vector-index'
+import { checkRowId } from '../../model/vector-row'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { checkTable, invalidTable } from '../../model/rows/table-description'
+import { vectorIdOf, vectorKeyIn } from '../../model/keys/vector-key'
+import { text } from '../../../words/text'
+import type { CreateIndexRequest, IndexDefinitionWithId, TableDefinition } from '../../rpc/generated/dingodb/meta_pb'
+import { EntityType } from '../../rpc/generated/dingodb/meta_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import type { PlainFields } from '../../rpc/messages/plain'
+import { keyRangeOf, wireRangeOf } from '../../rpc/messages/region'
+import { indexParameterMessage, vectorIndexOf } from '../../rpc/messages/vector-index'
+import type { NamedSchema } from '../table-calls'
+import { schemaIdOf } from '../table-calls'
+import { commonId, partitionRange } from '../table-description'
+
+/** A vector table to create. */
+export interface VectorTableDescription {
+  readonly name: string
+  /** Default DINGO. */
+  readonly schema?: string | undefined
+  readonly dimension: number
+  /** Default `l2`. With `hamming`, the vectors are bits. */
+  readonly metric?: VectorMetric | undefined
+  /** Default `hnsw`; `binary-flat` with `hamming`. */
+  readonly type?: VectorIndexDefinition['type'] | undefined
+  /** Default: 16 links, an `efConstruction` of 100, and as many elements as the cluster allows. */
+  readonly hnsw?: { readonly [Name in keyof HnswDefinition]?: number | undefined } | undefined
+  readonly scalarSchema?: readonly ScalarColumn[] | undefined
+  /** The ascending ids at which each partition but the first begins. */
+  readonly boundaries?: readonly bigint[] | undefined
+  /** Default: 3, or the number of stores if there are fewer. */
+  readonly replicas?: number | undefined
+  /** The first byte of the keys: `r` for the Python SDK 0.1.0 and Java, `w` for later SDKs. Default `r`. */
+  readonly namespace?: 'r' | 'w' | undefined
+}
+
+/** What DingoDB calls a vector index. */
+export interface VectorTable {
+  readonly indexId: number
+  readonly name: string
+  readonly schemaId: number
+  readonly schema: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
+  readonly replicas: number
+  readonly index: VectorIndexDefinition
+  /** By their first ids. */
+  readonly partitions: readonly VectorPartition[]
+  /** Makes all reads and searches leave out the scalar values; see `areScalarsSafe`. */
+  readonly withoutScalars?: true
+  /** Makes `get` and `scan` read `table_data`, too; see `neverExpires`. */
+  readonly withTableData?: true
+}
+
+export interface VectorPartition {
+  readonly partitionId: number
+  readonly range: KeyRange
+}
+
+/** Undefined for a full-text index, and for the empty message that some coordinators send for an unknown name. */
+export function vectorTableOf(schema: NamedSchema, found: IndexDefinitionWithId | undefined): VectorTable | undefined {
+  const definition = found?.indexDefinition
+  if (definition === undefined) return undefined
+  return vectorTableOfDefinition({
+    tableId: toNumber(found?.indexId?.entityId ?? 0n, 'The id of an index'),
+    name: definition.name,
+    schemaId: schema.id,
+    schema: schema.name,
+    tenant: schema.tenant,
+    definition: { ...definition, tablePartition: definition.indexPartition },
+  })
+}
+
+/** The SQL layer defines its vector indexes like tables. Undefined for a table without vectors. */
+export function vectorTableOfDefinition(
+  table: Pick<VectorTable, 'name' | 'schemaId' | 'schema' | 'tenant'> & {
+    readonly tableId: number
+    readonly definition: Pick<TableDefinition, 'indexParameter' | 'tablePartition' | 'replica'>
+  },
+): VectorTable | undefined {
+  const { tableId: indexId, name, schemaId, schema, tenant, definition } = table
+  const index = vectorIndexOf(definition.indexParameter)
+  if (index === undefined) return undefined
+  const partitions = (definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
+    partitionId: toNumber(id?.entityId ?? 0n, 'The id of a partition'),
+    range: keyRangeOf(range),
+  }))
+  partitions.sort((left, right) => Number(firstIdOf(left) - firstIdOf(right)))
+  return { indexId, name, schemaId, schema, tenant, replicas: definition.replica, index, partitions }
+}
+
+const firstIdOf = ({ range }: VectorPartition): bigint => vectorIdOf(range.start)
+
+/**
+ * The key of a vector, in the partition with the greatest first id that is not above its own.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for an invalid id, and for a table that is partitioned by hash
+ */
+export function keyOfVector({ name, partitions }: VectorTable, id: bigint): Uint8Array {
+  checkRowId(id)
+  const at = partitions.findLastIndex((partition) => firstIdOf(partition) <= id)
+  const [before, own] = [partitions[at - 1], partitions[at]]
+  if (own !== undefined && (before === undefined || firstIdOf(before) < firstIdOf(own))) return vectorKeyIn(own, id)
+  const unknown = text('tableErrors.unknownPartitioning', { table: name, count: partitions.length })
+  throw new SandboxError('INVALID_ARGUMENT', unknown)
+}
+
+/** Checks what the coordinators cannot. @throws SandboxError INVALID_ARGUMENT */
+export function checkVectorTable({ name, boundaries = [] }: VectorTableDescription): void {
+  const problems = checkTable({ name, partitions: boundaries.length + 1 })
+  if (problems.length > 0) throw invalidTable(name, problems)
+  if (boundaries.every((id, at) => checkRowId(id) > (boundaries[at - 1] ?? 0n))) return
+  throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.boundaries'))
+}
+
+/** As DingoDB's SDK sends it. */
+export function createIndexRequest(
+  description: VectorTableDescription,
+  ids: { readonly schemaId: number; readonly indexId: number; readonly partitionIds: readonly number[] },
+  replica: number,
+): PlainFields<CreateIndexRequest> {
+  const { name, boundaries = [], namespace = 'r' } = description
+  const partitions = ids.partitionIds.map((partitionId, at) => {
+    const range = partitionRange(namespace, partitionId)
+    const firstId = boundaries[at - 1]
+    const start = firstId === undefined ? range.start : vectorKeyIn({ range, partitionId }, firstId)
+    return { id: commonId(EntityType.PART, ids.indexId, partitionId), range: wireRangeOf({ ...range, start }) }
+  })
+  const indexParameter = indexParameterMessage(definitionOf(description))
+  return {
+    schemaId: schemaIdOf(ids.schemaId),
+    indexId: commonId(EntityType.INDEX, ids.schemaId, ids.indexId),
+    indexDefinition: { name, replica, indexPartition: { partitions }, indexParameter },
+  }
+}
+
+function definitionOf(description: VectorTableDescription): VectorIndexDefinition {
+  const { dimension, metric = 'l2', type = metric === 'hamming' ? 'binary-flat' : 'hnsw' } = description
+  const { nlinks = 16, efConstruction = 100, maxElements = 0 } = description.hnsw ?? {}
+  const hnsw = type === 'hnsw' ? { nlinks, efConstruction, maxElements } : undefined
+  return { type, metric, dimension, hnsw, scalarSchema: description.scalarSchema ?? [] }
+}

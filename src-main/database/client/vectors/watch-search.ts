@@ -1,0 +1,63 @@
+import type { NearRow, VectorRow } from '../../model/vector-row'
+import type { LeaderRecord, WatchedSearch } from '../../model/watched-search'
+import { finiteDistance, namePartOf } from '../../model/watched-search'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { ClientCore } from '../client-core'
+import type { NearestOptions } from './vector-reads'
+import { searchVectors } from './vector-reads'
+import type { VectorTable } from './vector-table'
+
+export interface WatchOptions extends Omit<NearestOptions, 'isExact' | 'except' | 'where' | 'withoutValues'> {
+  /** The row whose vector is the query. It is left out of the results. */
+  readonly like?: VectorRow | undefined
+  /** The region whose steps to return. By default, and if it no longer exists: the one with the nearest vector. */
+  readonly regionId?: number | undefined
+}
+
+/** See `VectorClient.watch`. */
+export async function watchVectorSearch(
+  core: ClientCore,
+  table: VectorTable,
+  values: VectorRow['values'],
+  { like, regionId, ...options }: WatchOptions,
+): Promise<WatchedSearch> {
+  const records = new Map<number, LeaderRecord>()
+  const answered = (id: number, steps: string) => {
+    // DingoDB's own nodes ignore the request for steps.
+    if (steps !== '') records.set(id, JSON.parse(steps) as LeaderRecord)
+  }
+  const found = await searchVectors(
+    core,
+    table,
+    values,
+    { ...options, withoutValues: true, except: like?.id },
+    answered,
+  )
+  const whole = tableAnswerOf(table, found, like)
+  const inAnswer = new Set(whole.tableAnswer.map(({ id }) => id))
+  const all = [...records].sort(([left], [right]) => left - right)
+  const chosen =
+    all.find(([id]) => id === regionId) ??
+    all.find(([, { record }]) => record.answer[0]?.id === whole.tableAnswer[0]?.id) ??
+    all[0]
+  if (chosen === undefined) throw new SandboxError('RPC_FAILED', text('vectorTables.noSteps'))
+  const regions = all.map(([id, { storeId, record }]) => ({
+    regionId: id,
+    storeId,
+    inAnswer: record.answer.filter((vector) => inAnswer.has(vector.id)).length,
+  }))
+  const [id, { storeId, record }] = chosen
+  return { ...record, ...whole, source: { kind: 'leader', regionId: id, storeId, regions } }
+}
+
+/** The parts of a watched search that concern the whole table. */
+export function tableAnswerOf(
+  { name }: VectorTable,
+  found: readonly NearRow[],
+  like: VectorRow | undefined,
+): Pick<WatchedSearch, 'table' | 'like' | 'tableAnswer'> {
+  const named = ({ id, scalars }: VectorRow) => ({ id: String(id), ...namePartOf(scalars) })
+  const tableAnswer = found.map((row) => ({ ...named(row), distance: finiteDistance(row.distance) }))
+  return { table: name, ...(like && { like: named(like) }), tableAnswer }
+}

@@ -1,0 +1,169 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { NodeId } from '../raft/core/model/node-id'
+import type { ClusterEvent, DelayedLink, DisconnectedLink, LinkState, SlowDisk } from './cluster-events'
+import type { ClusterNode } from './cluster-node'
+import type { LinkRule } from './node/containers/node-link'
+import { isPlainLink } from './node/containers/node-link'
+
+/** In ms. Callers would give up before a longer delay ends. */
+export const MAX_LINK_DELAY_MS = 60_000
+/** In ms. */
+export const MAX_DISK_DELAY_MS = 10_000
+
+type LinkDirection = 'both' | 'one-way'
+
+/** Disconnected and delayed links, and slow disks. They last until they are ended, even if the nodes restart. */
+export class ClusterFaults {
+  readonly #node: (nodeId: NodeId) => ClusterNode
+  readonly #onEvent: (event: ClusterEvent) => void
+  /** Only those with a fault, by direction. */
+  readonly #links = new Map<string, LinkState>()
+  readonly #diskDelays = new Map<NodeId, number>()
+
+  /** @param node throws SandboxError NODE_NOT_FOUND */
+  constructor(node: (nodeId: NodeId) => ClusterNode, onEvent: (event: ClusterEvent) => void) {
+    this.#node = node
+    this.#onEvent = onEvent
+  }
+
+  get exist(): boolean {
+    return this.#links.size > 0 || this.#diskDelays.size > 0
+  }
+
+  /** In the order of disconnection. */
+  get cutLinks(): readonly DisconnectedLink[] {
+    return [...this.#links.values()].filter(({ isCut }) => isCut).map(({ from, to }) => ({ from, to }))
+  }
+
+  get delayedLinks(): readonly DelayedLink[] {
+    return [...this.#links.values()]
+      .filter(({ delayMs }) => delayMs > 0)
+      .map(({ from, to, delayMs }) => ({ from, to, delayMs }))
+  }
+
+  get slowDisks(): readonly SlowDisk[] {
+    return [...this.#diskDelays].map(([nodeId, delayMs]) => ({ nodeId, delayMs }))
+  }
+
+  /** For the next start of a node. */
+  linkRulesOf(nodeId: NodeId): readonly LinkRule[] {
+    const rules = [...this.#links.values()].flatMap(rulesOf)
+    return rules.flatMap(({ at, rule }) => (at === nodeId && !isPlainLink(rule) ? [rule] : []))
+  }
+
+  /** For the next start of a node. */
+  diskDelayOf(nodeId: NodeId): number {
+    return this.#diskDelays.get(nodeId) ?? 0
+  }
+
+  /**
+   * @param direction `one-way` drops only messages from the first node to the second
+   * @throws SandboxError NODE_NOT_FOUND, INVALID_ARGUMENT
+   */
+  async disconnectLink(from: NodeId, to: NodeId, direction: LinkDirection = 'both'): Promise<void> {
+    await this.#changeLinks(this.#directions(from, to, direction), { isCut: true })
+  }
+
+  /** @throws as {@link disconnectLink} */
+  async reconnectLink(from: NodeId, to: NodeId, direction: LinkDirection = 'both'): Promise<void> {
+    await this.#changeLinks(this.#directions(from, to, direction), { isCut: false })
+  }
+
+  /**
+   * Delays Raft messages and requests, but not responses.
+   * @param delayMs 0 to {@link MAX_LINK_DELAY_MS}; 0 ends the delay
+   * @throws as {@link disconnectLink}
+   */
+  async delayLink(from: NodeId, to: NodeId, delayMs: number, direction: LinkDirection = 'both'): Promise<void> {
+    if (!(delayMs >= 0 && delayMs <= MAX_LINK_DELAY_MS)) throw invalidDelay(delayMs, MAX_LINK_DELAY_MS)
+    await this.#changeLinks(this.#directions(from, to, direction), { delayMs })
+  }
+
+  /** Reconnects all links, and ends their delays. */
+  async reconnectAll(): Promise<void> {
+    await this.#changeLinks([...this.#links.values()], { isCut: false, delayMs: 0 })
+  }
+
+  /**
+   * Lets each sync of the node's Raft log and snapshots take longer. RocksDB and LevelDB write their own files, which
+   * stay as fast as before.
+   * @param delayMs a whole number up to {@link MAX_DISK_DELAY_MS}; 0 ends the delay
+   * @throws SandboxError NODE_NOT_FOUND, INVALID_ARGUMENT
+   */
+  async slowDisk(nodeId: NodeId, delayMs: number): Promise<void> {
+    const node = this.#node(nodeId)
+    if (!(Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_DISK_DELAY_MS)) {
+      throw invalidDelay(delayMs, MAX_DISK_DELAY_MS)
+    }
+    if (delayMs === 0) this.#diskDelays.delete(nodeId)
+    else this.#diskDelays.set(nodeId, delayMs)
+    this.#onEvent({ kind: 'disks', slow: this.slowDisks })
+    await unlessEnded(node.slowDisk(delayMs))
+  }
+
+  /** The node has left the cluster. */
+  forget(nodeId: NodeId): void {
+    this.#diskDelays.delete(nodeId)
+    for (const [key, { from, to }] of this.#links) if (from === nodeId || to === nodeId) this.#links.delete(key)
+  }
+
+  #directions(from: NodeId, to: NodeId, direction: LinkDirection): readonly DisconnectedLink[] {
+    this.#node(from)
+    this.#node(to)
+    if (from === to) {
+      throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.linkToItself'), {
+        advice: text('advice.differentNodes'),
+      })
+    }
+    const there = { from, to }
+    return direction === 'both' ? [there, { from: to, to: from }] : [there]
+  }
+
+  async #changeLinks(
+    links: readonly DisconnectedLink[],
+    change: Partial<Pick<LinkState, 'isCut' | 'delayMs'>>,
+  ): Promise<void> {
+    const changed = links.flatMap(({ from, to }) => this.#changeLink(from, to, change) ?? [])
+    if (changed.length === 0) return
+    this.#onEvent({ kind: 'links', changed })
+    await Promise.all(changed.flatMap(rulesOf).map(({ at, rule }) => unlessEnded(this.#node(at).setLink(rule))))
+  }
+
+  /** @returns the new state; undefined if nothing changed */
+  #changeLink(from: NodeId, to: NodeId, change: Partial<Pick<LinkState, 'isCut' | 'delayMs'>>): LinkState | undefined {
+    const key = `${String(from)}>${String(to)}`
+    const before = this.#links.get(key) ?? { from, to, isCut: false, delayMs: 0 }
+    const after = { ...before, ...change }
+    if (after.isCut === before.isCut && after.delayMs === before.delayMs) return undefined
+    // Keeps {@link cutLinks} in order.
+    if (after.isCut !== before.isCut) this.#links.delete(key)
+    if (after.isCut || after.delayMs > 0) this.#links.set(key, after)
+    else this.#links.delete(key)
+    return after
+  }
+}
+
+/** For both ends of a link. */
+function rulesOf({ from, to, isCut: cut, delayMs }: LinkState): ReadonlyArray<{ at: NodeId; rule: LinkRule }> {
+  return [
+    { at: from, rule: { peer: to, direction: 'outgoing', cut, delayMs } },
+    // Only the sender delays.
+    { at: to, rule: { peer: from, direction: 'incoming', cut, delayMs: 0 } },
+  ]
+}
+
+const invalidDelay = (delayMs: number, mostMs: number): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', text('clusterErrors.wrongDelay', { time: delayMs }), {
+    advice: text('advice.wholeNumber', { least: 0, most: mostMs }),
+    details: { delayMs },
+  })
+
+/** A node that ends meanwhile gets the change at its next start. */
+async function unlessEnded(change: Promise<void>): Promise<void> {
+  try {
+    await change
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'NODE_FAILED')) throw thrown
+  }
+}

@@ -1,0 +1,378 @@
+import { setMaxListeners } from 'node:events'
+import { Emitter } from '../../base/emitter'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { shortNodeName } from '../model/node-number'
+import type { Clock } from '../../base/env'
+import type { NodeId } from '../raft/core/model/node-id'
+import type { RpcChannels } from '../rpc/rpc-channel'
+import type {
+  ClusterAddresses,
+  ClusterEvent,
+  ClusterNodeInfo,
+  ClusterNodeState,
+  ClusterProgress,
+  ClusterStartReport,
+} from './cluster-events'
+import { ClusterFaults } from './cluster-faults'
+import { ClusterNode } from './cluster-node'
+import type { ClusterOptions } from './cluster-options'
+import type { ClusterParts } from './cluster-parts'
+import type { PortChange } from './cluster-ports'
+import { ClusterStart } from './cluster-start'
+import { ClusterStores } from './cluster-stores'
+import type { ClusterTopology } from './cluster-topology'
+import type { ClusterWorkspace } from './workspace/cluster-workspace'
+import { openClusterWorkspace } from './workspace/cluster-workspace'
+import { nodeConfigs } from './node-configs'
+import type { NodeConfig, NodeRole } from './node/node-config'
+import type { NodeIsolation } from './node/containers/node-handle'
+import type { NodeStatus } from './node/node-status'
+import type { RawEngineSpec } from './engines/user-engine'
+import { TraceListeners } from './trace-listeners'
+import type { TraceableNodes, TraceableNodesListener } from './traceable-nodes'
+
+const STOP_WITHIN_MS = 10_000
+
+/** A cluster on this machine. Clients access its data at {@link addresses}. */
+export class ClusterHost implements TraceableNodes {
+  readonly #clock: Clock
+  readonly #workspace: ClusterWorkspace
+  readonly #parts: ClusterParts
+  readonly #nodes = new Map<NodeId, ClusterNode>()
+  readonly #events = new Emitter<ClusterEvent>()
+  readonly faults = new ClusterFaults(
+    (nodeId) => this.#node(nodeId),
+    (event) => {
+      this.#events.fire(event)
+    },
+  )
+  /** Calls back at every event until the returned function is called. */
+  readonly subscribe = this.#events.event
+  readonly #tracing = new TraceListeners(this.#nodes)
+  readonly #ending = new AbortController()
+  readonly #options: ClusterOptions
+  readonly #stores: ClusterStores
+  readonly #isolation: NodeIsolation
+  #channels: RpcChannels | undefined
+  #closing: Promise<void> | undefined
+
+  private constructor(workspace: ClusterWorkspace, options: ClusterOptions, parts: ClusterParts) {
+    // One listener per node is not a leak.
+    setMaxListeners(0, this.#ending.signal)
+    this.#clock = options.env.clock
+    this.#workspace = workspace
+    this.#parts = parts
+    this.#options = options
+    this.#isolation = options.isolation ?? (typeof workspace.record.engine === 'string' ? 'worker' : 'process')
+    this.#createNodes()
+    this.#stores = new ClusterStores({
+      env: options.env,
+      workspace,
+      channels: () => this.#openChannels(),
+      coordinators: () => this.addresses().coordinators,
+      ending: this.#ending.signal,
+      createNodes: () => {
+        this.#createNodes()
+      },
+      find: (nodeId) => this.#nodes.get(nodeId),
+      dropNode: (node) => this.#dropNode(node),
+    })
+  }
+
+  /**
+   * Locks the workspace folder and chooses ports; starts nothing.
+   * @throws SandboxError INVALID_ARGUMENT, WORKSPACE_NOT_USABLE, WORKSPACE_VERSION, WORKSPACE_DAMAGED,
+   * WORKSPACE_MISMATCH, DISK_*
+   */
+  static async open(options: ClusterOptions, parts: ClusterParts): Promise<ClusterHost> {
+    const workspace = await openClusterWorkspace(options, parts)
+    try {
+      return new ClusterHost(workspace, options, parts)
+    } catch (thrown) {
+      await workspace.close()
+      throw thrown
+    }
+  }
+
+  /** A Disk path. */
+  get directory(): string {
+    return this.#workspace.directory
+  }
+
+  /** Whether none of its nodes has ever started. */
+  get isNew(): boolean {
+    return this.#workspace.record.startedNodes.length === 0
+  }
+
+  get clusterId(): number {
+    return this.#workspace.record.clusterId
+  }
+
+  get topology(): ClusterTopology {
+    return this.#workspace.record.topology
+  }
+
+  get engine(): RawEngineSpec {
+    return this.#workspace.record.engine
+  }
+
+  /** The ports that were taken, each with the port that replaces it. */
+  get portChanges(): readonly PortChange[] {
+    return this.#workspace.portChanges
+  }
+
+  /** Coordinators first, by id. */
+  nodes(): readonly ClusterNodeInfo[] {
+    return [...this.#nodes.values()].map((node) => node.info)
+  }
+
+  addresses(): ClusterAddresses {
+    const of = (role: NodeRole) => this.nodes().flatMap((node) => (node.role === role ? [node.serverAddress] : []))
+    return { coordinators: of('coordinator'), stores: of('store') }
+  }
+
+  /**
+   * Resolves when the coordinators have a leader that knows every store; regions may still be electing. Nodes that fail
+   * to start are only reported if the cluster works without them.
+   * @throws SandboxError CLUSTER_NOT_READY, CANCELLED
+   */
+  async start(onProgress: (progress: ClusterProgress) => void = () => undefined): Promise<ClusterStartReport> {
+    const start = new ClusterStart({
+      choices: this.#options,
+      clock: this.#clock,
+      workspace: this.#workspace,
+      nodes: this.#nodes,
+      channels: this.#openChannels(),
+      ending: this.#ending.signal,
+      stop: () => this.stop(),
+      onEvent: (event) => {
+        this.#events.fire(event)
+        if (event.kind === 'progress') onProgress(event.progress)
+      },
+    })
+    const report = await start.run()
+    void this.#stores.forgetRemoved()
+    return report
+  }
+
+  /**
+   * Adds a store with a new id, and starts it. Resolves when the coordinators know it. If it does not start, it stays in
+   * the cluster, and can be started again or removed.
+   * @throws SandboxError STORE_LIMIT, CLUSTER_NOT_READY, CANCELLED, and the error of a failed start
+   */
+  addStore(): Promise<ClusterNodeInfo> {
+    return this.#stores.add()
+  }
+
+  /**
+   * Ends a store and deletes its folder.
+   * @param force removes it although regions have replicas there, which are lost
+   * @throws SandboxError STORE_IN_USE with the number of `regions`, STORE_LIMIT, NODE_NOT_FOUND, CANCELLED
+   */
+  removeStore(storeId: NodeId, { force = false }: { readonly force?: boolean | undefined } = {}): Promise<void> {
+    return this.#stores.remove(storeId, force)
+  }
+
+  /** @throws SandboxError NODE_NOT_FOUND, NODE_WRONG_STATE, and the error of a failed start */
+  async startNode(nodeId: NodeId): Promise<void> {
+    await this.#startable(nodeId).start()
+  }
+
+  /** @throws SandboxError NODE_NOT_FOUND */
+  async stopNode(nodeId: NodeId): Promise<void> {
+    const node = this.#node(nodeId)
+    await node.stop(STOP_WITHIN_MS, { handOver: true })
+    await node.settled()
+  }
+
+  /** Ends a node as a power failure would, even during another operation. @throws SandboxError NODE_NOT_FOUND */
+  async killNode(nodeId: NodeId): Promise<void> {
+    await this.#node(nodeId).kill()
+  }
+
+  /** Stops a node if it runs, and starts it. @throws as {@link startNode} */
+  async restartNode(nodeId: NodeId): Promise<void> {
+    await this.#startable(nodeId).restart(STOP_WITHIN_MS)
+  }
+
+  /**
+   * Until it is resumed, the node neither processes nor sends anything.
+   * @throws SandboxError NODE_NOT_FOUND, NODE_NOT_SUPPORTED, NODE_WRONG_STATE, NODE_FAILED
+   */
+  async pauseNode(nodeId: NodeId): Promise<void> {
+    await this.#node(nodeId).pause()
+  }
+
+  /** @throws SandboxError NODE_NOT_FOUND, NODE_WRONG_STATE */
+  async resumeNode(nodeId: NodeId): Promise<void> {
+    await this.#node(nodeId).resume()
+  }
+
+  /** @throws SandboxError NODE_NOT_FOUND, NODE_WRONG_STATE, NODE_FAILED */
+  async nodeStatus(nodeId: NodeId): Promise<NodeStatus> {
+    return this.#node(nodeId).status()
+  }
+
+  /** Whether a node is down or paused, a link is disconnected or delayed, or a disk is slow. */
+  get needsRepair(): boolean {
+    const isWell = ({ state }: ClusterNodeInfo) => state === 'running' || state === 'starting'
+    return this.faults.exist || !this.nodes().every(isWell)
+  }
+
+  /**
+   * Reconnects all links, ends delays of links and disks, resumes paused nodes, and starts those that are down.
+   * @throws the first error, after everything else is repaired
+   */
+  async repairAll(): Promise<void> {
+    const outcomes = await Promise.allSettled([
+      this.faults.reconnectAll(),
+      ...this.faults.slowDisks.map(({ nodeId }) => this.faults.slowDisk(nodeId, 0)),
+      ...this.nodes().map(({ nodeId, state }) => this.#repairNode(nodeId, state)),
+    ])
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  }
+
+  /** Attaches a tracing listener to all current and future nodes. @returns detaches it and resumes paused requests */
+  followTraces(listener: TraceableNodesListener): () => void {
+    return this.#tracing.follow(listener)
+  }
+
+  /** Stops stores first. The workspace stays locked, and {@link start} may follow. */
+  async stop(): Promise<void> {
+    const stopAll = (role: NodeRole) =>
+      Promise.all(
+        [...this.#nodes.values()]
+          .filter((node) => node.info.role === role)
+          .map((node) => node.stop(STOP_WITHIN_MS, { handOver: false })),
+      )
+    await stopAll('store')
+    await stopAll('coordinator')
+    // A hung store may share its thread with coordinators.
+    await Promise.all([...this.#nodes.values()].map((node) => node.settled()))
+  }
+
+  /** Also unlocks the workspace, and removes an ephemeral one. May be called twice. */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close())
+  }
+
+  async #close(): Promise<void> {
+    this.#ending.abort(new SandboxError('CANCELLED', text('clusterErrors.closed')))
+    try {
+      await this.stop()
+    } finally {
+      await this.#channels?.close()
+      await this.#workspace.close()
+      this.#events.clear()
+      this.#tracing.close()
+    }
+  }
+
+  /** For the configurations of the workspace. Existing nodes use them from their next start on. */
+  #createNodes(): void {
+    for (const config of nodeConfigs(this.#workspace, this.#options)) {
+      const { nodeId } = config
+      const known = this.#nodes.get(nodeId)
+      if (known === undefined) this.#nodes.set(nodeId, this.#createNode(config, this.#nodes.size))
+      else known.reconfigure(config)
+    }
+  }
+
+  /** @param place see {@link ClusterParts.createHandle} */
+  #createNode(config: NodeConfig, place: number): ClusterNode {
+    const { nodeId } = config
+    return new ClusterNode({
+      clock: this.#clock,
+      config,
+      isolation: this.#isolation,
+      createHandle: (listener) => this.#parts.createHandle(this.#isolation, place, listener),
+      hasLostData: (its) => this.#hasLostData(its),
+      onStarted: (its) => this.#noteStarted(its),
+      links: () => this.faults.linkRulesOf(nodeId),
+      diskDelayMs: () => this.faults.diskDelayOf(nodeId),
+      ending: this.#ending.signal,
+      onChange: (info) => {
+        this.#tracing.changed(nodeId)
+        this.#events.fire({ kind: 'node', node: info })
+      },
+      onStoreRequest: async (request) => {
+        if (request.kind === 'add') return this.addStore()
+        await this.removeStore(request.storeId, request)
+        return undefined
+      },
+      onTrace: (report) => {
+        this.#tracing.report(nodeId, report)
+      },
+      onLeaderChanges: (changes) => {
+        this.#events.fire({ kind: 'leaders', nodeId, changes })
+      },
+      onWarning: (error) => {
+        this.#warn(nodeId, error)
+      },
+    })
+  }
+
+  #openChannels(): RpcChannels {
+    return (this.#channels ??= this.#parts.createChannels())
+  }
+
+  async #dropNode(node: ClusterNode): Promise<void> {
+    const { nodeId } = node.info
+    // First, so that it cannot be started again.
+    this.#nodes.delete(nodeId)
+    this.faults.forget(nodeId)
+    this.#createNodes()
+    this.#events.fire({ kind: 'removed', nodeId })
+    await node.stop(STOP_WITHIN_MS, { handOver: true })
+    await node.settled()
+  }
+
+  async #hasLostData({ nodeId, name, directory }: NodeConfig): Promise<boolean> {
+    try {
+      if (!(await this.#workspace.hasLostData({ nodeId, name, directory }))) return false
+      const lost = text('clusterErrors.dataLost', { node: shortNodeName(name), directory })
+      this.#warn(nodeId, new SandboxError('NODE_DATA_LOST', [lost, text('clusterErrors.copiesData')]))
+      return true
+    } catch (thrown) {
+      // The node reports the same error when it starts.
+      this.#warn(nodeId, SandboxError.from(thrown))
+      return false
+    }
+  }
+
+  async #noteStarted(config: NodeConfig): Promise<void> {
+    try {
+      await this.#workspace.noteStarted(config)
+    } catch (thrown) {
+      // The node still runs; only a later loss of its folder would go unnoticed.
+      this.#warn(config.nodeId, SandboxError.from(thrown))
+    }
+  }
+
+  #warn(nodeId: NodeId, error: SandboxError): void {
+    // A removed store may still be ending.
+    if (this.#workspace.record.removedStores.includes(nodeId)) return
+    this.#events.fire({ kind: 'warning', nodeId, warning: error.serialize() })
+  }
+
+  async #repairNode(nodeId: NodeId, state: ClusterNodeState): Promise<void> {
+    if (state === 'paused') await this.resumeNode(nodeId)
+    else if (state !== 'running' && state !== 'starting') await this.restartNode(nodeId)
+  }
+
+  #node(nodeId: NodeId): ClusterNode {
+    const node = this.#nodes.get(nodeId)
+    if (node !== undefined) return node
+    const nodes = [...this.#nodes.keys()].map(shortNodeName).join(', ')
+    throw new SandboxError('NODE_NOT_FOUND', text('clusterErrors.noNode', { node: shortNodeName(nodeId), nodes }), {
+      details: { nodeId },
+    })
+  }
+
+  /** @throws SandboxError CANCELLED, NODE_NOT_FOUND */
+  #startable(nodeId: NodeId): ClusterNode {
+    this.#ending.signal.throwIfAborted()
+    return this.#node(nodeId)
+  }
+}

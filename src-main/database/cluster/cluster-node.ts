@@ -1,0 +1,352 @@
+import { formatHostPort } from '../../base/strings/host-port'
+import { SerialQueue } from '../../base/queues'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { shortNodeName } from '../model/node-number'
+import type { Clock } from '../../base/env'
+import type { AgentCommand, AgentReport } from '../tracing/agent-messages'
+import type { StopOptions } from './node/runnable-node'
+import { needsRestart } from './node/runnable-node'
+import type { LeaderChange } from './node/leader-changes'
+import type { LinkRule } from './node/containers/node-link'
+import type { NodeConfig } from './node/node-config'
+import type { NodeHandle, NodeIsolation, NodeHandleListener } from './node/containers/node-handle'
+import type { NodeExit, NodeStartPhases, NodeStatus } from './node/node-status'
+import type { OnStoreRequest } from './node/store-request'
+import type { ClusterNodeInfo, ClusterNodeState } from './cluster-events'
+
+export interface ClusterNodeParts {
+  readonly clock: Clock
+  readonly config: NodeConfig
+  readonly isolation: NodeIsolation
+  /** Makes a new handle for each start of the node. */
+  readonly createHandle: (listener: NodeHandleListener) => NodeHandle
+  /** Whether the folder of a node that has run before is gone. Must not reject. */
+  readonly hasLostData: (config: NodeConfig) => Promise<boolean>
+  /** The start waits for it. Must not reject. */
+  readonly onStarted: (config: NodeConfig) => Promise<void>
+  /** The current rules of its links. */
+  readonly links: () => readonly LinkRule[]
+  /** Added to each sync of its disk. */
+  readonly diskDelayMs: () => number
+  /** Aborts when the cluster closes. */
+  readonly ending: AbortSignal
+  readonly onChange: (info: ClusterNodeInfo) => void
+  readonly onWarning: (error: SandboxError) => void
+  readonly onStoreRequest: OnStoreRequest
+  readonly onTrace: (report: AgentReport) => void
+  readonly onLeaderChanges: (changes: readonly LeaderChange[]) => void
+}
+
+type NodeChange = (handle: NodeHandle) => Promise<void>
+
+/** One run of the node, until everything is closed. */
+interface NodeRun {
+  readonly handle: NodeHandle
+  readonly gone: Promise<void>
+  /** Resolves {@link gone}. */
+  readonly end: () => void
+  /** An end while `running` is a failure. */
+  wanted: 'running' | 'stopped' | 'killed'
+}
+
+const upStates: ReadonlySet<ClusterNodeState> = new Set<ClusterNodeState>(['running', 'paused', 'failed'])
+
+type WrongState = `clusterErrors.${'notResumed' | 'notAsked' | 'notStarted' | 'notUsed' | 'notPaused'}`
+
+/** A node across restarts. Operations run one after another; only `kill` does not wait, in case another one hangs. */
+export class ClusterNode {
+  readonly #parts: ClusterNodeParts
+  readonly #queue = new SerialQueue()
+  #config: NodeConfig
+  #state: ClusterNodeState = 'stopped'
+  #run: NodeRun | undefined
+  /** To make when the node is resumed. */
+  #missedChanges: NodeChange[] = []
+  #lastError: SerializedSandboxError | undefined
+
+  constructor(parts: ClusterNodeParts) {
+    this.#parts = parts
+    this.#config = parts.config
+  }
+
+  /** Replaces the configuration from the next start on. */
+  reconfigure(config: NodeConfig): void {
+    this.#config = config
+  }
+
+  get info(): ClusterNodeInfo {
+    const { isolation } = this.#parts
+    const config = this.#config
+    return {
+      nodeId: config.nodeId,
+      role: config.role,
+      name: config.name,
+      state: this.#state,
+      isolation,
+      serverAddress: formatHostPort(config.server),
+      raftAddress: formatHostPort(config.raft),
+      directory: config.directory,
+      lastError: this.#lastError,
+    }
+  }
+
+  /**
+   * Waits until the previous run is gone.
+   * @param startsWithAll whether all nodes of the cluster start now
+   * @returns undefined if the node runs already
+   * @throws SandboxError NODE_WRONG_STATE if it is paused, CANCELLED, and the error of a failed start
+   */
+  start(startsWithAll = false): Promise<NodeStartPhases | undefined> {
+    return this.#queue.run(() => this.#start(startsWithAll))
+  }
+
+  /** Kills the node after `deadlineMs`. It may then still be ending; see {@link settled}. */
+  stop(deadlineMs: number, options: StopOptions): Promise<void> {
+    return this.#queue.run(() => this.#stop(deadlineMs, options))
+  }
+
+  /** Resolves when the node no longer sends anything. */
+  async kill(): Promise<void> {
+    const run = this.#run
+    if (run === undefined) return
+    run.wanted = 'killed'
+    await run.handle.kill()
+    if (this.#run === run) this.#enter('killed')
+  }
+
+  /** Stops the node if it runs, and starts it. */
+  restart(deadlineMs: number): Promise<NodeStartPhases | undefined> {
+    return this.#queue.run(async () => {
+      await this.#stop(deadlineMs, { handOver: true })
+      return this.#start(false)
+    })
+  }
+
+  /** @throws SandboxError NODE_NOT_SUPPORTED, NODE_WRONG_STATE, NODE_FAILED */
+  pause(): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#state === 'paused') return
+      const run = this.#running('clusterErrors.notPaused')
+      await run.handle.pause()
+      if (this.#run === run && run.wanted === 'running') this.#enter('paused')
+    })
+  }
+
+  /** @throws SandboxError NODE_WRONG_STATE */
+  resume(): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#state === 'running') return
+      if (this.#state !== 'paused') throw this.#wrongState('clusterErrors.notResumed')
+      await this.#resume()
+    })
+  }
+
+  setLink(rule: LinkRule): Promise<void> {
+    return this.#change((handle) => handle.setLink(rule))
+  }
+
+  slowDisk(delayMs: number): Promise<void> {
+    return this.#change((handle) => handle.slowDisk(delayMs))
+  }
+
+  /** Also true for a paused node, or one with a failed part. */
+  get isUp(): boolean {
+    return this.#run?.wanted === 'running' && upStates.has(this.#state)
+  }
+
+  /** Sends a tracing command. Does not wait for a paused node, which handles it when it is resumed. Never rejects. */
+  async trace(command: AgentCommand): Promise<void> {
+    if (!this.isUp) return
+    const taken = this.#run?.handle.trace(command).catch((thrown: unknown) => {
+      // A node that has ended pauses nothing.
+      if (!SandboxError.is(thrown, 'NODE_FAILED')) this.#parts.onWarning(SandboxError.from(thrown))
+    })
+    if (this.#state !== 'paused') await taken
+  }
+
+  /** @throws SandboxError NODE_WRONG_STATE, NODE_FAILED */
+  status(): Promise<NodeStatus> {
+    const run = this.#run
+    if (run === undefined || this.#state === 'paused') return Promise.reject(this.#wrongState('clusterErrors.notAsked'))
+    return run.handle.status()
+  }
+
+  /** Resolves when a stopped or killed node has released its folder and ports. */
+  async settled(): Promise<void> {
+    if (this.#run?.wanted !== 'running') await this.#run?.gone
+  }
+
+  /** Stopped nodes get the change when they start, paused ones when they are resumed. */
+  #change(change: NodeChange): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#state === 'paused') this.#missedChanges.push(change)
+      else if (this.isUp && this.#run !== undefined) await change(this.#run.handle)
+    })
+  }
+
+  async #start(startsWithAll: boolean, damage?: SerializedSandboxError): Promise<NodeStartPhases | undefined> {
+    if (this.#state === 'running') return undefined
+    if (this.#state === 'paused') throw this.#wrongState('clusterErrors.notStarted')
+    await this.#clearAway()
+    const hasLostData = await this.#parts.hasLostData(this.#config)
+    this.#missedChanges = []
+    const run = this.#newRun()
+    this.#run = run
+    this.#lastError = undefined
+    this.#enter('starting')
+    const config = { ...this.#config, startsWithAll, hasLostData, damage, diskDelayMs: this.#parts.diskDelayMs() }
+    const phases = await run.handle.start(config, this.#parts.links()).catch((thrown: unknown) => {
+      // A failed start has cleaned up.
+      run.end()
+      if (this.#run === run) {
+        this.#run = undefined
+        if (run.wanted === 'running') this.#lastError = SandboxError.from(thrown, 'NODE_FAILED').serialize()
+        this.#enter(run.wanted === 'running' ? 'failed' : run.wanted)
+      }
+      throw thrown
+    })
+    // It may have been killed or have failed meanwhile.
+    if (this.#run !== run || run.wanted !== 'running' || this.#state !== 'starting')
+      throw this.#wrongState('clusterErrors.notUsed')
+    this.#enter('running')
+    await this.#parts.onStarted(config)
+    return phases
+  }
+
+  async #stop(deadlineMs: number, options: StopOptions): Promise<void> {
+    // Resume first, because the node may be killed while it resumes.
+    if (this.#state === 'paused' && this.isUp) await this.#resume()
+    const run = this.#run
+    if (run === undefined) return
+    if (run.wanted === 'killed' || this.#state === 'failed') return killFailed(run)
+    run.wanted = 'stopped'
+    this.#enter('stopping')
+    if (await this.#endsWithin(deadlineMs, run.handle.stop(options))) {
+      await run.gone
+      return
+    }
+    const killed = text('clusterErrors.killed', { node: shortNodeName(this.#config.name), time: deadlineMs })
+    this.#parts.onWarning(new SandboxError('NODE_FAILED', killed, { details: { deadlineMs } }))
+    // Do not wait: a node that hangs in a shared thread is gone only when the others have stopped.
+    await this.kill()
+  }
+
+  /** Waits until the previous run is gone. @throws SandboxError CANCELLED */
+  async #clearAway(): Promise<void> {
+    const run = this.#run
+    if (run === undefined) return
+    await killFailed(run)
+    const { ending } = this.#parts
+    await new Promise<void>((resolve, reject) => {
+      const giveUp = () => {
+        reject(
+          new SandboxError(
+            'CANCELLED',
+            text('clusterErrors.stoppedAtStart', { node: shortNodeName(this.#config.name) }),
+          ),
+        )
+      }
+      if (ending.aborted) giveUp()
+      ending.addEventListener('abort', giveUp, { once: true })
+      void run.gone.then(() => {
+        ending.removeEventListener('abort', giveUp)
+        resolve()
+      })
+    })
+  }
+
+  async #resume(): Promise<void> {
+    const run = this.#run
+    if (run === undefined) return
+    await run.handle.resume()
+    for (const change of this.#missedChanges.splice(0)) await change(run.handle)
+    if (this.#run === run && run.wanted === 'running') this.#enter('running')
+  }
+
+  /** @returns false after the deadline */
+  async #endsWithin(deadlineMs: number, work: Promise<void>): Promise<boolean> {
+    const over = new AbortController()
+    const timeUp = this.#parts.clock.sleep(deadlineMs, over.signal).then(
+      () => false,
+      () => true,
+    )
+    try {
+      return await Promise.race([work.then(() => true), timeUp])
+    } finally {
+      over.abort()
+      // The node is killed anyway.
+      work.catch(() => undefined)
+    }
+  }
+
+  #newRun(): NodeRun {
+    let end: () => void = () => undefined
+    const gone = new Promise<void>((resolve) => {
+      end = resolve
+    })
+    const handle = this.#parts.createHandle({
+      onExit: (exit) => {
+        this.#onExit(run, exit)
+        end()
+      },
+      onFailure: (error) => {
+        if (this.#run !== run || run.wanted !== 'running') return
+        this.#lastError = error.serialize()
+        this.#enter('failed')
+        if (needsRestart(error)) this.#restartDamaged(run, error)
+      },
+      onWarning: this.#parts.onWarning,
+      onStoreRequest: this.#parts.onStoreRequest,
+      onTrace: this.#parts.onTrace,
+      onLeaderChanges: (changes) => {
+        if (this.#run === run) this.#parts.onLeaderChanges(changes)
+      },
+    })
+    const run: NodeRun = { handle, gone, end, wanted: 'running' }
+    return run
+  }
+
+  #restartDamaged(run: NodeRun, damage: SandboxError): void {
+    const restarted = this.#queue.run(async () => {
+      // A user may have stopped or restarted it meanwhile.
+      if (this.#run === run && run.wanted === 'running') await this.#start(false, damage.serialize())
+    })
+    restarted.catch(() => {
+      // The state of the node has the error of a failed start.
+    })
+  }
+
+  #onExit(run: NodeRun, exit: NodeExit): void {
+    if (this.#run !== run) return
+    this.#run = undefined
+    if (exit.error !== undefined) this.#lastError = exit.error
+    this.#enter(run.wanted === 'running' ? exit.kind : run.wanted)
+  }
+
+  #running(refusal: WrongState): NodeRun {
+    if (this.#run !== undefined && this.#state === 'running') return this.#run
+    throw this.#wrongState(refusal)
+  }
+
+  #wrongState(refusal: WrongState): SandboxError {
+    const { name, nodeId } = this.#config
+    const state = this.#state
+    return new SandboxError('NODE_WRONG_STATE', text(refusal, { node: shortNodeName(name), state }), {
+      details: { nodeId, state },
+    })
+  }
+
+  #enter(state: ClusterNodeState): void {
+    this.#state = state
+    this.#parts.onChange(this.info)
+  }
+}
+
+/** Not if it was asked to end. */
+async function killFailed(run: NodeRun): Promise<void> {
+  if (run.wanted !== 'running') return
+  run.wanted = 'killed'
+  await run.handle.kill()
+}

@@ -1,0 +1,58 @@
+import type { Env } from '../../base/env'
+import type { RemotePermission } from '../rpc/node-access'
+import type { NodeIsolation } from './node/containers/node-handle'
+import type { NodeSettings } from './node/node-settings'
+import type { RawEngineSpec, UserEngine } from './engines/user-engine'
+import type { ClusterTopology } from './cluster-topology'
+
+/** Absolute, in the system's notation. */
+export interface NodeEntries {
+  /** `node-worker.cjs` */
+  readonly worker: string
+  /** `node-process.cjs` */
+  readonly process: string
+}
+
+/** Records the calls of the nodes' raw engines. */
+export interface RecordingOptions {
+  /** A Disk path. */
+  readonly directory: string
+  /** Records only their lengths and checksums. */
+  readonly hidesValues: boolean
+}
+
+/** Missing options come from the workspace, then from the defaults. */
+export interface ClusterOptions {
+  readonly env: Env
+  /** Absolute, in the system's notation; undefined for an ephemeral cluster, which is deleted when it closes. */
+  readonly directory: string | undefined
+  /** Default 3 + 3. Fixed at the first start. */
+  readonly topology?: Partial<ClusterTopology> | undefined
+  /** Default `rocksdb`. Fixed at the first start. A user's own engine must be given at each start, or allowed. */
+  readonly engine?: RawEngineSpec | undefined
+  /**
+   * Asked if the workspace uses an engine of the user that `engine` does not name: the folder may come from someone else.
+   * Default: it may not run.
+   */
+  readonly allowsEngine?: ((engine: UserEngine) => Promise<boolean>) | undefined
+  /** Default `worker`; with a user's own engine `process`, because it may crash. */
+  readonly isolation?: NodeIsolation | undefined
+  /** Worker threads that the nodes share. Default {@link defaultThreads}. */
+  readonly threads?: number | undefined
+  /**
+   * Coordinators listen at `basePort` + 1, …, stores at + 201, …, Raft 100 above each. 0 uses free ports. Default:
+   * DingoDB's.
+   */
+  readonly basePort?: number | undefined
+  /** At which the nodes reach each other, so not 0.0.0.0. Default 127.0.0.1, even if the last start used another. */
+  readonly host?: string | undefined
+  /** As in NodeConfig, for this start only. */
+  readonly remoteAccess?: readonly RemotePermission[] | undefined
+  /** Applies to this start only, and is not saved with the cluster. */
+  readonly recording?: RecordingOptions | undefined
+  /** For worker threads and child processes. */
+  readonly entries?: NodeEntries | undefined
+  readonly settings?: Partial<NodeSettings> | undefined
+  /** For a new cluster; an existing one keeps its setting. Default `off`. */
+  readonly schedulers?: NodeSettings['schedulers'] | undefined
+}

@@ -1,0 +1,14 @@
+import type { Disk } from '../../base/env'
+import type { RpcChannels } from '../rpc/rpc-channel'
+import type { NodeHandle, NodeIsolation, NodeHandleListener } from './node/containers/node-handle'
+
+/** Creates the nodes of a host and their connections. Simulations and browsers have their own. */
+export interface ClusterParts {
+  /** @param place index of the node, from 0; it selects the thread */
+  createHandle(kind: NodeIsolation, place: number, listener: NodeHandleListener): NodeHandle
+  createChannels(): RpcChannels
+  /** Has the folder of the node. */
+  nodeDisk(name: string): Disk
+  /** Ends node processes that a killed host left behind, and waits for their end. */
+  clearAway(nodeDirectories: readonly string[]): Promise<void>
+}

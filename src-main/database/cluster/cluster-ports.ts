@@ -1,0 +1,113 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { BoundPort, Network } from '../../base/env'
+import type { NodeId } from '../raft/core/model/node-id'
+import type { NodeRole } from './node/node-config'
+import type { TopologyNode } from './cluster-topology'
+
+export interface NodePorts {
+  readonly nodeId: NodeId
+  readonly serverPort: number
+  readonly raftPort: number
+}
+
+/** A replacement for a taken port. */
+export interface PortChange {
+  readonly nodeId: NodeId
+  readonly use: 'server' | 'raft'
+  readonly wantedPort: number
+  readonly chosenPort: number
+}
+
+export interface PortChoice {
+  readonly ports: readonly NodePorts[]
+  readonly changes: readonly PortChange[]
+}
+
+/** The defaults of DingoDB's deployment scripts. */
+const DEFAULT_FIRST_PORT: Readonly<Record<NodeRole, number>> = { coordinator: 22_001, store: 20_001 }
+const BASE_OFFSET: Readonly<Record<NodeRole, number>> = { coordinator: 1, store: 201 }
+const RAFT_PORT_OFFSET = 100
+const GREATEST_PORT = 65_535
+/** Raft ports must be valid, too. */
+export const GREATEST_BASE_PORT = GREATEST_PORT - 201 - RAFT_PORT_OFFSET - 9
+
+/** Any free port. */
+const ANY_PORT = 0
+
+/** @param basePort see {@link ClusterOptions.basePort} */
+export function wantedPorts({ nodeId, role, index }: TopologyNode, basePort: number | undefined): NodePorts {
+  if (basePort === ANY_PORT) return { nodeId, serverPort: ANY_PORT, raftPort: ANY_PORT }
+  const first = basePort === undefined ? DEFAULT_FIRST_PORT[role] : basePort + BASE_OFFSET[role]
+  return { nodeId, serverPort: first + index, raftPort: first + index + RAFT_PORT_OFFSET }
+}
+
+/**
+ * Uses wanted ports if they are free. Another program may still take one before the node listens.
+ * @param host where the nodes listen
+ * @param reserved of nodes that may be down
+ * @throws SandboxError INVALID_ARGUMENT if it is another machine
+ */
+export async function choosePorts(
+  network: Network,
+  host: string,
+  wanted: readonly NodePorts[],
+  reserved: readonly NodePorts[] = [],
+): Promise<PortChoice> {
+  const reservedPorts = new Set(reserved.flatMap(({ serverPort, raftPort }) => [serverPort, raftPort]))
+  const bound: BoundPort[] = []
+  // Ports stay bound until the end, so that none is chosen twice.
+  const take = async (port: number): Promise<number> => {
+    const taken = await network.bindPort(host, port)
+    bound.push(taken)
+    return reservedPorts.has(taken.port) ? take(ANY_PORT) : taken.port
+  }
+  const isFree = async (port: number): Promise<boolean> => {
+    try {
+      return port !== ANY_PORT && port <= GREATEST_PORT && (await take(port)) === port
+    } catch (error) {
+      if (SandboxError.is(error, 'NETWORK_ADDRESS_IN_USE')) return false
+      throw error
+    }
+  }
+  try {
+    // First, so that no replacement takes a port that another node wants.
+    const free = await Promise.all(
+      wanted.map(async ({ serverPort, raftPort }) => ({
+        server: await isFree(serverPort),
+        raft: await isFree(raftPort),
+      })),
+    )
+    const changes: PortChange[] = []
+    const ports: NodePorts[] = []
+    for (const [position, { nodeId, serverPort, raftPort }] of wanted.entries()) {
+      const choose = async (use: 'server' | 'raft', wantedPort: number): Promise<number> => {
+        if (free[position]?.[use] === true) return wantedPort
+        const chosenPort = await take(ANY_PORT)
+        if (wantedPort !== ANY_PORT) changes.push({ nodeId, use, wantedPort, chosenPort })
+        return chosenPort
+      }
+      ports.push({ nodeId, serverPort: await choose('server', serverPort), raftPort: await choose('raft', raftPort) })
+    }
+    return { ports, changes }
+  } finally {
+    await Promise.all(bound.map((port) => port.release()))
+  }
+}
+
+/** The first ports after those of the last store. @param ports in the order of the nodes */
+export function portsAfter(ports: readonly NodePorts[], nodeId: NodeId): NodePorts {
+  const last = ports.at(-1) ?? { nodeId, serverPort: ANY_PORT, raftPort: ANY_PORT }
+  const distance = nodeId - last.nodeId
+  return { nodeId, serverPort: last.serverPort + distance, raftPort: last.raftPort + distance }
+}
+
+/** The warning for the user that a node got another port. */
+export function portWarning({ nodeId, use, wantedPort, chosenPort }: PortChange) {
+  const id = use === 'server' ? 'clusterErrors.portTaken' : 'clusterErrors.raftPortTaken'
+  const taken = text(id, { wanted: wantedPort, node: nodeId, chosen: chosenPort })
+  return {
+    nodeId,
+    warning: new SandboxError('NETWORK_ADDRESS_IN_USE', taken, { details: { wantedPort, chosenPort } }).serialize(),
+  }
+}

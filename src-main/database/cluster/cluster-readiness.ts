@@ -1,0 +1,79 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Clock } from '../../base/env'
+import type { NodeId } from '../raft/core/model/node-id'
+import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { storeOf } from '../rpc/messages/store'
+import { throwIfError } from '../rpc/errors/response-error'
+import type { RpcChannels } from '../rpc/rpc-channel'
+
+export interface ReadinessQuestion {
+  readonly clock: Clock
+  readonly channels: RpcChannels
+  /** `host:port` of the running coordinators. */
+  readonly coordinators: readonly string[]
+  /** `host:port` of the running stores. */
+  readonly stores: ReadonlyMap<NodeId, string>
+  readonly deadlineMs: number
+  /** Cancels the wait. */
+  readonly signal: AbortSignal
+  /** Called when the coordinators have a leader, and when it knows more stores. */
+  readonly onStores: (registered: number) => void
+}
+
+/** Shorter than an election, but longer than a call. */
+const POLL_INTERVAL_MS = 20
+const CALL_TIMEOUT_MS = 1_000
+
+/**
+ * Resolves when the coordinators have a leader that knows every store as NORMAL at its current address.
+ * @throws SandboxError CLUSTER_NOT_READY, CANCELLED
+ */
+export async function awaitReadiness(question: ReadinessQuestion): Promise<void> {
+  const { clock, stores, deadlineMs, signal, onStores } = question
+  const startedMs = clock.monotonicMs()
+  let registered = -1
+  let lastError: SandboxError | undefined
+  while (clock.monotonicMs() - startedMs < deadlineMs) {
+    try {
+      const known = await registeredStores(question)
+      if (known > registered) onStores((registered = known))
+      if (known === stores.size) return
+    } catch (thrown) {
+      lastError = SandboxError.from(thrown)
+    }
+    await clock.sleep(POLL_INTERVAL_MS, signal)
+  }
+  const reason =
+    registered < 0
+      ? lastError === undefined
+        ? text('clusterErrors.noCoordinatorLeader')
+        : text('clusterErrors.noCoordinatorLeaderBecause', { reason: lastError.words })
+      : text('clusterErrors.registered', {
+          count: registered,
+          stores: text('regionErrors.stores', { count: stores.size }),
+        })
+  throw new SandboxError('CLUSTER_NOT_READY', text('clusterErrors.notReady', { time: deadlineMs, reason }), {
+    advice: text('advice.checkNodes'),
+    details: { deadlineMs, registered },
+    cause: lastError,
+  })
+}
+
+/** @throws SandboxError if there is no leader */
+async function registeredStores({ channels, coordinators, stores, signal }: ReadinessQuestion): Promise<number> {
+  const questions = coordinators.map(async (address) => {
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal }
+    const answer = await channels.to(address).unary(CoordinatorService.method.getStoreMap, { epoch: 0n }, options)
+    throwIfError(answer)
+    const known = (answer.storemap?.stores ?? []).map(storeOf)
+    return known.filter(({ id, state, serverLocation: { host, port } }) => {
+      return state === 'STORE_NORMAL' && stores.get(id) === `${host}:${String(port)}`
+    }).length
+  })
+  try {
+    return await Promise.any(questions)
+  } catch (thrown) {
+    throw thrown instanceof AggregateError ? SandboxError.from(thrown.errors[0]) : thrown
+  }
+}

@@ -1,0 +1,134 @@
+import { maxOf } from '../../base/collections'
+import { nodeNameOf } from '../model/node-number'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Disk } from '../../base/env'
+import { joinDiskPath } from './workspace/disk-path'
+import type { NodeSettings } from './node/node-settings'
+import { readNodeSettings } from './node/node-settings'
+import { PlainData } from './plain-data'
+import type { RawEngineSpec } from './engines/user-engine'
+import { readRawEngineSpec } from './engines/user-engine'
+import type { NodePorts } from './cluster-ports'
+import type { ClusterTopology, TopologyNode } from './cluster-topology'
+import { TOPOLOGY_LIMITS, topologyNodes } from './cluster-topology'
+
+/** The content of `workspace.json`. */
+export interface ClusterRecord {
+  /** Random; identifies the cluster. */
+  readonly clusterId: number
+  readonly topology: ClusterTopology
+  /** Commands that created the cluster with this number of stores still open it. */
+  readonly initialStores: number
+  /** The stores that were removed. Their ids are never used again. */
+  readonly removedStores: readonly number[]
+  /** The removed stores whose folders are still to be deleted. Later, a folder with such a name belongs to the user. */
+  readonly undeletedStores: readonly number[]
+  readonly engine: RawEngineSpec
+  /** Of the last start. Not reused: a folder from another machine must not open this one to others. */
+  readonly host: string
+  readonly settings: NodeSettings
+  /** The ports of the nodes. The next start uses them again if they are free. */
+  readonly ports: readonly NodePorts[]
+  /** If the folder of one is missing, its data is lost. */
+  readonly startedNodes: readonly number[]
+}
+
+/** Coordinators first, by id. */
+export const recordedNodes = ({
+  topology,
+  removedStores,
+}: Pick<ClusterRecord, 'topology' | 'removedStores'>): readonly TopologyNode[] => topologyNodes(topology, removedStores)
+
+/** Returns the names of the folders that belong to the nodes of a cluster. */
+export const nodeFolderNames = (record: ClusterRecord): readonly string[] => [
+  ...recordedNodes(record).map(({ name }) => name),
+  ...record.undeletedStores.map(nodeNameOf),
+]
+
+/** An id that the cluster never had. @throws SandboxError STORE_LIMIT */
+export function nextStoreId({ topology, removedStores }: ClusterRecord): number {
+  if (topology.stores >= TOPOLOGY_LIMITS.stores) {
+    const full = text('clusterErrors.mostStores', { count: topology.stores })
+    throw new SandboxError('STORE_LIMIT', full, { advice: text('advice.removeStore') })
+  }
+  const grown = { ...topology, stores: topology.stores + 1 }
+  return maxOf(topologyNodes(grown, removedStores).map(({ nodeId, role }) => (role === 'store' ? nodeId : 0)))
+}
+
+export function withoutStore(record: ClusterRecord, storeId: number): ClusterRecord {
+  const { topology, removedStores, ports } = record
+  if (removedStores.includes(storeId)) return record
+  return {
+    ...record,
+    topology: { ...topology, stores: topology.stores - 1 },
+    removedStores: [...removedStores, storeId],
+    undeletedStores: [...record.undeletedStores, storeId],
+    ports: ports.filter(({ nodeId }) => nodeId !== storeId),
+  }
+}
+
+/** Increase it only if older programs would misread the file. Older versions stay readable. */
+export const WORKSPACE_VERSION = 2
+
+export const CLUSTER_RECORD_NAME = 'workspace.json'
+const DOCUMENT = 'workspace.json'
+
+/** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
+export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {
+  const text = `${JSON.stringify({ version: WORKSPACE_VERSION, ...record }, null, 2)}\n`
+  await disk.replaceFile(joinDiskPath(directory, CLUSTER_RECORD_NAME), new TextEncoder().encode(text))
+}
+
+/**
+ * @param directory a Disk path
+ * @returns undefined for a new workspace
+ * @throws SandboxError WORKSPACE_VERSION, WORKSPACE_DAMAGED, DISK_IO
+ */
+export async function readClusterRecord(disk: Disk, directory: string): Promise<ClusterRecord | undefined> {
+  let bytes: Uint8Array
+  try {
+    bytes = await disk.readFile(joinDiskPath(directory, CLUSTER_RECORD_NAME))
+  } catch (error) {
+    if (SandboxError.is(error, 'DISK_NOT_FOUND')) return undefined
+    throw error
+  }
+  const data = PlainData.parse(new TextDecoder().decode(bytes), DOCUMENT, 'WORKSPACE_DAMAGED')
+  const version = data.field('version').wholeNumber(1)
+  if (version > WORKSPACE_VERSION) {
+    const newer = text('clusterErrors.newerFolder', { directory, version, known: WORKSPACE_VERSION })
+    throw new SandboxError('WORKSPACE_VERSION', newer, {
+      advice: text('advice.newerProgram'),
+      details: { directory, version, knownVersion: WORKSPACE_VERSION },
+    })
+  }
+  const topology = data.field('topology')
+  return {
+    clusterId: data.field('clusterId').wholeNumber(1),
+    topology: {
+      coordinators: topology.field('coordinators').wholeNumber(1, TOPOLOGY_LIMITS.coordinators),
+      stores: topology.field('stores').wholeNumber(1, TOPOLOGY_LIMITS.stores),
+    },
+    initialStores: data.field('initialStores').exists
+      ? data.field('initialStores').wholeNumber(1)
+      : topology.field('stores').wholeNumber(1),
+    removedStores: readNodeIds(data.field('removedStores')),
+    undeletedStores: readNodeIds(data.field('undeletedStores')),
+    engine: readRawEngineSpec(data.field('engine')),
+    host: data.field('host').text(),
+    settings: readNodeSettings(data.field('settings')),
+    ports: data
+      .field('ports')
+      .list()
+      .map((ports) => ({
+        nodeId: ports.field('nodeId').wholeNumber(1),
+        serverPort: ports.field('serverPort').wholeNumber(1, 65_535),
+        raftPort: ports.field('raftPort').wholeNumber(1, 65_535),
+      })),
+    startedNodes: readNodeIds(data.field('startedNodes')),
+  }
+}
+
+/** Reads a list of node ids. It is empty if an older record lacks the field. */
+const readNodeIds = (data: PlainData): readonly number[] =>
+  data.exists ? data.list().map((nodeId) => nodeId.wholeNumber(1)) : []

@@ -1,0 +1,161 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { shortNodeName } from '../model/node-number'
+import type { Clock } from '../../base/env'
+import type { NodeId } from '../raft/core/model/node-id'
+import type { RpcChannels } from '../rpc/rpc-channel'
+import type { ClusterEvent, ClusterNodeInfo, ClusterProgress, ClusterStartReport } from './cluster-events'
+import type { ClusterNode } from './cluster-node'
+import type { PortChange } from './cluster-ports'
+import { portWarning } from './cluster-ports'
+import { awaitReadiness } from './cluster-readiness'
+import type { ClusterWorkspace } from './workspace/cluster-workspace'
+import { localOnlyWarning } from './workspace/cluster-workspace'
+import type { StartChoices } from './node-configs'
+import { nodeConfigs } from './node-configs'
+import type { NodeRole } from './node/node-config'
+import type { NodeStartPhases } from './node/node-status'
+
+const READY_WITHIN_MS = 30_000
+const PORT_ATTEMPTS = 3
+
+export interface ClusterStartParts {
+  readonly clock: Clock
+  readonly workspace: ClusterWorkspace
+  readonly choices: StartChoices
+  readonly nodes: ReadonlyMap<NodeId, ClusterNode>
+  readonly channels: RpcChannels
+  /** Aborts with the error to throw when the cluster closes. */
+  readonly ending: AbortSignal
+  /** Stops all nodes. */
+  readonly stop: () => Promise<void>
+  readonly onEvent: (event: ClusterEvent) => void
+}
+
+/** One start of all nodes, until clients can use the cluster. */
+export class ClusterStart {
+  readonly #parts: ClusterStartParts
+  readonly #startedMs: number
+  readonly #phases = new Map<NodeId, NodeStartPhases>()
+
+  constructor(parts: ClusterStartParts) {
+    this.#parts = parts
+    this.#startedMs = parts.clock.monotonicMs()
+  }
+
+  /** @throws SandboxError CLUSTER_NOT_READY, CANCELLED */
+  async run(): Promise<ClusterStartReport> {
+    const { clock, workspace, channels, ending, onEvent } = this.#parts
+    this.#warnOfPorts(workspace.portChanges)
+    const { formerHost } = workspace
+    if (formerHost !== undefined) {
+      onEvent({ kind: 'warning', nodeId: undefined, warning: localOnlyWarning(formerHost) })
+    }
+
+    await this.#startNodes()
+    const nodesMs = this.#elapsedMs
+    const up = this.#infos.filter(({ state }) => state === 'running')
+    const failed = this.#infos.filter(({ state }) => state !== 'running')
+    this.#checkEnough(up, failed)
+
+    let leaderMs: number | undefined
+    const stores = new Map(up.flatMap((node) => (node.role === 'store' ? [[node.nodeId, node.serverAddress]] : [])))
+    await awaitReadiness({
+      clock,
+      channels,
+      coordinators: up.flatMap((node) => (node.role === 'coordinator' ? [node.serverAddress] : [])),
+      stores,
+      deadlineMs: READY_WITHIN_MS,
+      signal: ending,
+      onStores: (registered) => {
+        if (leaderMs === undefined) this.#report('leader', 1, 1)
+        leaderMs ??= this.#elapsedMs
+        this.#report('stores', registered, stores.size)
+      },
+    })
+    const readyMs = this.#elapsedMs
+    this.#report('ready', 1, 1)
+    return { nodesMs, leaderMs: leaderMs ?? readyMs, readyMs, phases: this.#phases, failed }
+  }
+
+  get #elapsedMs(): number {
+    return this.#parts.clock.monotonicMs() - this.#startedMs
+  }
+
+  get #infos(): readonly ClusterNodeInfo[] {
+    return [...this.#parts.nodes.values()].map((node) => node.info)
+  }
+
+  #report(phase: ClusterProgress['phase'], done: number, total: number): void {
+    this.#parts.onEvent({ kind: 'progress', progress: { phase, done, total, elapsedMs: this.#elapsedMs } })
+  }
+
+  #warnOfPorts(changes: readonly PortChange[]): void {
+    for (const change of changes) this.#parts.onEvent({ kind: 'warning', ...portWarning(change) })
+  }
+
+  /** Tries other ports if another program has taken one since they were chosen. */
+  async #startNodes(): Promise<void> {
+    const isFresh = this.#infos.every(({ state }) => state !== 'running' && state !== 'paused')
+    for (let attempt = 1; ; attempt++) {
+      const failures = await this.#tryNodes()
+      const isPortTaken = [...failures.values()].some(({ code }) => code === 'NETWORK_ADDRESS_IN_USE')
+      // Other nodes know the current ports.
+      if (isPortTaken && isFresh && attempt < PORT_ATTEMPTS) {
+        await this.#moveToOtherPorts()
+        continue
+      }
+      for (const [nodeId, error] of failures) {
+        this.#parts.onEvent({ kind: 'warning', nodeId, warning: error.serialize() })
+      }
+      return
+    }
+  }
+
+  async #tryNodes(): Promise<ReadonlyMap<NodeId, SandboxError>> {
+    const { nodes } = this.#parts
+    const startsWithAll = this.#infos.every(({ state }) => state === 'stopped')
+    const failures = new Map<NodeId, SandboxError>()
+    let settled = 0
+    this.#report('nodes', 0, nodes.size)
+    await Promise.all(
+      [...nodes].map(async ([nodeId, node]) => {
+        try {
+          const phases = await node.start(startsWithAll)
+          if (phases !== undefined) this.#phases.set(nodeId, phases)
+        } catch (thrown) {
+          failures.set(nodeId, SandboxError.from(thrown, 'NODE_FAILED'))
+        }
+        this.#report('nodes', ++settled, nodes.size)
+      }),
+    )
+    return failures
+  }
+
+  /** All nodes stop, because each learns the addresses of the others when it starts. */
+  async #moveToOtherPorts(): Promise<void> {
+    const { workspace, choices, nodes, ending, stop } = this.#parts
+    await stop()
+    ending.throwIfAborted()
+    const changes = await workspace.chooseAgain()
+    ending.throwIfAborted()
+    for (const config of nodeConfigs(workspace, choices)) nodes.get(config.nodeId)?.reconfigure(config)
+    this.#warnOfPorts(changes)
+  }
+
+  /** A majority of the coordinators, and a store. */
+  #checkEnough(up: readonly ClusterNodeInfo[], failed: readonly ClusterNodeInfo[]): void {
+    const count = (role: NodeRole) => up.filter((node) => node.role === role).length
+    const { coordinators } = this.#parts.workspace.record.topology
+    if (count('coordinator') * 2 > coordinators && count('store') > 0) return
+    const reasons = failed.map(({ name, lastError }) =>
+      text('clusterErrors.nodeError', {
+        node: shortNodeName(name),
+        reason: lastError === undefined ? text('clusterErrors.wasStopped') : SandboxError.deserialize(lastError).words,
+      }),
+    )
+    throw new SandboxError('CLUSTER_NOT_READY', [text('clusterErrors.tooFewNodes'), ...reasons], {
+      details: { failed: failed.map(({ name }) => name) },
+    })
+  }
+}

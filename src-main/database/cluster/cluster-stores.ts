@@ -1,0 +1,203 @@
+import { SerialQueue } from '../../base/queues'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Env, Random } from '../../base/env'
+import type { NodeId } from '../raft/core/model/node-id'
+import { CoordinatorChannel } from '../rpc/coordinator-channel'
+import { errnoOf } from '../rpc/errors/dingo-error'
+import { ALL_TENANTS, peerOn } from '../model/region'
+import type { Store } from '../model/store'
+import { shortNodeName } from '../model/node-number'
+import { enumValue } from '../rpc/messages/enums'
+import { regionEntryOf } from '../rpc/messages/region'
+import { storeOf } from '../rpc/messages/store'
+import { StoreInState } from '../rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { RpcChannels } from '../rpc/rpc-channel'
+import type { ClusterNodeInfo } from './cluster-events'
+import type { ClusterNode } from './cluster-node'
+import { awaitReadiness } from './cluster-readiness'
+import type { ClusterWorkspace } from './workspace/cluster-workspace'
+
+const REGISTERED_WITHIN_MS = 30_000
+/** While regions list a removed store. */
+const FORGET_EVERY_MS = 10_000
+
+const { getRegionMap, getStoreMap, updateStore, deleteStore } = CoordinatorService.method
+
+export interface ClusterStoresParts {
+  readonly env: Pick<Env, 'clock' | 'random'>
+  readonly workspace: ClusterWorkspace
+  readonly channels: () => RpcChannels
+  /** `host:port`. They can change when the whole cluster starts. */
+  readonly coordinators: () => readonly string[]
+  /** Aborts when the cluster closes. */
+  readonly ending: AbortSignal
+  /** Creates the nodes that are new in the workspace, without starting them. The others learn of them at their next start. */
+  readonly createNodes: () => void
+  readonly find: (nodeId: NodeId) => ClusterNode | undefined
+  /** Resolves when the node has released its folder. */
+  readonly dropNode: (node: ClusterNode) => Promise<void>
+}
+
+/** Adds stores to a cluster and removes them, one at a time. The record of the workspace says which ones exist. */
+export class ClusterStores {
+  readonly #parts: ClusterStoresParts
+  readonly #random: Random
+  readonly #changes = new SerialQueue()
+  #forgetting: Promise<void> | undefined
+
+  constructor(parts: ClusterStoresParts) {
+    this.#parts = parts
+    this.#random = parts.env.random.fork('cluster stores')
+  }
+
+  /** Resolves when the coordinators know the new store. After an error, it may exist, but not run. */
+  add(): Promise<ClusterNodeInfo> {
+    return this.#changes.run(async () => {
+      const { env, workspace, channels, coordinators, ending, createNodes, find } = this.#parts
+      ending.throwIfAborted()
+      // Without a leader, no store can join.
+      await this.#stores()
+      const storeId = await workspace.addStore()
+      createNodes()
+      const node = find(storeId)
+      if (node === undefined) throw new SandboxError('INTERNAL', `Store ${String(storeId)} was not created.`)
+      await node.start()
+      await awaitReadiness({
+        clock: env.clock,
+        channels: channels(),
+        coordinators: coordinators(),
+        stores: new Map([[storeId, node.info.serverAddress]]),
+        deadlineMs: REGISTERED_WITHIN_MS,
+        signal: ending,
+        onStores: () => undefined,
+      })
+      return node.info
+    })
+  }
+
+  /** Removes a store, or continues a removal that was interrupted. @param force even if regions lose a replica */
+  remove(storeId: NodeId, force: boolean): Promise<void> {
+    return this.#changes.run(async () => {
+      const { workspace, ending, find, dropNode } = this.#parts
+      ending.throwIfAborted()
+      if (!workspace.record.removedStores.includes(storeId)) {
+        const name = this.#removable(storeId)
+        if (force) await this.#stores()
+        else await this.#forgetUnused(storeId, name)
+      }
+      await workspace.removeStore(storeId)
+      const node = find(storeId)
+      if (node !== undefined) await dropNode(node)
+      await workspace.deleteRemovedFolders()
+      void this.forgetRemoved()
+    })
+  }
+
+  /**
+   * Lets the coordinators forget the removed stores as soon as no region lists them. Call it after each start, because the
+   * program may have ended during a removal. Never rejects.
+   */
+  forgetRemoved(): Promise<void> {
+    return (this.#forgetting ??= this.#forgetRemoved().finally(() => {
+      this.#forgetting = undefined
+    }))
+  }
+
+  /** @returns its name @throws SandboxError NODE_NOT_FOUND, STORE_LIMIT */
+  #removable(storeId: NodeId): string {
+    const { workspace, find } = this.#parts
+    const info = find(storeId)?.info
+    if (info?.role !== 'store') {
+      throw new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: storeId }), {
+        details: { nodeId: storeId },
+      })
+    }
+    if (workspace.record.topology.stores > 1) return info.name
+    throw new SandboxError('STORE_LIMIT', text('clusterErrors.onlyStore', { store: shortNodeName(info.name) }), {
+      advice: text('advice.addStore'),
+    })
+  }
+
+  /** The coordinators forget the store at once if it has no replicas. @throws SandboxError STORE_IN_USE */
+  async #forgetUnused(storeId: NodeId, name: string): Promise<void> {
+    const { ending: signal } = this.#parts
+    const { regionmap } = await this.#coordinators.call(
+      getRegionMap,
+      { epoch: 0n, tenantId: BigInt(ALL_TENANTS) },
+      { signal, isLarge: true },
+    )
+    const regions = (regionmap?.regions ?? []).map(regionEntryOf).filter((region) => peerOn(region, storeId)).length
+    if (regions > 0) throw storeInUse(storeId, name, regions)
+    const store = await this.#find(storeId)
+    if (store === undefined) return
+    try {
+      await this.#forget(store)
+    } catch (thrown) {
+      if (errnoOf(thrown) !== Errno.ESTORE_IN_USE) throw thrown
+      // It has just got a replica.
+      await this.#setInState(store, store.inState)
+      throw storeInUse(storeId, name, 1)
+    }
+  }
+
+  async #forgetRemoved(): Promise<void> {
+    const { env, workspace, ending } = this.#parts
+    const ignore = () => undefined
+    while (!ending.aborted && workspace.record.removedStores.length > 0) {
+      // Without a leader, it tries again later, too.
+      const known = await this.#stores().catch(ignore)
+      const removed = known?.filter(({ id }) => workspace.record.removedStores.includes(id))
+      if (removed?.length === 0) return
+      for (const store of removed ?? []) await this.#forget(store).catch(ignore)
+      await env.clock.sleep(FORGET_EVERY_MS, ending).catch(ignore)
+    }
+  }
+
+  async #forget(store: Store): Promise<void> {
+    await this.#setInState(store, 'STORE_OUT')
+    try {
+      await this.#coordinators.call(deleteStore, credentialsOf(store), { signal: this.#parts.ending })
+    } catch (thrown) {
+      // The answer to an earlier attempt was lost.
+      if (errnoOf(thrown) !== Errno.ESTORE_NOT_FOUND) throw thrown
+    }
+  }
+
+  async #setInState(store: Store, inState: Store['inState']): Promise<void> {
+    const request = { ...credentialsOf(store), storeInState: enumValue(StoreInState, inState) }
+    await this.#coordinators.call(updateStore, request, { signal: this.#parts.ending })
+  }
+
+  async #find(storeId: NodeId): Promise<Store | undefined> {
+    return (await this.#stores()).find(({ id }) => id === storeId)
+  }
+
+  get #coordinators(): CoordinatorChannel {
+    const { env, channels, coordinators } = this.#parts
+    const own = { clock: env.clock, random: this.#random }
+    return new CoordinatorChannel({ ...own, channels: channels(), addresses: coordinators() })
+  }
+
+  /** Lists the stores that the leading coordinator knows. */
+  async #stores(): Promise<readonly Store[]> {
+    const { storemap } = await this.#coordinators.call(getStoreMap, { epoch: 0n }, { signal: this.#parts.ending })
+    return (storemap?.stores ?? []).map(storeOf)
+  }
+}
+
+/** The fields with which a request names a store, and proves that it may change it. */
+const credentialsOf = ({ id, keyring }: Store) => ({ storeId: BigInt(id), keyring })
+
+function storeInUse(storeId: NodeId, name: string, regions: number): SandboxError {
+  const inUse = text('clusterErrors.storeInUse', {
+    store: shortNodeName(name),
+    regions: text('clusterErrors.regions', { count: regions }),
+  })
+  return new SandboxError('STORE_IN_USE', inUse, {
+    advice: text('advice.drainStore'),
+    details: { nodeId: storeId, regions },
+  })
+}

@@ -1,0 +1,53 @@
+import { numberedNodeId } from '../model/node-number'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { NodeId } from '../raft/core/model/node-id'
+import type { NodeRole } from './node/node-config'
+
+/** The number of coordinators is fixed when the cluster is created. */
+export interface ClusterTopology {
+  /** 1 to 5. An even number tolerates no more failures than the odd one below. */
+  readonly coordinators: number
+  /** 1 to 9. */
+  readonly stores: number
+}
+
+export const DEFAULT_TOPOLOGY: ClusterTopology = { coordinators: 3, stores: 3 }
+export const TOPOLOGY_LIMITS: ClusterTopology = { coordinators: 5, stores: 9 }
+
+/** A node without ports. */
+export interface TopologyNode {
+  readonly nodeId: NodeId
+  readonly role: NodeRole
+  /** Such as `store-1`; also the name of its folder. */
+  readonly name: string
+  /** From 0, among all nodes that its role ever had. */
+  readonly index: number
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function checkTopology(topology: ClusterTopology): void {
+  for (const kind of ['coordinators', 'stores'] as const) {
+    const count = topology[kind]
+    if (Number.isInteger(count) && count >= 1 && count <= TOPOLOGY_LIMITS[kind]) continue
+    throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.wrongSize', TOPOLOGY_LIMITS), {
+      details: { [kind]: count },
+    })
+  }
+}
+
+/** Coordinators first, by id. @param removed stores that the cluster had: their ids are never used again */
+export function topologyNodes(topology: ClusterTopology, removed: readonly NodeId[] = []): readonly TopologyNode[] {
+  const nodesOf = (role: NodeRole, count: number): readonly TopologyNode[] =>
+    Array.from({ length: count + removed.length }, (_, index) => topologyNode(role, index))
+      .filter(({ nodeId }) => !removed.includes(nodeId))
+      .slice(0, count)
+  return [...nodesOf('coordinator', topology.coordinators), ...nodesOf('store', topology.stores)]
+}
+
+const topologyNode = (role: NodeRole, index: number): TopologyNode => ({
+  nodeId: numberedNodeId(role, index + 1),
+  role,
+  name: `${role}-${String(index + 1)}`,
+  index,
+})

@@ -1,0 +1,10 @@
+import type { EngineWatcher } from '../../raw-engines/module/engine-watcher'
+import { loadEngineModule } from '../../raw-engines/module/load-engine-module'
+import type { EngineModule } from '../../raw-engines/module/storage-engine'
+import { processEngineModule } from '../../raw-engines/process/process-engine-module'
+import type { UserEngine } from './user-engine'
+
+/** @throws SandboxError ENGINE_NOT_AVAILABLE */
+export async function loadUserEngine(engine: UserEngine, watcher?: EngineWatcher): Promise<EngineModule> {
+  return 'command' in engine ? processEngineModule(engine.command, watcher) : loadEngineModule(engine.module)
+}

@@ -1,0 +1,45 @@
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { RawLevelEngine } from '../../raw-engines/level/raw-level-engine'
+import { RawMemEngine } from '../../raw-engines/memory/raw-mem-engine'
+import type { EngineWatcher } from '../../raw-engines/module/engine-watcher'
+import { openModuleEngine } from '../../raw-engines/module/open-module-engine'
+import type { EngineCapabilities } from '../../raw-engines/module/storage-engine'
+import { RawRocksEngine } from '../../raw-engines/rocks/raw-rocks-engine'
+import type { Disk } from '../../../base/env'
+import { openFileLimit } from '../../../base/env/real'
+import type { RawEngineSpec } from './user-engine'
+import { loadUserEngine } from './load-user-engine'
+
+export interface OpenRawEngineOptions {
+  readonly disk: Disk
+  /** A Disk path; created if missing. The memory engine saves its data there when it is flushed. */
+  readonly directory: string
+  /** The column families in addition to `default`. */
+  readonly columnFamilies: readonly string[]
+  /** Of a user's engine: capabilities that it does not declare. */
+  readonly observed?: Partial<EngineCapabilities> | undefined
+  /** Of a user's engine: called after each call that it has answered. */
+  readonly onAnswer?: (() => void) | undefined
+  /** Observes a user's engine during a test. */
+  readonly watcher?: EngineWatcher | undefined
+}
+
+/** @throws SandboxError ENGINE_NOT_AVAILABLE, ENGINE_LOCKED, ENGINE_OPEN_FAILED, DISK_* */
+export async function openRawEngine(engine: RawEngineSpec, options: OpenRawEngineOptions): Promise<RawEngine> {
+  const { disk, directory, columnFamilies } = options
+  if (typeof engine === 'object') {
+    if ('module' in engine) await options.watcher?.stops?.beforeOpen()
+    return openModuleEngine(await loadUserEngine(engine, options.watcher), { ...options, settings: engine.settings })
+  }
+  switch (engine) {
+    case 'rocksdb':
+      return RawRocksEngine.open({ ...options, maxOpenFiles: maxOpenFiles() })
+    case 'level':
+      return RawLevelEngine.open({ ...options, maxOpenFiles: Math.min(1000, maxOpenFiles()) })
+    case 'memory':
+      return RawMemEngine.open({ columnFamilies, storage: { disk, directory } })
+  }
+}
+
+/** One process may run all nodes, and also needs descriptors for logs and clients. */
+const maxOpenFiles = (): number => Math.floor(openFileLimit() / 16)

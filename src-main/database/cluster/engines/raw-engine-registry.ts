@@ -1,0 +1,49 @@
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { loadBinding } from '../../raw-engines/load-binding'
+
+/** In the order on screens; the first is the default. */
+export const rawEngineNames = ['rocksdb', 'level', 'memory'] as const
+export type RawEngineName = (typeof rawEngineNames)[number]
+
+export interface RawEngineStatus {
+  readonly name: RawEngineName
+  /** Of the native binding, if there is one. */
+  readonly package: string | null
+  /** Of the package, or else of this program. */
+  readonly version: string
+  /** ENGINE_NOT_AVAILABLE, or null. */
+  readonly error: SerializedSandboxError | null
+}
+
+export interface RawEngineEntry {
+  readonly name: RawEngineName
+  readonly package: string | null
+  readonly version: string
+  load(): Promise<unknown>
+}
+
+export interface RawEngineRegistry {
+  /** Never rejects; see {@link RawEngineStatus.error}. */
+  statuses(): Promise<readonly RawEngineStatus[]>
+}
+
+/** Loads nothing before {@link RawEngineRegistry.statuses}. */
+export function createRawEngineRegistry(entries: readonly RawEngineEntry[]): RawEngineRegistry {
+  let answer: Promise<readonly RawEngineStatus[]> | undefined
+  return {
+    statuses: () => (answer ??= Promise.all(entries.map(statusOf))),
+  }
+}
+
+async function statusOf(entry: RawEngineEntry): Promise<RawEngineStatus> {
+  const { name, package: packageName, version } = entry
+  try {
+    if (packageName === null) await entry.load()
+    else await loadBinding(packageName, () => entry.load())
+    return { name, package: packageName, version, error: null }
+  } catch (thrown) {
+    const error = SandboxError.from(thrown, 'ENGINE_NOT_AVAILABLE').serialize()
+    return { name, package: packageName, version, error }
+  }
+}

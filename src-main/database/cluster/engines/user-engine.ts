@@ -1,0 +1,65 @@
+import { basename, resolve, sep } from 'node:path'
+import { quotedLine } from '../../../base/strings/shell-words'
+import { wordsOfLine } from '../../../base/strings/words-of-line'
+import type { PlainData } from '../plain-data'
+import type { RawEngineName } from './raw-engine-registry'
+import { rawEngineNames } from './raw-engine-registry'
+
+/** An engine of the user. It runs with the user's rights: never take it from a page. */
+export type UserEngine = (
+  | {
+      /** Absolute path of an ES module, in the system's notation. */
+      readonly module: string
+    }
+  | {
+      /** An executable and its arguments. It speaks the protocol of docs/engine-protocol.md. */
+      readonly command: readonly string[]
+    }
+) & {
+  /** Passed to the engine's `open`. */
+  readonly settings?: Readonly<Record<string, string>> | undefined
+}
+
+/** The kinds of code that the Workbench tests. A Raft is a module or a command, too, so it has the type {@link UserEngine}. */
+export type WorkbenchSubject = 'engine' | 'raft'
+
+/** Built in, or the user's own. */
+export type RawEngineSpec = RawEngineName | UserEngine
+
+/** Before the command of an engine that is an executable. */
+export const EXECUTABLE = 'exec:'
+
+/** @param text the path of a module, or `exec:` and a command */
+export const userEngineFrom = (text: string): UserEngine =>
+  text.startsWith(EXECUTABLE) ? { command: wordsOfCommand(text.slice(EXECUTABLE.length)) } : { module: resolve(text) }
+
+/** Splits the command of an executable. @throws SandboxError INVALID_ARGUMENT, as {@link wordsOfLine} */
+export const wordsOfCommand = (command: string): readonly string[] =>
+  wordsOfLine(command, { keepsBackslashes: sep === '\\' })
+
+/** Absolute paths. The files of a command are its words with a slash or dot. */
+export const codeFilesOf = (engine: UserEngine): readonly string[] =>
+  'module' in engine
+    ? [engine.module]
+    : engine.command.filter((word) => /[/\\.]/.test(word)).map((word) => resolve(word))
+
+/** For display: `rocksdb`, `my-engine.mjs`, `./my-engine --flag`. */
+export function rawEngineTitle(engine: RawEngineSpec): string {
+  if (typeof engine === 'string') return engine
+  return 'command' in engine ? quotedLine(engine.command) : basename(engine.module)
+}
+
+/** The settings may change between starts. */
+export const isSameRawEngine = (left: RawEngineSpec, right: RawEngineSpec): boolean => codeOf(left) === codeOf(right)
+
+const codeOf = (engine: RawEngineSpec): string =>
+  typeof engine === 'string' ? engine : JSON.stringify('command' in engine ? engine.command : engine.module)
+
+export function readRawEngineSpec(data: PlainData): RawEngineSpec {
+  if (data.isText) return data.oneOf(rawEngineNames)
+  const [command, settings] = [data.field('command'), data.field('settings')]
+  const code = command.exists
+    ? { command: command.list().map((word) => word.string()) }
+    : { module: data.field('module').text() }
+  return { ...code, ...(settings.exists && { settings: settings.texts() }) }
+}

@@ -1,0 +1,50 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { RemotePermission } from '../rpc/node-access'
+import { joinDiskPath } from './workspace/disk-path'
+import type { NodeConfig, NodeRole } from './node/node-config'
+import type { RecordingOptions } from './cluster-options'
+import { recordedNodes } from './cluster-record'
+import type { ClusterWorkspace } from './workspace/cluster-workspace'
+
+/** Options of a single start, which the workspace does not keep. */
+export interface StartChoices {
+  readonly remoteAccess?: readonly RemotePermission[] | undefined
+  readonly recording?: RecordingOptions | undefined
+}
+
+/** The configuration of each node of a workspace, coordinators first. @throws SandboxError WORKSPACE_DAMAGED */
+export function nodeConfigs(
+  { directory, record }: ClusterWorkspace,
+  { remoteAccess = [], recording }: StartChoices = {},
+): readonly NodeConfig[] {
+  const { clusterId, engine, host, settings, ports } = record
+  const placed = recordedNodes(record).map(({ nodeId, role, name }) => {
+    const own = ports.find((candidate) => candidate.nodeId === nodeId)
+    if (own === undefined) {
+      throw new SandboxError('WORKSPACE_DAMAGED', text('clusterErrors.noPorts', { directory, node: name }), {
+        advice: text('advice.restoreFile'),
+        details: { directory, nodeId },
+      })
+    }
+    const endpoints = { server: { host, port: own.serverPort }, raft: { host, port: own.raftPort } }
+    return { nodeId, role, name, ...endpoints }
+  })
+  const members = (wanted: NodeRole) =>
+    placed.flatMap(({ nodeId, role, server, raft }) => (role === wanted ? [{ nodeId, server, raft }] : []))
+  const coordinators = members('coordinator')
+  const stores = members('store')
+  return placed.map((node) => ({
+    ...node,
+    clusterId,
+    directory: joinDiskPath(directory, node.name),
+    engine,
+    coordinators,
+    stores,
+    settings,
+    remoteAccess,
+    ...(recording !== undefined && {
+      recording: { path: joinDiskPath(recording.directory, node.name), hidesValues: recording.hidesValues },
+    }),
+  }))
+}

@@ -1,0 +1,47 @@
+import { formatHostPort } from '../../../base/strings/host-port'
+import type { NodeId } from '../../raft/core/model/node-id'
+import { reachable } from '../../store/meta/store-meta-manager'
+import type { NodeConfig } from './node-config'
+import type { NodeLocation } from '../../../base/strings/host-port'
+
+/** The stores that the coordinators know. */
+export interface LearnedStores {
+  readonly stores: ReadonlyMap<NodeId, Partial<Record<'serverLocation' | 'raftLocation', NodeLocation | undefined>>>
+}
+
+/** The configuration takes precedence, because coordinators may report where a store was before it moved. */
+export class AddressBook {
+  readonly #raftAddresses: ReadonlyMap<NodeId, string>
+  readonly #nodeIds: ReadonlyMap<string, NodeId>
+  /** Also stores that joined after this node had started. */
+  learned: LearnedStores | undefined
+
+  constructor({ coordinators, stores }: Pick<NodeConfig, 'coordinators' | 'stores'>) {
+    const members = [...coordinators, ...stores]
+    this.#raftAddresses = new Map(members.map(({ nodeId, raft }) => [nodeId, formatHostPort(raft)]))
+    this.#nodeIds = new Map(
+      members.flatMap(({ nodeId, server, raft }) => [
+        [formatHostPort(server), nodeId],
+        [formatHostPort(raft), nodeId],
+      ]),
+    )
+  }
+
+  raftAddressOf(nodeId: NodeId): string | undefined {
+    const configured = this.#raftAddresses.get(nodeId)
+    if (configured !== undefined) return configured
+    const learned = reachable(this.learned?.stores.get(nodeId)?.raftLocation)
+    return learned === undefined ? undefined : formatHostPort(learned)
+  }
+
+  /** @param address of the server or Raft port */
+  nodeIdOf(address: string): NodeId | undefined {
+    const configured = this.#nodeIds.get(address)
+    if (configured !== undefined) return configured
+    for (const [storeId, { serverLocation, raftLocation }] of this.learned?.stores ?? []) {
+      const locations = [reachable(serverLocation), reachable(raftLocation)]
+      if (locations.some((location) => location !== undefined && formatHostPort(location) === address)) return storeId
+    }
+    return undefined
+  }
+}

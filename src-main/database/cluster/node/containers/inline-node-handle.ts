@@ -1,0 +1,98 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { AgentCommand } from '../../../tracing/agent-messages'
+import type { CreateNode, RunnableNode, StopOptions } from '../runnable-node'
+import type { NodeConfig } from '../node-config'
+import type { LinkRule } from './node-link'
+import type { NodeHandle, NodeHandleListener, NodeCapabilities } from './node-handle'
+import type { NodeExit, NodeStartPhases, NodeStatus } from '../node-status'
+
+/** In the thread of its caller, for tests. */
+export class InlineNodeHandle implements NodeHandle {
+  readonly kind = 'inline'
+  readonly supports: NodeCapabilities = { pause: true, operatingSystemKill: false }
+  readonly #createNode: CreateNode
+  readonly #listener: NodeHandleListener
+  #node: RunnableNode | undefined
+  #isUp = false
+  #ending: Promise<void> | undefined
+  #isKilled = false
+  /** To handle when the node is resumed; undefined while it is not paused. */
+  #pendingCommands: AgentCommand[] | undefined
+
+  constructor(createNode: CreateNode, listener: NodeHandleListener) {
+    this.#createNode = createNode
+    this.#listener = listener
+  }
+
+  async start(config: NodeConfig, links: readonly LinkRule[]): Promise<NodeStartPhases> {
+    const { onFailure, onWarning, onStoreRequest, onTrace, onLeaderChanges } = this.#listener
+    const onShutdown = () => {
+      void this.stop({ handOver: true })
+    }
+    const listener = { onFailure, onWarning, onShutdown, onStoreRequest, onTrace, onLeaderChanges }
+    this.#node = this.#createNode(config, links, listener)
+    const phases = await this.#node.start()
+    this.#isUp = true
+    return phases
+  }
+
+  stop(options: StopOptions): Promise<void> {
+    return (this.#ending ??= this.#end('stopped', this.#node?.stop(options)))
+  }
+
+  kill(): Promise<void> {
+    if (this.#isKilled) return Promise.resolve()
+    this.#isKilled = true
+    const closed = this.#node?.kill()
+    // A stop in progress now ends sooner.
+    this.#ending ??= this.#end('killed', closed)
+    return Promise.resolve()
+  }
+
+  async pause(): Promise<void> {
+    this.#running().pause()
+    this.#pendingCommands ??= []
+  }
+
+  async resume(): Promise<void> {
+    const node = this.#running()
+    const pendingCommands = this.#pendingCommands ?? []
+    this.#pendingCommands = undefined
+    for (const command of pendingCommands) node.trace(command)
+    node.resume()
+  }
+
+  async setLink(rule: LinkRule): Promise<void> {
+    this.#running().setLink(rule)
+  }
+
+  async slowDisk(delayMs: number): Promise<void> {
+    this.#running().slowDisk(delayMs)
+  }
+
+  async trace(command: AgentCommand): Promise<void> {
+    const node = this.#running()
+    if (this.#pendingCommands === undefined) node.trace(command)
+    else this.#pendingCommands.push(command)
+  }
+
+  async status(): Promise<NodeStatus> {
+    return this.#running().status()
+  }
+
+  async #end(kind: NodeExit['kind'], closed: Promise<void> | undefined): Promise<void> {
+    let error: NodeExit['error']
+    try {
+      await closed
+    } catch (thrown) {
+      error = SandboxError.from(thrown).serialize()
+    }
+    if (this.#isUp) this.#listener.onExit({ kind, error })
+  }
+
+  #running(): RunnableNode {
+    if (this.#node !== undefined && this.#ending === undefined) return this.#node
+    throw new SandboxError('NODE_FAILED', text('clusterErrors.notRunning'), { advice: text('advice.startNode') })
+  }
+}

@@ -1,0 +1,99 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { DiskLock, Env } from '../../../../base/env'
+import { makeDurableDirectory, LOCK_FILE_NAME } from '../../../../base/env'
+import type { LockingProcess } from '../../../../base/env/real'
+import type { CreateNode } from '../runnable-node'
+import { forwardTo } from '../runnable-node'
+
+const GONE_WITHIN_MS = 10_000
+const POLL_INTERVAL_MS = 10
+
+/** Finds and kills processes of the machine. Tests pass a fake. */
+export interface ProcessTable {
+  /** @param directory of a node, a Disk path */
+  holderOf(directory: string): Promise<LockingProcess | undefined>
+  /** Must also end a paused process. */
+  kill(pid: number): void
+}
+
+/**
+ * Makes nodes lock their folder. A node in a child process may outlive a killed program; the lock then names the
+ * process, see {@link endLeftoverProcess}.
+ */
+export function createHoldingNode(env: Env, create: CreateNode): CreateNode {
+  return (config, links, listener) => {
+    const node = create(config, links, listener)
+    let release: () => Promise<void> = () => Promise.resolve()
+    return {
+      ...forwardTo(node),
+      async start() {
+        await makeDurableDirectory(env.disk, config.directory)
+        const lock = await lockWhenFree(env, config.directory)
+        release = () => lock.release()
+        return node.start()
+      },
+      async stop(options) {
+        try {
+          await node.stop(options)
+        } finally {
+          await release()
+        }
+      },
+    }
+  }
+}
+
+/**
+ * A program that is killed while it starts may leave a process that locks its folder only after
+ * {@link endLeftoverProcess} has looked. It ends itself soon.
+ *
+ * @throws SandboxError DISK_LOCKED, DISK_IO
+ */
+async function lockWhenFree({ disk, clock }: Pick<Env, 'disk' | 'clock'>, directory: string): Promise<DiskLock> {
+  const startedMs = clock.monotonicMs()
+  for (;;) {
+    try {
+      return await disk.lock(directory)
+    } catch (error) {
+      const isLocked = SandboxError.from(error).code === 'DISK_LOCKED'
+      if (!isLocked || clock.monotonicMs() - startedMs >= GONE_WITHIN_MS) throw error
+    }
+    await clock.sleep(POLL_INTERVAL_MS)
+  }
+}
+
+/**
+ * Kills a node process that a killed program left behind.
+ * @param directory of the node, in a workspace that the caller has locked
+ * @throws SandboxError DISK_LOCKED if the process does not end, DISK_IO
+ */
+export async function endLeftoverProcess(
+  { clock }: Pick<Env, 'clock'>,
+  processes: ProcessTable,
+  directory: string,
+): Promise<void> {
+  const startedMs = clock.monotonicMs()
+  const killed = new Set<number>()
+  for (;;) {
+    const holder = await processes.holderOf(directory)
+    if (holder === undefined) return
+    if (clock.monotonicMs() - startedMs >= GONE_WITHIN_MS) {
+      const { pid } = holder
+      throw new SandboxError(
+        'DISK_LOCKED',
+        text('clusterErrors.folderLocked', { pid, directory, time: GONE_WITHIN_MS }),
+        {
+          advice: text('advice.endProcess', { file: LOCK_FILE_NAME }),
+          details: { directory, pid },
+        },
+      )
+    }
+    // Another account may have written the process id. Then only wait.
+    if (holder.isCertain && !killed.has(holder.pid)) {
+      killed.add(holder.pid)
+      processes.kill(holder.pid)
+    }
+    await clock.sleep(POLL_INTERVAL_MS)
+  }
+}

@@ -1,0 +1,61 @@
+import type { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { Text } from '../../../../words/text'
+import type { AgentCommand, AgentReport } from '../../../tracing/agent-messages'
+import type { LeaderChange } from '../leader-changes'
+import type { LinkRule } from './node-link'
+import type { NodeConfig } from '../node-config'
+import type { StopOptions } from '../runnable-node'
+import type { NodeExit, NodeStartPhases, NodeStatus } from '../node-status'
+import type { OnStoreRequest } from '../store-request'
+
+/** In the caller's thread, in a worker thread that nodes may share, or in a child process. */
+export type NodeIsolation = 'inline' | 'worker' | 'process'
+export const nodeIsolations: readonly NodeIsolation[] = ['inline', 'worker', 'process']
+
+export interface NodeCapabilities {
+  /** Or why it cannot be paused. */
+  readonly pause: true | { readonly reason: Text }
+  /** Otherwise the node goes silent at once, and then closes. */
+  readonly operatingSystemKill: boolean
+}
+
+/** Must not throw. */
+export interface NodeHandleListener {
+  /** Its directory and ports are free. Called once, unless the start failed. */
+  readonly onExit: (exit: NodeExit) => void
+  /** The rest of the node stays up for inspection. */
+  readonly onFailure: (error: SandboxError) => void
+  /** The node can handle the error. */
+  readonly onWarning: (error: SandboxError) => void
+  /** Asked by a client of the node. */
+  readonly onStoreRequest: OnStoreRequest
+  readonly onTrace: (report: AgentReport) => void
+  readonly onLeaderChanges: (changes: readonly LeaderChange[]) => void
+}
+
+/** One run of a node, until {@link NodeHandleListener.onExit} is called. */
+export interface NodeHandle {
+  readonly kind: NodeIsolation
+  readonly supports: NodeCapabilities
+  /**
+   * Resolves when the node listens on both ports.
+   * @throws SandboxError of the node's own start, NODE_FAILED
+   */
+  start(config: NodeConfig, links: readonly LinkRule[]): Promise<NodeStartPhases>
+  /** Answers calls in flight and flushes. May be called twice. */
+  stop(options: StopOptions): Promise<void>
+  /** Ends the node as a power failure would. Resolves when it no longer sends anything. */
+  kill(): Promise<void>
+  /** @throws SandboxError NODE_NOT_SUPPORTED, NODE_FAILED */
+  pause(): Promise<void>
+  /** @throws SandboxError NODE_NOT_SUPPORTED */
+  resume(): Promise<void>
+  /** @throws SandboxError NODE_FAILED */
+  setLink(rule: LinkRule): Promise<void>
+  /** @throws SandboxError NODE_FAILED */
+  slowDisk(delayMs: number): Promise<void>
+  /** Resolves when the node has taken the tracing command. @throws SandboxError NODE_FAILED */
+  trace(command: AgentCommand): Promise<void>
+  /** @throws SandboxError NODE_FAILED */
+  status(): Promise<NodeStatus>
+}

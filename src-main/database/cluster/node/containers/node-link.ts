@@ -1,0 +1,17 @@
+import type { NodeId } from '../../../raft/core/model/node-id'
+import type { LinkDirection } from '../../../rpc/links'
+
+/** For messages between this node and another one. */
+export interface LinkRule {
+  readonly peer: NodeId
+  readonly direction: LinkDirection
+  /** Drops all messages. */
+  readonly cut: boolean
+  /** 0 for no delay. */
+  readonly delayMs: number
+}
+
+/** Whether the rule changes nothing. */
+export function isPlainLink({ cut, delayMs }: LinkRule): boolean {
+  return !cut && delayMs === 0
+}

@@ -1,0 +1,146 @@
+import { dirname, resolve } from 'node:path'
+import { formatHostPort } from '../../../../base/strings/host-port'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { Env } from '../../../../base/env'
+import { escapeOutput } from '../../../../base/env/real'
+import { toDiskPath } from '../../workspace/disk-path'
+import { hostEnv } from '../../host-env'
+import { createHoldingNode } from './leftover-process'
+import type { MessageToNode } from './node-messages'
+import { NodeMessageHandler } from './node-message-handler'
+import type { NodeConfig } from '../node-config'
+import { parseNodeConfig } from '../node-config'
+import type { NodeListener } from '../runnable-node'
+import { needsRestart } from '../runnable-node'
+import { createBundledNode } from '../real-node'
+
+const USAGE = 'Usage: node-process.cjs --config FILE'
+
+export interface RunningNode {
+  /** Stops gracefully. May be called twice. */
+  stop(): Promise<void>
+  /** Resolves when the node has stopped, also after a request over gRPC. Rejects if data could not be flushed. */
+  readonly ended: Promise<void>
+}
+
+/**
+ * @param onFailure called when a part of the node fails for good
+ * @throws the error of a failed start
+ */
+export async function runNode(
+  env: Env,
+  config: NodeConfig,
+  onFailure: (error: SandboxError) => void,
+  onWarning: (error: SandboxError) => void,
+): Promise<RunningNode> {
+  let end: (stopping: Promise<void>) => void = () => undefined
+  const ended = new Promise<void>((resolve) => {
+    end = resolve
+  })
+  // Avoids an unhandled rejection; later callers still get the error.
+  ended.catch(() => undefined)
+  let isStopping = false
+  const stop = () => {
+    isStopping = true
+    end(node.stop({ handOver: true }))
+    return ended
+  }
+  const restart = async (damage: SandboxError) => {
+    await node.kill()
+    if (isStopping) return
+    node = create({ ...config, damage: damage.serialize() }, [], listener)
+    await node.start()
+  }
+  const listener: NodeListener = {
+    onFailure: (error) => {
+      onFailure(error)
+      if (!needsRestart(error)) return
+      restart(error).catch((thrown: unknown) => {
+        end(Promise.reject(SandboxError.from(thrown)))
+      })
+    },
+    onWarning,
+    onShutdown: () => void stop(),
+    onStoreRequest: () => Promise.reject(notOfHost()),
+    onTrace: () => undefined,
+    onLeaderChanges: () => undefined,
+  }
+  const create = createBundledNode(env)
+  let node = create(config, [], listener)
+  await node.start()
+  return { stop, ended }
+}
+
+const notOfHost = () =>
+  new SandboxError('NODE_NOT_SUPPORTED', text('clusterErrors.startedOneByOne'), {
+    advice: text('advice.startStoreAlone'),
+  })
+
+/** The directory may be relative to the file. @throws SandboxError INVALID_ARGUMENT, DISK_NOT_FOUND, DISK_IO */
+export async function readNodeConfigFile(env: Pick<Env, 'disk'>, file: string): Promise<NodeConfig> {
+  const path = resolve(file)
+  const config = parseNodeConfig(new TextDecoder().decode(await env.disk.readFile(toDiskPath(path))))
+  return { ...config, directory: toDiskPath(resolve(dirname(path), config.directory)) }
+}
+
+/** Printed when the node is ready. */
+export function readyLine(config: NodeConfig): string {
+  const { clusterId, nodeId, role, name, server, raft } = config
+  const addresses = { serverAddress: formatHostPort(server), raftAddress: formatHostPort(raft) }
+  return JSON.stringify({ event: 'ready', clusterId, nodeId, role, name, ...addresses, processId: process.pid })
+}
+
+/** Runs until SIGINT or SIGTERM. */
+export async function runStandaloneProcess(options: readonly string[]): Promise<void> {
+  escapeOutput()
+  const printError = (error: SandboxError) => process.stderr.write(`${error.code}: ${error.message}\n`)
+  try {
+    const [option, file] = options
+    if (option !== '--config' || file === undefined || options.length !== 2) {
+      throw new SandboxError('INVALID_ARGUMENT', USAGE)
+    }
+    const env = hostEnv()
+    const config = await readNodeConfigFile(env, file)
+    const node = await runNode(env, config, printError, printError)
+    const stop = () => void node.stop()
+    process.on('SIGINT', stop).on('SIGTERM', stop)
+    process.stdout.write(`${readyLine(config)}\n`)
+    await node.ended
+    process.exit(0)
+  } catch (thrown) {
+    printError(SandboxError.from(thrown))
+    process.exit(1)
+  }
+}
+
+/** The parent process controls the node. */
+export function runNodeProcess(hostPid: number): void {
+  // Changes before the channel closes.
+  const isOrphan = () => process.ppid !== hostPid
+  const end = () => process.kill(process.pid, 'SIGKILL')
+  const env = hostEnv()
+  const node = new NodeMessageHandler(createHoldingNode(env, createBundledNode(env)), {
+    post: (message) => {
+      if (process.connected) process.send?.(message)
+    },
+  })
+  process.on('message', (message) => {
+    // The next program may be about to open the same files.
+    if (isOrphan()) end()
+    node.receive(message as MessageToNode)
+  })
+  // Nothing else would end this node. SIGKILL, because an orderly exit waits for native writes.
+  process.on('disconnect', end)
+  // Ctrl+C reaches all processes, but the parent stops its nodes.
+  process.on('SIGINT', () => undefined)
+  process.on('SIGTERM', () => {
+    node.receive({ kind: 'stop', options: { handOver: true } })
+  })
+  process.on('uncaughtException', (error) => {
+    node.crash(error)
+  })
+  process.on('unhandledRejection', (reason) => {
+    node.crash(reason)
+  })
+}

@@ -1,0 +1,81 @@
+import type { ChildProcess } from 'node:child_process'
+import { fork } from 'node:child_process'
+import { childEnvironment, closeSoonAfterExit } from '../../../../base/env/real'
+import type { MessageToNode, MessageFromNode } from './node-messages'
+import type { NodeContainerListener, NodeContainer } from './node-container'
+import type { NodeCapabilities } from './node-handle'
+import { text } from '../../../../words/text'
+
+/** Followed by the process id of the parent. */
+export const MOUNTED_OPTION = '--mounted'
+
+/** The end of standard error is kept, to be quoted if the process fails. */
+const KEPT_STDERR_CHARACTERS = 2_000
+
+/** Ends by itself when its parent is gone. */
+export class ProcessContainer implements NodeContainer {
+  readonly kind = 'process'
+  readonly supports: NodeCapabilities = {
+    pause: process.platform === 'win32' ? { reason: text('clusterErrors.noSignals') } : true,
+    operatingSystemKill: true,
+  }
+  readonly #entry: string
+  #child: ChildProcess | undefined
+
+  /** @param entry absolute path of the bundled program, in the system's notation */
+  constructor(entry: string) {
+    this.#entry = entry
+  }
+
+  launch({ onMessage, onEnd }: NodeContainerListener): void {
+    const child = fork(this.#entry, [MOUNTED_OPTION, String(process.pid)], {
+      env: childEnvironment(),
+      execArgv: [],
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    })
+    closeSoonAfterExit(child)
+    let stderrText = ''
+    let isOver = false
+    const end = (words: string) => {
+      if (isOver) return
+      isOver = true
+      onEnd([words, stderrText.trim()].filter((part) => part !== '').join(': '))
+    }
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      stderrText = (stderrText + text).slice(-KEPT_STDERR_CHARACTERS)
+    })
+    child.on('message', (message) => {
+      onMessage(message as MessageFromNode)
+    })
+    // Otherwise `close` reports a better reason.
+    child.on('error', (error) => {
+      if (child.pid === undefined) end(error.message)
+    })
+    child.on('close', (code, signal) => {
+      end(signal === null ? (code === 0 ? '' : `its process ended with code ${String(code)}`) : `by ${signal}`)
+    })
+    this.#child = child
+  }
+
+  post(message: MessageToNode): void {
+    if (this.#child?.connected === true) this.#child.send(message)
+  }
+
+  pause(): Promise<void> {
+    this.#child?.kill('SIGSTOP')
+    return Promise.resolve()
+  }
+
+  resume(): void {
+    this.#child?.kill('SIGCONT')
+  }
+
+  kill(): void {
+    this.#child?.kill('SIGKILL')
+  }
+
+  end(): void {
+    this.kill()
+  }
+}

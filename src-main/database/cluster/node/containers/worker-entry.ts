@@ -1,0 +1,41 @@
+import { parentPort } from 'node:worker_threads'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { hostEnv } from '../../host-env'
+import type { MessageToNode } from './node-messages'
+import { NodeMessageHandler } from './node-message-handler'
+import { createBundledNode } from '../real-node'
+import type { NodeArrival } from './node-thread'
+
+// `node-worker.cjs`: a worker thread with nodes.
+
+const host = parentPort
+if (host === null)
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    'node-worker.cjs cannot be started as a program. It runs as a worker thread.',
+  )
+
+const createNode = createBundledNode(hostEnv())
+const nodes = new Set<NodeMessageHandler>()
+host.on('message', ({ port }: NodeArrival) => {
+  const node = new NodeMessageHandler(createNode, {
+    post: (message) => {
+      port.postMessage(message)
+    },
+  })
+  nodes.add(node)
+  port.on('message', (message: MessageToNode) => {
+    node.receive(message)
+  })
+  port.on('close', () => {
+    nodes.delete(node)
+  })
+})
+// An uncaught error would end the thread during native writes, and crash the whole program. It may belong to any of the
+// nodes.
+process.on('uncaughtException', (error) => {
+  for (const node of nodes) node.crash(error)
+})
+process.on('unhandledRejection', (reason) => {
+  for (const node of nodes) node.crash(reason)
+})

@@ -1,0 +1,117 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { ErrorCode } from '../../../base/errors/error-codes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ControlService, GetStatusResponseSchema, Link } from '../../rpc/generated/sandbox/control_pb'
+import * as control from '../../rpc/generated/sandbox/control_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import type { LinkRule } from './containers/node-link'
+import type { NodeStatus } from './node-status'
+import type { OnStoreRequest, StoreAnswer, StoreRequest } from './store-request'
+
+export interface ControlledNode {
+  status(): Promise<NodeStatus>
+  setLink(rule: LinkRule): void
+  /** Links that are disconnected or delayed. */
+  links(): readonly LinkRule[]
+  /** Only after the response was sent. */
+  shutDown(): void
+  readonly changeStores: OnStoreRequest
+}
+
+/** DingoDB's error numbers for our codes. Other codes become EINTERNAL. */
+const errnos: Partial<Record<ErrorCode, Errno>> = {
+  STORE_IN_USE: Errno.ESTORE_IN_USE,
+  NODE_NOT_FOUND: Errno.ESTORE_NOT_FOUND,
+  NODE_NOT_SUPPORTED: Errno.ENOT_SUPPORT,
+}
+
+export function controlHandlers(node: ControlledNode): ServiceHandlers<typeof ControlService> {
+  return {
+    async getStatus() {
+      return toStatusResponse(await node.status())
+    },
+    setLink({ link }) {
+      node.setLink(toLinkRule(link))
+      return {}
+    },
+    listLinks() {
+      const links = node.links().map(({ peer, direction, cut, delayMs }) => ({
+        peerNodeId: BigInt(peer),
+        direction: direction === 'outgoing' ? control.LinkDirection.OUTGOING : control.LinkDirection.INCOMING,
+        cut,
+        delayMs: BigInt(Math.round(delayMs)),
+      }))
+      return { links }
+    },
+    shutdown() {
+      node.shutDown()
+      return {}
+    },
+    async addStore() {
+      const added = await changeStores(node, { kind: 'add' })
+      if (added === undefined) return {}
+      const { nodeId, name, serverAddress } = added
+      return { storeId: BigInt(nodeId), name, serverAddress }
+    },
+    async removeStore({ storeId, force }) {
+      await changeStores(node, { kind: 'remove', storeId: toNumber(storeId, 'store_id'), force })
+      return {}
+    },
+  }
+}
+
+async function changeStores(node: ControlledNode, request: StoreRequest): Promise<StoreAnswer> {
+  try {
+    return await node.changeStores(request)
+  } catch (thrown) {
+    const error = SandboxError.from(thrown)
+    const errno = errnos[error.code]
+    throw errno === undefined ? error : dingoError(errno, error.words, { cause: error })
+  }
+}
+
+function toLinkRule(link: Link | undefined): LinkRule {
+  if (link === undefined || link.direction === control.LinkDirection.UNSPECIFIED) {
+    const message = 'SetLink needs a link with a direction. Give LINK_DIRECTION_OUTGOING or LINK_DIRECTION_INCOMING.'
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  }
+  if (link.delayMs < 0n) {
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      `SetLink does not accept delay_ms ${String(link.delayMs)}. Give 0 or more.`,
+    )
+  }
+  return {
+    peer: toNumber(link.peerNodeId, 'peer_node_id'),
+    direction: link.direction === control.LinkDirection.OUTGOING ? 'outgoing' : 'incoming',
+    cut: link.cut,
+    delayMs: toNumber(link.delayMs, 'delay_ms'),
+  }
+}
+
+const STATES = {
+  running: control.NodeState.RUNNING,
+  stopping: control.NodeState.STOPPING,
+  failed: control.NodeState.FAILED,
+} as const satisfies Record<NodeStatus['state'], control.NodeState>
+
+function toStatusResponse(status: NodeStatus): MessageInitShape<typeof GetStatusResponseSchema> {
+  const { eventLoopDelay, memory, lastError } = status
+  return {
+    nodeId: BigInt(status.nodeId),
+    role: status.role === 'store' ? control.NodeRole.STORE : control.NodeRole.COORDINATOR,
+    state: STATES[status.state],
+    uptimeMs: BigInt(Math.round(status.uptimeMs)),
+    regionCount: BigInt(status.regionCount),
+    leaderCount: BigInt(status.leaderCount),
+    eventLoopDelayMeanMs: eventLoopDelay.meanMs,
+    eventLoopDelayMaxMs: eventLoopDelay.maxMs,
+    heapUsedBytes: BigInt(memory.heapUsedBytes),
+    externalBytes: BigInt(memory.externalBytes),
+    processResidentBytes: BigInt(memory.processResidentBytes),
+    lastError: lastError === undefined ? '' : `${lastError.code}: ${SandboxError.deserialize(lastError).message}`,
+  }
+}

@@ -1,0 +1,133 @@
+import type { Env } from '../../../base/env'
+import type { RaftNodeManager } from '../../raft/node/raft-node-manager'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { shortNodeName } from '../../model/node-number'
+import type { AskingStore } from '../../store/region/data-elsewhere'
+import { areLedElsewhere, withDataElsewhere } from '../../store/region/data-elsewhere'
+import { handOverGroups } from './hand-over-groups'
+import type { KnownFaults } from './known-faults'
+import type { NodeConfig } from './node-config'
+import type { NodeNetwork } from './node-network'
+import type { NodeListener } from './runnable-node'
+import { setDataAside } from './set-data-aside'
+
+/** The pause between two rounds of giving up leaderships and asking the other stores. */
+const ROUND_MS = 2_000
+
+/** Whether the Raft log or the storage library has found wrong bytes in its own files. */
+export function isDamage({ code, details }: SandboxError): boolean {
+  // Without a directory, the bytes came from another node or passed their checksum: all replicas may have them.
+  const isOfEngine = code === 'ENGINE_CORRUPTION' && details['directory'] !== undefined
+  return isOfEngine || code === 'RAFT_LOG_DAMAGED' || details['isDamaged'] === true
+}
+
+/** The parts of a node that a repair needs. */
+export interface DamageRepairParts {
+  readonly env: Env
+  readonly config: NodeConfig
+  readonly faults: KnownFaults
+  readonly listener: Pick<NodeListener, 'onFailure' | 'onWarning'>
+  /** Opens connections for a node that is closed. */
+  readonly openNetwork: () => NodeNetwork
+}
+
+/** Replaces the damaged files of a store by the data of the other stores. See docs/cluster-host.md. */
+export class DamageRepair {
+  readonly #parts: DamageRepairParts
+  readonly #ending = new AbortController()
+  #running: { readonly network: NodeNetwork; readonly raftManager: RaftNodeManager } | undefined
+
+  constructor(parts: DamageRepairParts) {
+    this.#parts = parts
+  }
+
+  /** Remembers an error of the node. At the first damage, the repair begins. */
+  note(error: SandboxError): void {
+    const { faults } = this.#parts
+    faults.noteError(error)
+    if (!isDamage(error) || faults.damage !== undefined) return
+    faults.damage = error
+    void this.#repair()
+  }
+
+  /** Call it when the node has started. Damage that was found before is repaired from now on. */
+  started(network: NodeNetwork, raftManager: RaftNodeManager): void {
+    this.#running = { network, raftManager }
+    void this.#repair()
+  }
+
+  /** Continues the repair after the restart that it has asked for. Call it before the node opens. Never rejects. */
+  async resume(damage: SandboxError): Promise<void> {
+    await this.setAside(damage).catch((thrown: unknown) => {
+      // The others may need this store for their majority. It runs with the damage, and tries again later.
+      this.#parts.listener.onWarning(SandboxError.from(thrown))
+      this.note(damage)
+    })
+  }
+
+  /** Ends all waiting. May be called twice. */
+  stop(): void {
+    this.#ending.abort()
+  }
+
+  /**
+   * Moves the files of a closed store away, if the others have its data. Because it no longer answers, two damaged
+   * stores cannot rely on each other.
+   *
+   * @throws SandboxError the damage, with advice, if they do not have it within 20 seconds; DISK_*
+   */
+  async setAside(damage: SandboxError): Promise<void> {
+    const { env, config, faults, listener } = this.#parts
+    const checked = 'canRestore' in damage.details ? damage : await this.#askOthers(damage)
+    if (checked.details['canRestore'] !== true || this.#ending.signal.aborted) throw checked
+    const directory = await setDataAside(env.disk, config.directory)
+    const words = text('dataErrors.setAside', {
+      node: shortNodeName(config.name),
+      reason: damage.text ?? damage.message,
+      directory,
+    })
+    const warning = new SandboxError(damage.code, words, { details: checked.details })
+    listener.onWarning(warning)
+    faults.replaced(warning, directory)
+  }
+
+  async #askOthers(damage: SandboxError): Promise<SandboxError> {
+    const network = this.#parts.openNetwork()
+    try {
+      return await withDataElsewhere(damage, this.#asking(network), this.#ending.signal)
+    } finally {
+      await network.close()
+    }
+  }
+
+  /** Gives up leaderships until the others can do without this store, and then asks its owner for a restart. */
+  async #repair(): Promise<void> {
+    const { env, config, faults, listener } = this.#parts
+    const { damage } = faults
+    if (damage === undefined || this.#running === undefined) return
+    const { network, raftManager } = this.#running
+    const { signal } = this.#ending
+    const isEnding = () => signal.aborted
+    listener.onWarning(damage)
+    while (!isEnding()) {
+      const groups = [...raftManager.nodes].filter(({ hasFailed }) => !hasFailed)
+      // A group may stop during its transfer. The next round tries the others again.
+      await handOverGroups(groups, env.clock, ROUND_MS).catch(() => undefined)
+      const isElsewhere = config.role === 'store' && (await areLedElsewhere(this.#asking(network), network.channels))
+      if (isElsewhere && !isEnding()) {
+        const details = { ...damage.details, needsRestart: true }
+        listener.onFailure(new SandboxError(damage.code, damage.text ?? damage.message, { details }))
+        return
+      }
+      await env.clock.sleep(ROUND_MS, signal).catch(() => {
+        // The node is ending; the loop condition ends the repair.
+      })
+    }
+  }
+
+  #asking({ coordinators, channels }: NodeNetwork): AskingStore {
+    const { env, config } = this.#parts
+    return { env, storeId: config.nodeId, coordinators, stores: channels, hasRegions: true }
+  }
+}

@@ -1,0 +1,42 @@
+import { maxOf } from '../../../base/collections'
+import type { Clock, Timer } from '../../../base/env'
+import type { EventLoopDelay } from './node-status'
+
+/** Not shorter, because measuring wakes up an idle thread, and the same for all, so that reads change nothing. */
+const PERIOD_MS = 5_000
+const KEPT_SAMPLES = 5
+
+/** Measures how late this thread runs its timers. */
+export class EventLoopDelayMeter {
+  readonly #clock: Clock
+  readonly #delaysMs = new Float64Array(KEPT_SAMPLES)
+  #samples = 0
+  #timer: Timer | undefined
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  start(): void {
+    const dueMs = this.#clock.monotonicMs() + PERIOD_MS
+    this.#timer = this.#clock.setTimer(PERIOD_MS, () => {
+      this.#delaysMs[this.#samples++ % KEPT_SAMPLES] = Math.max(0, this.#clock.monotonicMs() - dueMs)
+      this.start()
+    })
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+  }
+
+  /** Of the last five measurements. Zeros before the first. */
+  read(): EventLoopDelay {
+    const delaysMs = this.#delaysMs.subarray(0, Math.min(this.#samples, KEPT_SAMPLES))
+    if (delaysMs.length === 0) return { meanMs: 0, maxMs: 0 }
+    return {
+      meanMs: delaysMs.reduce((sum, delayMs) => sum + delayMs, 0) / delaysMs.length,
+      maxMs: maxOf(delaysMs),
+    }
+  }
+}

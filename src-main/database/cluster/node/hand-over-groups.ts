@@ -1,0 +1,23 @@
+import type { Clock } from '../../../base/env'
+import type { ManagedNode } from '../../raft/node/raft-node-manager'
+
+/** Transfers the leadership of all groups before their node stops, so that clients need not wait for elections. */
+export async function handOverGroups(groups: readonly ManagedNode[], clock: Clock, withinMs: number): Promise<void> {
+  const isOver = new AbortController()
+  const timeUp = clock.sleep(withinMs, isOver.signal)
+  // Aborted once all transfers are done.
+  timeUp.catch(() => undefined)
+  await Promise.race([timeUp, Promise.all(groups.map(handOverGroup))])
+  isOver.abort()
+}
+
+/** To the most up-to-date follower, if there is one. */
+async function handOverGroup(group: ManagedNode): Promise<void> {
+  const { raftState, stableFollowers } = group.status()
+  if (raftState !== 'STATE_LEADER') return
+  const voters = new Set(group.confState.voters)
+  const candidates = [...stableFollowers].filter(([nodeId, { valid }]) => valid && voters.has(nodeId))
+  candidates.sort(([, left], [, right]) => right.nextIndex - left.nextIndex)
+  const target = candidates[0]?.[0]
+  if (target !== undefined) await group.transferLeadership(target)
+}

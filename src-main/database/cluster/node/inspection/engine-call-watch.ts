@@ -1,0 +1,102 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { create, toBinary } from '@bufbuild/protobuf'
+import type { Clock, Timer } from '../../../../base/env'
+import { CallText } from '../../../raw-engines/calls/call-text'
+import type { EngineCall, WatchedEngine } from '../../../raw-engines/calls/watched-engine'
+import type { EngineOperation } from '../../../raw-engines/operations/operation'
+import type { RawWriteOperation } from '../../../raw-engines/raw-write-batch'
+import type { ByteStream } from '../../../rpc/byte-stream'
+import type { EngineCallKeySchema, EngineCallSchema } from '../../../rpc/generated/sandbox/inspection_pb'
+import { WatchEngineCallsResponseSchema } from '../../../rpc/generated/sandbox/inspection_pb'
+
+const SEND_EVERY_MS = 100
+/** While the caller does not read. */
+const MOST_WAITING = 10_000
+const MOST_KEYS = 20
+
+export type CallMessage = MessageInitShape<typeof EngineCallSchema>
+type KeyMessage = MessageInitShape<typeof EngineCallKeySchema>
+
+export interface WatchedEngineParts {
+  /** Must not stop with the node's clock: users step through requests while time is paused. */
+  readonly clock: Clock
+  /** Of the node: calls take no time while it is stopped. */
+  readonly nodeClock: Pick<Clock, 'monotonicMs'>
+  readonly engine: WatchedEngine
+  readonly nodeName: string
+}
+
+/** Serves InspectionService.WatchEngineCalls. @returns ends the watch */
+export function watchEngineCalls(parts: WatchedEngineParts, stream: Pick<ByteStream, 'write'>): () => void {
+  const { clock, nodeClock, engine, nodeName } = parts
+  const text = new CallText({ clock: nodeClock, engine, nodeName, hidesValues: false })
+  let calls: CallMessage[] = []
+  let missed = 0
+  let timer: Timer | undefined
+  let isFull = false
+  const send = (head = '') => {
+    timer = undefined
+    const response = create(WatchEngineCallsResponseSchema, { head, calls, missed })
+    calls = []
+    missed = 0
+    isFull = !stream.write(toBinary(WatchEngineCallsResponseSchema, response), () => {
+      isFull = false
+      sendSoon()
+    })
+  }
+  const sendSoon = () => {
+    if (!isFull && calls.length > 0) timer ??= clock.setTimer(SEND_EVERY_MS, send)
+  }
+  send(text.head)
+  const stop = engine.onCall((call) => {
+    if (calls.length < MOST_WAITING) calls.push(callMessage(call, text, clock.wallTimeMs()))
+    else missed += 1
+    sendSoon()
+  })
+  return () => {
+    stop()
+    timer?.cancel()
+  }
+}
+
+export function callMessage(call: EngineCall, text: CallText, nowMs: number): CallMessage {
+  const { operation, beganMs, endedMs, result, traceIds = [] } = call
+  const keys = keysOf(call)
+  return {
+    atMs: nowMs,
+    tookUs: Math.round((endedMs - beganMs) * 1000),
+    line: text.line(call),
+    kind: operation.kind,
+    keys: keys.slice(0, MOST_KEYS),
+    keyCount: keys.length,
+    answer: text.answer(result),
+    hasFailed: result instanceof Error,
+    valueBytes: keys.reduce((sum, { valueBytes = 0 }) => sum + valueBytes, 0),
+    traceIds: [...traceIds],
+  }
+}
+
+function keysOf({ operation, result }: EngineCall): readonly KeyMessage[] {
+  if (operation.kind === 'write') return operation.changes.map(changeMessage)
+  if (operation.kind === 'scan') return [rangeMessage(operation)]
+  if (operation.kind !== 'get') return []
+  const { columnFamily, keys } = operation
+  const values = Array.isArray(result) ? (result as ReadonlyArray<Uint8Array | undefined>) : []
+  return keys.map((key, index) => ({ kind: 'get', columnFamily, key, ...sizeOf(values[index]) }))
+}
+
+function changeMessage(change: RawWriteOperation): KeyMessage {
+  if (change.kind === 'delete-range') return rangeMessage(change)
+  const { kind, columnFamily, key } = change
+  return { kind, columnFamily, key, ...(change.kind === 'put' && sizeOf(change.value)) }
+}
+
+function rangeMessage(
+  given: Extract<EngineOperation, { kind: 'scan' }> | Extract<RawWriteOperation, { kind: 'delete-range' }>,
+): KeyMessage {
+  const { kind, columnFamily, range } = given
+  const { start, end } = range
+  return { kind, columnFamily, ...(start && { key: start }), ...(end && { end }) }
+}
+
+const sizeOf = (value: Uint8Array | undefined) => (value === undefined ? {} : { valueBytes: value.length })

@@ -1,0 +1,63 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { RawEngine } from '../../../raw-engines/raw-engine'
+import type { ManagedNode, RaftNodeManager } from '../../../raft/node/raft-node-manager'
+import type { GetStoreContentsResponseSchema } from '../../../rpc/generated/sandbox/inspection_pb'
+import { definitionMessage } from '../../../rpc/messages/region'
+import { compareBytes } from '../../../../base/bytes/bytes'
+import { groupBy } from '../../../../base/collections'
+import { nearbyRegions } from '../../common/nearby-regions'
+import type { StoreNode } from '../../../store/store-node'
+import type { EntryMessage } from './raft-inspection'
+import { describeEntry, readExisting } from './raft-inspection'
+
+/** Enough entries that some still contain rows after a few elections. */
+const LAST_ENTRIES = 6
+
+/** The parts of a store that {@link inspectStore} reads. */
+export type InspectedStore = Pick<StoreNode, 'meta' | 'storage' | 'reports'>
+
+/** Serves InspectionService.GetStoreContents. It wakes no replica. */
+export async function inspectStore(
+  { meta, storage, reports }: InspectedStore,
+  { raftManager, rawEngine }: { readonly raftManager: RaftNodeManager; readonly rawEngine: RawEngine },
+  regionId: number,
+): Promise<MessageInitShape<typeof GetStoreContentsResponseSchema>> {
+  const { storeId, serverLocation } = meta.server.identity
+  const all = meta.regions.all().toSorted((one, other) => compareBytes(one.range.start, other.range.start))
+  const byEngine = [...groupBy(all, ({ storeEngine }) => storeEngine)]
+  const nearby = new Set(byEngine.flatMap(([, regions]) => nearbyRegions(regions, regionId)))
+  const regions = all
+    .filter((region) => nearby.has(region))
+    .map(async (region) => {
+      const raftNode = raftManager.find(region.id)
+      return {
+        definition: definitionMessage(region),
+        state: region.state,
+        recordEpoch: region.recordEpoch,
+        isLeader: region.leaderStoreId === storeId,
+        hasRaftNode: raftNode !== undefined || storage.isClosed(region),
+        // Reading fails if the replica closes its log meanwhile.
+        entries: raftNode === undefined ? [] : await lastEntries(raftNode).catch(() => []),
+      }
+    })
+  return {
+    rawEngine: rawEngine.name,
+    address: `${serverLocation.host}:${String(serverLocation.port)}`,
+    state: meta.server.stores.get(storeId)?.state,
+    reportIntervalMs: reports.intervalMs,
+    reportAgeMs: reports.ageMs,
+    regionCounts: Object.fromEntries(byEngine.map(([engine, { length }]) => [engine, length])),
+    regions: await Promise.all(regions),
+  }
+}
+
+/** Reads them one by one, because each can be large. */
+async function lastEntries(raftNode: ManagedNode): Promise<EntryMessage[]> {
+  const { firstIndex, lastIndex } = raftNode.log
+  const entries: EntryMessage[] = []
+  for (let index = Math.max(firstIndex, lastIndex - LAST_ENTRIES + 1); index <= lastIndex; index++) {
+    const [entry] = await readExisting(raftNode, index, index + 1, 1)
+    if (entry !== undefined) entries.push(describeEntry(entry, 0))
+  }
+  return entries
+}

@@ -1,0 +1,103 @@
+import type { RawEngine } from '../../../raw-engines/raw-engine'
+import { decodeLock, lockKey, transactionFamilies } from '../../../engine/transactions/transaction-records'
+import type { Disk } from '../../../../base/env'
+import type { RaftNodeManager } from '../../../raft/node/raft-node-manager'
+import type { ServiceHandlers } from '../../../rpc/call'
+import { dingoError } from '../../../rpc/errors/dingo-error'
+import { Errno } from '../../../rpc/generated/dingodb/error_pb'
+import type { InspectionService } from '../../../rpc/generated/sandbox/inspection_pb'
+import { checkWhole } from '../../../rpc/messages/int64'
+import type { GarbageCollector } from '../../../store/garbage-collector'
+import type { LockWait, LockWaits } from '../../../store/service/lock-waits'
+import { storeMetaKey, metaColumnFamily, metaKeyText } from '../../../store/meta/meta-storage'
+import { inspectEngine } from './engine-inspection'
+import { locateKey } from './key-location'
+import type { NodeMetrics } from './node-metrics'
+import { RaftInspection } from './raft-inspection'
+import type { InspectedStore } from './held-regions'
+import { inspectStore } from './held-regions'
+import type { TracedCalls } from './traced-calls'
+
+export interface InspectedNode {
+  readonly disk: Disk
+  readonly raftManager: RaftNodeManager
+  /** Regions of engines without Raft. */
+  readonly regionsWithoutRaft: () => ReadonlySet<number>
+  readonly rawEngine: RawEngine
+  /** Differs from `rawEngine` for the rows of MemEngine. */
+  readonly rawEngineOfKey: (key: Uint8Array) => RawEngine
+  readonly tracedCalls: TracedCalls
+  readonly metrics: NodeMetrics
+  /** Undefined in a coordinator. */
+  readonly garbage: Pick<GarbageCollector, 'figures'> | undefined
+  /** Undefined in a coordinator. */
+  readonly lockWaits: Pick<LockWaits, 'list'> | undefined
+  /** Undefined in a coordinator. */
+  readonly store: InspectedStore | undefined
+}
+
+export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof InspectionService> {
+  const { rawEngine, rawEngineOfKey, metrics } = node
+  const raft = new RaftInspection(node)
+  return {
+    getRaftState: ({ regionId }) => raft.state(regionId),
+
+    readRaftLog: ({ regionId, fromIndex, limit }) => raft.entries(regionId, checkWhole(fromIndex, 'from_index'), limit),
+
+    readRaftLogEntry: ({ regionId, index }) => raft.entry(regionId, checkWhole(index, 'index')),
+
+    async getRegionRecord({ regionId }) {
+      const key = storeMetaKey('region', checkWhole(regionId, 'region_id'))
+      const record = await rawEngine.get(key, { columnFamily: metaColumnFamily })
+      if (record !== undefined) return { key: metaKeyText(key), record }
+      const message = `This node has no record ${metaKeyText(key)}: the region has no replica here.`
+      throw dingoError(Errno.EREGION_NOT_FOUND, message)
+    },
+
+    getStoreContents({ regionId }) {
+      if (node.store !== undefined) return inspectStore(node.store, node, regionId)
+      throw dingoError(Errno.ENOT_SUPPORT, 'This node is a coordinator, which has no regions. Ask a store.')
+    },
+
+    getEngine: () => inspectEngine(rawEngine, node.garbage?.figures),
+
+    async flush() {
+      await rawEngine.flush()
+      return {}
+    },
+
+    async compact({ columnFamily }) {
+      const { columnFamilies } = rawEngine
+      if (columnFamily !== '' && !columnFamilies.includes(columnFamily)) {
+        const message = `This node has no column family "${columnFamily}". Name one of ${columnFamilies.join(', ')}, or none for all of them.`
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+      }
+      for (const each of columnFamily === '' ? columnFamilies : [columnFamily]) {
+        await rawEngine.compact({ columnFamily: each })
+      }
+      return {}
+    },
+
+    async locateKey({ key }) {
+      return { places: await locateKey(rawEngineOfKey(key), key) }
+    },
+
+    getTracedCalls: ({ traceId }) => ({ calls: node.tracedCalls.of(traceId) }),
+
+    async getLockWaits() {
+      const waits = await Promise.all(
+        (node.lockWaits?.list() ?? []).map((wait) => unlessEnded(rawEngineOfKey(wait.key), wait)),
+      )
+      return { waits: waits.flatMap((wait) => wait ?? []) }
+    },
+
+    getMetrics: ({ takesKeyLoads }) => metrics.read(takesKeyLoads),
+  }
+}
+
+/** Undefined if the lock is gone: the client will notice it when it asks again. */
+async function unlessEnded(rawEngine: RawEngine, { waitingMs, ...wait }: LockWait) {
+  const stored = await rawEngine.get(lockKey(wait.key), { columnFamily: transactionFamilies.lock })
+  if (stored === undefined || decodeLock(stored).lockTs !== wait.lockTs) return undefined
+  return { ...wait, waitingMs: Math.round(waitingMs) }
+}

@@ -1,0 +1,97 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { KeyPosition, RocksColumnFamilyInspection } from '../../../raw-engines/raw-engine-properties'
+import type { RawEngine } from '../../../raw-engines/raw-engine'
+import { defaultColumnFamily } from '../../../raw-engines/column-family'
+import { compareBytes } from '../../../../base/bytes/bytes'
+import { decodeValue, encodeKey, versionRange, versionTimestamp } from '../../../engine/mvcc/version-codec'
+import { VECTOR_FAMILIES } from '../../../engine/vectors/vector-records'
+import type { KeyPlaceSchema, LookupStepSchema } from '../../../rpc/generated/sandbox/inspection_pb'
+import { fileName } from './engine-inspection'
+
+const MAX_VALUE_BYTES = 4096
+
+type Place = MessageInitShape<typeof KeyPlaceSchema>
+type Step = MessageInitShape<typeof LookupStepSchema>
+
+/**
+ * Finds the newest version in `default` and the families of vectors, where keys have the MVCC encoding, and the plain key in other column families.
+ * @throws SandboxError ENGINE_*
+ */
+export async function locateKey(rawEngine: RawEngine, key: Uint8Array): Promise<Place[]> {
+  const inside = rawEngine.supports.inspection ? await rawEngine.inspect() : undefined
+  const pathIn = async (columnFamily: string, storedKey: Uint8Array) => {
+    const family = inside?.columnFamilies.find(({ name }) => name === columnFamily)
+    if (family === undefined) return []
+    return lookupPath(family, storedKey, await rawEngine.findPlace(storedKey, { columnFamily }))
+  }
+  const places: Place[] = []
+  for (const columnFamily of rawEngine.columnFamilies) {
+    const place =
+      columnFamily === defaultColumnFamily
+        ? ((await newestVersion(rawEngine, columnFamily, key)) ?? { storedKey: encodeKey(key) })
+        : VECTOR_FAMILIES.includes(columnFamily)
+          ? await newestVersion(rawEngine, columnFamily, key)
+          : await plainValue(rawEngine, columnFamily, key)
+    if (place !== undefined) places.push({ ...place, columnFamily, path: await pathIn(columnFamily, place.storedKey) })
+  }
+  return places
+}
+
+interface FoundValue {
+  readonly storedKey: Uint8Array
+  readonly value?: Uint8Array
+  readonly valueBytes?: number
+  readonly timestamp?: bigint
+  readonly isDeletion?: boolean
+}
+
+async function newestVersion(
+  rawEngine: RawEngine,
+  columnFamily: string,
+  key: Uint8Array,
+): Promise<FoundValue | undefined> {
+  const iterator = rawEngine.iterate({ columnFamily, range: versionRange(key, undefined), limit: 1 })
+  try {
+    const entry = await iterator.next()
+    if (entry === undefined) return undefined
+    const { kind, value } = decodeValue(entry.value)
+    const timestamp = versionTimestamp(entry.key)
+    if (kind === 'delete') return { storedKey: entry.key, timestamp, isDeletion: true }
+    return { storedKey: entry.key, timestamp, ...shortened(value) }
+  } finally {
+    await iterator.close()
+  }
+}
+
+async function plainValue(
+  rawEngine: RawEngine,
+  columnFamily: string,
+  key: Uint8Array,
+): Promise<FoundValue | undefined> {
+  const value = await rawEngine.get(key, { columnFamily })
+  return value === undefined ? undefined : { storedKey: key, ...shortened(value) }
+}
+
+const shortened = (value: Uint8Array) => ({
+  value: value.subarray(0, MAX_VALUE_BYTES),
+  valueBytes: value.length,
+})
+
+/** RocksDB checks memtables, the files of level 0 from the newest, then one file per level. */
+function lookupPath(
+  { memtables, files }: RocksColumnFamilyInspection,
+  storedKey: Uint8Array,
+  position: KeyPosition | undefined,
+): Step[] {
+  const inMemory = (memtables.activeEntries ?? 0) + (memtables.immutableEntries ?? 0)
+  const covering = files
+    .filter(
+      ({ smallestKey, largestKey }) =>
+        compareBytes(smallestKey, storedKey) <= 0 && compareBytes(storedKey, largestKey) <= 0,
+    )
+    .sort((left, right) => left.level - right.level || right.number - left.number)
+  return [
+    ...(inMemory > 0 ? [{ hasKey: position === 'memtable' }] : []),
+    ...covering.map((file, at) => ({ file: fileName(file), level: file.level, hasKey: position === at })),
+  ]
+}

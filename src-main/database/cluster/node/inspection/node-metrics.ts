@@ -1,0 +1,177 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { RawEngine } from '../../../raw-engines/raw-engine'
+import type { Clock } from '../../../../base/env'
+import type { ManagedNode, RaftNodeManager } from '../../../raft/node/raft-node-manager'
+import type {
+  GetMetricsResponseSchema,
+  MethodCountersSchema,
+  RaftLogsSchema,
+} from '../../../rpc/generated/sandbox/inspection_pb'
+import type { KeyLoad } from '../../../store/inspection/key-load'
+import type { MethodMetrics, StoreMetrics } from '../../../store/inspection/store-metrics'
+import type { EventLoopDelay } from '../node-status'
+
+/** The engine's figures are cached for this long, because reading them is expensive. */
+const ENGINE_FIGURES_TTL_MS = 10_000
+
+export interface NodeMetricsOptions {
+  /** Must not stop with the node's clock: a write that the user steps through would count as thousands per second. */
+  readonly clock: Clock
+  readonly raftManager: RaftNodeManager
+  /** Regions of engines without Raft. */
+  readonly regionsWithoutRaft: () => ReadonlySet<number>
+  readonly rawEngine: RawEngine
+  /** Undefined in a coordinator. */
+  readonly calls: StoreMetrics | undefined
+  readonly eventLoopDelay: () => EventLoopDelay
+  readonly heapUsedBytes: () => number
+}
+
+interface EngineFigures {
+  readonly engineDiskBytes?: number
+  readonly engineMemtableBytes?: number
+  readonly enginePendingCompactionBytes?: number
+}
+
+/** A group that this node led when the metrics were last read. */
+interface LedGroup {
+  readonly term: number
+  readonly committedIndex: number
+}
+
+/** Except for the key counts, counters only grow, so that several readers do not disturb each other. */
+export class NodeMetrics {
+  readonly #options: NodeMetricsOptions
+  #led = new Map<number, LedGroup>()
+  #committedEntries = 0
+  #loadsTakenMs: number
+  #engine: { readonly atMs: number; readonly figures: Promise<EngineFigures> } | undefined
+
+  constructor(options: NodeMetricsOptions) {
+    this.#options = options
+    this.#loadsTakenMs = options.clock.monotonicMs()
+  }
+
+  /** @throws SandboxError ENGINE_* */
+  async read(takesKeyLoads = false): Promise<MessageInitShape<typeof GetMetricsResponseSchema>> {
+    const { clock, calls, eventLoopDelay, heapUsedBytes } = this.#options
+    const engine = await this.#engineFigures()
+    const delay = eventLoopDelay()
+    return {
+      methods: (calls?.called() ?? []).map(counters),
+      ...this.#raftFigures(),
+      ...engine,
+      eventLoopDelayMeanMs: delay.meanMs,
+      eventLoopDelayMaxMs: delay.maxMs,
+      heapUsedBytes: heapUsedBytes(),
+      readAtMs: clock.monotonicMs(),
+      ...(takesKeyLoads && calls !== undefined && { keyLoads: this.#takeKeyLoads(calls) }),
+    }
+  }
+
+  #takeKeyLoads({ keyLoads }: StoreMetrics) {
+    const sinceMs = this.#loadsTakenMs
+    this.#loadsTakenMs = this.#options.clock.monotonicMs()
+    const take = (load: KeyLoad) =>
+      load.take().map(({ range, count, keys }) => ({ startKey: range.start, endKey: range.end, count, keys }))
+    return { spanMs: this.#loadsTakenMs - sinceMs, writes: take(keyLoads.write), reads: take(keyLoads.read) }
+  }
+
+  #raftFigures() {
+    const withoutRaft = this.#options.regionsWithoutRaft().size
+    let regionCount = withoutRaft + (this.#options.raftManager.closed?.size ?? 0)
+    let largestLag = 0
+    const led = new Map<number, LedGroup>()
+    const logs = new LogCounts()
+    const ledLogs = new LogCounts()
+    for (const node of this.#options.raftManager.nodes) {
+      const { lastIndex } = node.log
+      regionCount += 1
+      largestLag = Math.max(largestLag, lastIndex - node.applied.index)
+      logs.add(node.id, lastIndex)
+      if (!node.isLeader) continue
+      led.set(node.regionId, this.#countCommitted(node))
+      const { voters, learners } = node.confState
+      for (const id of [...voters, ...learners]) ledLogs.add(id, lastIndex)
+    }
+    this.#led = led
+    return {
+      committedEntries: this.#committedEntries,
+      regionCount,
+      leaderCount: withoutRaft + led.size,
+      largestLag,
+      ...(logs.all[0] && { raftLogs: logs.all[0] }),
+      ledLogs: ledLogs.all,
+    }
+  }
+
+  /** Only if this node has led the group since the last read. */
+  #countCommitted({ regionId, term, log, applied }: ManagedNode): LedGroup {
+    const before = this.#led.get(regionId)
+    // Applied entries are committed.
+    const committedIndex = Math.min(applied.index, log.lastIndex)
+    if (before?.term === term) this.#committedEntries += Math.max(0, committedIndex - before.committedIndex)
+    return { term, committedIndex }
+  }
+
+  #engineFigures(): Promise<EngineFigures> {
+    const nowMs = this.#options.clock.monotonicMs()
+    if (this.#engine === undefined || nowMs - this.#engine.atMs >= ENGINE_FIGURES_TTL_MS) {
+      const figures = engineFigures(this.#options.rawEngine)
+      const current = { atMs: nowMs, figures }
+      this.#engine = current
+      figures.catch(() => {
+        // The next read tries again.
+        if (this.#engine === current) this.#engine = undefined
+      })
+    }
+    return this.#engine.figures
+  }
+}
+
+/** Counts Raft logs and their entries for each node. */
+class LogCounts {
+  readonly #counts = new Map<number, { count: number; entries: number }>()
+
+  add(nodeId: number, lastIndex: number): void {
+    const known = this.#counts.get(nodeId)
+    if (known === undefined) this.#counts.set(nodeId, { count: 1, entries: lastIndex })
+    else {
+      known.count += 1
+      known.entries += lastIndex
+    }
+  }
+
+  get all(): Array<MessageInitShape<typeof RaftLogsSchema>> {
+    return [...this.#counts].map(([nodeId, counts]) => ({ nodeId, ...counts }))
+  }
+}
+
+async function engineFigures(rawEngine: RawEngine): Promise<EngineFigures> {
+  const { diskBytes, columnFamilies } = await rawEngine.properties()
+  const inside = rawEngine.supports.inspection ? await rawEngine.inspect() : undefined
+  const memtableBytes = sum(columnFamilies.map((family) => family.memtableBytes))
+  const pendingBytes = sum((inside?.columnFamilies ?? []).map((family) => family.compaction.estimatedPendingBytes))
+  return {
+    ...(diskBytes !== undefined && { engineDiskBytes: diskBytes }),
+    ...(memtableBytes !== undefined && { engineMemtableBytes: memtableBytes }),
+    ...(pendingBytes !== undefined && { enginePendingCompactionBytes: pendingBytes }),
+  }
+}
+
+/** Undefined if no value is known. */
+function sum(values: ReadonlyArray<number | undefined>): number | undefined {
+  const known = values.filter((value) => value !== undefined)
+  return known.length === 0 ? undefined : Math.round(known.reduce((total, value) => total + value, 0))
+}
+
+function counters({ method, latency, errors }: MethodMetrics): MessageInitShape<typeof MethodCountersSchema> {
+  const buckets = latency.filledBuckets()
+  return {
+    method,
+    calls: latency.count,
+    errors,
+    boundsMs: buckets.map(({ upToMs }) => upToMs),
+    counts: buckets.map(({ count }) => count),
+  }
+}

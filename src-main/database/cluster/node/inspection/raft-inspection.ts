@@ -1,0 +1,229 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { noBytes } from '../../../../base/bytes/bytes'
+import { nodeOfMember } from '../../../model/member-id'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { Disk } from '../../../../base/env'
+import type { Entry } from '../../../raft/core/model/entry'
+import { inspectRecords } from '../../../raft/log/log-inspection'
+import type { EntryPlace } from '../../../raft/log/raft-log-store'
+import type { CommandRequest } from '../../../engine/command/decode-command'
+import { decodeCommand } from '../../../engine/command/decode-command'
+import { decodeValue } from '../../../engine/mvcc/version-codec'
+import type { TransactionRequest } from '../../../engine/transactions/transaction-request'
+import type { ManagedNode, RaftNodeManager } from '../../../raft/node/raft-node-manager'
+import { dingoError } from '../../../rpc/errors/dingo-error'
+import { Errno } from '../../../rpc/generated/dingodb/error_pb'
+import { Op } from '../../../rpc/generated/dingodb/store_pb'
+import type {
+  GetRaftStateResponseSchema,
+  LogEntrySchema,
+  ReadRaftLogEntryResponseSchema,
+  ReadRaftLogResponseSchema,
+} from '../../../rpc/generated/sandbox/inspection_pb'
+import { EntryKind } from '../../../rpc/generated/sandbox/inspection_pb'
+
+/** Limits of one page. */
+const MAX_ENTRIES = 500
+const MAX_PAGE_BYTES = 4 * 1024 * 1024
+/** In a page, the data of each entry is cut to this length. */
+const MAX_SHOWN_BYTES = 64 * 1024
+const MAX_ENTRY_BYTES = 16 * 1024 * 1024
+const MAX_RECORD_BYTES = 64 * 1024
+/** Of a value: enough to recognise an entry. */
+const MAX_VALUE_BYTES = 64
+
+type RaftState = MessageInitShape<typeof GetRaftStateResponseSchema>
+export type EntryMessage = MessageInitShape<typeof LogEntrySchema>
+
+export interface RaftInspectionOptions {
+  readonly disk: Disk
+  readonly raftManager: RaftNodeManager
+  /** Regions of engines without Raft. */
+  readonly regionsWithoutRaft: () => ReadonlySet<number>
+}
+
+/** Opens log files read-only, without disturbing the node. */
+export class RaftInspection {
+  readonly #disk: Disk
+  readonly #manager: RaftNodeManager
+  readonly #regionsWithoutRaft: () => ReadonlySet<number>
+
+  constructor(node: RaftInspectionOptions) {
+    this.#disk = node.disk
+    this.#manager = node.raftManager
+    this.#regionsWithoutRaft = node.regionsWithoutRaft
+  }
+
+  /** @throws SandboxError DINGODB_ERROR with EREGION_NOT_FOUND or ENOT_SUPPORT (no Raft), DISK_* */
+  async state(regionId: number): Promise<RaftState> {
+    const node = await this.#find(regionId)
+    return {
+      ...stateOf(node),
+      segments: node.log.segments().map(({ name, firstIndex, bytes }) => ({ name, firstIndex, bytes })),
+    }
+  }
+
+  /** @throws as {@link state}, RAFT_LOG_* */
+  async entries(
+    regionId: number,
+    fromIndex: number,
+    limit: number,
+  ): Promise<MessageInitShape<typeof ReadRaftLogResponseSchema>> {
+    const node = await this.#find(regionId)
+    const { log } = node
+    const wanted = Math.min(Math.max(limit, 1), MAX_ENTRIES)
+    const entries: EntryMessage[] = []
+    let bytes = 0
+    for (let next = Math.max(fromIndex, log.firstIndex); entries.length < wanted && bytes < MAX_PAGE_BYTES;) {
+      const end = Math.min(next + wanted - entries.length, log.lastIndex + 1)
+      if (next >= end) break
+      const read = await readExisting(node, next, end, MAX_PAGE_BYTES - bytes)
+      if (read.length === 0) break
+      for (const entry of read) {
+        entries.push(entryMessage(node, entry, MAX_SHOWN_BYTES))
+        bytes += Math.min(entry.data.length, MAX_SHOWN_BYTES)
+      }
+      next += read.length
+    }
+    return { entries, state: await this.state(regionId) }
+  }
+
+  /** @throws as {@link entries}, EILLEGAL_PARAMTETERS for a missing entry */
+  async entry(regionId: number, index: number): Promise<MessageInitShape<typeof ReadRaftLogEntryResponseSchema>> {
+    const node = await this.#find(regionId)
+    const { firstIndex, lastIndex } = node.log
+    const exists = index >= firstIndex && index <= lastIndex
+    const [entry] = exists ? await readExisting(node, index, index + 1, MAX_ENTRY_BYTES) : []
+    if (entry === undefined) {
+      const message = `The log has no entry ${String(index)}. Give an index from ${String(firstIndex)} to ${String(lastIndex)}.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { firstIndex, lastIndex } })
+    }
+    const record = await this.#record(node, index)
+    return { entry: entryMessage(node, entry, MAX_ENTRY_BYTES), record: record ?? noBytes }
+  }
+
+  async #record(node: ManagedNode, index: number): Promise<Uint8Array | undefined> {
+    const directory = this.#manager.logDirectory
+    const read = async (): Promise<Uint8Array | undefined> => {
+      const place = durablePlace(node, index)
+      if (place === undefined) return undefined
+      const { records } = await inspectRecords(this.#disk, directory, place.segment, place.offset, 1)
+      return records[0]?.bytes.subarray(0, MAX_RECORD_BYTES)
+    }
+    try {
+      return await read()
+    } catch (thrown) {
+      // Meanwhile, the entry was copied to a newer segment, and its old one was removed.
+      if (SandboxError.is(thrown, 'DISK_NOT_FOUND')) return await read()
+      throw thrown
+    }
+  }
+
+  async #find(regionId: number): Promise<ManagedNode> {
+    const node = await this.#manager.wake(regionId)
+    if (node !== undefined) return node
+    if (this.#regionsWithoutRaft().has(regionId)) {
+      throw dingoError(Errno.ENOT_SUPPORT, text('storeErrors.withoutRaft', { region: regionId }), {
+        details: { regionId },
+      })
+    }
+    throw dingoError(Errno.EREGION_NOT_FOUND, text('dataErrors.noReplica', { region: regionId }), {
+      advice: text('advice.lookUp'),
+      details: { regionId },
+    })
+  }
+}
+
+function stateOf(node: ManagedNode) {
+  const { raftState, term, leaderPeerId, firstIndex, lastIndex, savedIndex, committedIndex, appliedIndex } =
+    node.status()
+  return {
+    raftState,
+    term,
+    votedFor: nodeOfMember(node.coreStatus().vote),
+    leaderId: nodeOfMember(leaderPeerId),
+    firstIndex,
+    lastIndex,
+    savedIndex,
+    committedIndex,
+    appliedIndex,
+  } satisfies RaftState
+}
+
+/** Entries may be compacted or replaced meanwhile. */
+export async function readExisting(
+  { log }: ManagedNode,
+  low: number,
+  high: number,
+  maxBytes: number,
+): Promise<readonly Entry[]> {
+  try {
+    return await log.readEntries(low, high, maxBytes)
+  } catch (thrown) {
+    if (SandboxError.is(thrown, 'RAFT_LOG_COMPACTED') || SandboxError.is(thrown, 'RAFT_LOG_OUT_OF_RANGE')) return []
+    throw thrown
+  }
+}
+
+function durablePlace({ log }: ManagedNode, index: number): EntryPlace | undefined {
+  return index >= log.firstIndex && index <= log.savedIndex ? log.place(index) : undefined
+}
+
+/** Describes an entry, and its place on disk if it is saved. */
+export function entryMessage(node: ManagedNode, entry: Entry, maxBytes: number): EntryMessage {
+  const place = durablePlace(node, entry.index)
+  return {
+    ...describeEntry(entry, maxBytes),
+    ...(place && { segment: place.segment, offset: place.offset, recordBytes: place.length }),
+  }
+}
+
+export function describeEntry({ index, term, type, data }: Entry, maxBytes: number): EntryMessage {
+  const kind = type !== 'EntryNormal' ? EntryKind.CONF_CHANGE : data.length === 0 ? EntryKind.EMPTY : EntryKind.NORMAL
+  return {
+    index,
+    term,
+    kind,
+    dataBytes: data.length,
+    data: data.subarray(0, maxBytes),
+    ...(kind === EntryKind.NORMAL && effectOf(data)),
+  }
+}
+
+type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect' | 'vectorCount'>
+
+function effectOf(data: Uint8Array): Effect {
+  try {
+    const { requests, change, transaction } = decodeCommand(data)
+    if (change !== undefined) return { effect: change.kind }
+    if (transaction !== undefined) {
+      const { request } = transaction
+      // One that commits at once is a plain write.
+      const isWrite = request.case === 'prewrite' && request.value.tryOnePc
+      return { ...(!isWrite && { effect: request.case }), ...firstRowOf(request) }
+    }
+    const [first] = requests
+    if (first === undefined) return {}
+    if (first.kind === 'delete-versions') return { effect: first.kind }
+    const vectors = first.vectors ?? first.ids
+    return vectors === undefined ? firstPairOf(first) : { effect: first.kind, vectorCount: vectors.length }
+  } catch {
+    // A coordinator has other commands.
+    return {}
+  }
+}
+
+function firstPairOf({ kind, entries: [entry], keys: [key] }: CommandRequest): Effect {
+  if (entry === undefined) return key === undefined ? { effect: kind } : { key, isDeletion: true }
+  const value = kind === 'put' ? decodeValue(entry.value).value : entry.value
+  return { key: entry.key, value: value.subarray(0, MAX_VALUE_BYTES) }
+}
+
+function firstRowOf({ case: kind, value: request }: TransactionRequest): Effect {
+  if (kind !== 'prewrite') return 'keys' in request && request.keys[0] !== undefined ? { key: request.keys[0] } : {}
+  const [mutation] = request.mutations
+  if (mutation === undefined) return {}
+  const { op, key, value } = mutation
+  return { key, ...(op === Op.Delete ? { isDeletion: true } : { value: value.subarray(0, MAX_VALUE_BYTES) }) }
+}

@@ -1,0 +1,175 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { compareBytes, noBytes } from '../../../../base/bytes/bytes'
+import { SerialQueue } from '../../../../base/queues'
+import type { Clock, Timer } from '../../../../base/env'
+import type { RaftStatus } from '../../../raft/core/status'
+import type { ManagedNode, RaftNodeManager } from '../../../raft/node/raft-node-manager'
+import type { ByteStream } from '../../../rpc/byte-stream'
+import type { ReplicaMomentSchema } from '../../../rpc/generated/sandbox/inspection_pb'
+import {
+  ReplicaStateSchema,
+  WatchReplicaRequestSchema,
+  WatchReplicaResponseSchema,
+} from '../../../rpc/generated/sandbox/inspection_pb'
+import type { RoleNode } from '../role-node'
+import type { EntryMessage } from './raft-inspection'
+import { entryMessage, readExisting } from './raft-inspection'
+import { replicaState, storesInEvent } from './replica-state'
+
+/** The least time between two moments that have no event. */
+const STATE_INTERVAL_MS = 25
+/** Enough entries that some still contain rows after a few elections. */
+const SHOWN_ENTRIES = 16
+
+/** A ReplicaMoment before the log's entries are added. */
+interface Moment {
+  readonly atMs: number
+  readonly silentMs: number
+  readonly event?: string
+  readonly indexEvent?: string
+  readonly state: MessageInitShape<typeof ReplicaStateSchema>
+}
+
+type SendMoments = (moments: Array<MessageInitShape<typeof ReplicaMomentSchema>>) => void
+
+export interface WatchedNode {
+  /** Must not stop with the node's clock: users step through requests while time is paused. */
+  readonly clock: Clock
+  readonly raftManager: RaftNodeManager
+  readonly tickMs: number
+  readonly indexes?: RoleNode['vectorIndexes']
+}
+
+/** Serves InspectionService.WatchReplica. @returns ends the watch */
+export function watchReplica(node: WatchedNode, request: Uint8Array, stream: Pick<ByteStream, 'write'>): () => void {
+  const { regionId } = fromBinary(WatchReplicaRequestSchema, request)
+  const watch = new ReplicaWatch(node, regionId, (moments) => {
+    stream.write(toBinary(WatchReplicaResponseSchema, create(WatchReplicaResponseSchema, { moments })))
+  })
+  return () => {
+    watch.end()
+  }
+}
+
+class ReplicaWatch {
+  readonly #node: WatchedNode
+  readonly #regionId: number
+  readonly #send: SendMoments
+  readonly #stops: ReadonlyArray<(() => void) | undefined>
+  readonly #sending = new SerialQueue()
+  /** The moments with events that have not been sent yet. */
+  #moments: Moment[] = []
+  #timer: Timer | undefined
+  #lastState: Uint8Array = noBytes
+  #entries: EntryMessage[] = []
+
+  constructor(node: WatchedNode, regionId: number, send: SendMoments) {
+    this.#node = node
+    this.#regionId = regionId
+    this.#send = send
+    const { raftManager, indexes } = node
+    const sendSoon = (changed: number) => {
+      if (changed === regionId && this.#timer === undefined) this.#sendAfter(STATE_INTERVAL_MS)
+    }
+    this.#stops = [
+      raftManager.onEvent((noticed) => {
+        if (noticed.regionId !== regionId) return
+        this.#sendEvent({ ...this.#momentOf(noticed.status), event: JSON.stringify(noticed.event, storesInEvent) })
+      }),
+      raftManager.onChange(sendSoon),
+      indexes?.onChange(({ regionId: changed, event }) => {
+        const status = event && changed === regionId ? raftManager.find(regionId)?.coreStatus() : undefined
+        if (status === undefined) sendSoon(changed)
+        else this.#sendEvent({ ...this.#momentOf(status), indexEvent: JSON.stringify(event) })
+      }),
+    ]
+    this.#sendAfter(0)
+    void raftManager.wake(regionId)
+  }
+
+  end(): void {
+    this.#timer?.cancel()
+    for (const stop of this.#stops) stop?.()
+  }
+
+  #sendEvent(moment: Moment): void {
+    this.#moments.push(moment)
+    this.#timer?.cancel()
+    this.#sendAfter(0)
+  }
+
+  /** With a timer, because the log gets new entries only at the end of an event's turn. */
+  #sendAfter(delayMs: number): void {
+    this.#timer = this.#node.clock.setTimer(delayMs, () => {
+      this.#timer = undefined
+      void this.#sending.run(() => this.#sendNews())
+    })
+  }
+
+  async #sendNews(): Promise<void> {
+    const replica = this.#node.raftManager.find(this.#regionId)
+    if (replica === undefined) {
+      this.#moments = []
+      this.#lastState = noBytes
+      this.#send([])
+      return
+    }
+    // Reading the status can cause events, because the replica first processes overdue ticks.
+    const now = this.#momentOf(replica.coreStatus())
+    const news = [...this.#moments, now].filter((moment) => this.#isNews(moment))
+    this.#moments = []
+    if (news.length === 0) return
+    // It fails if the replica closes its log meanwhile.
+    this.#entries = await this.#lastEntries(replica).catch(() => [])
+    this.#send(
+      news.map((moment) => ({
+        ...moment,
+        // The log may have grown since an event.
+        entries: this.#entries.filter(({ index = 0 }) => index <= (moment.state.lastIndex ?? 0)),
+      })),
+    )
+  }
+
+  #isNews({ event, indexEvent, state }: Moment): boolean {
+    const bytes = toBinary(ReplicaStateSchema, create(ReplicaStateSchema, state))
+    const hasChanged = compareBytes(bytes, this.#lastState) !== 0
+    this.#lastState = bytes
+    return hasChanged || event !== undefined || indexEvent !== undefined
+  }
+
+  #momentOf(status: RaftStatus): Moment {
+    const { clock, tickMs, raftManager, indexes } = this.#node
+    const state = replicaState(status)
+    // A store drops its index a moment after it has stepped down.
+    const index = state.role === 'leader' ? indexes?.summaryOf(this.#regionId) : undefined
+    return {
+      atMs: clock.wallTimeMs(),
+      silentMs: state.role === 'leader' ? 0 : Math.round(status.electionElapsed * tickMs),
+      state: {
+        ...state,
+        votes: [...state.votes],
+        followers: [...state.followers],
+        heartbeats: raftManager.find(this.#regionId)?.heartbeats ?? 0,
+        isAsleep: status.isAsleep,
+        ...(index && { index: JSON.stringify(index) }),
+      },
+    }
+  }
+
+  /** Reads only new entries, one by one, because each can be large. */
+  async #lastEntries(replica: ManagedNode): Promise<EntryMessage[]> {
+    const { log } = replica
+    const { lastIndex, firstIndex } = log
+    const entries: EntryMessage[] = []
+    for (let index = Math.max(firstIndex, lastIndex - SHOWN_ENTRIES + 1); index <= lastIndex; index++) {
+      const known = this.#entries.find((entry) => entry.index === index)
+      if (known !== undefined && known.term === log.term(index)) entries.push(known)
+      else {
+        const [entry] = await readExisting(replica, index, index + 1, 1)
+        if (entry !== undefined) entries.push(entryMessage(replica, entry, 0))
+      }
+    }
+    return entries
+  }
+}

@@ -1,0 +1,56 @@
+import type { Clock, Env } from '../../../../base/env'
+import type { WatchedEngine } from '../../../raw-engines/calls/watched-engine'
+import { InspectionService } from '../../../rpc/generated/sandbox/inspection_pb'
+import type { ServiceRegistry } from '../../../rpc/service-registry'
+import { StoreNode } from '../../../store/store-node'
+import type { NodeConfig } from '../node-config'
+import type { EventLoopDelay } from '../node-status'
+import type { OpenNode } from '../node-surroundings'
+import { regionsWithoutRaft } from '../role-node'
+import { watchEngineCalls } from './engine-call-watch'
+import { inspectionHandlers } from './inspection-service'
+import { NodeMetrics } from './node-metrics'
+import { watchReplica } from './replica-watch'
+import { TracedCalls } from './traced-calls'
+import type { WatchStreams } from './watch-streams'
+
+export interface ServedNode extends Omit<OpenNode, 'rawEngine'> {
+  readonly rawEngine: WatchedEngine
+  /** The node's own environment, whose clock stops while a debugger has paused the cluster. */
+  readonly env: Env
+  /** Never stops: users step through requests while the node's time is paused. */
+  readonly runningClock: Clock
+  readonly config: NodeConfig
+  readonly eventLoopDelay: () => EventLoopDelay
+}
+
+/** Adds InspectionService, with its streams, to the services of a node. */
+export function serveInspection(registry: ServiceRegistry, watches: WatchStreams, node: ServedNode): void {
+  const { env, runningClock: clock, config, rawEngine, raftManager, role, eventLoopDelay } = node
+  const regions = { raftManager, rawEngine, regionsWithoutRaft: () => regionsWithoutRaft(role) }
+  const heapUsedBytes = () => env.memory().heapUsedBytes
+  const metrics = new NodeMetrics({ ...regions, clock, calls: role.metrics, eventLoopDelay, heapUsedBytes })
+  const engine = { clock, nodeClock: env.clock, engine: rawEngine, nodeName: config.name }
+  const replicas = { clock, raftManager, tickMs: config.settings.raft.tickMs, indexes: role.vectorIndexes }
+  registry.add(
+    InspectionService,
+    inspectionHandlers({
+      ...regions,
+      disk: env.disk,
+      rawEngineOfKey: (key) => role.rawEngineOfKey?.(key) ?? rawEngine,
+      tracedCalls: new TracedCalls(engine),
+      metrics,
+      garbage: role.garbage,
+      lockWaits: role.lockWaits,
+      store: role instanceof StoreNode ? role : undefined,
+    }),
+  )
+  registry.addStream(
+    InspectionService.method.watchReplica,
+    watches.handler((request, stream) => watchReplica(replicas, request, stream)),
+  )
+  registry.addStream(
+    InspectionService.method.watchEngineCalls,
+    watches.handler((_request, stream) => watchEngineCalls(engine, stream)),
+  )
+}

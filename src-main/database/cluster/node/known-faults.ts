@@ -1,0 +1,72 @@
+import type { Env } from '../../../base/env'
+import type { ErrorCode } from '../../../base/errors/error-codes'
+import type { NodeFault, NodeFaultKind } from '../../model/node-fault'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { english } from '../../../words/text'
+
+/** How long a node reports an error that has not stopped it. */
+const RECENT_MS = 5 * 60_000
+
+/** Errors of the node itself. Other warnings are about other nodes, which the diagnosis asks directly. */
+const ownErrors: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+  'DISK_FULL',
+  'DISK_IO',
+  'DISK_OPEN_FILE_LIMIT',
+  'ENGINE_CORRUPTION',
+  'ENGINE_IO',
+  'INTERNAL',
+  'RAFT_LOG_FAILED',
+  'RAFT_SNAPSHOT_DAMAGED',
+  'STORE_RECORD_DAMAGED',
+])
+
+/** The faults of one run of a node, for `status`, `doctor` and Overview. */
+export class KnownFaults {
+  /** The first error that showed that files of the node are damaged. */
+  damage: SandboxError | undefined
+  /** The last error that stopped a part of the node for good. */
+  failure: SandboxError | undefined
+  #restored: { readonly damage: SandboxError; readonly directory: string } | undefined
+  readonly #env: Pick<Env, 'clock' | 'disk'>
+  #recent: { readonly error: SandboxError; readonly atMs: number } | undefined
+
+  constructor(env: Pick<Env, 'clock' | 'disk'>) {
+    this.#env = env
+  }
+
+  /** Remembers an error that the node has survived, unless it is about another node. */
+  noteError(error: SandboxError): void {
+    if (ownErrors.has(error.code)) this.#recent = { error, atMs: this.#env.clock.monotonicMs() }
+  }
+
+  /** Forgets the faults of files that the node has moved to `directory`. It reports the move until that folder is deleted. */
+  replaced(damage: SandboxError, directory: string): void {
+    this.damage = undefined
+    this.#recent = undefined
+    this.#restored = { damage, directory }
+  }
+
+  /** Returns the current faults. Damage hides the errors that follow from it. */
+  async list(): Promise<readonly NodeFault[]> {
+    if (this.damage !== undefined) return [faultOf('node-damaged', this.damage)]
+    if (this.failure !== undefined) return [faultOf('node-failed', this.failure)]
+    const faults: NodeFault[] = []
+    const recent = this.#recent
+    if (recent !== undefined && this.#env.clock.monotonicMs() - recent.atMs < RECENT_MS) {
+      faults.push(faultOf('node-errors', recent.error))
+    }
+    if (this.#restored !== undefined) {
+      const { damage, directory } = this.#restored
+      // If the disk does not answer, the folder counts as still there.
+      const folder = await this.#env.disk.status(directory).catch(() => directory)
+      if (folder !== undefined) faults.push(faultOf('node-restored', damage))
+    }
+    return faults
+  }
+}
+
+/** Without the advice of the error, because each kind has its own. */
+const faultOf = (kind: NodeFaultKind, { text, message }: SandboxError): NodeFault => ({
+  kind,
+  reason: text === undefined ? message : english(text),
+})

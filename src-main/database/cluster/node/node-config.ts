@@ -1,0 +1,112 @@
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import type { NodeId } from '../../raft/core/model/node-id'
+import type { RemotePermission } from '../../rpc/node-access'
+import { remoteAccesses } from '../../rpc/node-access'
+import { PlainData } from '../plain-data'
+import type { RawEngineSpec } from '../engines/user-engine'
+import { readRawEngineSpec } from '../engines/user-engine'
+import type { NodeSettings } from './node-settings'
+import { readNodeSettings } from './node-settings'
+
+export type NodeRole = 'store' | 'coordinator'
+export const nodeRoles: readonly NodeRole[] = ['store', 'coordinator']
+
+export interface NodeEndpoint {
+  /** A name or an IP address; IPv6 without brackets. */
+  readonly host: string
+  /** 1 to 65535. */
+  readonly port: number
+}
+
+export interface NodeMember {
+  readonly nodeId: NodeId
+  readonly server: NodeEndpoint
+  readonly raft: NodeEndpoint
+}
+
+/** Plain data, also sent as JSON. */
+export interface NodeConfig {
+  /** Identifies the cluster; above 0. */
+  readonly clusterId: number
+  /** Also the peer id in Raft groups. */
+  readonly nodeId: NodeId
+  readonly role: NodeRole
+  /** Such as `store-1`. */
+  readonly name: string
+  /** A Disk path, with `data/`, `raft/` and `snapshot/`. */
+  readonly directory: string
+  /** Where the node listens for clients. */
+  readonly server: NodeEndpoint
+  /** Where the node listens for Raft messages. */
+  readonly raft: NodeEndpoint
+  readonly engine: RawEngineSpec
+  /** By id; the first one of a new cluster campaigns at once. */
+  readonly coordinators: readonly NodeMember[]
+  /** The stores known at the start. The node learns of others from the coordinators. */
+  readonly stores: readonly NodeMember[]
+  readonly settings: NodeSettings
+  /** The damage that the last run found. The store then replaces its files, if the others have its data. */
+  readonly damage?: SerializedSandboxError | undefined
+  /**
+   * Whether all nodes of the cluster start now. Then no leader can rely on leases that this node has granted
+   * (docs/raft-node.md, Reads). Default false.
+   */
+  readonly startsWithAll?: boolean
+  /** Makes a coordinator rejoin its group instead of founding a new one. Stores detect it themselves. Default false. */
+  readonly hasLostData?: boolean
+  /** Opens services to callers on other machines, who need the node's secret. Default: none. */
+  readonly remoteAccess?: readonly RemotePermission[]
+  /** Writes all calls of the raw engine to files whose names begin with `path`, a Disk path. Default: none. */
+  readonly recording?: { readonly path: string; readonly hidesValues: boolean }
+  /** See {@link RunnableNode.slowDisk}. Default 0. */
+  readonly diskDelayMs?: number
+}
+
+/** @throws SandboxError INVALID_ARGUMENT, naming the field */
+export function parseNodeConfig(text: string): NodeConfig {
+  return readNodeConfig(PlainData.parse(text, 'node.json'))
+}
+
+/** @throws SandboxError INVALID_ARGUMENT, naming the field */
+export function readNodeConfig(data: PlainData): NodeConfig {
+  return {
+    clusterId: data.field('clusterId').wholeNumber(1),
+    nodeId: data.field('nodeId').wholeNumber(1),
+    role: data.field('role').oneOf(nodeRoles),
+    name: data.field('name').text(),
+    directory: data.field('directory').text(),
+    server: readEndpoint(data.field('server')),
+    raft: readEndpoint(data.field('raft')),
+    engine: readRawEngineSpec(data.field('engine')),
+    coordinators: readMembers(data.field('coordinators')),
+    stores: data.field('stores').exists ? readMembers(data.field('stores')) : [],
+    settings: readNodeSettings(data.field('settings')),
+    ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').truth() }),
+    ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').truth() }),
+    ...(data.field('remoteAccess').exists && {
+      remoteAccess: data
+        .field('remoteAccess')
+        .list()
+        .map((access) => access.oneOf(remoteAccesses)),
+    }),
+    ...(data.field('recording').exists && { recording: readRecording(data.field('recording')) }),
+    ...(data.field('diskDelayMs').exists && { diskDelayMs: data.field('diskDelayMs').wholeNumber(0) }),
+  }
+}
+
+const readRecording = (data: PlainData) => ({
+  path: data.field('path').text(),
+  hidesValues: data.field('hidesValues').truth(),
+})
+
+function readMembers(data: PlainData): readonly NodeMember[] {
+  return data.list().map((member) => ({
+    nodeId: member.field('nodeId').wholeNumber(1),
+    server: readEndpoint(member.field('server')),
+    raft: readEndpoint(member.field('raft')),
+  }))
+}
+
+function readEndpoint(data: PlainData): NodeEndpoint {
+  return { host: data.field('host').text(), port: data.field('port').wholeNumber(1, 65_535) }
+}

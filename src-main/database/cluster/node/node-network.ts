@@ -1,0 +1,85 @@
+import { formatHostPort } from '../../../base/strings/host-port'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Env } from '../../../base/env'
+import type { PauseGate } from '../../../base/env/time/pause-gate'
+import { StreamRaftTransport } from '../../raft/transport/stream-raft-transport'
+import { PausableTransport } from '../../raft/transport/pausable-transport'
+import type { RaftTransport } from '../../raft/transport/raft-transport'
+import { CoordinatorChannel } from '../../rpc/coordinator-channel'
+import { NodeLinks, withLinks } from '../../rpc/links'
+import { withPauses } from '../../rpc/pausable-channels'
+import type { RpcChannels } from '../../rpc/rpc-channel'
+import type { RpcTransport } from '../../rpc/rpc-transport'
+import type { ServiceRegistry } from '../../rpc/service-registry'
+import { AddressBook } from './address-book'
+import type { NodeConfig } from './node-config'
+import type { LinkRule } from './containers/node-link'
+
+export interface NodeNetworkOptions {
+  readonly env: Env
+  readonly rpc: RpcTransport
+  /** Lets a simulation put itself between the node and its transport. */
+  readonly wrapTransport: ((transport: RaftTransport) => RaftTransport) | undefined
+  readonly config: NodeConfig
+  readonly links: readonly LinkRule[]
+  /** While it is closed, nothing leaves or reaches the node. */
+  readonly gate: PauseGate
+  readonly onWarning: (error: SandboxError) => void
+}
+
+/** Connections to other nodes. Link rules apply to calls and to Raft messages. */
+export class NodeNetwork {
+  readonly addresses: AddressBook
+  readonly channels: RpcChannels
+  /** Calls the coordinator that leads. */
+  readonly coordinators: CoordinatorChannel
+  readonly transport: RaftTransport
+  readonly #carrier: StreamRaftTransport
+  readonly #links: NodeLinks
+
+  constructor({ env, rpc, wrapTransport, config, links, gate, onWarning }: NodeNetworkOptions) {
+    const { maxMessageBytes } = config.settings
+    this.addresses = new AddressBook(config)
+    this.#links = new NodeLinks(env.clock)
+    for (const rule of links) this.setLink(rule)
+    const nodeIdOf = (address: string) => this.addresses.nodeIdOf(address)
+    const channels = withLinks(rpc.createChannels({ env, maxMessageBytes }), this.#links, nodeIdOf)
+    this.channels = withPauses(channels, gate)
+    this.coordinators = new CoordinatorChannel({
+      channels: this.channels,
+      addresses: config.coordinators.map(({ server }) => formatHostPort(server)),
+      clock: env.clock,
+      random: env.random.fork('coordinator channel'),
+    })
+    this.#carrier = new StreamRaftTransport({
+      nodeId: config.nodeId,
+      clusterId: config.clusterId,
+      env,
+      addressOf: (nodeId) => this.addresses.raftAddressOf(nodeId),
+      links: this.#links,
+      maxMessageBytes,
+      openStream: (...target) => rpc.openStream(...target),
+      onWarning,
+    })
+    this.transport = new PausableTransport(wrapTransport?.(this.#carrier) ?? this.#carrier, gate)
+  }
+
+  /** Accepts Raft streams, see {@link StreamRaftTransport.registerServices}. */
+  registerServices(registry: ServiceRegistry): void {
+    this.#carrier.registerServices(registry)
+  }
+
+  setLink({ peer, direction, cut, delayMs }: LinkRule): void {
+    this.#links.change(peer, direction, { isCut: cut, delayMs })
+  }
+
+  /** Links that are disconnected or delayed. */
+  links(): readonly LinkRule[] {
+    return this.#links.list().map(({ peer, direction, isCut, delayMs }) => ({ peer, direction, cut: isCut, delayMs }))
+  }
+
+  /** May be called twice. */
+  async close(): Promise<void> {
+    await Promise.all([this.transport.close(), this.channels.close()])
+  }
+}

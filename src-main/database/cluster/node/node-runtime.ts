@@ -1,0 +1,400 @@
+import { nodeNameOf, shortNodeName } from '../../model/node-number'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Env } from '../../../base/env'
+import { makeDurableDirectory } from '../../../base/env'
+import { FreezableClock } from '../../../base/env/time/freezable-clock'
+import { PausableClock } from '../../../base/env/time/pausable-clock'
+import { PauseGate } from '../../../base/env/time/pause-gate'
+import { SlowableDisk } from '../../../base/env/slowable-disk'
+import { TraceAgent } from '../../tracing/trace-agent'
+import type { AgentCommand, AgentReport } from '../../tracing/agent-messages'
+import { RaftNodeManager } from '../../raft/node/raft-node-manager'
+import { ControlService } from '../../rpc/generated/sandbox/control_pb'
+import { StepService as StepServiceDescription } from '../../rpc/generated/sandbox/step_pb'
+import { ServiceRegistry } from '../../rpc/service-registry'
+import { joinDiskPath } from '../workspace/disk-path'
+import { CleanupStack } from './cleanup-stack'
+import { controlHandlers } from './control-service'
+import { DamageRepair, isDamage } from './damage-repair'
+import { EventLoopDelayMeter } from './event-loop-delay-meter'
+import { handOverGroups } from './hand-over-groups'
+import { serveInspection } from './inspection/serve-inspection'
+import { WatchStreams } from './inspection/watch-streams'
+import { KnownFaults } from './known-faults'
+import { reportLeaderChanges } from './leader-changes'
+import type { CreateNode, RunnableNode, NodeListener, StopOptions } from './runnable-node'
+import type { NodeConfig, NodeEndpoint } from './node-config'
+import type { LinkRule } from './containers/node-link'
+import { NodeNetwork } from './node-network'
+import { NodeServers } from './node-servers'
+import { openNodeEngine } from './open-node-engine'
+import type { NodeStartPhases, NodeStatus } from './node-status'
+import type { NodeSurroundings } from './node-surroundings'
+import type { RoleNode } from './role-node'
+import { createRoleNode, regionsWithoutRaft } from './role-node'
+import { TracingLock } from './step/tracing-lock'
+import { StepService } from './step/step-service'
+
+export function createNode(surroundings: NodeSurroundings): CreateNode {
+  return (config, links, listener) => new NodeRuntime(surroundings, config, links, listener)
+}
+
+interface NodeParts {
+  network?: NodeNetwork
+  raftManager?: RaftNodeManager
+  role?: RoleNode
+}
+
+/** A store or a coordinator with everything below it. */
+export class NodeRuntime implements RunnableNode {
+  /** Its clock stops while a debugger has paused the cluster. */
+  readonly #env: Env
+  readonly #disk: SlowableDisk
+  readonly #surroundings: NodeSurroundings
+  readonly #gate = new PauseGate()
+  readonly #tracing: TraceAgent
+  readonly #tracingLock: TracingLock
+  readonly #stepService: StepService
+  readonly #config: NodeConfig
+  readonly #links: readonly LinkRule[]
+  readonly #listener: NodeListener
+  readonly #meter: EventLoopDelayMeter
+  readonly #cleanups = new CleanupStack()
+  readonly #parts: NodeParts = {}
+  readonly #watches = new WatchStreams()
+  readonly #servers: NodeServers
+  readonly #faults: KnownFaults
+  readonly #repair: DamageRepair
+  #startedMs = 0
+  #lastError: SandboxError | undefined
+  #isKilled = false
+  #starting: Promise<NodeStartPhases> | undefined
+  #ending: Promise<void> | undefined
+
+  constructor(surroundings: NodeSurroundings, config: NodeConfig, links: readonly LinkRule[], listener: NodeListener) {
+    const { env } = surroundings
+    this.#surroundings = surroundings
+    const nodeClock = new FreezableClock(new PausableClock(env.clock, this.#gate))
+    // Disks continue while the clocks of the nodes are stopped.
+    this.#disk = new SlowableDisk(env.disk, env.clock, config.diskDelayMs ?? 0)
+    this.#env = { ...env, clock: nodeClock, disk: this.#disk }
+    const createAgent = (report: (report: AgentReport) => void) =>
+      new TraceAgent({
+        nodeId: config.nodeId,
+        nodeName: config.name,
+        nameOf: nodeNameOf,
+        clock: env.clock,
+        random: env.random,
+        nodeClock,
+        report,
+      })
+    this.#tracingLock = new TracingLock(createAgent, listener.onTrace)
+    this.#tracing = this.#tracingLock.agent
+    this.#stepService = new StepService(this.#tracingLock)
+    this.#config = config
+    this.#links = links
+    this.#meter = new EventLoopDelayMeter(env.clock)
+    this.#listener = {
+      onFailure: (error) => {
+        this.#gate.pass(() => {
+          if (this.#ending !== undefined) return
+          this.#lastError = error
+          this.#faults.failure = error
+          listener.onFailure(error)
+          this.#repair.note(error)
+        })
+      },
+      onWarning: (error) => {
+        this.#gate.pass(() => {
+          if (this.#isKilled) return
+          this.#lastError ??= error
+          this.#faults.noteError(error)
+          listener.onWarning(error)
+        })
+      },
+      onShutdown: listener.onShutdown,
+      onStoreRequest: listener.onStoreRequest,
+      onTrace: listener.onTrace,
+      onLeaderChanges: (changes) => {
+        if (!this.#isKilled) listener.onLeaderChanges(changes)
+      },
+    }
+    this.#faults = new KnownFaults(env)
+    this.#repair = new DamageRepair({
+      env: this.#env,
+      config,
+      faults: this.#faults,
+      listener: this.#listener,
+      openNetwork: () => this.#openNetwork(),
+    })
+    const { onWarning } = this.#listener
+    this.#servers = new NodeServers({ surroundings, config, gate: this.#gate, cleanups: this.#cleanups, onWarning })
+  }
+
+  /** @throws SandboxError ENGINE_*, RAFT_*, NETWORK_ADDRESS_IN_USE, DISK_*, CANCELLED */
+  start(): Promise<NodeStartPhases> {
+    return (this.#starting ??= this.#start())
+  }
+
+  stop(options: StopOptions): Promise<void> {
+    if (this.#ending === undefined) {
+      this.#ending = this.#stop(options)
+      this.#releaseAll()
+    }
+    return this.#ending
+  }
+
+  async kill(): Promise<void> {
+    if (!this.#isKilled) {
+      this.#isKilled = true
+      this.#silence()
+      this.#ending ??= this.#closeKilled()
+      // Paused requests would keep the node from closing.
+      this.#releaseAll()
+    }
+    // A kill may leave data unflushed.
+    await this.#ending?.catch(() => undefined)
+  }
+
+  pause(): void {
+    if (this.#ending === undefined && !this.#isKilled) this.#gate.close()
+  }
+
+  resume(): void {
+    this.#gate.open()
+  }
+
+  setLink(rule: LinkRule): void {
+    this.#parts.network?.setLink(rule)
+  }
+
+  slowDisk(delayMs: number): void {
+    if (this.#ending === undefined) this.#disk.slowDown(delayMs)
+  }
+
+  trace(command: AgentCommand): void {
+    // A stopping node pauses nothing.
+    if (this.#ending === undefined && !this.#isKilled) this.#tracingLock.command(command)
+  }
+
+  status(): Promise<NodeStatus> {
+    const { heapUsedBytes, externalBytes, residentBytes } = this.#env.memory()
+    const groups = [...(this.#parts.raftManager?.nodes ?? [])]
+    const withoutRaft = regionsWithoutRaft(this.#parts.role).size
+    const closed = this.#parts.raftManager?.closed?.size ?? 0
+    return Promise.resolve({
+      nodeId: this.#config.nodeId,
+      role: this.#config.role,
+      state: this.#ending !== undefined ? 'stopping' : this.#faults.failure ? 'failed' : 'running',
+      uptimeMs: this.#env.clock.monotonicMs() - this.#startedMs,
+      regionCount: withoutRaft + closed + groups.filter(({ hasFailed }) => !hasFailed).length,
+      leaderCount: withoutRaft + groups.filter(({ isLeader }) => isLeader).length,
+      eventLoopDelay: this.#meter.read(),
+      memory: { heapUsedBytes, externalBytes, processResidentBytes: residentBytes ?? 0 },
+      lastError: this.#lastError?.serialize(),
+    })
+  }
+
+  async #start(): Promise<NodeStartPhases> {
+    this.#startedMs = this.#env.clock.monotonicMs()
+    const { damage, role } = this.#config
+    if (damage !== undefined) {
+      await this.#repair.resume(SandboxError.deserialize(damage))
+      this.#checkAlive()
+    }
+    try {
+      return await this.#openOrClose()
+    } catch (thrown) {
+      const error = SandboxError.from(thrown)
+      if (!isDamage(error) || role !== 'store' || this.#isKilled || this.#ending !== undefined) throw thrown
+      await this.#repair.setAside(error)
+      return await this.#openOrClose()
+    }
+  }
+
+  async #openOrClose(): Promise<NodeStartPhases> {
+    try {
+      return await this.#open()
+    } catch (thrown) {
+      // The first error is the useful one.
+      await this.#cleanups.unwind({ isOrderly: false }).catch(() => undefined)
+      throw thrown
+    }
+  }
+
+  async #open(): Promise<NodeStartPhases> {
+    const { directory, server, raft } = this.#config
+    const { disk } = this.#env
+    const elapsedMs = () => this.#env.clock.monotonicMs() - this.#startedMs
+
+    await makeDurableDirectory(disk, directory)
+    await disk.makePrivate(directory)
+    const dataDirectory = joinDiskPath(directory, 'data')
+    const rawEngine = await openNodeEngine({
+      open: this.#surroundings.openRawEngine,
+      env: this.#env,
+      config: this.#config,
+      directory: dataDirectory,
+      cleanups: this.#cleanups,
+      listener: this.#listener,
+    })
+    rawEngine.onError((error) => {
+      this.#repair.note(error)
+    })
+    this.#checkAlive()
+    const engineMs = elapsedMs()
+
+    const network = this.#openNetwork()
+    this.#parts.network = network
+    this.#cleanups.push(() => network.close())
+    const raftManager = this.#createRaftManager(network)
+    this.#parts.raftManager = raftManager
+    reportLeaderChanges(raftManager, this.#surroundings.env.clock, this.#listener.onLeaderChanges)
+    this.#cleanups.push(() => raftManager.close())
+    const roleNode = createRoleNode({
+      env: this.#env,
+      config: this.#config,
+      rawEngine,
+      raftManager,
+      network,
+      probe: this.#tracing,
+      listener: this.#listener,
+      faults: this.#faults,
+      openIndex: this.#surroundings.openIndex,
+    })
+    this.#parts.role = roleNode
+    this.#surroundings.hooks?.opened({ role: roleNode, rawEngine, raftManager })
+    const ports = { server: new ServiceRegistry(), raft: new ServiceRegistry() }
+    roleNode.registerServices(ports)
+    network.registerServices(ports.raft)
+    ports.server.add(ControlService, this.#controlHandlers())
+    ports.server.addStream(StepServiceDescription.method.control, this.#stepService.handler)
+    serveInspection(ports.server, this.#watches, {
+      env: this.#env,
+      runningClock: this.#surroundings.env.clock,
+      config: this.#config,
+      rawEngine,
+      raftManager,
+      role: roleNode,
+      eventLoopDelay: () => this.#meter.read(),
+    })
+
+    // Raft first, because clients need its groups. Without grace, because the streams of peers never end by themselves.
+    await this.#serve(ports.raft, raft, 0)
+    this.#cleanups.push(() => roleNode.stop())
+    await roleNode.start()
+    this.#checkAlive()
+    const nodeMs = elapsedMs()
+    await this.#serve(ports.server, server, this.#config.settings.stopGraceMs)
+    await this.#servers.publishSecret()
+    this.#meter.start()
+    this.#cleanups.push(() => {
+      this.#meter.stop()
+    })
+    this.#repair.started(network, raftManager)
+    return { engineMs, nodeMs, serveMs: elapsedMs() }
+  }
+
+  #openNetwork(): NodeNetwork {
+    const { onWarning } = this.#listener
+    return new NodeNetwork({
+      env: this.#env,
+      rpc: this.#surroundings.rpc,
+      wrapTransport: this.#surroundings.hooks?.transport,
+      config: this.#config,
+      // Links may have changed while a store with a damaged log was asking the others.
+      links: this.#parts.network?.links() ?? this.#links,
+      gate: this.#gate,
+      onWarning,
+    })
+  }
+
+  #createRaftManager({ transport }: NodeNetwork): RaftNodeManager {
+    return new RaftNodeManager({
+      env: this.#env,
+      transport,
+      directory: this.#config.directory,
+      timing: this.#config.settings.raft,
+      startsWithAll: this.#config.startsWithAll ?? false,
+      probe: this.#tracing,
+      instrument: this.#surroundings.hooks?.group,
+      log: this.#surroundings.hooks?.log,
+      // The owner of each Raft node knows whether the failure is final.
+      onFailure: () => undefined,
+      onWarning: (_regionId, error) => {
+        this.#listener.onWarning(error)
+      },
+    })
+  }
+
+  async #serve(registry: ServiceRegistry, endpoint: NodeEndpoint, graceMs: number): Promise<void> {
+    await this.#servers.serve(registry, endpoint, graceMs)
+    this.#checkAlive()
+  }
+
+  #controlHandlers() {
+    return controlHandlers({
+      status: () => this.status(),
+      setLink: (rule) => {
+        this.setLink(rule)
+      },
+      links: () => this.#parts.network?.links() ?? [],
+      shutDown: () => {
+        this.#listener.onShutdown()
+      },
+      changeStores: (request) => this.#listener.onStoreRequest(request),
+    })
+  }
+
+  async #stop({ handOver }: StopOptions): Promise<void> {
+    // Closing half-opened parts would race with the start.
+    if (!(await this.#startSettled())) return
+    if (handOver) {
+      const groups = [...(this.#parts.raftManager?.nodes ?? [])]
+      await handOverGroups(groups, this.#env.clock, this.#config.settings.stopGraceMs)
+    }
+    await this.#cleanups.unwind({ isOrderly: true })
+  }
+
+  async #closeKilled(): Promise<void> {
+    if (await this.#startSettled()) await this.#cleanups.unwind({ isOrderly: false })
+  }
+
+  /** @returns whether there is anything to close */
+  async #startSettled(): Promise<boolean> {
+    try {
+      await this.#starting
+      return this.#starting !== undefined
+    } catch {
+      // The caller of {@link start} gets the error.
+      return false
+    }
+  }
+
+  #silence(): void {
+    const { network, role } = this.#parts
+    this.#servers.closeNow()
+    void network?.close()
+    role?.silence()
+  }
+
+  /** Ends tracing, watches, waiting calls, pauses and delays, which would keep the node from closing. */
+  #releaseAll(): void {
+    this.#disk.slowDown(0)
+    this.#gate.open()
+    this.#watches.close()
+    this.#repair.stop()
+    this.#parts.role?.endWaitingCalls()
+    this.#stepService.close()
+    this.#tracing.detach()
+  }
+
+  #checkAlive(): void {
+    if (!this.#isKilled) return
+    throw new SandboxError(
+      'CANCELLED',
+      text('clusterErrors.stoppedAtStart', { node: shortNodeName(this.#config.name) }),
+    )
+  }
+}

@@ -1,0 +1,75 @@
+import { formatHostPort } from '../../../base/strings/host-port'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { NodeSecret } from '../../../base/env'
+import type { PauseGate } from '../../../base/env/time/pause-gate'
+import { SECRET_FILE } from '../../rpc/node-access'
+import type { RpcServer } from '../../rpc/rpc-transport'
+import type { ServiceRegistry } from '../../rpc/service-registry'
+import { joinDiskPath } from '../workspace/disk-path'
+import type { CleanupStack } from './cleanup-stack'
+import type { NodeConfig, NodeEndpoint } from './node-config'
+import type { NodeSurroundings } from './node-surroundings'
+
+export interface NodeServersOptions {
+  readonly surroundings: NodeSurroundings
+  readonly config: NodeConfig
+  /** Calls wait here while the node is paused. */
+  readonly gate: PauseGate
+  /** Gets the steps that close the servers and withdraw the secret. */
+  readonly cleanups: CleanupStack
+  readonly onWarning: (error: SandboxError) => void
+}
+
+/** The ports on which a node listens, and the secret that protects its own services. */
+export class NodeServers {
+  readonly #options: NodeServersOptions
+  readonly #servers: RpcServer[] = []
+  /** The node makes a new secret at each start. */
+  readonly #secret: NodeSecret | undefined
+
+  constructor(options: NodeServersOptions) {
+    this.#options = options
+    this.#secret = options.surroundings.env.secrets?.create()
+  }
+
+  /**
+   * Listens on a port.
+   *
+   * @param graceMs how long an orderly stop waits for the calls in flight
+   * @throws SandboxError NETWORK_ADDRESS_IN_USE
+   */
+  async serve(registry: ServiceRegistry, { host, port }: NodeEndpoint, graceMs: number): Promise<void> {
+    const { surroundings, config, gate, cleanups, onWarning } = this.#options
+    const server = await surroundings.rpc.serve({
+      registry,
+      host,
+      port,
+      maxMessageBytes: config.settings.maxMessageBytes,
+      env: surroundings.env,
+      onWarning,
+      gate,
+      secret: this.#secret,
+      remoteAccess: config.remoteAccess,
+    })
+    this.#servers.push(server)
+    cleanups.push(({ isOrderly }) => (isOrderly && graceMs > 0 ? server.close({ graceMs }) : server.closeNow()))
+  }
+
+  /** Call it only after the node listens: another node may have used this address before. */
+  async publishSecret(): Promise<void> {
+    const { config, cleanups, onWarning } = this.#options
+    // After a kill, another node may already use this address.
+    cleanups.push(({ isOrderly }) => (isOrderly ? this.#secret?.withdraw() : undefined))
+    try {
+      await this.#secret?.publish(formatHostPort(config.server), joinDiskPath(config.directory, SECRET_FILE))
+    } catch (thrown) {
+      // The node can still serve its clients.
+      onWarning(SandboxError.from(thrown))
+    }
+  }
+
+  /** Stops answering at once, as a killed process does. */
+  closeNow(): void {
+    for (const server of this.#servers) void server.closeNow()
+  }
+}

@@ -1,0 +1,87 @@
+import type { ReadMode } from '../../engine/engine-context'
+import { readModes } from '../../engine/engine-context'
+import type { RaftTiming } from '../../raft/node/raft-node-manager'
+import type { SchedulerMode } from '../../model/scheduling'
+import { schedulerModes } from '../../model/scheduling'
+import type { PlainData } from '../plain-data'
+import { KEEP_VERSIONS_LIMITS } from './keep-versions'
+
+/** Of all nodes of a cluster. Times in ms, sizes in bytes. */
+export interface NodeSettings {
+  readonly raft: RaftTiming
+  /** How reads are served if a request names no mode. */
+  readonly readMode: ReadMode
+  readonly storeHeartbeatMs: number
+  /** After this time without heartbeats a store is OFFLINE. */
+  readonly storeOfflineMs: number
+  /** Coordinators also check their jobs after changes. */
+  readonly jobIntervalMs: number
+  /** Of old versions of keys; 0 for ever. */
+  readonly keepVersionsMs: number
+  /** Whether regions are split, merged and moved automatically, unless the cluster's own settings say otherwise. */
+  readonly schedulers: SchedulerMode
+  /** The limit for both requests and responses. */
+  readonly maxMessageBytes: number
+  /** For calls in flight when a node stops. */
+  readonly stopGraceMs: number
+  /** Replicas that a store opens at its start. Others stay closed until they are needed, unless they have work to do. */
+  readonly openAtStart: number
+}
+
+/**
+ * Faster than DingoDB's (election timeout 15 s, heartbeats of stores 10 s), because a user waits. Shorter heartbeats
+ * would cost an idle cluster too much processor time.
+ */
+export const DEFAULT_NODE_SETTINGS: NodeSettings = {
+  raft: { tickMs: 250, electionTimeoutMs: 2_000, heartbeatMs: 750 },
+  readMode: 'lease',
+  storeHeartbeatMs: 2_000,
+  storeOfflineMs: 10_000,
+  jobIntervalMs: 1_000,
+  keepVersionsMs: 600_000,
+  schedulers: 'off',
+  maxMessageBytes: 64 * 1024 * 1024,
+  stopGraceMs: 2_000,
+  openAtStart: 256,
+}
+
+const ONE_HOUR_MS = 60 * 60 * 1000
+const ONE_GIBIBYTE = 1024 * 1024 * 1024
+
+/** Missing settings get their defaults. @throws SandboxError with the code of `data` */
+export function readNodeSettings(data: PlainData): NodeSettings {
+  if (!data.exists) return DEFAULT_NODE_SETTINGS
+  const milliseconds = (from: PlainData, otherwise: number) =>
+    from.exists ? from.wholeNumber(1, ONE_HOUR_MS) : otherwise
+  const { raft, ...defaults } = DEFAULT_NODE_SETTINGS
+  const raftData = data.field('raft')
+  const raftTime = (name: keyof RaftTiming) =>
+    raftData.exists ? milliseconds(raftData.field(name), raft[name]) : raft[name]
+  const time = (name: 'storeHeartbeatMs' | 'storeOfflineMs' | 'jobIntervalMs' | 'stopGraceMs') =>
+    milliseconds(data.field(name), defaults[name])
+  const readMode = data.field('readMode')
+  const keepVersionsMs = data.field('keepVersionsMs')
+  const schedulers = data.field('schedulers')
+  const maxMessageBytes = data.field('maxMessageBytes')
+  const openAtStart = data.field('openAtStart')
+  return {
+    raft: {
+      tickMs: raftTime('tickMs'),
+      electionTimeoutMs: raftTime('electionTimeoutMs'),
+      heartbeatMs: raftTime('heartbeatMs'),
+    },
+    readMode: readMode.exists ? readMode.oneOf(readModes) : defaults.readMode,
+    storeHeartbeatMs: time('storeHeartbeatMs'),
+    storeOfflineMs: time('storeOfflineMs'),
+    jobIntervalMs: time('jobIntervalMs'),
+    keepVersionsMs: keepVersionsMs.exists
+      ? keepVersionsMs.wholeNumber(0, KEEP_VERSIONS_LIMITS.most)
+      : defaults.keepVersionsMs,
+    schedulers: schedulers.exists ? schedulers.oneOf(schedulerModes) : defaults.schedulers,
+    maxMessageBytes: maxMessageBytes.exists
+      ? maxMessageBytes.wholeNumber(1024, ONE_GIBIBYTE)
+      : defaults.maxMessageBytes,
+    stopGraceMs: time('stopGraceMs'),
+    openAtStart: openAtStart.exists ? openAtStart.wholeNumber(0, Number.MAX_SAFE_INTEGER) : defaults.openAtStart,
+  }
+}

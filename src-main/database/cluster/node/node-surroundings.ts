@@ -1,0 +1,36 @@
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { Env } from '../../../base/env'
+import type { InstrumentGroup, RaftNodeManager, RaftNodeManagerOptions } from '../../raft/node/raft-node-manager'
+import type { RaftTransport } from '../../raft/transport/raft-transport'
+import type { RpcTransport } from '../../rpc/rpc-transport'
+import type { OpenIndex } from '../../store/vector-indexes/running-index'
+import type { openRawEngine } from '../engines/open-raw-engine'
+import type { RoleNode } from './role-node'
+
+/** The parts of a node that a simulation inspects. */
+export interface OpenNode {
+  readonly role: RoleNode
+  readonly rawEngine: RawEngine
+  readonly raftManager: RaftNodeManager
+}
+
+/** Lets a simulation observe and disturb a node. */
+export interface NodeHooks {
+  /** Wraps the transport of the Raft messages. */
+  readonly transport: (transport: RaftTransport) => RaftTransport
+  readonly group: InstrumentGroup
+  readonly log?: RaftNodeManagerOptions['log']
+  /** The node is open, and has not started yet. */
+  opened(parts: OpenNode): void
+}
+
+/** The environment of a node. */
+export interface NodeSurroundings {
+  readonly env: Env
+  readonly rpc: RpcTransport
+  /** Simulations and browsers have only the engine in memory. */
+  readonly openRawEngine: typeof openRawEngine
+  /** Where vector indexes run. Default: in the node's thread, in slices. */
+  readonly openIndex?: OpenIndex
+  readonly hooks?: NodeHooks
+}

@@ -1,0 +1,16 @@
+import { join } from 'node:path'
+import type { Env } from '../../../base/env'
+import { grpcTransport } from '../../rpc/grpc/grpc-transport'
+import { openRawEngine } from '../engines/open-raw-engine'
+import { indexesInThread } from './index-thread'
+import { createNode } from './node-runtime'
+import type { CreateNode } from './runnable-node'
+
+/** Creates nodes that speak gRPC and can use all engines. */
+export const createRealNode = (env: Env): CreateNode => createNode({ env, rpc: grpcTransport, openRawEngine })
+
+/** As {@link createRealNode}, with one more thread for their vector indexes. Only for the bundled program. */
+export function createBundledNode(env: Env): CreateNode {
+  const openIndex = indexesInThread(join(__dirname, 'index-worker.cjs'))
+  return createNode({ env, rpc: grpcTransport, openRawEngine, openIndex })
+}

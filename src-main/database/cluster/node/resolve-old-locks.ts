@@ -1,0 +1,18 @@
+import { ClusterClient } from '../../client/cluster-client'
+import type { ResolveOldLocks } from '../../coordinator/coordinator-node-options'
+import type { Env } from '../../../base/env'
+import type { RpcChannels } from '../../rpc/rpc-channel'
+import { formatHostPort } from '../../../base/strings/host-port'
+import type { NodeConfig } from './node-config'
+
+/** A coordinator asks the stores like any other client. */
+export function resolveOldLocks(env: Env, { coordinators }: NodeConfig, channels: RpcChannels): ResolveOldLocks {
+  const client = new ClusterClient({
+    clock: env.clock,
+    random: env.random.fork('lock resolver'),
+    // They belong to the node.
+    channels: { to: (address) => channels.to(address), close: () => Promise.resolve() },
+    coordinators: coordinators.map(({ server }) => formatHostPort(server)),
+  })
+  return (beganUpTo) => client.transactions.resolveLocks(beganUpTo)
+}

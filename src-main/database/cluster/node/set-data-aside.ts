@@ -1,0 +1,25 @@
+import type { Disk } from '../../../base/env'
+import { joinDiskPath } from '../workspace/disk-path'
+
+/** In this order: if a crash left the data without its log, the store would have forgotten its votes. */
+const FOLDERS = ['data', 'snapshot', 'raft'] as const
+
+/**
+ * Moves the data of a node to a new folder, such as `damaged-1`, so that the node starts empty.
+ *
+ * @returns the path of the new folder
+ */
+export async function setDataAside(disk: Disk, directory: string): Promise<string> {
+  const names = new Set((await disk.list(directory)).map(({ name }) => name))
+  let number = 1
+  while (names.has(`damaged-${String(number)}`)) number += 1
+  const aside = joinDiskPath(directory, `damaged-${String(number)}`)
+  await disk.makeDirectory(aside)
+  for (const name of FOLDERS) {
+    if (!names.has(name)) continue
+    await disk.rename(joinDiskPath(directory, name), joinDiskPath(aside, name))
+    await disk.syncDirectory(aside)
+    await disk.syncDirectory(directory)
+  }
+  return aside
+}

@@ -1,0 +1,100 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { parseCondition } from '../../../tracing/condition'
+import type { AgentCommand, StepTarget } from '../../../tracing/agent-messages'
+import type { Breakpoint, KeyScope, MessageAction, TraceRule } from '../../../tracing/breakpoint'
+import { stopModes } from '../../../tracing/breakpoint'
+import { operationNames, stageNames } from '../../../tracing/common/stages'
+import { PlainData } from '../../plain-data'
+import { fromStepJson } from './step-json'
+
+const kinds = ['configure', 'release', 'release-all', 'freeze'] as const
+const stopPlaces = ['stage', 'part', 'commit', 'apply', 'response'] as const
+const actionKinds = ['deliver', 'drop', 'duplicate', 'delay'] as const
+
+/** @throws SandboxError INVALID_ARGUMENT, BREAKPOINT_CONDITION_INVALID */
+export function readCommand(json: string): AgentCommand {
+  const data = new PlainData(parse(json), 'the tracing command')
+  const kind = data.field('kind').oneOf(kinds)
+  switch (kind) {
+    case 'configure':
+      return {
+        kind,
+        breakpoints: data.field('breakpoints').list().map(readBreakpoint),
+        rule: readRule(data.field('rule')),
+        mode: data.field('mode').oneOf(stopModes),
+        stops: data.field('stops').list().map(readStop),
+        stopsAll: data.field('stopsAll').truth(),
+      }
+    case 'release':
+      return { kind, pauseId: data.field('pauseId').text(), action: readAction(data.field('action')) }
+    case 'release-all':
+      return { kind }
+    case 'freeze':
+      return { kind, isFrozen: data.field('isFrozen').truth() }
+  }
+}
+
+function parse(json: string): unknown {
+  try {
+    return fromStepJson(json)
+  } catch (cause) {
+    throw new SandboxError('INVALID_ARGUMENT', 'The tracing command is not valid JSON.', { cause })
+  }
+}
+
+function readBreakpoint(data: PlainData): Breakpoint {
+  const condition = data.field('condition').string()
+  // Later, an invalid condition would silently match nothing.
+  parseCondition(condition)
+  return {
+    breakpointId: data.field('breakpointId').text(),
+    isEnabled: data.field('isEnabled').truth(),
+    stage: optional(data.field('stage'), (field) => field.oneOf(stageNames)),
+    nodeId: optional(data.field('nodeId'), (field) => field.wholeNumber(0)),
+    regionId: optional(data.field('regionId'), (field) => field.wholeNumber(1)),
+    operation: optional(data.field('operation'), (field) => field.oneOf(operationNames)),
+    keys: optional(data.field('keys'), readKeyScope),
+    messageType: optional(data.field('messageType'), (field) => field.text()),
+    condition,
+    hitCount: data.field('hitCount').wholeNumber(1),
+  }
+}
+
+function readRule(data: PlainData): TraceRule {
+  return {
+    oneIn: data.field('oneIn').wholeNumber(0),
+    regionId: optional(data.field('regionId'), (field) => field.wholeNumber(1)),
+    keys: optional(data.field('keys'), readKeyScope),
+    operation: optional(data.field('operation'), (field) => field.oneOf(operationNames)),
+  }
+}
+
+function readKeyScope(data: PlainData): KeyScope {
+  return {
+    prefixes: data
+      .field('prefixes')
+      .list()
+      .map((prefix) => prefix.bytes()),
+    table: optional(data.field('table'), (table) => ({
+      tableId: table.field('tableId').wholeNumber(1),
+      name: table.field('name').text(),
+      prefix: table.field('prefix').bytes(),
+    })),
+  }
+}
+
+function readStop(data: PlainData): StepTarget {
+  return {
+    traceId: data.field('traceId').text(),
+    at: data.field('at').oneOf(stopPlaces),
+    nodeId: optional(data.field('nodeId'), (field) => field.wholeNumber(0)),
+  }
+}
+
+function readAction(data: PlainData): MessageAction {
+  const kind = data.field('kind').oneOf(actionKinds)
+  return kind === 'delay' ? { kind, delayMs: data.field('delayMs').wholeNumber(0) } : { kind }
+}
+
+const optional = <Value>(field: PlainData, read: (field: PlainData) => Value): Value | undefined =>
+  field.exists ? read(field) : undefined

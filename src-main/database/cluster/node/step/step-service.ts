@@ -1,0 +1,84 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { ByteStream, StreamHandler } from '../../../rpc/byte-stream'
+import { ControlRequestSchema, ControlResponseSchema } from '../../../rpc/generated/sandbox/step_pb'
+import type { RemoteTracer, TracingLock } from './tracing-lock'
+import { readCommand } from './read-command'
+import { toStepJson } from './step-json'
+
+/** Must be the same at both ends. */
+export const STEP_PROTOCOL = 2
+
+/** A client traces the node while its stream is open. When it ends, paused requests are resumed. */
+export class StepService {
+  readonly #tracingLock: TracingLock
+  readonly #streams = new Set<ByteStream>()
+
+  constructor(tracingLock: TracingLock) {
+    this.#tracingLock = tracingLock
+  }
+
+  readonly handler: StreamHandler = (stream) => {
+    let client: RemoteTracer | undefined
+    this.#streams.add(stream)
+    const end = (error?: unknown) => {
+      this.#streams.delete(stream)
+      client?.leave()
+      if (error !== undefined) {
+        write(stream, { case: 'refusal', value: toStepJson(SandboxError.from(error).serialize()) })
+      }
+      stream.close()
+    }
+    stream.listen({
+      frame: (bytes) => {
+        try {
+          client ??= this.#accept(stream)
+          this.#handle(stream, client, bytes)
+        } catch (thrown) {
+          end(thrown)
+        }
+      },
+      ended: () => {
+        end()
+      },
+    })
+  }
+
+  close(): void {
+    for (const stream of this.#streams) stream.close()
+    this.#streams.clear()
+  }
+
+  #accept(stream: ByteStream): RemoteTracer {
+    return this.#tracingLock.takeOver((report) => {
+      write(stream, { case: 'report', value: toStepJson(report) })
+    })
+  }
+
+  #handle(stream: ByteStream, client: RemoteTracer, bytes: Uint8Array): void {
+    const { frame } = fromBinary(ControlRequestSchema, bytes)
+    switch (frame.case) {
+      case 'hello':
+        if (frame.value !== STEP_PROTOCOL) {
+          const versions = { node: STEP_PROTOCOL, client: frame.value }
+          throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.otherVersion', versions), {
+            advice: text('advice.sameVersion'),
+          })
+        }
+        write(stream, { case: 'hello', value: STEP_PROTOCOL })
+        return
+      case 'command':
+        client.command(readCommand(frame.value.json))
+        write(stream, { case: 'taken', value: frame.value.number })
+        return
+      default:
+        throw new SandboxError('INVALID_ARGUMENT', 'The client has sent an unknown frame. Send only commands.')
+    }
+  }
+}
+
+function write(stream: ByteStream, frame: MessageInitShape<typeof ControlResponseSchema>['frame']): void {
+  stream.write(toBinary(ControlResponseSchema, create(ControlResponseSchema, frame === undefined ? {} : { frame })))
+}

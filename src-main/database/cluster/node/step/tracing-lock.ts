@@ -1,0 +1,77 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { TraceAgent } from '../../../tracing/trace-agent'
+import type { AgentCommand, AgentReport } from '../../../tracing/agent-messages'
+
+type Configuration = Extract<AgentCommand, { readonly kind: 'configure' }>
+
+/** A remote client that traces the node. */
+export interface RemoteTracer {
+  command(command: AgentCommand): void
+  /** Resumes paused requests. May be called twice. */
+  leave(): void
+}
+
+/**
+ * Decides who traces a node: the program that runs it, or one remote client at a time. A client may take over only
+ * while the program itself neither traces nor pauses anything.
+ */
+export class TracingLock {
+  readonly agent: TraceAgent
+  #client: ((report: AgentReport) => void) | undefined
+  #configuration: Configuration | undefined
+  #isFrozen = false
+  readonly #pausedIds = new Set<string>()
+
+  /** @param host gets the reports while no client is connected */
+  constructor(createAgent: (report: (report: AgentReport) => void) => TraceAgent, host: (report: AgentReport) => void) {
+    this.agent = createAgent((report) => {
+      if (report.kind === 'held') this.#pausedIds.add(report.held.pauseId)
+      if (report.kind === 'released') this.#pausedIds.delete(report.pauseId)
+      ;(this.#client ?? host)(report)
+    })
+  }
+
+  /** From the program that runs the node. */
+  command(command: AgentCommand): void {
+    if (command.kind === 'configure') this.#configuration = command
+    if (command.kind === 'freeze') this.#isFrozen = command.isFrozen
+    if (this.#client === undefined) this.agent.receive(command)
+  }
+
+  /** @throws SandboxError TRACING_BUSY */
+  takeOver(report: (report: AgentReport) => void): RemoteTracer {
+    if (this.#client !== undefined) {
+      throw new SandboxError('TRACING_BUSY', text('clusterErrors.alreadyTracing'), {
+        advice: text('advice.waitUntilFinished'),
+        details: { by: 'guest' },
+      })
+    }
+    if (this.#isHostStepping) {
+      throw new SandboxError('TRACING_BUSY', text('clusterErrors.hostIsTracing'), {
+        advice: text('advice.traceThere'),
+        details: { by: 'host' },
+      })
+    }
+    this.#client = report
+    return {
+      command: (command) => {
+        if (this.#client === report) this.agent.receive(command)
+      },
+      leave: () => {
+        if (this.#client !== report) return
+        this.agent.detach()
+        this.#client = undefined
+        if (this.#configuration !== undefined) this.agent.receive(this.#configuration)
+        if (this.#isFrozen) this.agent.receive({ kind: 'freeze', isFrozen: true })
+      },
+    }
+  }
+
+  get #isHostStepping(): boolean {
+    if (this.#isFrozen || this.#pausedIds.size > 0) return true
+    if (this.#configuration === undefined) return false
+    const { breakpoints, rule, stops, stopsAll } = this.#configuration
+    return breakpoints.some(({ isEnabled }) => isEnabled) || rule.oneIn > 0 || stops.length > 0 || stopsAll
+  }
+}

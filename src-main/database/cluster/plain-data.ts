@@ -1,0 +1,117 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { readSentences, text } from '../../words/text'
+import type { Sentences } from '../../words/text'
+import type { ErrorCode } from '../../base/errors/error-codes'
+
+/** Reads untrusted data field by field. Errors name the invalid field. */
+export class PlainData {
+  readonly #value: unknown
+  /** Such as `settings.raft.tickMs`. */
+  readonly #path: string
+  readonly #document: string
+  readonly #code: ErrorCode
+
+  /** @param document for messages: `workspace.json` @param code of all errors */
+  constructor(value: unknown, document: string, code: ErrorCode = 'INVALID_ARGUMENT', path = '') {
+    this.#value = value
+    this.#document = document
+    this.#code = code
+    this.#path = path
+  }
+
+  /** @throws SandboxError if the text is not JSON */
+  static parse(json: string, document: string, code: ErrorCode = 'INVALID_ARGUMENT'): PlainData {
+    try {
+      return new PlainData(JSON.parse(json), document, code)
+    } catch (cause) {
+      throw new SandboxError(
+        code,
+        text('clusterErrors.notJson', { document, reason: SandboxError.from(cause).message }),
+        {
+          cause,
+        },
+      )
+    }
+  }
+
+  get exists(): boolean {
+    return this.#value !== undefined
+  }
+
+  /** The field may be missing, see {@link exists}. */
+  field(name: string): PlainData {
+    if (typeof this.#value !== 'object' || this.#value === null || Array.isArray(this.#value)) {
+      throw this.#invalid('{…}')
+    }
+    const fields = this.#value as Record<string, unknown>
+    const value = Object.hasOwn(fields, name) ? fields[name] : undefined
+    return new PlainData(value, this.#document, this.#code, this.#path === '' ? name : `${this.#path}.${name}`)
+  }
+
+  get isText(): boolean {
+    return typeof this.#value === 'string'
+  }
+
+  /** Reads an object whose values are all strings. */
+  texts(): Readonly<Record<string, string>> {
+    if (typeof this.#value !== 'object' || this.#value === null) throw this.#invalid('{…}')
+    return Object.fromEntries(Object.keys(this.#value).map((name) => [name, this.field(name).string()]))
+  }
+
+  text(): string {
+    if (typeof this.#value === 'string' && this.#value !== '') return this.#value
+    throw this.#invalid('"…"')
+  }
+
+  /** Reads a string, which may be empty. */
+  string(): string {
+    if (typeof this.#value === 'string') return this.#value
+    throw this.#invalid('"…"')
+  }
+
+  /** Words of this program or of another one. */
+  sentences(): string | Sentences {
+    const said = typeof this.#value === 'string' ? this.#value : readSentences(this.#value)
+    if (said === undefined) throw this.#invalid('{ id, parameters }')
+    return said
+  }
+
+  truth(): boolean {
+    if (typeof this.#value === 'boolean') return this.#value
+    throw this.#invalid('true, false')
+  }
+
+  bytes(): Uint8Array {
+    if (this.#value instanceof Uint8Array) return this.#value
+    throw this.#invalid('bytes')
+  }
+
+  wholeNumber(least: number, greatest: number = Number.MAX_SAFE_INTEGER): number {
+    const value = this.#value
+    if (typeof value === 'number' && Number.isSafeInteger(value) && value >= least && value <= greatest) return value
+    throw this.#invalid(`${String(least)} … ${String(greatest)}`)
+  }
+
+  oneOf<Choice extends string>(choices: readonly Choice[]): Choice {
+    const found = choices.find((choice) => choice === this.#value)
+    if (found !== undefined) return found
+    throw this.#invalid(choices.join(', '))
+  }
+
+  list(): readonly PlainData[] {
+    if (!Array.isArray(this.#value)) throw this.#invalid('[…]')
+    return this.#value.map(
+      (value, index) => new PlainData(value, this.#document, this.#code, `${this.#path}[${String(index)}]`),
+    )
+  }
+
+  /** @param possible in JSON, which needs no translation */
+  #invalid(possible: string): SandboxError {
+    const given =
+      this.#value === undefined
+        ? text('clusterErrors.missing')
+        : (JSON.stringify(this.#value) ?? typeof this.#value).slice(0, 80)
+    const wrong = { field: this.#path, document: this.#document, given, possible }
+    return new SandboxError(this.#code, text('clusterErrors.wrongField', wrong), { details: { field: this.#path } })
+  }
+}

@@ -1,0 +1,45 @@
+import { name, version } from '../../../package.json'
+
+export const program = {
+  /** Shown to users. */
+  title: 'DingoDB Store Sandbox',
+  /** For folders and command lines. */
+  name,
+  version,
+} as const
+
+/** `headless` serves a browser, `browser` runs in one of its tabs. */
+export type HostKind = 'electron' | 'headless' | 'browser'
+
+/** For bug reports; null if missing. */
+export interface RuntimeVersions {
+  readonly electron: string | null
+  readonly chromium: string | null
+  readonly node: string
+  readonly v8: string
+}
+
+export interface RuntimeDescription {
+  readonly versions: RuntimeVersions
+  /** As in Node: `linux`, `darwin`, `win32`. */
+  readonly operatingSystem: string
+  /** As in Node: `x64`, `arm64`. */
+  readonly architecture: string
+}
+
+export function describeRuntime(): RuntimeDescription {
+  const {
+    electron = null,
+    chrome = null,
+    node,
+    v8,
+  } = process.versions as NodeJS.ProcessVersions & {
+    electron?: string
+    chrome?: string
+  }
+  return {
+    versions: { electron, chromium: chrome, node, v8 },
+    operatingSystem: process.platform,
+    architecture: process.arch,
+  }
+}

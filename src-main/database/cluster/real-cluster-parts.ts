@@ -1,0 +1,76 @@
+import { availableParallelism } from 'node:os'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { GrpcChannels } from '../rpc/grpc/grpc-channels'
+import { lockHolder } from '../../base/env/real'
+import { InlineNodeHandle } from './node/containers/inline-node-handle'
+import { endLeftoverProcess } from './node/containers/leftover-process'
+import type { NodeIsolation } from './node/containers/node-handle'
+import { NodeThread } from './node/containers/node-thread'
+import { ProcessContainer } from './node/containers/process-container'
+import { createRealNode } from './node/real-node'
+import { RemoteNodeHandle } from './node/containers/remote-node-handle'
+import { WorkerContainer } from './node/containers/worker-container'
+import { ClusterHost } from './cluster-host'
+import type { ClusterOptions, NodeEntries } from './cluster-options'
+import type { ClusterParts } from './cluster-parts'
+
+/**
+ * More threads only cost memory: on two processors, six nodes start twice as fast in one thread as in six
+ * (docs/cluster-host.md).
+ */
+export function defaultThreads(): number {
+  return Math.max(1, availableParallelism() - 1)
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function realClusterParts({
+  env,
+  entries,
+  threads: threadCount = defaultThreads(),
+}: ClusterOptions): ClusterParts {
+  if (!Number.isInteger(threadCount) || threadCount < 1) {
+    const message = `Nodes cannot run in ${String(threadCount)} threads. Give a whole number from 1.`
+    throw new SandboxError('INVALID_ARGUMENT', message, { details: { threads: threadCount } })
+  }
+  const threads = new Map<number, NodeThread>()
+  const threadOf = (place: number): NodeThread => {
+    const index = place % threadCount
+    const thread = threads.get(index) ?? new NodeThread(entryOf('worker'))
+    threads.set(index, thread)
+    return thread
+  }
+  const entryOf = (kind: keyof NodeEntries): string => {
+    if (entries !== undefined) return entries[kind]
+    throw new SandboxError('INVALID_ARGUMENT', `Nodes of kind "${kind}" need the path of their bundled program.`)
+  }
+  return {
+    createHandle(kind: NodeIsolation, place, listener) {
+      switch (kind) {
+        case 'inline':
+          return new InlineNodeHandle(createRealNode(env), listener)
+        case 'worker':
+          return new RemoteNodeHandle(env.clock, new WorkerContainer(threadOf(place)), listener)
+        case 'process':
+          return new RemoteNodeHandle(env.clock, new ProcessContainer(entryOf('process')), listener)
+      }
+    },
+    createChannels: () => new GrpcChannels({ env }),
+    nodeDisk: () => env.disk,
+    async clearAway(nodeDirectories) {
+      const processes = { holderOf: lockHolder, kill: endProcess }
+      await Promise.all(nodeDirectories.map((directory) => endLeftoverProcess(env, processes, directory)))
+    },
+  }
+}
+
+/** Opens a cluster with real disks, networks and processes. @throws as {@link ClusterHost.open} */
+export const openRealCluster = (options: ClusterOptions): Promise<ClusterHost> =>
+  ClusterHost.open(options, realClusterParts(options))
+
+function endProcess(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL')
+  } catch {
+    // It has just ended, or belongs to another user. The caller checks.
+  }
+}

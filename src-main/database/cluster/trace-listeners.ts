@@ -1,0 +1,71 @@
+import { reportListenerError } from '../../base/emitter'
+import type { AgentReport } from '../tracing/agent-messages'
+import type { NodeId } from '../raft/core/model/node-id'
+import type { TraceableNodesListener } from './traceable-nodes'
+import type { ClusterNode } from './cluster-node'
+
+/** Attaches tracing listeners to nodes that start, and forwards reports. */
+export class TraceListeners {
+  readonly #nodes: ReadonlyMap<NodeId, ClusterNode>
+  readonly #listeners = new Set<TraceableNodesListener>()
+  readonly #up = new Set<NodeId>()
+
+  constructor(nodes: ReadonlyMap<NodeId, ClusterNode>) {
+    this.#nodes = nodes
+  }
+
+  /** @returns detaches the listener and resumes paused requests */
+  follow(listener: TraceableNodesListener): () => void {
+    this.#listeners.add(listener)
+    for (const nodeId of this.#up) this.#attach(listener, nodeId)
+    return () => {
+      if (!this.#listeners.delete(listener)) return
+      for (const nodeId of this.#up) void stopTracing(this.#nodes.get(nodeId))
+    }
+  }
+
+  /** Call it whenever a node changes its state. */
+  changed(nodeId: NodeId): void {
+    const isUp = this.#nodes.get(nodeId)?.isUp === true
+    if (isUp === this.#up.has(nodeId)) return
+    if (isUp) this.#up.add(nodeId)
+    else this.#up.delete(nodeId)
+    this.#tell((listener) => {
+      if (isUp) this.#attach(listener, nodeId)
+      else listener.detach(nodeId)
+    })
+  }
+
+  report(nodeId: NodeId, report: AgentReport): void {
+    this.#tell((listener) => listener.report(nodeId, report))
+  }
+
+  /** Resumes nothing, because the nodes are ending. */
+  close(): void {
+    this.#listeners.clear()
+  }
+
+  /** Nodes call this in the middle of their work, which an error of a listener must not end. */
+  #tell(call: (listener: TraceableNodesListener) => void): void {
+    for (const listener of this.#listeners) {
+      try {
+        call(listener)
+      } catch (thrown) {
+        reportListenerError(thrown)
+      }
+    }
+  }
+
+  #attach(listener: TraceableNodesListener, nodeId: NodeId): void {
+    const node = this.#nodes.get(nodeId)
+    if (node === undefined) return
+    listener.attach({ nodeId, name: node.info.name, send: (command) => node.trace(command) })
+  }
+}
+
+async function stopTracing(node: ClusterNode | undefined): Promise<void> {
+  const rule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
+  await node?.trace({ kind: 'configure', breakpoints: [], rule, mode: 'all-stop', stops: [], stopsAll: false })
+  await node?.trace({ kind: 'release-all' })
+  await node?.trace({ kind: 'freeze', isFrozen: false })
+}

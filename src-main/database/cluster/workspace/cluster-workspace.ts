@@ -1,0 +1,330 @@
+import { counted } from '../../../base/strings/counted'
+import { pushAll } from '../../../base/collections'
+import { nameOfCommand } from '../../../base/strings/command-name'
+import { isLoopback } from '../../../base/strings/host-port'
+import { nodeNameOf } from '../../model/node-number'
+import { SerialQueue } from '../../../base/queues'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { quotedLine, quoted } from '../../../base/strings/shell-words'
+import type { Disk, Env } from '../../../base/env'
+import { makeDurableDirectory, LOCK_FILE_NAME } from '../../../base/env'
+import { joinDiskPath, toDiskPath } from './disk-path'
+import type { NodeId } from '../../raft/core/model/node-id'
+import type { NodeConfig } from '../node/node-config'
+import { DEFAULT_NODE_SETTINGS } from '../node/node-settings'
+import type { Workspace } from './workspace'
+import { openWorkspace } from './workspace'
+import type { ClusterOptions } from '../cluster-options'
+import type { ClusterParts } from '../cluster-parts'
+import { GREATEST_BASE_PORT, choosePorts, portsAfter, wantedPorts } from '../cluster-ports'
+import type { PortChange } from '../cluster-ports'
+import type { ClusterRecord } from '../cluster-record'
+import type { RawEngineSpec } from '../engines/user-engine'
+import { isSameRawEngine, rawEngineTitle } from '../engines/user-engine'
+import {
+  CLUSTER_RECORD_NAME,
+  nextStoreId,
+  nodeFolderNames,
+  readClusterRecord,
+  recordedNodes,
+  withoutStore,
+  writeClusterRecord,
+} from '../cluster-record'
+import type { ClusterTopology } from '../cluster-topology'
+import { DEFAULT_TOPOLOGY, checkTopology, topologyNodes } from '../cluster-topology'
+import { makeEphemeralWorkspace, removeEphemeralWorkspace, sweepEphemeralWorkspaces } from './ephemeral-workspaces'
+
+/** A locked workspace folder. */
+export interface ClusterWorkspace {
+  /** A Disk path. */
+  readonly directory: string
+  readonly isEphemeral: boolean
+  /** The record that is saved in the workspace folder. */
+  readonly record: ClusterRecord
+  /** Replacements for ports that were taken. */
+  readonly portChanges: readonly PortChange[]
+  /** If other machines could connect after the last start, but cannot now. */
+  readonly formerHost: string | undefined
+  /** Replaces taken ports while no node runs. @returns the changes */
+  chooseAgain(): Promise<readonly PortChange[]>
+  /** Records a new store, with an id that the cluster never had. @throws SandboxError STORE_LIMIT, DISK_* */
+  addStore(): Promise<NodeId>
+  /** From here on, the store is gone, also after a crash. May be called twice. @throws SandboxError DISK_* */
+  removeStore(storeId: NodeId): Promise<void>
+  /** The next start does it, too. @throws SandboxError DISK_* */
+  deleteRemovedFolders(): Promise<void>
+  /** Whether the folder of a node that has run before is gone. @throws SandboxError DISK_* */
+  hasLostData(node: Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>): Promise<boolean>
+  /** @throws SandboxError DISK_* */
+  noteStarted(node: Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>): Promise<void>
+  /** Also removes an ephemeral folder. May be called twice. */
+  close(): Promise<void>
+}
+
+const LOCAL_HOST = '127.0.0.1'
+
+/** Exists in the folder of each node that has started. Failed starts leave other files, too. */
+const STARTED_NAME = 'started'
+
+/**
+ * Locks the folder, reads or creates its record, and chooses ports.
+ * @param parts `clearAway` is called before ports are chosen
+ * @throws SandboxError INVALID_ARGUMENT, WORKSPACE_NOT_USABLE, WORKSPACE_VERSION, WORKSPACE_DAMAGED,
+ * WORKSPACE_MISMATCH, DISK_*
+ */
+export async function openClusterWorkspace(
+  options: ClusterOptions,
+  parts: Partial<Pick<ClusterParts, 'clearAway' | 'nodeDisk'>> = {},
+): Promise<ClusterWorkspace> {
+  checkOptions(options)
+  const { env } = options
+  const { clearAway = () => Promise.resolve(), nodeDisk = () => env.disk } = parts
+  const isEphemeral = options.directory === undefined
+  if (isEphemeral) await sweepEphemeralWorkspaces(env.disk, clearAway)
+  const locked = await openWorkspace(env.disk, options.directory ?? (await makeEphemeralWorkspace(env)))
+  const directory = toDiskPath(locked.directory)
+  const writes = new SerialQueue()
+  const close = () => writes.run(() => closeWorkspace(env, locked, directory, isEphemeral))
+  try {
+    await keepPrivate(env.disk, directory)
+    const stored = await readClusterRecord(env.disk, directory)
+    if (stored === undefined) await checkHasNoNodes(env, directory)
+    else {
+      checkSameCluster(directory, stored, options)
+      await checkEngineMayRun(directory, stored, options)
+    }
+    const wanted = stored === undefined ? newRecord(options) : { ...stored, ...changeable(stored, options) }
+    let record = wanted
+    let written: ClusterRecord | undefined
+    // One write saves all changes that were made while it waited.
+    const save = () =>
+      writes.run(async () => {
+        if (written === record) return
+        const next = record
+        await writeClusterRecord(env.disk, directory, next)
+        written = next
+      })
+    const deleteRemovedFolders = async () => {
+      for (const storeId of record.undeletedStores) {
+        const name = nodeNameOf(storeId)
+        const folder = joinDiskPath(directory, name)
+        const disk = nodeDisk(name)
+        if ((await disk.status(folder)) !== undefined) await disk.remove(folder)
+        record = { ...record, undeletedStores: record.undeletedStores.filter((each) => each !== storeId) }
+        await save()
+      }
+    }
+    if (stored !== undefined) {
+      await clearAway(nodeFolderNames(stored).map((name) => joinDiskPath(directory, name)))
+      await deleteRemovedFolders()
+    }
+    const choose = async (): Promise<readonly PortChange[]> => {
+      const { ports, changes } = await choosePorts(env.network, record.host, record.ports)
+      record = { ...record, ports }
+      await save()
+      return changes
+    }
+    const portChanges = [...(await choose())]
+    let closed: Promise<void> | undefined
+    return {
+      directory,
+      isEphemeral,
+      get record() {
+        return record
+      },
+      portChanges,
+      formerHost:
+        options.host === undefined && stored !== undefined && !isLoopback(stored.host) ? stored.host : undefined,
+      async chooseAgain() {
+        const changes = await choose()
+        pushAll(portChanges, changes)
+        return changes
+      },
+      async addStore() {
+        const { topology, ports, host } = record
+        const storeId = nextStoreId(record)
+        const choice = await choosePorts(env.network, host, [portsAfter(ports, storeId)], ports)
+        const stores = topology.stores + 1
+        record = { ...record, topology: { ...topology, stores }, ports: [...ports, ...choice.ports] }
+        try {
+          await save()
+        } catch (thrown) {
+          record = { ...record, topology, ports }
+          throw thrown
+        }
+        return storeId
+      },
+      async removeStore(storeId) {
+        record = withoutStore(record, storeId)
+        // Writes again after a failure, because the file may have changed.
+        await save()
+      },
+      deleteRemovedFolders,
+      async hasLostData(node) {
+        if (!record.startedNodes.includes(node.nodeId)) return false
+        return (await nodeDisk(node.name).status(joinDiskPath(node.directory, STARTED_NAME))) === undefined
+      },
+      async noteStarted({ nodeId, name, directory: folder }) {
+        // In this order: the record must not claim more than the folder proves.
+        await markStarted(nodeDisk(name), folder)
+        if (record.startedNodes.includes(nodeId)) return
+        record = { ...record, startedNodes: [...record.startedNodes, nodeId] }
+        await save()
+      },
+      close: () => (closed ??= close()),
+    }
+  } catch (thrown) {
+    await close()
+    throw thrown
+  }
+}
+
+async function markStarted(disk: Disk, directory: string): Promise<void> {
+  const path = joinDiskPath(directory, STARTED_NAME)
+  if ((await disk.status(path)) !== undefined) return
+  await makeDurableDirectory(disk, directory)
+  await (await disk.open(path, { mode: 'open-or-create' })).close()
+  await disk.syncDirectory(directory)
+}
+
+async function closeWorkspace(env: Env, locked: Workspace, directory: string, isEphemeral: boolean): Promise<void> {
+  try {
+    // Before it is unlocked, so that no other program takes it for one that was left behind.
+    if (isEphemeral) await removeEphemeralWorkspace(env.disk, directory)
+  } finally {
+    await locked.close()
+  }
+}
+
+function checkOptions({ directory, topology, basePort, host, isolation, entries }: ClusterOptions): void {
+  if (topology !== undefined) checkTopology({ ...DEFAULT_TOPOLOGY, ...definedOnly(topology) })
+  if (basePort !== undefined && !(Number.isInteger(basePort) && basePort >= 0 && basePort <= GREATEST_BASE_PORT)) {
+    throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.wrongPort', { port: basePort }), {
+      advice: text('advice.wholeNumber', { least: 0, most: GREATEST_BASE_PORT }),
+      details: { basePort },
+    })
+  }
+  if (host !== undefined && ['', '0.0.0.0', '::'].includes(host)) {
+    throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.wrongHost', { host }), {
+      advice: text('advice.ownAddress'),
+      details: { host },
+    })
+  }
+  if (directory === '') throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.noFolderName'))
+  if (isolation !== 'inline' && entries === undefined) {
+    const message = `Nodes in ${isolation === 'process' ? 'child processes' : 'worker threads'} need the paths of their bundled programs.`
+    throw new SandboxError('INVALID_ARGUMENT', message)
+  }
+}
+
+const NODE_FOLDER = /^(?:store|coordinator)-\d+$/
+
+/** Keeps the mode of a folder with other content, such as a project. The node folders are private anyway. */
+async function keepPrivate(disk: Disk, directory: string): Promise<void> {
+  // The record and the lock have temporary files with the same prefix.
+  const isOurs = (name: string) =>
+    NODE_FOLDER.test(name) || name.startsWith(CLUSTER_RECORD_NAME) || name.startsWith(LOCK_FILE_NAME)
+  if ((await disk.list(directory)).every(({ name }) => isOurs(name))) await disk.makePrivate(directory)
+}
+
+/** Without the record, the cluster of these nodes is unknown. */
+async function checkHasNoNodes({ disk }: Env, directory: string): Promise<void> {
+  const names = (await disk.list(directory)).map(({ name }) => name).filter((name) => NODE_FOLDER.test(name))
+  if (names.length === 0) return
+  const noRecord = text('clusterErrors.noRecord', { directory, nodes: names.join(', '), file: CLUSTER_RECORD_NAME })
+  throw new SandboxError('WORKSPACE_DAMAGED', noRecord, {
+    advice: text('advice.restoreFileOrOtherFolder'),
+    details: { directory, names },
+  })
+}
+
+function checkSameCluster(directory: string, stored: ClusterRecord, { topology, engine }: ClusterOptions): void {
+  const mismatches: string[] = []
+  for (const kind of ['coordinators', 'stores'] as const) {
+    const requested = topology?.[kind]
+    if (requested === undefined || requested === stored.topology[kind]) continue
+    if (kind === 'stores' && requested === stored.initialStores) continue
+    mismatches.push(
+      `it has ${counted(stored.topology[kind], kind === 'stores' ? 'store' : 'coordinator')}, not ${String(requested)}`,
+    )
+  }
+  if (engine !== undefined && !isSameRawEngine(engine, stored.engine)) {
+    const own = engineName(stored.engine)
+    const given = engineName(engine)
+    mismatches.push(
+      own === given ? `its engine ${own} has another path or other arguments` : `its engine is ${own}, not ${given}`,
+    )
+  }
+  if (mismatches.length === 0) return
+  const other = text('clusterErrors.otherCluster', { directory, differences: mismatches.join(', and ') })
+  throw new SandboxError('WORKSPACE_MISMATCH', other, {
+    advice: text('advice.omitOptions'),
+    details: { directory, mismatches },
+  })
+}
+
+/** Leaves out the arguments of a command, which can be passwords. */
+const engineName = (engine: RawEngineSpec): string =>
+  typeof engine === 'object' && 'command' in engine ? nameOfCommand(engine.command) : rawEngineTitle(engine)
+
+async function checkEngineMayRun(
+  directory: string,
+  { engine: own }: ClusterRecord,
+  { engine, allowsEngine }: ClusterOptions,
+): Promise<void> {
+  if (engine !== undefined || typeof own === 'string' || (await allowsEngine?.(own)) === true) return
+  const module = 'command' in own ? `exec:${quotedLine(own.command)}` : own.module
+  throw new SandboxError('WORKSPACE_RUNS_CODE', text('clusterErrors.runsCode', { directory, engine: module }), {
+    advice: text('advice.trustEngine', { engine: quoted(module) }),
+    details: { directory, module },
+  })
+}
+
+function newRecord(options: ClusterOptions): ClusterRecord {
+  const topology: ClusterTopology = { ...DEFAULT_TOPOLOGY, ...definedOnly(options.topology ?? {}) }
+  return {
+    clusterId: options.env.random.integer(1, 2 ** 31),
+    topology,
+    initialStores: topology.stores,
+    removedStores: [],
+    undeletedStores: [],
+    engine: options.engine ?? 'rocksdb',
+    host: options.host ?? LOCAL_HOST,
+    settings: {
+      ...DEFAULT_NODE_SETTINGS,
+      ...definedOnly({ schedulers: options.schedulers }),
+      ...definedOnly(options.settings ?? {}),
+    },
+    ports: topologyNodes(topology).map((node) => wantedPorts(node, options.basePort)),
+    startedNodes: [],
+  }
+}
+
+function changeable(
+  stored: ClusterRecord,
+  { engine, host, basePort, settings }: ClusterOptions,
+): Pick<ClusterRecord, 'engine' | 'host' | 'settings' | 'ports'> {
+  return {
+    // The same one, maybe with other settings.
+    engine: engine ?? stored.engine,
+    host: host ?? LOCAL_HOST,
+    settings: { ...stored.settings, ...definedOnly(settings ?? {}) },
+    ports: basePort === undefined ? stored.ports : recordedNodes(stored).map((node) => wantedPorts(node, basePort)),
+  }
+}
+
+/** Drops undefined fields, which would override defaults. */
+function definedOnly<T extends object>(fields: T): { [Name in keyof T]?: Exclude<T[Name], undefined> } {
+  const defined = Object.entries(fields).filter(([, value]) => value !== undefined)
+  return Object.fromEntries(defined) as { [Name in keyof T]?: Exclude<T[Name], undefined> }
+}
+
+export function localOnlyWarning(formerHost: string): SerializedSandboxError {
+  // Another account may have written the address, so do not print it to a terminal.
+  return new SandboxError('CLUSTER_LOCAL_ONLY', text('clusterErrors.localOnly'), {
+    advice: text('advice.allowOthers'),
+    details: { formerHost },
+  }).serialize()
+}

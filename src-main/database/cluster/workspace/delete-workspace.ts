@@ -1,0 +1,38 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Disk } from '../../../base/env'
+import { CLUSTER_RECORD_NAME, nodeFolderNames, readClusterRecord } from '../cluster-record'
+import { joinDiskPath, toDiskPath } from './disk-path'
+
+/**
+ * Deletes a cluster from disk. Files that are not the cluster's stay, and so does their folder.
+ *
+ * @param directory absolute, in the system's notation
+ * @throws SandboxError WORKSPACE_NOT_USABLE if the folder has no cluster, DISK_LOCKED while it is open, DISK_*
+ */
+export async function deleteWorkspace(disk: Disk, directory: string): Promise<void> {
+  const path = toDiskPath(directory)
+  const record = await readClusterRecord(disk, path)
+  if (record === undefined) {
+    throw new SandboxError('WORKSPACE_NOT_USABLE', text('clusterErrors.noCluster', { directory }), {
+      details: { directory },
+    })
+  }
+  const lock = await disk.lock(path)
+  try {
+    for (const name of nodeFolderNames(record)) {
+      const folder = joinDiskPath(path, name)
+      if ((await disk.status(folder)) !== undefined) await disk.remove(folder)
+    }
+    // Last, so that an interrupted deletion can be repeated.
+    await disk.remove(joinDiskPath(path, CLUSTER_RECORD_NAME))
+  } finally {
+    await lock.release()
+  }
+  try {
+    await disk.removeEmptyDirectory(path)
+  } catch (thrown) {
+    // Files of the user, or a cluster that another program has just created there.
+    if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
+  }
+}

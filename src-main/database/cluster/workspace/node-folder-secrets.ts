@@ -1,0 +1,27 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Disk, NodeSecrets } from '../../../base/env'
+import { parseSecrets } from '../../../base/env'
+import { SECRET_FILE } from '../../rpc/node-access'
+import { joinDiskPath } from './disk-path'
+import type { ClusterNodeInfo } from '../cluster-events'
+
+/** Also works where the account cannot write to its configuration folder, as in many containers. */
+export function nodeFolderSecrets(
+  disk: Pick<Disk, 'readFile'>,
+  nodes: () => ReadonlyArray<Pick<ClusterNodeInfo, 'serverAddress' | 'directory'>>,
+): Pick<NodeSecrets, 'find'> {
+  return {
+    async find(address) {
+      const node = nodes().find(({ serverAddress }) => serverAddress === address)
+      if (node === undefined) return undefined
+      try {
+        const bytes = await disk.readFile(joinDiskPath(node.directory, SECRET_FILE))
+        return parseSecrets(new TextDecoder().decode(bytes))?.get(address)
+      } catch (thrown) {
+        // The node is not running.
+        if (SandboxError.is(thrown, 'DISK_NOT_FOUND')) return undefined
+        throw thrown
+      }
+    },
+  }
+}

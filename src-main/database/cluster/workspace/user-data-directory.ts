@@ -1,0 +1,25 @@
+import { join } from 'node:path'
+import { program } from '../program'
+
+export interface UserDataSurroundings {
+  /** As in Node: `linux`, `darwin`, `win32`. */
+  readonly operatingSystem: string
+  readonly environment: Readonly<Record<string, string | undefined>>
+  readonly homeDirectory: string
+}
+
+/** As Electron chooses it, so that the window and the HTTP server share their data. */
+export function userDataDirectory({ operatingSystem, environment, homeDirectory }: UserDataSurroundings): string {
+  return join(applicationDataDirectory(), program.name)
+
+  function applicationDataDirectory(): string {
+    switch (operatingSystem) {
+      case 'darwin':
+        return join(homeDirectory, 'Library', 'Application Support')
+      case 'win32':
+        return environment['APPDATA'] || join(homeDirectory, 'AppData', 'Roaming')
+      default:
+        return environment['XDG_CONFIG_HOME'] || join(homeDirectory, '.config')
+    }
+  }
+}

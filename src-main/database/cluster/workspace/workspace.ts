@@ -1,0 +1,65 @@
+import { isAbsolute, join, resolve } from 'node:path'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { makeDurableDirectory } from '../../../base/env'
+import type { Disk } from '../../../base/env'
+import { toDiskPath } from './disk-path'
+
+export const WORKSPACE_VARIABLE = 'DINGO_SANDBOX_WORKSPACE'
+
+export interface WorkspaceChoice {
+  /** `--workspace DIR`; relative to `workingDirectory`. */
+  readonly option: string | undefined
+  readonly environment: Readonly<Record<string, string | undefined>>
+  /** An absolute path. */
+  readonly workingDirectory: string
+}
+
+/** From the option, else from the environment; absolute. */
+export function namedWorkspaceDirectory(choice: WorkspaceChoice): string | undefined {
+  const named = choice.option || choice.environment[WORKSPACE_VARIABLE]
+  if (!named) return undefined
+  return isAbsolute(named) ? named : resolve(choice.workingDirectory, named)
+}
+
+/** For users who have not chosen one. */
+export function defaultWorkspaceDirectory(userDataDirectory: string): string {
+  return join(userDataDirectory, 'my-first-cluster')
+}
+
+/** A workspace folder that this process has locked. */
+export interface Workspace {
+  /** Absolute, in the system's notation. */
+  readonly directory: string
+  /** May be called twice. */
+  close(): Promise<void>
+}
+
+/**
+ * Creates the folder if it is missing, and locks it.
+ * @param directory absolute, in the system's notation
+ * @throws SandboxError WORKSPACE_NOT_USABLE, DISK_LOCKED
+ */
+export async function openWorkspace(disk: Disk, directory: string): Promise<Workspace> {
+  const path = toDiskPath(directory)
+  const found = await disk.status(path)
+  if (found?.kind === 'file') throw notUsable(directory, text('clusterErrors.isFile'))
+  if (found === undefined) {
+    try {
+      await makeDurableDirectory(disk, path)
+    } catch (cause) {
+      throw notUsable(directory, text('clusterErrors.notCreated', { reason: SandboxError.from(cause).words }), cause)
+    }
+  }
+  const lock = await disk.lock(path)
+  return { directory, close: () => lock.release() }
+}
+
+function notUsable(directory: string, reason: Text, cause?: unknown): SandboxError {
+  return new SandboxError('WORKSPACE_NOT_USABLE', text('clusterErrors.folderNotUsable', { directory, reason }), {
+    advice: text('advice.otherFolder'),
+    details: { directory },
+    cause,
+  })
+}

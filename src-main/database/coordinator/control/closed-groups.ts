@@ -1,0 +1,42 @@
+import type { Timer } from '../../../base/env'
+import { askRaftPosition } from '../../rpc/raft-position'
+import { markCovered } from '../../../base/coverage-points'
+import type { RegionReports } from '../liveness/region-reports'
+import { serverAddressOf } from '../model/stores'
+import type { JobRunnerOptions } from './job-runner'
+
+const INTERVAL_MS = 5_000
+const CALL_TIMEOUT_MS = 1_000
+/** The most regions that are woken in one interval. */
+const MOST_REGIONS = 16
+
+/** Wakes closed replicas if another one of their region lacks entries: without a leader, it would never get them. */
+export class ClosedGroups {
+  readonly #options: Pick<JobRunnerOptions, 'clock' | 'control' | 'channels'> & { readonly reports: RegionReports }
+  #timer: Timer | undefined
+
+  constructor(options: Pick<JobRunnerOptions, 'clock' | 'control' | 'channels'> & { readonly reports: RegionReports }) {
+    this.#options = options
+  }
+
+  begin(): void {
+    this.end()
+    this.#timer = this.#options.clock.setRepeatingTimer(INTERVAL_MS, () => {
+      const needed = [...this.#options.reports.neededReplicas()]
+      for (const [regionId, storeId] of needed.slice(0, MOST_REGIONS)) void this.#wake(regionId, storeId)
+    })
+  }
+
+  end(): void {
+    this.#timer?.cancel()
+  }
+
+  /** Asking for a replica's position opens it. Never rejects. */
+  async #wake(regionId: number, storeId: number): Promise<void> {
+    const { control, channels } = this.#options
+    const address = serverAddressOf(control.state, storeId)
+    if (address === undefined) return
+    markCovered('closed replicas wake because another one lacks entries')
+    await askRaftPosition(channels.to(address), regionId, { timeoutMs: CALL_TIMEOUT_MS })
+  }
+}

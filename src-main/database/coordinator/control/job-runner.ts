@@ -1,0 +1,280 @@
+import { toBinary } from '@bufbuild/protobuf'
+import { groupBy } from '../../../base/collections'
+import type { CommandError, RegionCommand } from '../../model/region-command'
+import type { Store } from '../../model/store'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Clock, Timer } from '../../../base/env'
+import { stage } from '../../tracing/stage'
+import { bytesDatum } from '../../tracing/stage-data'
+import { RegionCmdSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { PushService } from '../../rpc/generated/dingodb/push_pb'
+import { commandErrorOf, regionCommandMessage } from '../../rpc/messages/region-command'
+import { nodeAddress } from '../../rpc/node-address'
+import { throwIfError } from '../../rpc/errors/response-error'
+import type { RpcChannels } from '../../rpc/rpc-channel'
+import type { ControlContext, CoordinatorSettings } from '../coordinator-node-options'
+import { jobs, stores } from '../meta/meta-table'
+import type { CommandResult } from '../model/apply-command-results'
+import { applyCommandResults, commandOutcome, NO_ERROR } from '../model/apply-command-results'
+import { advanceJobs } from '../model/job-progress'
+import { activeOperations, isChecking, isGivenUp, isPending } from '../model/jobs'
+import { isForLeader } from '../model/region-checks'
+import { text } from '../../../words/text'
+import type { Leadership } from './leadership'
+import { tableOperations } from '../../tracing/common/stages'
+import type { MetaControl } from './meta-control'
+import type { MetaTracer } from './meta-tracer'
+
+/** After this time, an unanswered push is sent again. */
+const PUSH_TIMEOUT_MS = 30_000
+/** After this time, an accepted command is sent again if no store has reported its effect. */
+const CONFIRM_MS = 5_000
+/** Minimum delay before a waiting command is sent again. A commit wakes the runner earlier. */
+const WAITING_PAUSE_MS = 100
+/**
+ * Commands per push. A large table needs a thousand: a single push would block the thread of a store for so long that other regions
+ * lose their leaders.
+ */
+const MAX_PUSHED_COMMANDS = 64
+/** The pause after a full push, as a multiple of its duration, so that the store can serve requests. */
+const PAUSE_PER_PUSH = 4
+/** The longest such pause, in ms. */
+const MAX_PAUSE_MS = 2_000
+/** One `jobIntervalMs` apart: longer than a store takes to start. */
+const REFUSALS_BEFORE_WARNING = 5
+
+export interface JobRunnerOptions {
+  readonly clock: Clock
+  readonly settings: CoordinatorSettings
+  readonly leadership: Leadership
+  readonly control: MetaControl
+  readonly tracer: MetaTracer
+  readonly channels: RpcChannels
+  readonly context: ControlContext
+  readonly onWarning: (error: SandboxError) => void
+}
+
+/**
+ * Runs the open jobs on the leader: sends the commands of their current steps to the stores and records the answers. Each store gets one
+ * push at a time, CMD_CREATE first and CMD_DELETE last. Runs when woken, and every `jobIntervalMs` while jobs are open. The times of
+ * pushes are in memory only: a new leader sends everything again, and stores recognize repeated commands by their ids.
+ */
+export class JobRunner {
+  readonly #options: JobRunnerOptions
+  /** Stores with a push in flight. */
+  readonly #busy = new Set<number>()
+  /** The earliest time to send each command again, on the monotonic clock. */
+  readonly #notBefore = new Map<number, number>()
+  /** Consecutive failed pushes of each store. */
+  readonly #refusals = new Map<number, number>()
+  #timer: Timer | undefined
+  #isRunning = false
+
+  constructor(options: JobRunnerOptions) {
+    this.#options = options
+  }
+
+  /** Starts when this coordinator becomes the leader. */
+  begin(): void {
+    this.#isRunning = true
+    this.#notBefore.clear()
+    this.wake()
+  }
+
+  /** Stops when another coordinator leads. Answers in flight are not recorded. */
+  end(): void {
+    this.#isRunning = false
+    this.#options.context.jobWaits.clear()
+    this.#timer?.cancel()
+    this.#timer = undefined
+  }
+
+  /** Checks the jobs now. */
+  wake(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+    if (!this.#isRunning || !this.#options.leadership.isLeader) return
+    const { clock, settings, control, context } = this.#options
+    if (control.state.list(jobs).length === 0) {
+      this.#notBefore.clear()
+      context.jobWaits.clear()
+      return
+    }
+    void this.#advance()
+    for (const [storeId, commands] of this.#dueByStore()) void this.#push(storeId, commands)
+    this.#timer = clock.setTimer(settings.jobIntervalMs, () => {
+      this.wake()
+    })
+  }
+
+  /** Ends waits that have a deadline. */
+  async #advance(): Promise<void> {
+    const { tracer, context } = this.#options
+    try {
+      await tracer.jobs.advance((draft) => {
+        advanceJobs(draft, context)
+      })
+    } catch (thrown) {
+      this.#warn(SandboxError.from(thrown))
+    }
+  }
+
+  /** The new leader continues the jobs. */
+  #warn(error: SandboxError): void {
+    if (error.code !== 'DINGODB_ERROR') this.#options.onWarning(error)
+  }
+
+  /** The next commands for each store. New commands come first, so that repeated ones cannot block them. */
+  #dueByStore(): ReadonlyMap<number, readonly RegionCommand[]> {
+    const { clock, control } = this.#options
+    const now = clock.monotonicMs()
+    const notBefore = ({ id }: RegionCommand): number => this.#notBefore.get(id) ?? 0
+    const due = new Map<number, { readonly commands: RegionCommand[]; newCount: number }>()
+    // Usually all stores are busy or have a full push soon, so the remaining jobs can be skipped.
+    let wanting = control.state.list(stores).filter(({ id }) => !this.#busy.has(id)).length
+    for (const job of control.state.list(jobs)) {
+      if (wanting <= 0) break
+      // Until the effect of accepted commands is seen, they are sent again.
+      const isRepeating = isChecking(job)
+      for (const operation of activeOperations(job)) {
+        if ((operation.isDone && !isRepeating) || isGivenUp(operation)) continue
+        for (const command of operation.commands) {
+          const storeId = this.#addresseeOf(command)
+          const confirmMs = isPending(command) ? 0 : CONFIRM_MS
+          if (this.#busy.has(storeId) || notBefore(command) + confirmMs > now) continue
+          if (!isPending(command) && !isRepeating) continue
+          const ofStore = due.get(storeId) ?? { commands: [], newCount: 0 }
+          due.set(storeId, ofStore)
+          ofStore.commands.push({ ...command, storeId })
+          if (notBefore(command) > 0) continue
+          ofStore.newCount += 1
+          if (ofStore.newCount === MAX_PUSHED_COMMANDS) wanting -= 1
+        }
+      }
+    }
+    return new Map(
+      [...due].map(([storeId, { commands }]) => {
+        const inTurn = commands.sort((left, right) => notBefore(left) - notBefore(right))
+        return [storeId, inTurn.slice(0, MAX_PUSHED_COMMANDS)]
+      }),
+    )
+  }
+
+  /** Commands for a region's leader follow the leader. */
+  #addresseeOf({ type, regionId, storeId }: RegionCommand): number {
+    const leaderId = isForLeader(type) ? this.#options.context.reports.leaderOf(regionId) : 0
+    return leaderId === 0 ? storeId : leaderId
+  }
+
+  async #push(storeId: number, commands: readonly RegionCommand[]): Promise<void> {
+    const store = this.#options.control.state.get(stores, storeId)
+    // Commands wait while their store is offline.
+    if (store?.state !== 'STORE_NORMAL') return
+    this.#busy.add(storeId)
+    const { clock } = this.#options
+    const begunMs = clock.monotonicMs()
+    try {
+      for (const group of this.#inPushOrder(commands)) {
+        const results = await this.#pushGroup(store, group)
+        if (!this.#isRunning || results.length === 0) return
+        await this.#options.control.run((draft) => {
+          applyCommandResults(draft, this.#options.context, results)
+        })
+      }
+      const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_PER_PUSH * (clock.monotonicMs() - begunMs))
+      if (commands.length >= MAX_PUSHED_COMMANDS) await clock.sleep(pauseMs)
+    } catch (thrown) {
+      this.#warn(SandboxError.from(thrown))
+    } finally {
+      this.#busy.delete(storeId)
+    }
+    // Sends commands that arrived during the push. Failed ones wait for their time.
+    if (this.#dueByStore().has(storeId)) this.wake()
+  }
+
+  /** @returns the store's answer to each command; none if the push failed */
+  async #pushGroup(store: Store, commands: readonly RegionCommand[]): Promise<readonly CommandResult[]> {
+    const { channels, tracer, clock, settings, context } = this.#options
+    const sent = commands.map((command) => ({ ...command, isRetry: this.#isRepeated(command) }))
+    const pause = (id: number, pauseMs: number) => this.#notBefore.set(id, clock.monotonicMs() + pauseMs)
+    const trace = commands[0] && tracer.jobs.traceOf(commands[0].jobId)
+    // A table's commands for a store that is down are repeated for as long as it takes. A stage for each would flood the trace.
+    const isOfTable = trace !== undefined && tableOperations.has(trace.operation)
+    const shown = isOfTable ? sent.filter(({ id }) => !this.#notBefore.has(id)) : sent
+    for (const { id } of commands) pause(id, settings.jobIntervalMs)
+    // One push carries all of them, so each stage can only show its command, and pause before the push.
+    for (const command of shown) {
+      await stage(
+        trace,
+        'coordinator.pushRegionCmd',
+        () => ({
+          before: [
+            bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, regionCommandMessage(command))),
+          ],
+          cause: text('causes.coordinator.push', {
+            command: command.type,
+            regionId: command.regionId,
+            storeId: store.id,
+          }),
+          peerId: store.id,
+        }),
+        () => undefined,
+      )
+    }
+    let response
+    try {
+      response = await channels.to(nodeAddress(store.serverLocation)).unary(
+        PushService.method.pushStoreOperation,
+        { storeOperation: { storeId: BigInt(store.id), regionCmds: sent.map(regionCommandMessage) } }, // @stage coordinator.pushRegionCmd
+        { timeoutMs: PUSH_TIMEOUT_MS, traceId: trace?.traceId },
+      )
+      // The store refused the whole push, for instance because it is still starting.
+      if (response.regionCmdResults.length === 0) throwIfError(response)
+    } catch (thrown) {
+      this.#refused(store, commands.length, SandboxError.from(thrown))
+      for (const { id } of commands) pause(id, settings.jobIntervalMs)
+      return []
+    }
+    this.#refusals.delete(store.id)
+    const answers = new Map(response.regionCmdResults.map((answer) => [Number(answer.regionCmdId), answer]))
+    return commands.map((command) => {
+      const answer = answers.get(command.id)
+      const error = answer?.error === undefined ? NO_ERROR : commandErrorOf(answer.error)
+      const result = { command, error: answer === undefined ? notAnswered(store, command) : error }
+      const outcome = commandOutcome(context, result)
+      if (outcome === 'delivered') pause(command.id, CONFIRM_MS)
+      else pause(command.id, outcome === 'waiting' ? WAITING_PAUSE_MS : settings.jobIntervalMs)
+      return result
+    })
+  }
+
+  /** Warns once if a store keeps refusing. A store that restarts refuses only for a moment. */
+  #refused(store: Store, count: number, cause: SandboxError): void {
+    const refusals = (this.#refusals.get(store.id) ?? 0) + 1
+    this.#refusals.set(store.id, refusals)
+    if (refusals !== REFUSALS_BEFORE_WARNING) return
+    const refuses = text('regionErrors.refuses', { store: String(store.id), count })
+    const lastError = text('requestErrors.lastError', { reason: cause.words })
+    this.#options.onWarning(new SandboxError(cause.code, [refuses, lastError], { cause }))
+  }
+
+  /** CMD_CREATE first and CMD_DELETE last. The creations get their own push, and so does each trace: a push carries one trace id. */
+  #inPushOrder(commands: readonly RegionCommand[]): ReadonlyArray<readonly RegionCommand[]> {
+    const rank = ({ type }: RegionCommand) => (type === 'CMD_CREATE' ? 0 : type === 'CMD_DELETE' ? 2 : 1)
+    const sorted = commands.toSorted((left, right) => rank(left) - rank(right))
+    const traceIdOf = ({ jobId }: RegionCommand) => this.#options.tracer.jobs.traceOf(jobId)?.traceId ?? ''
+    return [...groupBy(sorted, (command) => `${String(rank(command) === 0)} ${traceIdOf(command)}`).values()]
+  }
+
+  /** A store executes a command whose id it knows again only if the command is marked `retry`. */
+  #isRepeated({ id, type, status }: RegionCommand): boolean {
+    if (status === 'STATUS_FAIL') return true
+    return type === 'CMD_DELETE' && this.#notBefore.has(id)
+  }
+}
+
+function notAnswered({ id }: Store, command: RegionCommand): CommandError {
+  const message = `Store ${String(id)} answered without a result for command ${String(command.id)}.`
+  return { ...NO_ERROR, errno: Errno.EINTERNAL, message }
+}

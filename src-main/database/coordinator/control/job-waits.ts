@@ -1,0 +1,27 @@
+import type { Clock } from '../../../base/env'
+
+/**
+ * Measures how long jobs wait, for their deadlines. Uses monotonic time, which stops while a user steps through a job. A new leader
+ * begins again.
+ */
+export class JobWaits {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  /** By job, on the monotonic clock. */
+  readonly #begunMs = new Map<number, number>()
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** Since the first call for this job. */
+  elapsedMs(jobId: number): number {
+    const now = this.#clock.monotonicMs()
+    const begunMs = this.#begunMs.get(jobId) ?? now
+    this.#begunMs.set(jobId, begunMs)
+    return now - begunMs
+  }
+
+  clear(): void {
+    this.#begunMs.clear()
+  }
+}

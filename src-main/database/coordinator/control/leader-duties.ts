@@ -1,0 +1,144 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { ExecutorState } from '../../rpc/generated/dingodb/common_pb'
+import { Liveness } from '../liveness/liveness'
+import type { RegionReports } from '../liveness/region-reports'
+import type { MetaTable } from '../meta/meta-table'
+import { executors, leases, stores } from '../meta/meta-table'
+import { EXECUTOR_OFFLINE_MS, expireExecutors } from '../model/executors'
+import { revokeLease } from '../model/version-kvs'
+import { Scheduler } from '../scheduling/scheduler'
+import type { TraceProbe } from '../../tracing/trace-probe'
+import { ClosedGroups } from './closed-groups'
+import type { JobRunnerOptions } from './job-runner'
+import { JobRunner } from './job-runner'
+import type { ControlFunction } from './meta-control'
+import { RegionWatches } from './region-watches'
+import { WaitingCalls } from './waiting-calls'
+
+interface LeaderDutiesOptions extends JobRunnerOptions {
+  readonly reports: RegionReports
+  readonly probe: TraceProbe
+}
+
+/** Background work of the leader: watches stores, executors and leases, runs the jobs, schedules regions, and wakes waiting calls. */
+export class LeaderDuties {
+  /** Tracks which stores are alive. */
+  readonly liveness: Liveness<number>
+  readonly executorLiveness: Liveness<string>
+  readonly leaseLiveness: Liveness<string>
+  readonly scheduler: Scheduler
+  readonly waitingCalls: WaitingCalls
+  readonly regionWatches: RegionWatches
+  readonly #options: LeaderDutiesOptions
+  readonly #runner: JobRunner
+  readonly #closedGroups: ClosedGroups
+  /** The term that this work belongs to; 0 while this coordinator does not lead. */
+  #term = 0
+  #hasEnded = false
+
+  constructor(options: LeaderDutiesOptions) {
+    this.#options = options
+    const { clock, control, settings, tracer } = options
+    this.#runner = new JobRunner(options)
+    this.#closedGroups = new ClosedGroups(options)
+    this.liveness = new Liveness(clock, settings.storeOfflineMs, (storeIds) => {
+      this.#change((draft) => {
+        for (const storeId of storeIds) {
+          const store = draft.get(stores, storeId)
+          // The store may have sent a heartbeat in the meantime.
+          if (store?.state !== 'STORE_NORMAL' || !this.liveness.isSilent(storeId)) continue
+          draft.put(stores, storeId, { ...store, state: 'STORE_OFFLINE', changeCount: store.changeCount + 1 })
+        }
+      })
+    })
+    this.executorLiveness = new Liveness(clock, EXECUTOR_OFFLINE_MS, (ids) => {
+      this.#forgetRemoved(executors, this.executorLiveness, ids)
+      this.#change((draft) => {
+        expireExecutors(draft, ids, this.executorLiveness)
+      })
+    })
+    // Each lease has its own TTL.
+    this.leaseLiveness = new Liveness(clock, Infinity, (ids) => {
+      this.#forgetRemoved(leases, this.leaseLiveness, ids)
+      this.#change((draft) => {
+        for (const id of ids) {
+          // It may have been renewed in the meantime.
+          if (draft.get(leases, id) !== undefined && this.leaseLiveness.isSilent(id)) revokeLease(draft, BigInt(id))
+        }
+      })
+    })
+    this.scheduler = new Scheduler({ ...options, liveness: this.liveness })
+    this.waitingCalls = new WaitingCalls(options.leadership, clock)
+    this.regionWatches = new RegionWatches(clock)
+    control.onCommit = () => {
+      tracer.jobs.committed()
+      this.#runner.wake()
+      this.scheduler.wake()
+      this.regionWatches.look(control.state)
+      this.waitingCalls.look()
+    }
+  }
+
+  /** @param ledTerm the term that this coordinator leads, 0 if it does not */
+  roleChanged(ledTerm: number): void {
+    if (this.#hasEnded || ledTerm === this.#term) return
+    this.#rest()
+    this.#term = ledTerm
+    if (ledTerm !== 0) void this.#begin(ledTerm)
+  }
+
+  /** Stops all duties, even if this coordinator leads again. */
+  end(): void {
+    this.#hasEnded = true
+    this.#rest()
+  }
+
+  #rest(): void {
+    this.#term = 0
+    this.#runner.end()
+    this.#closedGroups.end()
+    this.scheduler.end()
+    this.liveness.end()
+    this.executorLiveness.end()
+    this.leaseLiveness.end()
+    this.regionWatches.clear()
+    this.waitingCalls.end()
+    this.#options.reports.clear()
+  }
+
+  async #begin(term: number): Promise<void> {
+    // The Raft node must not be called from its own observer.
+    await Promise.resolve()
+    try {
+      await this.#options.leadership.ready()
+    } catch (thrown) {
+      // Another coordinator leads by now.
+      if (SandboxError.from(thrown).code === 'DINGODB_ERROR') return
+      throw thrown
+    }
+    if (this.#term !== term) return
+    const { state: view } = this.#options.control
+    const knownStores = view.list(stores).filter(({ state }) => state !== 'STORE_NEW')
+    this.liveness.begin(knownStores.map(({ id }) => id))
+    const knownExecutors = view.list(executors).filter(({ state }) => state !== ExecutorState.EXECUTOR_NEW)
+    this.executorLiveness.begin(knownExecutors.map(({ id }) => id))
+    this.leaseLiveness.begin([])
+    for (const { id, ttlSeconds } of view.list(leases)) this.leaseLiveness.seen(String(id), ttlSeconds * 1_000)
+    this.#runner.begin()
+    this.#closedGroups.begin()
+    this.scheduler.begin()
+  }
+
+  #forgetRemoved(table: MetaTable<unknown, string>, liveness: Liveness<string>, ids: readonly string[]): void {
+    for (const id of ids) if (this.#options.control.state.get(table, id) === undefined) liveness.forget(id)
+  }
+
+  /** Writes nothing if nothing changes: silent stores are reported repeatedly. */
+  #change(plan: ControlFunction<void>): void {
+    this.#options.control.runIfNeeded(plan).catch((thrown: unknown) => {
+      const error = SandboxError.from(thrown)
+      // Another coordinator leads by now, and watches them.
+      if (error.code !== 'DINGODB_ERROR') this.#options.onWarning(error)
+    })
+  }
+}

@@ -1,0 +1,133 @@
+import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { backOffMs } from '../../../base/back-off'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { GroupOfOthers, VoterStatus } from '../../raft/node/elect-without'
+import { canElectWithout, electWithout } from '../../raft/node/elect-without'
+import { CoordinatorService, RaftControlOp } from '../../rpc/generated/dingodb/coordinator_pb'
+import { nodeAddress } from '../../rpc/node-address'
+import { askRaftPosition } from '../../rpc/raft-position'
+import { throwIfError } from '../../rpc/errors/response-error'
+import type { CoordinatorNodeOptions } from '../coordinator-node-options'
+import { markCovered } from '../../../base/coverage-points'
+
+/** Not in the family `meta`, which a snapshot replaces as a whole. */
+const TERM_FAMILY = 'default'
+const TERM_KEY = new TextEncoder().encode('LOST_BEFORE_TERM')
+const CALL_TIMEOUT_MS = 2_000
+const FIRST_PAUSE_MS = 100
+const LONGEST_PAUSE_MS = 5_000
+
+/**
+ * A coordinator that lost its data. It must not bootstrap the group again, because it may have acknowledged entries that the
+ * others need. It rejoins after they have elected a leader without it (src-main/database/raft/node/elect-without.ts).
+ */
+export class LostMember {
+  readonly #options: CoordinatorNodeOptions
+  readonly #closing = new AbortController()
+
+  constructor(options: CoordinatorNodeOptions) {
+    this.#options = options
+  }
+
+  /**
+   * The term for `RaftNode`, if the data was lost before an earlier start; 0 if that start did not get as far as a term.
+   *
+   * @throws SandboxError ENGINE_*
+   */
+  async readTerm(): Promise<number | undefined> {
+    const value = await this.#options.rawEngine.get(TERM_KEY, { columnFamily: TERM_FAMILY })
+    return value === undefined ? undefined : Number(new TextDecoder().decode(value))
+  }
+
+  /**
+   * Records the loss: the next start would otherwise find files here and take them for the data.
+   *
+   * @throws SandboxError REPLICA_LOST if the others are no majority, so that the metadata is lost too; ENGINE_*
+   */
+  async begin(): Promise<void> {
+    const { coordinators } = this.#options
+    if (canElectWithout(coordinators.length)) {
+      await this.#writeTerm(0)
+      return
+    }
+    throw new SandboxError('REPLICA_LOST', text('dataErrors.coordinatorLost'), {
+      advice: text('advice.restoreOrNew'),
+      details: { coordinators: coordinators.length },
+    })
+  }
+
+  /**
+   * Makes the others elect a leader, and records the term. Retries until it succeeds.
+   *
+   * @returns the term; undefined when closed
+   * @throws SandboxError ENGINE_*
+   */
+  async electWithout(): Promise<number | undefined> {
+    const { coordinators, onWarning } = this.#options
+    const { clock } = this.#options.env
+    const { signal } = this.#closing
+    const group: GroupOfOthers = {
+      name: text('dataErrors.metadata'),
+      voterCount: coordinators.length,
+      statuses: () => this.#statuses(),
+      transferLeadership: (to) => this.#transferLeadership(to),
+    }
+    for (let attempt = 1; !signal.aborted; attempt += 1) {
+      const pauseMs = backOffMs(attempt, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
+      let term: number
+      try {
+        term = await electWithout(group, clock, signal)
+      } catch (thrown) {
+        // The others may still be starting. Warn once if they stay away.
+        if (pauseMs * 2 > LONGEST_PAUSE_MS && pauseMs < LONGEST_PAUSE_MS) onWarning(SandboxError.from(thrown))
+        await clock.sleep(pauseMs, signal).catch(() => {
+          // Closed: the loop condition ends it.
+        })
+        continue
+      }
+      markCovered('a coordinator returns after it has lost its disk')
+      await this.#writeTerm(term)
+      return term
+    }
+    return undefined
+  }
+
+  /** Stops retrying. Can be called twice. */
+  close(): void {
+    this.#closing.abort()
+  }
+
+  async #writeTerm(term: number): Promise<void> {
+    const value = new TextEncoder().encode(String(term))
+    await this.#options.rawEngine.write(new RawWriteBatch().put(TERM_KEY, value, TERM_FAMILY))
+    // Without the flush, a power loss could make this member bootstrap the group again.
+    await this.#options.rawEngine.flush()
+  }
+
+  async #statuses(): Promise<readonly VoterStatus[]> {
+    const { coordinatorId, coordinators, channels } = this.#options
+    const others = coordinators.filter(({ id }) => id !== coordinatorId)
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
+    const statuses = await Promise.all(
+      others.map(async ({ id, serverLocation }) => {
+        const position = await askRaftPosition(channels.to(nodeAddress(serverLocation)), undefined, options)
+        return position && { id, ...position }
+      }),
+    )
+    return statuses.filter((status) => status !== undefined)
+  }
+
+  async #transferLeadership(to: number): Promise<void> {
+    const { coordinators, channels } = this.#options
+    const leader = (await this.#statuses()).find(({ isLeader }) => isLeader)
+    const from = coordinators.find(({ id }) => id === leader?.id)
+    const target = coordinators.find(({ id }) => id === to)
+    // They have no leader and will elect one anyway.
+    if (from === undefined || target === undefined) return
+    const request = { opType: RaftControlOp.TransferLeader, newLeader: nodeAddress(target.raftLocation) }
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
+    const channel = channels.to(nodeAddress(from.serverLocation))
+    throwIfError(await channel.unary(CoordinatorService.method.raftControl, request, options))
+  }
+}

@@ -1,0 +1,167 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Clock } from '../../../base/env'
+import { dingoError, errnoOf } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { MetaDraft } from '../meta/meta-state'
+import type { MetaStateMachine } from '../meta/meta-state-machine'
+import type { MetaView } from '../meta/meta-table'
+import type { Leadership } from './leadership'
+
+/** Plans changes on a draft and returns the answer for the caller. Synchronous; may run twice. */
+export type ControlFunction<Answer> = (draft: MetaDraft) => Answer
+
+interface WaitingCall {
+  /** Runs the control function and stores its answer or error. Adds nothing to the draft if it throws. */
+  readonly plan: (draft: MetaDraft) => void
+  readonly answer: () => void
+  readonly fail: (error: unknown) => void
+}
+
+/**
+ * The only place that changes the coordinators' metadata. Control functions run on the leader, one after the other. Calls that
+ * arrive while an increment is being committed are batched into the next one. Every answer waits until the increment is applied,
+ * errors too: they depend on the latest state.
+ */
+export class MetaControl {
+  readonly #leadership: Leadership
+  readonly #machine: MetaStateMachine
+  readonly #clock: Pick<Clock, 'atEndOfTurn'>
+  #waiting: WaitingCall[] = []
+  #isRunning = false
+  /** Adds changes to every increment before it is written. Must not throw. */
+  beforeCommit: ((draft: MetaDraft) => void) | undefined
+  /** Called after each increment that was applied while this coordinator leads. */
+  onCommit: (() => void) | undefined
+
+  constructor(leadership: Leadership, machine: MetaStateMachine, clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#leadership = leadership
+    this.#machine = machine
+    this.#clock = clock
+  }
+
+  /** The applied state. May be outdated unless this coordinator leads. */
+  get state(): MetaView {
+    return this.#machine.state
+  }
+
+  /**
+   * Changes metadata.
+   *
+   * @throws SandboxError DINGODB_ERROR: ERAFT_COMMITLOG if the change may have been made. After ERAFT_NOTLEADER, ERETRY_LATER,
+   * EILLEGAL_PARAMTETERS (the change is too large) and errors of the function itself, nothing was changed.
+   */
+  run<Answer>(control: ControlFunction<Answer>): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      let settle = (): void => undefined
+      this.#waiting.push({
+        plan: (draft) => {
+          const own = new MetaDraft(draft)
+          try {
+            const answer = control(own)
+            draft.absorb(own)
+            settle = () => resolve(answer)
+          } catch (thrown) {
+            settle = () => reject(SandboxError.from(thrown))
+          }
+        },
+        answer: () => settle(),
+        fail: (error) => reject(SandboxError.from(error)),
+      })
+      if (!this.#isRunning) void this.#drain()
+    })
+  }
+
+  /** As {@link run}, but plans on the applied state first, and writes nothing if that changes nothing. */
+  async runIfNeeded(plan: ControlFunction<void>): Promise<void> {
+    const probe = new MetaDraft(this.#machine.state)
+    plan(probe)
+    if (!probe.isEmpty) await this.run(plan)
+  }
+
+  /** Reads the latest metadata. @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER, and errors of the function */
+  async read<Answer>(reader: (state: MetaView) => Answer): Promise<Answer> {
+    await this.#leadership.barrier()
+    return reader(this.#machine.state)
+  }
+
+  async #drain(): Promise<void> {
+    this.#isRunning = true
+    try {
+      while (this.#waiting.length > 0) {
+        await this.#settle(undefined)
+      }
+    } finally {
+      this.#isRunning = false
+    }
+  }
+
+  /**
+   * Commits calls and answers them.
+   *
+   * @param given undefined for all calls that wait once the leader is ready, so that more can join them
+   */
+  async #settle(given: readonly WaitingCall[] | undefined): Promise<void> {
+    let calls = given ?? []
+    try {
+      const term = await this.#leadership.ready()
+      if (given === undefined) calls = this.#takeAll()
+      await this.#commit(calls, term)
+      for (const { answer } of calls) answer()
+    } catch (thrown) {
+      if (errnoOf(thrown) === Errno.EILLEGAL_PARAMTETERS && calls.length > 1) {
+        // One of them is too large, or all together: give each its own log entry.
+        for (const call of calls) await this.#settle([call])
+        return
+      }
+      for (const { fail } of given === undefined && calls.length === 0 ? this.#takeAll() : calls) fail(thrown)
+    }
+  }
+
+  /**
+   * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the changes exceed a log entry. Errors of the calls themselves are
+   * stored.
+   */
+  async #commit(calls: readonly WaitingCall[], term: number): Promise<void> {
+    const draft = new MetaDraft(this.#machine.state)
+    for (const { plan } of calls) plan(draft)
+    if (draft.isEmpty) {
+      await this.#leadership.barrier()
+      return
+    }
+    this.beforeCommit?.(draft)
+    draft.countEpochs()
+    const node = this.#leadership.node
+    if (node === undefined) throw this.#leadership.notLeader()
+    const increment = await draft.toIncrement(term, this.#machine.lastIncrementIndex, this.#clock) // @stage coordinator.commitMeta
+    const outcome = await node.propose(increment).catch((thrown: unknown) => {
+      throw tooLarge(SandboxError.from(thrown))
+    })
+    if (outcome.kind === 'applied' && outcome.result === 'applied') {
+      this.onCommit?.()
+      return
+    }
+    if (outcome.kind === 'applied') {
+      throw dingoError(Errno.ERETRY_LATER, text('regionErrors.metadataChanged'), { advice: text('advice.again') })
+    }
+    if (outcome.kind === 'unknown') {
+      const leaderLocation = this.#leadership.leader?.serverLocation
+      const advice = text('advice.checkFirst')
+      throw dingoError(Errno.ERAFT_COMMITLOG, text('regionErrors.leadershipLost'), { advice, leaderLocation })
+    }
+    if (outcome.code === 'UNCOMMITTED_LIMIT') throw dingoError(Errno.ERETRY_LATER, outcome.message)
+    throw this.#leadership.notLeader()
+  }
+
+  #takeAll(): WaitingCall[] {
+    const calls = this.#waiting
+    this.#waiting = []
+    return calls
+  }
+}
+
+function tooLarge(error: SandboxError): SandboxError {
+  if (error.code !== 'INVALID_ARGUMENT') return error
+  const message = `The change is too large for a log entry. Split the request. ${error.message}`
+  return dingoError(Errno.EILLEGAL_PARAMTETERS, message, { cause: error })
+}

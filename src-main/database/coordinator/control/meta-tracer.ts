@@ -1,0 +1,140 @@
+import type { DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
+import { toBinary } from '@bufbuild/protobuf'
+import type { TraceProbe, RequestTrace } from '../../tracing/trace-probe'
+import { stage } from '../../tracing/stage'
+import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
+import type { Job } from '../../model/job'
+import type { RegionInMap } from '../../tracing/common/table-stages'
+import { commandsOf } from '../../model/job'
+import type { OperationName, StageName } from '../../tracing/common/stages'
+import type { CallContext } from '../../rpc/call'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { definitionMessage } from '../../rpc/messages/region'
+import { MetaDraft } from '../meta/meta-state'
+import { jobs, lastIdOf, regions } from '../meta/meta-table'
+import { text } from '../../../words/text'
+import type { ControlFunction, MetaControl } from './meta-control'
+import { mapData, regionIdsOf, regionsInMap } from './traced-regions'
+import { TracedJobs } from './traced-jobs'
+
+const validations: Readonly<Partial<Record<OperationName, StageName>>> = {
+  DropTable: 'coordinator.validateDrop',
+  DropRegion: 'coordinator.validateDrop',
+  SplitRegion: 'coordinator.validateSplit',
+  MergeRegion: 'coordinator.validateMerge',
+  AddPeer: 'coordinator.validatePeers',
+  RemovePeer: 'coordinator.validatePeers',
+  MigratePeer: 'coordinator.validatePeers',
+  TransferLeaderRegion: 'coordinator.validateTransfer',
+}
+
+/** A call that changes metadata. */
+export interface MetaCall<Method extends DescMethodUnary> {
+  readonly operation: OperationName
+  /** Set if the call changes a region that exists. */
+  readonly regionId?: number
+  readonly method: Method
+  readonly request: MessageShape<Method['input']>
+  readonly call: CallContext
+}
+
+/** Traces changes of the metadata and the jobs that carry them out. */
+export class MetaTracer {
+  readonly jobs: TracedJobs
+  readonly #control: MetaControl
+  readonly #probe: TraceProbe
+
+  constructor(control: MetaControl, probe: TraceProbe) {
+    this.#control = control
+    this.#probe = probe
+    this.jobs = new TracedJobs(control)
+  }
+
+  /** Changes metadata as `MetaControl.run` does, and records the stages if the call is traced. @throws as MetaControl.run */
+  async run<Method extends DescMethodUnary, Answer>(
+    asked: MetaCall<Method>,
+    plan: ControlFunction<Answer>,
+  ): Promise<Answer> {
+    const { traceId } = asked.call
+    const mark = traceId === undefined ? undefined : { traceId }
+    const isAsked = mark !== undefined || this.#probe.isOn
+    const request = { operation: asked.operation, regionId: asked.regionId, key: undefined, mark }
+    const trace = isAsked ? this.#probe.begin(request) : undefined
+    let map = trace === undefined ? [] : await this.#preview(trace, asked, plan)
+    // The trace ends when all of them are carried out (database/tracing/controller/trace-store.ts).
+    let commands = 0
+    return stage(
+      trace,
+      'coordinator.commitMeta',
+      () => ({ before: [], after: mapData(map), cause: text('causes.coordinator.commit') }),
+      () =>
+        this.#control.run((draft) => {
+          const lastJobId = lastIdOf(draft, IdEpochType.ID_NEXT_JOB)
+          const answer = plan(draft)
+          if (trace === undefined) return answer
+          const planned = jobsAfter(draft, lastJobId)
+          this.jobs.follow(planned, trace)
+          commands = planned.flatMap(commandsOf).length
+          map = regionsInMap(draft, regionIdsOf(asked.operation, planned))
+          return answer
+        }),
+      (answer) => ({
+        after: [jsonDatum('answer', 'meta', answer), ...mapData(map)],
+        cause: text('causes.coordinator.committed', { commands }),
+      }),
+    )
+  }
+
+  /**
+   * Shows the change before it is made, and pauses there: the leader plans and commits it in one step that cannot be paused. Changes
+   * nothing.
+   *
+   * @returns the regions that the change creates or drops, as they will be
+   */
+  async #preview<Method extends DescMethodUnary>(
+    trace: RequestTrace,
+    { operation, method, request }: MetaCall<Method>,
+    plan: ControlFunction<unknown>,
+  ): Promise<readonly RegionInMap[]> {
+    const draft = new MetaDraft(this.#control.state)
+    const lastJobId = lastIdOf(draft, IdEpochType.ID_NEXT_JOB)
+    const regionIds = () => regionIdsOf(operation, jobsAfter(draft, lastJobId))
+    const presentMap = () => regionsInMap(new MetaDraft(this.#control.state), regionIds())
+    try {
+      await stage(
+        trace,
+        validations[operation] ?? 'coordinator.validateTable',
+        () => ({
+          before: [bytesDatum('request', method.input.typeName, toBinary(method.input, request))],
+          cause: text('causes.coordinator.validate', { method: method.name }),
+        }),
+        () => plan(draft),
+        (answer) => ({ after: [jsonDatum('answer', 'meta', answer), ...mapData(presentMap())] }),
+      )
+    } catch {
+      // The refusal that counts is the one on the latest state, when the change is made.
+      return []
+    }
+    const map = regionsInMap(draft, regionIds())
+    const planned = draft.list(regions).filter(({ id }) => this.#control.state.get(regions, id) === undefined)
+    if (planned.length === 0) return map
+    const definitions = planned.map(definitionMessage)
+    // The plan has them already: this stage shows them, and pauses before they are committed.
+    await stage(
+      trace,
+      'coordinator.planRegions',
+      () => ({
+        before: [],
+        after: [
+          jsonDatum('regions', 'meta', definitions),
+          ...mapData(map.map((region) => ({ ...region, state: undefined }))),
+        ],
+        cause: text('causes.coordinator.plan'),
+      }),
+      () => undefined,
+    )
+    return map
+  }
+}
+
+const jobsAfter = (draft: MetaDraft, lastJobId: number): Job[] => draft.list(jobs).filter(({ id }) => id > lastJobId)

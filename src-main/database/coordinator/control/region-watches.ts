@@ -1,0 +1,113 @@
+import { create } from '@bufbuild/protobuf'
+import type { Clock } from '../../../base/env'
+import type { MetaEvent } from '../../rpc/generated/dingodb/meta_pb'
+import { MetaEventSchema$, MetaEventType } from '../../rpc/generated/dingodb/meta_pb'
+import { regionEntryMessage } from '../../rpc/messages/region'
+import { pushAll } from '../../../base/collections'
+import type { RegionEntry } from '../../model/region'
+import type { MetaView } from '../meta/meta-table'
+import { regions } from '../meta/meta-table'
+
+const {
+  META_EVENT_REGION_CREATE: CREATE,
+  META_EVENT_REGION_UPDATE: UPDATE,
+  META_EVENT_REGION_DELETE: DELETE,
+} = MetaEventType
+
+export const isRegionEvent = (type: MetaEventType): boolean => [CREATE, UPDATE, DELETE].includes(type)
+
+/** A client that has not asked for its events for so long is gone. In ms. */
+const MAX_SILENCE_MS = 300_000
+
+interface RegionWatch {
+  readonly types: ReadonlySet<MetaEventType>
+  /** The events since the watcher last asked. */
+  events: MetaEvent[]
+  askedMs: number
+}
+
+/**
+ * Clients that watch the regions, and the events that they have not received yet. In the leader's memory only: clients of an
+ * earlier leader must begin again.
+ */
+export class RegionWatches {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #watches = new Map<bigint, RegionWatch>()
+  /** As of the last look. Up to date only while there are watches. */
+  #regions: readonly RegionEntry[] = []
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** @param types of events; those of regions only */
+  add(id: bigint, types: readonly MetaEventType[], view: MetaView): void {
+    if (this.#watches.size === 0) this.#regions = view.list(regions)
+    this.#watches.set(id, { types: new Set(types), events: [], askedMs: this.#clock.monotonicMs() })
+  }
+
+  /** @returns whether there was such a watch */
+  delete(id: bigint): boolean {
+    return this.#watches.delete(id)
+  }
+
+  clear(): void {
+    this.#watches.clear()
+  }
+
+  /** The events since the last call; undefined for an unknown watch. */
+  take(id: bigint): readonly MetaEvent[] | undefined {
+    const watch = this.#watches.get(id)
+    if (watch === undefined) return undefined
+    const { events } = watch
+    watch.events = []
+    watch.askedMs = this.#clock.monotonicMs()
+    return events
+  }
+
+  /** Call it after each change of the metadata. */
+  look(view: MetaView): void {
+    if (this.#watches.size === 0) return
+    const before = this.#regions
+    this.#regions = view.list(regions)
+    if (this.#regions === before) return
+    const events = eventsBetween(before, this.#regions)
+    const oldestMs = this.#clock.monotonicMs() - MAX_SILENCE_MS
+    for (const [id, watch] of this.#watches) {
+      if (watch.askedMs < oldestMs) this.#watches.delete(id)
+      else
+        pushAll(
+          watch.events,
+          events.filter(({ eventType }) => watch.types.has(eventType)),
+        )
+    }
+  }
+}
+
+/** Compares two lists that are sorted by id. */
+function eventsBetween(before: readonly RegionEntry[], after: readonly RegionEntry[]): readonly MetaEvent[] {
+  const events: MetaEvent[] = []
+  let position = 0
+  const deleteUpTo = (id: number | undefined): void => {
+    for (let old = before[position]; old !== undefined && (id === undefined || old.id < id); old = before[position]) {
+      events.push(eventOf(DELETE, old))
+      position += 1
+    }
+  }
+  for (const region of after) {
+    deleteUpTo(region.id)
+    const old = before[position]
+    if (old?.id !== region.id) {
+      events.push(eventOf(CREATE, region))
+      continue
+    }
+    position += 1
+    if (old !== region) events.push(eventOf(UPDATE, region))
+  }
+  deleteUpTo(undefined)
+  return events
+}
+
+function eventOf(eventType: MetaEventType, region: RegionEntry): MetaEvent {
+  return create(MetaEventSchema$, { eventType, event: { case: 'region', value: regionEntryMessage(region) } })
+}

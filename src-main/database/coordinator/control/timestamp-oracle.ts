@@ -1,0 +1,122 @@
+import { LOGICAL_BITS, TIMESTAMP_EPOCH_MS } from '../../model/keys/timestamp'
+import type { Clock } from '../../../base/env'
+import type { Leadership } from './leadership'
+import type { MetaControl } from './meta-control'
+import { timestampBounds } from '../meta/meta-table'
+import { requireCount } from '../model/request-checks'
+import { markCovered } from '../../../base/coverage-points'
+
+const LOGICAL_LIMIT = 2 ** Number(LOGICAL_BITS)
+/** Ms of timestamps to reserve through Raft at once. */
+const RESERVE_MS = 3_000
+
+/** The first of several consecutive timestamps. */
+export interface TimestampRun {
+  /** Ms since {@link TIMESTAMP_EPOCH_MS}. */
+  readonly physical: number
+  /** 0 to 2^18 - 1. */
+  readonly logical: number
+}
+
+/**
+ * Allocates timestamps that increase across all leaders. A leader allocates only below a bound that is committed through Raft;
+ * the next leader starts at that bound. The leader raises the bound when half of the reserve is used, so that requests do not
+ * wait for a busy log, and only on request, so that an idle cluster writes nothing.
+ */
+export class TimestampOracle {
+  readonly #leadership: Leadership
+  readonly #control: MetaControl
+  readonly #clock: Clock
+  /** The term in which `#next` is valid. */
+  #term = 0
+  #next: TimestampRun = { physical: 0, logical: 0 }
+  /** Exclusive upper limit of the physical part in this term. */
+  #bound = 0
+  #extension: Promise<void> | undefined
+
+  constructor(leadership: Leadership, control: MetaControl, clock: Clock) {
+    this.#leadership = leadership
+    this.#control = control
+    this.#clock = clock
+  }
+
+  /**
+   * Allocates `count` consecutive timestamps and returns the first. Confirms leadership after the request arrived, so that it
+   * never returns less than another leader already has.
+   *
+   * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ERAFT_NOTLEADER, ERAFT_COMMITLOG
+   */
+  async generate(count: number): Promise<TimestampRun> {
+    requireCount(count, 'timestamps', LOGICAL_LIMIT - 1)
+    for (;;) {
+      const term = await this.#leadership.barrier()
+      const run = this.#take(term, count)
+      if (run === undefined) {
+        await this.#extend(term)
+        continue
+      }
+      if (this.#bound - run.physical < RESERVE_MS / 2) {
+        this.#extend(term).catch(() => {
+          // Not awaited. If it fails, the first request that reaches the bound tries again and reports the error.
+        })
+      }
+      return run
+    }
+  }
+
+  /** The next timestamp and the bound, for inspection. */
+  get info(): { readonly next: TimestampRun; readonly bound: number } {
+    const isValid = this.#term !== 0 && this.#term === this.#leadership.ledTerm
+    const stored = this.#control.state.get(timestampBounds, 0) ?? 0
+    return isValid
+      ? { next: this.#next, bound: this.#bound }
+      : { next: { physical: stored, logical: 0 }, bound: stored }
+  }
+
+  /** Allocates from the reserve of this term; undefined if it is too small. */
+  #take(term: number, count: number): TimestampRun | undefined {
+    if (this.#term !== term) return undefined
+    const now = this.#now()
+    let { physical, logical } = this.#next
+    if (now > physical) {
+      physical = now
+      logical = 0
+    } else if (logical + count > LOGICAL_LIMIT) {
+      physical += 1
+      logical = 0
+    }
+    if (physical >= this.#bound) return undefined
+    this.#next = { physical, logical: logical + count }
+    return { physical, logical }
+  }
+
+  /** Raises the bound. Concurrent callers share one log entry. */
+  #extend(term: number): Promise<void> {
+    this.#extension ??= this.#reserve(term).finally(() => {
+      this.#extension = undefined
+    })
+    return this.#extension
+  }
+
+  async #reserve(term: number): Promise<void> {
+    const { first, bound } = await this.#control.run((draft) => {
+      const stored = draft.get(timestampBounds, 0) ?? 0
+      const isMine = this.#term === term
+      // The leader that stored the bound may have allocated everything below it.
+      const from = isMine ? this.#next.physical + 1 : stored
+      const until = Math.max(from, stored, this.#now()) + RESERVE_MS
+      draft.put(timestampBounds, 0, until)
+      return { first: stored, bound: until }
+    })
+    if (this.#term !== term) {
+      markCovered('a new leader continues above the timestamps of the last one')
+      this.#next = { physical: Math.max(first, this.#now()), logical: 0 }
+    }
+    this.#term = term
+    this.#bound = bound
+  }
+
+  #now(): number {
+    return Math.max(0, Math.floor(this.#clock.wallTimeMs()) - TIMESTAMP_EPOCH_MS)
+  }
+}

@@ -1,0 +1,142 @@
+import { LRUCache } from 'lru-cache'
+import { toBinary } from '@bufbuild/protobuf'
+import { JobSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { jobMessage } from '../../rpc/messages/job'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import type { Job } from '../../model/job'
+import type { RegionEntry } from '../../model/region'
+import { storeIdsOf } from '../../model/region'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { tableOperations } from '../../tracing/common/stages'
+import { stage } from '../../tracing/stage'
+import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
+import type { RequestTrace } from '../../tracing/trace-probe'
+import { MetaDraft } from '../meta/meta-state'
+import { archivedJobs, jobs, regions } from '../meta/meta-table'
+import { isFreezing } from '../model/plan-merge'
+import { text } from '../../../words/text'
+import type { ControlFunction, MetaControl } from './meta-control'
+import { regionIdsOf, TracedRegions } from './traced-regions'
+
+/** Most jobs to trace at the same time. The least recently used are dropped. */
+const MOST_JOBS = 256
+
+/** The effect of the next step of the jobs. */
+interface Effect {
+  readonly changed: readonly RegionEntry[]
+  /** All replicas of its source are frozen: from now on, this merge cannot be given up. */
+  readonly decidedMerge: number | undefined
+}
+
+/** Traces the jobs of traced calls, until the stores have reported the effect of their commands. */
+export class TracedJobs {
+  readonly #control: MetaControl
+  readonly #traces = new LRUCache<number, RequestTrace>({ max: MOST_JOBS })
+  readonly #regions: TracedRegions
+  /** Stages of {@link advance}, by trace. */
+  readonly #advancing = new Map<string, Promise<void>>()
+
+  constructor(control: MetaControl) {
+    this.#control = control
+    this.#regions = new TracedRegions(control)
+  }
+
+  /** The trace of a job; undefined if it is not traced. */
+  traceOf(jobId: number): RequestTrace | undefined {
+    return this.#traces.get(jobId)
+  }
+
+  follow(planned: readonly Job[], trace: RequestTrace): void {
+    this.#regions.follow(regionIdsOf(trace.operation, planned), trace)
+    for (const { id } of planned) this.#traces.set(id, trace)
+  }
+
+  /** Applies the report of a store as {@link advance} does. It also traces what the report does to new and dropped regions. */
+  applyReport(plan: ControlFunction<void>, storeId: number, replicas: readonly ReplicaReport[]): Promise<void> {
+    return this.#regions.applyReport(plan, storeId, replicas, () => this.advance(plan, replicas))
+  }
+
+  /**
+   * Does the same as `MetaControl.runIfNeeded`; as a stage if it shows the effect of a traced job.
+   *
+   * @param replicas that a store has reported
+   */
+  async advance(plan: ControlFunction<void>, replicas: readonly ReplicaReport[] = []): Promise<void> {
+    const hasChanges = [...this.#traces.values()].some(({ operation }) => !tableOperations.has(operation))
+    if (!hasChanges) return this.#control.runIfNeeded(plan)
+    const { changed, decidedMerge } = this.#effectOf(plan)
+    const jobId = decidedMerge ?? (changed.length === 0 ? undefined : this.#jobOfReport(replicas))
+    const trace = jobId === undefined ? undefined : this.#traces.get(jobId)
+    // The other replicas report the same.
+    const earlier = trace && this.#advancing.get(trace.traceId)
+    if (earlier !== undefined) {
+      await earlier
+      return this.advance(plan, replicas)
+    }
+    if (trace === undefined) return this.#control.runIfNeeded(plan)
+    const before = changed.flatMap(({ id }) => this.#control.state.get(regions, id) ?? [])
+    const data = { before: before.map(regionDatum), after: changed.map(regionDatum) }
+    const advanced = stage(
+      trace,
+      decidedMerge === undefined ? 'coordinator.applyReport' : 'coordinator.decideMerge',
+      () => ({
+        ...data,
+        cause: text(decidedMerge === undefined ? 'causes.coordinator.applyReport' : 'causes.coordinator.decideMerge'),
+      }),
+      () => this.#control.runIfNeeded(plan),
+    )
+    const advancing = Promise.resolve(advanced).finally(() => this.#advancing.delete(trace.traceId))
+    this.#advancing.set(trace.traceId, advancing)
+    await advancing
+  }
+
+  /** Ends the traces of jobs that are over. Call it after each commit. */
+  committed(): void {
+    for (const [jobId, trace] of [...this.#traces.entries()].reverse()) {
+      const { state } = this.#control
+      if (state.get(jobs, jobId) !== undefined) continue
+      this.#traces.delete(jobId)
+      const job = state.get(archivedJobs, jobId)
+      // A job that creates regions ends when the stores have accepted its commands, before these are carried out.
+      if (job === undefined || tableOperations.has(trace.operation)) continue
+      const ending = trace.enter('coordinator.finishJob', () => ({
+        before: [bytesDatum('job', JobSchema.typeName, toBinary(JobSchema, jobMessage(job)))],
+        cause: text('causes.coordinator.finishJob', { status: job.status }),
+      }))
+      const hasEnded = text('regionErrors.jobEnded', { job: String(jobId), status: job.status })
+      const error = job.status === 'DONE' ? undefined : new SandboxError('DINGODB_ERROR', hasEnded)
+      void Promise.resolve(ending.held).then(() => {
+        ending.leave(() => ({ error }))
+      })
+    }
+  }
+
+  #jobOfReport(replicas: readonly ReplicaReport[]): number | undefined {
+    for (const { lastChangeJobId: jobId } of replicas) {
+      const trace = this.#traces.get(jobId)
+      const job = this.#control.state.get(jobs, jobId)
+      // While replicas freeze, only the decision counts.
+      if (trace !== undefined && !tableOperations.has(trace.operation) && !(job && isFreezing(job))) return jobId
+    }
+    return undefined
+  }
+
+  #effectOf(plan: ControlFunction<void>): Effect {
+    const { state } = this.#control
+    const draft = new MetaDraft(state)
+    plan(draft)
+    const isDecided = ({ id }: Job): boolean => {
+      const after = draft.get(jobs, id)
+      return after?.status === 'RUNNING' && !isFreezing(after)
+    }
+    return {
+      changed: draft.list(regions).filter((region) => state.get(regions, region.id) !== region),
+      decidedMerge: state.list(jobs).find((job) => isFreezing(job) && isDecided(job))?.id,
+    }
+  }
+}
+
+function regionDatum(region: RegionEntry) {
+  const { id, range, epoch, state } = region
+  return jsonDatum(`region ${String(id)}`, 'meta', { range, epoch, state, peers: storeIdsOf(region) })
+}

@@ -1,0 +1,119 @@
+import { LRUCache } from 'lru-cache'
+import { isDeepStrictEqual } from 'node:util'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import type { Job } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import { storeIdsOf } from '../../model/region'
+import { KeyedQueue } from '../../../base/queues'
+import type { OperationName } from '../../tracing/common/stages'
+import { tableOperations } from '../../tracing/common/stages'
+import type { RegionInMap } from '../../tracing/common/table-stages'
+import { MOST_SHOWN_REGIONS } from '../../tracing/common/table-stages'
+import { text } from '../../../words/text'
+import { stage } from '../../tracing/stage'
+import type { StageDatum } from '../../tracing/stage-event'
+import { tableDatum } from '../../tracing/table-request'
+import type { RequestTrace } from '../../tracing/trace-probe'
+import { MetaDraft } from '../meta/meta-state'
+import { deletedRegions, jobs, regions } from '../meta/meta-table'
+import { isPending } from '../model/jobs'
+import type { ControlFunction, MetaControl } from './meta-control'
+
+/** The maximum number of regions that are traced at once. The least recently used are forgotten first. */
+const MOST_REGIONS = 256
+
+/** Traces regions that are created until they have a leader, and dropped ones until all their stores have deleted them. */
+export class TracedRegions {
+  readonly #control: MetaControl
+  readonly #traces = new LRUCache<number, RequestTrace>({ max: MOST_REGIONS })
+  /** By trace id. A report must see the effect of the one before it, or two stores would both be counted as the first. */
+  readonly #reports = new KeyedQueue<string>()
+
+  constructor(control: MetaControl) {
+    this.#control = control
+  }
+
+  follow(regionIds: readonly number[], trace: RequestTrace): void {
+    for (const regionId of regionIds) this.#traces.set(regionId, trace)
+  }
+
+  /**
+   * Records a stage for each traced region that a store's report changes, and then applies the report.
+   *
+   * @param apply commits `plan`
+   */
+  async applyReport(
+    plan: ControlFunction<void>,
+    storeId: number,
+    replicas: readonly ReplicaReport[],
+    apply: () => Promise<void>,
+  ): Promise<void> {
+    const regionIds = replicas.map(({ regionId }) => regionId).filter((regionId) => this.#traces.has(regionId))
+    const [first] = regionIds.length === 0 ? [] : this.#changes(plan, regionIds)
+    if (first === undefined) return apply()
+    await this.#reports.run(first.trace.traceId, async () => {
+      const changes = this.#changes(plan, regionIds)
+      for (const { trace, before, after } of changes) {
+        const isCreated = after.state === 'REGION_NORMAL'
+        const report = { regionId: after.regionId, storeId }
+        const describe = () => ({
+          before: mapData([before]),
+          after: mapData([isCreated ? { ...after, leaderStoreId: storeId } : after]),
+          cause: text(isCreated ? 'causes.coordinator.leaderReported' : 'causes.coordinator.deletionReported', report),
+          peerId: storeId,
+        })
+        await stage(trace, 'coordinator.applyReport', describe, () => undefined)
+      }
+      await apply()
+      for (const { trace, after } of changes) {
+        const isOver = after.state === 'REGION_NORMAL' || after.deletedOn.length === after.storeIds.length
+        // A drop may have taken over the region meanwhile.
+        if (isOver && this.#traces.get(after.regionId) === trace) this.#traces.delete(after.regionId)
+      }
+    })
+  }
+
+  #changes(plan: ControlFunction<void>, regionIds: readonly number[]) {
+    const draft = new MetaDraft(this.#control.state)
+    const present = regionsInMap(draft, regionIds)
+    plan(draft)
+    return regionsInMap(draft, regionIds).flatMap((after) => {
+      const before = present.find(({ regionId }) => regionId === after.regionId)
+      const trace = this.#traces.get(after.regionId)
+      if (before === undefined || trace === undefined || isDeepStrictEqual(before, after)) return []
+      // Another client can drop a new region without a trace. That is not a step of its creation.
+      const isCreation = trace.operation === 'CreateTable' || trace.operation === 'CreateRegion'
+      return isCreation && after.state !== 'REGION_NORMAL' ? [] : { trace, before, after }
+    })
+  }
+}
+
+/** Returns the first 64 regions that the jobs of an operation create or drop, in the order of their ids; none for other operations. */
+export function regionIdsOf(operation: OperationName, planned: readonly Job[]): number[] {
+  if (!tableOperations.has(operation)) return []
+  const regionIds = new Set(planned.flatMap(commandsOf).map(({ regionId }) => regionId))
+  return [...regionIds].sort((one, other) => one - other).slice(0, MOST_SHOWN_REGIONS)
+}
+
+/** Describes regions as the metadata has them. It leaves out those that do not exist yet. */
+export function regionsInMap(draft: MetaDraft, regionIds: readonly number[]): RegionInMap[] {
+  if (regionIds.length === 0) return []
+  const waiting = draft
+    .list(jobs)
+    .flatMap(commandsOf)
+    .filter((command) => command.type === 'CMD_DELETE' && isPending(command))
+  return regionIds.flatMap((regionId) => {
+    const region = draft.get(regions, regionId) ?? draft.get(deletedRegions, regionId)
+    if (region === undefined) return []
+    const { state, storeEngine } = region
+    const storeIds = storeIdsOf(region)
+    const isDropped = state === 'REGION_DELETING' || state === 'REGION_DELETED'
+    const hasDeleted = (storeId: number) =>
+      !waiting.some((each) => each.regionId === regionId && each.storeId === storeId)
+    return { regionId, storeIds, storeEngine, state, deletedOn: isDropped ? storeIds.filter(hasDeleted) : [] }
+  })
+}
+
+/** Turns regions into the data of a stage, which is empty if there are none. */
+export const mapData = (map: readonly RegionInMap[]): StageDatum[] =>
+  map.length === 0 ? [] : [tableDatum('region map', map)]

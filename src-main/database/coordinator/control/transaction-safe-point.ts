@@ -1,0 +1,47 @@
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { counterOf } from '../meta/meta-table'
+import type { ResolveOldLocks } from '../coordinator-node-options'
+import type { MetaControl } from './meta-control'
+
+/**
+ * Up to here, stores may remove records of transactions. An older lock would lose its transaction's commit, and be rolled back
+ * by the next reader. So all old locks go first.
+ */
+export class TransactionSafePoint {
+  readonly #control: MetaControl
+  readonly #resolveOldLocks: ResolveOldLocks | undefined
+  readonly #onWarning: (error: SandboxError) => void
+  #isAdvancing = false
+
+  constructor(
+    control: MetaControl,
+    {
+      resolveOldLocks,
+      onWarning,
+    }: { readonly resolveOldLocks?: ResolveOldLocks; readonly onWarning: (error: SandboxError) => void },
+  ) {
+    this.#control = control
+    this.#resolveOldLocks = resolveOldLocks
+    this.#onWarning = onWarning
+  }
+
+  /** Begins to advance it, unless it is on its way. Never rejects. */
+  async advance(to: bigint): Promise<void> {
+    const type = IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT
+    if (this.#isAdvancing || this.#resolveOldLocks === undefined || to <= counterOf(this.#control.state, type)) return
+    this.#isAdvancing = true
+    try {
+      const reached = await this.#resolveOldLocks(to)
+      await this.#control.run((draft) => {
+        if (reached > counterOf(draft, type)) draft.setCounter(type, reached)
+      })
+    } catch (thrown) {
+      // Stores ask again.
+      const error = SandboxError.from(thrown)
+      if (error.code === 'INTERNAL') this.#onWarning(error)
+    } finally {
+      this.#isAdvancing = false
+    }
+  }
+}

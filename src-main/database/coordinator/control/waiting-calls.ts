@@ -1,0 +1,82 @@
+import type { Clock } from '../../../base/env'
+import type { CallContext } from '../../rpc/call'
+import type { Leadership } from './leadership'
+
+interface WaitingCall {
+  readonly look: () => void
+  readonly fail: () => void
+}
+
+/** Calls that wait on the leader for a change of the metadata. */
+export class WaitingCalls {
+  readonly #leadership: Leadership
+  readonly #clock: Clock
+  readonly #calls = new Set<WaitingCall>()
+  #isClosed = false
+
+  constructor(leadership: Leadership, clock: Clock) {
+    this.#leadership = leadership
+    this.#clock = clock
+  }
+
+  /**
+   * Waits until `look` returns something.
+   *
+   * @param look called with the latest metadata, and again after each change; must not throw
+   * @returns undefined if the caller no longer waits or the time is up
+   * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER, also when this coordinator stops leading
+   */
+  async until<Answer>(
+    call: Pick<CallContext, 'signal'>,
+    look: () => Answer | undefined,
+    timeoutMs = Infinity,
+  ): Promise<Answer | undefined> {
+    await this.#leadership.barrier()
+    if (this.#isClosed || !this.#leadership.isLeader) throw this.#leadership.notLeader()
+    const first = look()
+    const { signal } = call
+    if (first !== undefined || signal.aborted) return first
+    return new Promise((resolve, reject) => {
+      const end = (): void => {
+        this.#calls.delete(waiting)
+        timer?.cancel()
+        signal.removeEventListener('abort', giveUp)
+      }
+      const giveUp = (): void => {
+        end()
+        resolve(undefined)
+      }
+      const waiting: WaitingCall = {
+        look: () => {
+          const answer = look()
+          if (answer === undefined) return
+          end()
+          resolve(answer)
+        },
+        fail: () => {
+          end()
+          reject(this.#leadership.notLeader())
+        },
+      }
+      const timer = timeoutMs === Infinity ? undefined : this.#clock.setTimer(timeoutMs, giveUp)
+      signal.addEventListener('abort', giveUp)
+      this.#calls.add(waiting)
+    })
+  }
+
+  /** Call it after each change of the metadata. */
+  look(): void {
+    for (const { look } of this.#calls) look()
+  }
+
+  /** Ends all calls with ERAFT_NOTLEADER. */
+  end(): void {
+    for (const { fail } of this.#calls) fail()
+  }
+
+  /** As {@link end}, and refuses new calls. */
+  close(): void {
+    this.#isClosed = true
+    this.end()
+  }
+}

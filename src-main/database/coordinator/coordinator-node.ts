@@ -1,0 +1,366 @@
+import { shortageOf } from '../engine/engine-errors'
+import type { Random, Timer } from '../../base/env'
+import type { RaftNode } from '../raft/node/raft-node'
+import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { MetaService } from '../rpc/generated/dingodb/meta_pb'
+import { NodeService } from '../rpc/generated/dingodb/node_pb'
+import { VersionService } from '../rpc/generated/dingodb/version_pb'
+import { SchedulingService } from '../rpc/generated/sandbox/scheduling_pb'
+import type { ServiceRegistry } from '../rpc/service-registry'
+import { backOffMs } from '../../base/back-off'
+import type { Store } from '../model/store'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { noProbe } from '../tracing/trace-probe'
+import { JobWaits } from './control/job-waits'
+import { LeaderDuties } from './control/leader-duties'
+import { Leadership } from './control/leadership'
+import { LostMember } from './control/lost-member'
+import { MetaControl } from './control/meta-control'
+import { MetaTracer } from './control/meta-tracer'
+import { TimestampOracle } from './control/timestamp-oracle'
+import type { ControlContext, CoordinatorNodeOptions, CoordinatorSettings } from './coordinator-node-options'
+import { defaultCoordinatorSettings } from './coordinator-node-options'
+import { TransactionSafePoint } from './control/transaction-safe-point'
+import { RegionReports } from './liveness/region-reports'
+import { MetaStateMachine } from './meta/meta-state-machine'
+import { META_REGION_ID, stores } from './meta/meta-table'
+import { Retention } from './model/retention'
+import { clusterHandlers } from './service/cluster-handlers'
+import { executorHandlers } from './service/executor-handlers'
+import { jobHandlers } from './service/job-handlers'
+import { indexHandlers } from './service/index-handlers'
+import { metaHandlers } from './service/meta-handlers'
+import { nodeHandlers, raftControlHandler } from './service/node-handlers'
+import { regionHandlers } from './service/region-handlers'
+import { RegionMessages } from './service/region-messages'
+import { balanceHandlers, schedulingHandlers } from './service/scheduling-handlers'
+import { sequenceHandlers } from './service/sequence-handlers'
+import type { CoordinatorServiceContext } from './service/service-context'
+import { tenantHandlers } from './service/tenant-handlers'
+import { versionHandlers } from './service/version-handlers'
+import { watchHandlers } from './service/watch-handlers'
+
+/** Campaigns of the first coordinator after a restart. With the pauses, they last about one election timeout. */
+const RESTART_CAMPAIGNS = 10
+const CAMPAIGN_PAUSE_MS = 100
+/** The pause before the Raft node is reopened. Doubles after each attempt that fails or does not last. */
+const REOPEN_PAUSE_MS = 1_000
+const MAX_REOPEN_PAUSE_MS = 30_000
+
+/** A coordinator: a member of the Raft group that stores the cluster's metadata. */
+export class CoordinatorNode {
+  readonly options: CoordinatorNodeOptions
+  /** The stores' reports about their regions. Only the leading coordinator has them. */
+  readonly reports = new RegionReports((storeId) => this.#duties?.liveness.isSilent(storeId) === true)
+  readonly #settings: CoordinatorSettings
+  readonly #leadership: Leadership
+  readonly #lostMember: LostMember
+  readonly #keyrings: Random
+  #services: CoordinatorServiceContext | undefined
+  #duties: LeaderDuties | undefined
+  /** For the next campaign, or the next attempt to reopen the Raft node. */
+  #campaignTimer: Timer | undefined
+  #reopenTimer: Timer | undefined
+  #lifecycle: 'new' | 'started' | 'stopped' = 'new'
+  #isRaftNodeOpen = false
+  #stopping: Promise<void> | undefined
+  /** After data loss: see `RaftNodeOptions`. */
+  #lostBeforeTerm: number | undefined
+  /** Whether it lost its data and waits for the others to elect a leader. */
+  #mustRejoin = false
+  /** Joins the group in the background, after data loss or a shortage. Never rejects. */
+  #joining: Promise<void> = Promise.resolve()
+  /** How often in a row the node has run short of resources. */
+  #shortages = 0
+  /** When the Raft node was opened, on the monotonic clock; Infinity if it has failed since. */
+  #openedAtMs = Infinity
+
+  constructor(options: CoordinatorNodeOptions) {
+    this.options = options
+    this.#lostMember = new LostMember(options)
+    this.#settings = { ...defaultCoordinatorSettings, ...options.settings }
+    this.#leadership = new Leadership(options.coordinators)
+    this.#keyrings = options.env.random.fork('keyrings')
+  }
+
+  /** Whether this coordinator leads, as far as it knows. */
+  get isLeader(): boolean {
+    return this.#leadership.isLeader
+  }
+
+  /** The leader's id; 0 if unknown. */
+  get leaderId(): number {
+    return this.#leadership.node?.leader ?? 0
+  }
+
+  /** As far as this coordinator has applied the log, by id. */
+  get stores(): ReadonlyMap<number, Store> {
+    const known = this.#services?.machine.state.list(stores) ?? []
+    return new Map(known.map((store) => [store.id, store]))
+  }
+
+  /**
+   * Registers the services of its two ports. They answer ERAFT_NOTLEADER before {@link start} and while another coordinator
+   * leads.
+   */
+  registerServices({ server, raft }: { readonly server: ServiceRegistry; readonly raft: ServiceRegistry }): void {
+    const service = (): CoordinatorServiceContext => {
+      if (this.#services === undefined || this.#lifecycle !== 'started') throw this.#leadership.notLeader()
+      return this.#services
+    }
+    const node = nodeHandlers(this.options, service)
+    server.add(CoordinatorService, {
+      ...clusterHandlers(service),
+      ...executorHandlers(service),
+      ...regionHandlers(service),
+      ...jobHandlers(service),
+      ...balanceHandlers(service),
+      ...raftControlHandler(service),
+    })
+    server.add(MetaService, {
+      ...metaHandlers(service),
+      ...indexHandlers(service),
+      ...sequenceHandlers(service),
+      ...tenantHandlers(service),
+      ...watchHandlers(service),
+    })
+    server.add(NodeService, node)
+    server.add(VersionService, versionHandlers(service))
+    server.add(SchedulingService, schedulingHandlers(service))
+    raft.add(NodeService, node)
+  }
+
+  /**
+   * Loads the stored metadata and joins the Raft group. Does not wait for a leader. After data loss it resolves at once and joins
+   * later.
+   *
+   * @throws SandboxError INVALID_ARGUMENT for a second start, REPLICA_LOST, ENGINE_* and RAFT_*
+   */
+  async start(): Promise<void> {
+    if (this.#lifecycle !== 'new') {
+      throw new SandboxError('INVALID_ARGUMENT', 'A CoordinatorNode can start only once. Create a new one.')
+    }
+    this.#lifecycle = 'started'
+    const lostBeforeTerm = await this.#lostMember.readTerm()
+    this.#mustRejoin = lostBeforeTerm === undefined ? await this.#hasLostData() : lostBeforeTerm === 0
+    if (!this.#mustRejoin) {
+      this.#lostBeforeTerm = lostBeforeTerm
+      await this.#join()
+      return
+    }
+    await this.#lostMember.begin()
+    this.#joinLater(() => this.#rejoin())
+  }
+
+  #joinLater(join: () => Promise<void>): void {
+    this.#joining = join().catch((thrown: unknown) => {
+      this.#failed(SandboxError.from(thrown))
+    })
+  }
+
+  /** Checks the reported loss: the data may have been restored since. */
+  async #hasLostData(): Promise<boolean> {
+    if (this.options.hasLostData !== true) return false
+    const { applied } = await MetaStateMachine.open(this.options.rawEngine, this.options.env.clock)
+    return applied.last.index === 0
+  }
+
+  async #rejoin(): Promise<void> {
+    // The log is useless without the metadata.
+    await this.options.raftManager.removeFiles(META_REGION_ID)
+    this.#lostBeforeTerm = await this.#lostMember.electWithout()
+    if (this.#lostBeforeTerm === undefined) return
+    this.#mustRejoin = false
+    if (!this.#hasStopped()) await this.#join()
+  }
+
+  /** Opens the Raft node with the stored state. */
+  async #join(): Promise<void> {
+    const { env, rawEngine, raftManager, coordinators } = this.options
+    const machine = await MetaStateMachine.open(rawEngine, env.clock)
+    const node = await raftManager.open({
+      regionId: META_REGION_ID,
+      stateMachine: machine,
+      ...(this.#lostBeforeTerm === undefined && {
+        initialMembers: {
+          voters: coordinators.map(({ id }) => id).sort((left, right) => left - right),
+          votersOutgoing: [],
+          learners: [],
+          learnersNext: [],
+          autoLeave: false,
+        },
+      }),
+      lostBeforeTerm: this.#lostBeforeTerm,
+      settings: { readMode: this.#settings.usesLeases ? 'lease' : 'safe' },
+      observer: {
+        roleChanged: ({ role }, term) => {
+          this.#duties?.roleChanged(role === 'StateLeader' ? term : 0)
+        },
+        failed: (error) => {
+          this.#failed(error)
+        },
+      },
+    })
+    this.#isRaftNodeOpen = true
+    this.#openedAtMs = env.clock.monotonicMs()
+    // Stopped in the meantime: close what was opened since.
+    if (this.#hasStopped()) {
+      await this.#leaveManager()
+      return
+    }
+    this.#leadership.attach(node)
+    this.#services = this.#wire(machine)
+    this.#duties?.roleChanged(this.#leadership.ledTerm)
+    if (coordinators[0]?.id === this.options.coordinatorId)
+      this.#askToLead(isUntouched(node) ? Infinity : RESTART_CAMPAIGNS)
+  }
+
+  /** Stops in order and closes its Raft node. Can be called twice. @throws SandboxError of Raft's log */
+  stop(): Promise<void> {
+    this.silence()
+    this.#stopping ??= this.#joining.then(() => this.#leaveManager())
+    return this.#stopping
+  }
+
+  /** Ends calls that wait for a change, and refuses new ones. Otherwise they would keep its server from closing. */
+  endWaitingCalls(): void {
+    this.#duties?.waitingCalls.close()
+  }
+
+  /** Stops answering, as if the process had been killed. {@link stop} still closes everything. */
+  silence(): void {
+    this.#lifecycle = 'stopped'
+    this.#campaignTimer?.cancel()
+    this.#reopenTimer?.cancel()
+    this.#lostMember.close()
+    this.#duties?.end()
+    this.#leadership.silence()
+  }
+
+  /**
+   * A Raft log cannot continue after a failed write. When there is space again, the node is reopened and reads its log from disk.
+   */
+  #failed(error: SandboxError): void {
+    this.#duties?.end()
+    if (shortageOf(error) === undefined) {
+      this.options.onFailure(error)
+      return
+    }
+    if (this.#hasStopped()) return
+    this.#campaignTimer?.cancel()
+    this.#reopenTimer?.cancel()
+    this.#leadership.attach(undefined)
+    const { clock } = this.options.env
+    if (clock.monotonicMs() - this.#openedAtMs > 2 * MAX_REOPEN_PAUSE_MS) this.#shortages = 0
+    this.#openedAtMs = Infinity
+    this.#shortages += 1
+    if (this.#shortages === 1) this.options.onWarning(error)
+    this.#reopenTimer = clock.setTimer(backOffMs(this.#shortages, REOPEN_PAUSE_MS, MAX_REOPEN_PAUSE_MS), () => {
+      this.#joinLater(() => this.#reopen())
+    })
+  }
+
+  async #reopen(): Promise<void> {
+    try {
+      await this.#leaveManager()
+    } catch (thrown) {
+      // A failed log cannot be closed in order. The manager releases it anyway.
+      if (shortageOf(thrown) === undefined) throw thrown
+    }
+    if (this.#hasStopped()) return
+    await (this.#mustRejoin ? this.#rejoin() : this.#join())
+  }
+
+  #hasStopped(): boolean {
+    return this.#lifecycle === 'stopped'
+  }
+
+  #wire(machine: MetaStateMachine): CoordinatorServiceContext {
+    const { env, channels, onWarning, probe = noProbe } = this.options
+    const { clock } = env
+    const settings = this.#settings
+    const leadership = this.#leadership
+    const control = new MetaControl(leadership, machine, clock)
+    const tracer = new MetaTracer(control, probe)
+    const { reports } = this
+    const context: ControlContext = {
+      ...(env.openFiles !== undefined && { openFiles: env.openFiles }),
+      wallTimeMs: () => clock.wallTimeMs(),
+      jobWaits: new JobWaits(clock),
+      reports,
+    }
+    const retention = new Retention(context, settings.deletedRetentionMs)
+    control.beforeCommit = (draft) => {
+      retention.sweep(draft)
+    }
+    const duties = new LeaderDuties({
+      clock,
+      settings,
+      leadership,
+      control,
+      tracer,
+      channels,
+      context,
+      reports,
+      probe,
+      onWarning,
+    })
+    this.#duties = duties
+    return {
+      node: this.options,
+      clock,
+      settings,
+      keyrings: this.#keyrings,
+      machine,
+      leadership,
+      control,
+      tracer,
+      context,
+      reports,
+      liveness: duties.liveness,
+      executorLiveness: duties.executorLiveness,
+      leaseLiveness: duties.leaseLiveness,
+      waitingCalls: duties.waitingCalls,
+      regionWatches: duties.regionWatches,
+      scheduler: duties.scheduler,
+      transactionSafePoint: new TransactionSafePoint(control, this.options),
+      messages: new RegionMessages(reports),
+      oracle: new TimestampOracle(leadership, control, clock),
+    }
+  }
+
+  /**
+   * Campaigns until there is a leader: the others may still be starting. After a restart, its log may be too old to win; then the
+   * others' election timeouts decide. Pre-votes protect an existing leader.
+   */
+  #askToLead(attempts: number): void {
+    const { clock } = this.options.env
+    let left = attempts
+    const campaign = (): void => {
+      const { node } = this.#leadership
+      if (node === undefined || node.leader !== 0 || left === 0) return
+      left -= 1
+      node.campaign()
+      this.#campaignTimer = clock.setTimer(CAMPAIGN_PAUSE_MS, campaign)
+    }
+    campaign()
+  }
+
+  async #leaveManager(): Promise<void> {
+    if (!this.#isRaftNodeOpen) return
+    this.#isRaftNodeOpen = false
+    try {
+      await this.options.raftManager.remove(META_REGION_ID, { deleteFiles: false })
+    } catch (thrown) {
+      const error = SandboxError.from(thrown)
+      // The owner has closed the manager, which stopped the node.
+      if (error.code !== 'RAFT_NODE_STOPPED') throw error
+    }
+  }
+}
+
+/** Whether the group has never held an election. */
+function isUntouched(node: Pick<RaftNode<unknown>, 'status'>): boolean {
+  const { lastIndex, term } = node.status()
+  return lastIndex <= 1 && term <= 1
+}

@@ -1,0 +1,109 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { equals } from '@bufbuild/protobuf'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { StoreSchema } from '../../rpc/generated/dingodb/common_pb'
+import type { StoreHeartbeatRequest, StoreHeartbeatResponseSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { RegionsOfStoreSchema } from '../../rpc/generated/sandbox/replica_report_pb'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { replicaReportOf } from '../../rpc/messages/replica-report'
+import { storeMessage, storeOf } from '../../rpc/messages/store'
+import type { NodeLocation } from '../../../base/strings/host-port'
+import { formatHostPort, isHostPort } from '../../../base/strings/host-port'
+import type { Store } from '../../model/store'
+import type { MetaDraft } from '../meta/meta-state'
+import { counterOf, regions, stores } from '../meta/meta-table'
+import { advanceJobs } from '../model/job-progress'
+import { applyRegionReport, mayLead } from '../model/apply-region-report'
+import type { CoordinatorServiceContext } from '../service/service-context'
+import { clusterStateOf, storeMapOf } from '../service/service-context'
+
+/** The keyring with which a store registers at its first heartbeat, as in DingoDB. */
+const OPEN_KEYRING = 'TO_BE_CONTINUED'
+
+/**
+ * Processes a heartbeat. Only changes of the metadata go through Raft, so an idle store causes no log entries.
+ *
+ * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER, EILLEGAL_PARAMTETERS, ESTORE_NOT_FOUND, EKEYRING_ILLEGAL
+ */
+export async function storeHeartbeat(
+  service: CoordinatorServiceContext,
+  request: StoreHeartbeatRequest,
+): Promise<MessageInitShape<typeof StoreHeartbeatResponseSchema>> {
+  const { leadership, control, context, reports, liveness, tracer } = service
+  await leadership.ready()
+  const store = requireSender(request.store)
+  await control.runIfNeeded((draft) => {
+    registerStore(draft, context.wallTimeMs(), store, request.selfStoremapEpoch)
+  })
+  liveness.seen(store.id)
+  const { storeMetrics } = request
+  if (storeMetrics?.storeOwnMetrics !== undefined) reports.reportOwn(store.id, storeMetrics.storeOwnMetrics)
+  const replicas = Object.values(storeMetrics?.regionMetricsMap ?? {}).map(replicaReportOf)
+  const isPartial = storeMetrics?.isPartialRegionMetrics ?? true
+  const listed = storeMetrics?.sandbox && plainOf(storeMetrics.sandbox.regionIds)
+  // Most heartbeats are partial and carry no regions. A full one without regions says that the store has none.
+  if (replicas.length > 0 || !isPartial || listed !== undefined) {
+    reports.report(store.id, replicas, isPartial, (replica) => {
+      const region = control.state.get(regions, replica.regionId)
+      return region === undefined || mayLead(region, store.id, replica.region)
+    })
+    if (listed !== undefined) reports.list(store.id, listed)
+    const allRegionIds = isPartial ? listed : replicas.map(({ regionId }) => regionId)
+    const plan = (draft: MetaDraft) => {
+      applyRegionReport(draft, context, store.id, replicas, allRegionIds)
+      advanceJobs(draft, context)
+    }
+    await tracer.jobs.applyReport(plan, store.id, replicas)
+  }
+  const unknown = (listed ?? []).filter((regionId) => reports.replicaOn(store.id, regionId) === undefined)
+  const epoch = counterOf(control.state, IdEpochType.EPOCH_STORE)
+  return {
+    storemapEpoch: epoch,
+    storemap: storeMapOf(control.state, liveness, epoch),
+    clusterState: clusterStateOf(control.state),
+    ...(unknown.length > 0 && { sandbox: messageOf(RegionsOfStoreSchema, { regionIds: unknown }) }),
+  }
+}
+
+function requireSender(sender: StoreHeartbeatRequest['store']): Store {
+  const store = sender && storeOf(sender)
+  if (store !== undefined && store.id > 0 && hasAddress(store.serverLocation) && hasAddress(store.raftLocation))
+    return store
+  const message = 'A heartbeat needs the id of the store, and host and port of its server and Raft addresses.'
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}
+
+const hasAddress = (location: NodeLocation): boolean => isHostPort(formatHostPort(location))
+
+/**
+ * Adds a new store, or updates its addresses and its state.
+ *
+ * @param mapEpoch of the sender's store map; 0 before its first heartbeat is answered
+ */
+function registerStore(draft: MetaDraft, wallTimeMs: number, sender: Store, mapEpoch: bigint): void {
+  const known = draft.get(stores, sender.id)
+  // A late heartbeat must not bring it back. After a loss of the metadata, stores know a greater epoch.
+  if (known === undefined && mapEpoch > 0n && mapEpoch <= counterOf(draft, IdEpochType.EPOCH_STORE)) {
+    throw dingoError(Errno.ESTORE_NOT_FOUND, `Store ${String(sender.id)} was removed. Restart it to add it again.`)
+  }
+  if (sender.keyring !== OPEN_KEYRING && known === undefined) {
+    const message = `The cluster has no store ${String(sender.id)}. Create it, or register it with the keyring ${OPEN_KEYRING}.`
+    throw dingoError(Errno.ESTORE_NOT_FOUND, message)
+  }
+  if (sender.keyring !== OPEN_KEYRING && known?.keyring !== sender.keyring) {
+    throw dingoError(Errno.EKEYRING_ILLEGAL, `Wrong keyring for store ${String(sender.id)}.`)
+  }
+  const store: Store = {
+    ...sender,
+    changeCount: known?.changeCount ?? 0,
+    state: 'STORE_NORMAL',
+    inState: known?.inState ?? 'STORE_IN',
+    keyring: known?.keyring ?? sender.keyring,
+    createdAtMs: known?.createdAtMs ?? wallTimeMs,
+    lastSeenAtMs: 0,
+  }
+  if (known !== undefined && equals(StoreSchema, storeMessage(store), storeMessage(known))) return
+  draft.put(stores, sender.id, { ...store, changeCount: store.changeCount + 1 })
+}

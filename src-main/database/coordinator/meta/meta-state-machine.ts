@@ -1,0 +1,183 @@
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import type { ConfState } from '../../raft/core/model/conf-state'
+import type { Entry } from '../../raft/core/model/entry'
+import type { AppliedState, ApplyBatch, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
+import type { MetaChange, MetaIncrement } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import { AppliedMetaSchema, MetaIncrementSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { ROWS_IN_A_TURN, MetaState } from './meta-state'
+import type { MetaKey } from './meta-table'
+import { metaKey, metaTables, parseMetaKey } from './meta-table'
+
+const FAMILY = 'meta'
+const APPLIED_KEY = new TextEncoder().encode('APPLIED')
+const NO_MEMBERS: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
+
+/** The outcome of an entry. `stale`: it was based on an outdated state and changed nothing. `nothing`: it has no increment. */
+export type MetaResult = 'applied' | 'stale' | 'nothing'
+
+/**
+ * The coordinators' metadata as a replicated state machine. Rows are in memory for reading, and in the column family `meta`,
+ * which changes in one batch with the applied index.
+ */
+export class MetaStateMachine implements StateMachine<MetaResult> {
+  readonly state = new MetaState()
+  readonly #engine: RawEngine
+  readonly #clock: Pick<Clock, 'atEndOfTurn'>
+  #applied: AppliedState = { last: { index: 0, term: 0 }, confState: NO_MEMBERS }
+  #lastIncrementIndex = 0
+
+  private constructor(engine: RawEngine, clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#engine = engine
+    this.#clock = clock
+  }
+
+  /** Loads the stored state. Discards a half-restored snapshot; the Raft node restores it again. @throws SandboxError ENGINE_* */
+  static async open(engine: RawEngine, clock: Pick<Clock, 'atEndOfTurn'>): Promise<MetaStateMachine> {
+    const machine = new MetaStateMachine(engine, clock)
+    for (const ingest of await engine.incompleteIngests()) {
+      if (ingest.columnFamilies.includes(FAMILY)) await engine.discardIncompleteIngest(ingest)
+    }
+    await machine.#load()
+    return machine
+  }
+
+  get applied(): AppliedState {
+    return this.#applied
+  }
+
+  /** Index of the last entry that changed something. The next increment must be based on it. */
+  get lastIncrementIndex(): number {
+    return this.#lastIncrementIndex
+  }
+
+  /** Readers see the changes and the index only after both are written. */
+  async apply({ entries, confState }: ApplyBatch): Promise<readonly MetaResult[]> {
+    const batch = new RawWriteBatch()
+    const accepted: MetaIncrement[] = []
+    let lastIncrementIndex = this.#lastIncrementIndex
+    const results = entries.map((entry): MetaResult => {
+      const increment = incrementOf(entry)
+      if (increment === undefined) return 'nothing'
+      const isFresh = Number(increment.baseIndex) === lastIncrementIndex && Number(increment.term) === entry.term
+      if (!isFresh) return 'stale'
+      lastIncrementIndex = entry.index
+      accepted.push(increment)
+      for (const row of increment.changes) {
+        const { table, change } = row
+        const storedKey = metaKey(table, keyOf(row))
+        if (change.case === 'put') batch.put(storedKey, change.value, FAMILY)
+        else batch.delete(storedKey, FAMILY)
+      }
+      return 'applied'
+    })
+    const last = entries.at(-1)
+    if (last === undefined) return results
+    const applied: AppliedState = { last: { index: last.index, term: last.term }, confState }
+    batch.put(APPLIED_KEY, encodeApplied(applied, lastIncrementIndex), FAMILY)
+    const changes = await this.#decode(accepted.flatMap((increment) => increment.changes))
+    await this.#engine.write(batch)
+    for (const change of changes) change()
+    this.#applied = applied
+    this.#lastIncrementIndex = lastIncrementIndex
+    return results
+  }
+
+  createSnapshot(): Promise<StateMachineSnapshot> {
+    const engine = this.#engine
+    const snapshot = engine.snapshot()
+    return Promise.resolve({
+      applied: this.#applied,
+      read: () => engine.exportRange({ columnFamilies: [FAMILY], snapshot }),
+      close: () => snapshot.close(),
+    })
+  }
+
+  /** Buffers the whole snapshot: metadata is small, and the stream can be read only once. */
+  async restoreSnapshot(applied: AppliedState, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const pieces: Uint8Array[] = []
+    for await (const piece of bytes) pieces.push(piece)
+    await this.#engine.ingestRange(() => replay(pieces))
+    await this.#load()
+    this.#applied = applied
+    await this.#engine.write(
+      new RawWriteBatch().put(APPLIED_KEY, encodeApplied(applied, this.#lastIncrementIndex), FAMILY),
+    )
+  }
+
+  /**
+   * Decodes rows, yielding to the event loop in between: a table of a thousand regions has two thousand.
+   *
+   * @returns the changes to the state
+   */
+  async #decode(changes: MetaIncrement['changes']): Promise<ReadonlyArray<() => void>> {
+    const decoded: Array<() => void> = []
+    const decode = (changed: MetaChange): void => {
+      const { table: prefix, change } = changed
+      const table = metaTables.find((candidate) => candidate.prefix === prefix)
+      if (table === undefined) throw unknownTable(prefix)
+      const row = change.case === 'put' ? table.decode(change.value) : undefined
+      decoded.push(() => {
+        if (row === undefined) this.state.delete(prefix, keyOf(changed))
+        else this.state.put(prefix, keyOf(changed), row)
+      })
+    }
+    await inSlices(changes, this.#clock, decode, ROWS_IN_A_TURN)
+    return decoded
+  }
+
+  async #load(): Promise<void> {
+    this.state.clear()
+    this.#applied = { last: { index: 0, term: 0 }, confState: NO_MEMBERS }
+    this.#lastIncrementIndex = 0
+    const stored = await this.#engine.get(APPLIED_KEY, { columnFamily: FAMILY })
+    if (stored === undefined) return
+    const { index, term, lastIncrementIndex, membership } = plainOf(fromBinary(AppliedMetaSchema, stored))
+    this.#applied = { last: { index, term }, confState: membership ?? NO_MEMBERS }
+    this.#lastIncrementIndex = lastIncrementIndex
+    for await (const { key, value } of this.#engine.iterate({ columnFamily: FAMILY })) {
+      const row = parseMetaKey(key)
+      if (row !== undefined) this.state.put(row.table.prefix, row.key, row.table.decode(value))
+    }
+  }
+}
+
+/** The key of the row that a change affects. */
+const keyOf = ({ key, textKey }: MetaChange): MetaKey => (textKey === '' ? Number(key) : textKey)
+
+function incrementOf(entry: Entry): MetaIncrement | undefined {
+  if (entry.type !== 'EntryNormal' || entry.data.length === 0) return undefined
+  const increment = fromBinary(MetaIncrementSchema, entry.data)
+  for (const { table } of increment.changes) {
+    if (!metaTables.some(({ prefix }) => prefix === table)) throw unknownTable(table)
+  }
+  return increment
+}
+
+/** A newer version wrote this entry. Skipping the row would make this coordinator differ from the others. */
+function unknownTable(prefix: string): SandboxError {
+  return new SandboxError('INTERNAL', text('dataErrors.entryNewer', { what: prefix }), {
+    advice: text('advice.sameProgram'),
+    details: { prefix },
+  })
+}
+
+function encodeApplied({ last, confState }: AppliedState, lastIncrementIndex: number): Uint8Array {
+  return toBinary(
+    AppliedMetaSchema,
+    messageOf(AppliedMetaSchema, { ...last, lastIncrementIndex, membership: confState }),
+  )
+}
+
+async function* replay(pieces: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void, void> {
+  for (const piece of pieces) {
+    yield piece
+    await Promise.resolve()
+  }
+}

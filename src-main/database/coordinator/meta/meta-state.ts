@@ -1,0 +1,231 @@
+import { toBinary } from '@bufbuild/protobuf'
+import { lowerBound } from '../../../base/collections'
+import type { MetaKey, MetaTable, MetaView } from './meta-table'
+import { counterOf, idEpochs, lastIdOf, metaTables } from './meta-table'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { MetaIncrement } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import { MetaIncrementSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import type { PlainFields } from '../../rpc/messages/plain'
+import { messageOf } from '../../rpc/messages/plain'
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+
+/** A list that was not read for this many changes is dropped. */
+const MAX_UNLISTED_CHANGES = 10_000
+
+/** The applied metadata, in memory. Only the state machine changes it. */
+export class MetaState implements MetaView {
+  readonly #rows = new Map<string, Map<MetaKey, unknown>>()
+  /** Sorted rows as of the last read, and the changes since. */
+  readonly #lists = new Map<string, { readonly rows: readonly unknown[]; readonly changes: Map<MetaKey, unknown> }>()
+
+  constructor() {
+    for (const { prefix } of metaTables) this.#rows.set(prefix, new Map())
+  }
+
+  get<Row, Key extends MetaKey>(table: MetaTable<Row, Key>, key: Key): Row | undefined {
+    return this.#table(table.prefix).get(key) as Row | undefined
+  }
+
+  list<Row>(table: MetaTable<Row, MetaKey>): readonly Row[] {
+    const known = this.#lists.get(table.prefix)
+    if (known?.changes.size === 0) return known.rows as readonly Row[]
+    const rows = known === undefined ? this.#sorted(table.prefix) : mergeRows(table, known.rows, known.changes)
+    this.#lists.set(table.prefix, { rows, changes: new Map() })
+    return rows as readonly Row[]
+  }
+
+  /** The number of rows in a table. */
+  count(table: MetaTable<unknown, MetaKey>): number {
+    return this.#table(table.prefix).size
+  }
+
+  put(prefix: string, key: MetaKey, row: unknown): void {
+    this.#table(prefix).set(key, row)
+    this.#changed(prefix, key, row)
+  }
+
+  delete(prefix: string, key: MetaKey): void {
+    this.#table(prefix).delete(key)
+    this.#changed(prefix, key, REMOVED)
+  }
+
+  clear(): void {
+    for (const rows of this.#rows.values()) rows.clear()
+    this.#lists.clear()
+  }
+
+  #sorted(prefix: string): readonly unknown[] {
+    return [...this.#table(prefix)].sort(([left], [right]) => compareKeys(left, right)).map(([, row]) => row)
+  }
+
+  #changed(prefix: string, key: MetaKey, row: unknown): void {
+    const changes = this.#lists.get(prefix)?.changes
+    if (changes?.set(key, row) !== undefined && changes.size > MAX_UNLISTED_CHANGES) this.#lists.delete(prefix)
+  }
+
+  #table(prefix: string): Map<MetaKey, unknown> {
+    const rows = this.#rows.get(prefix)
+    if (rows !== undefined) return rows
+    throw new RangeError(`There is no table ${prefix} in the coordinators' metadata.`)
+  }
+}
+
+const compareKeys = (left: MetaKey, right: MetaKey): number => (left < right ? -1 : left > right ? 1 : 0)
+
+/** Marks a deleted row. */
+export const REMOVED = Symbol('removed')
+
+/**
+ * Merges changes into a sorted list of rows. It costs one binary search per change and one copy of the list. That matters, because
+ * lists are read after nearly every change and can have tens of thousands of rows.
+ *
+ * @param rows sorted by key
+ * @param changes by key; {@link REMOVED} for a row that is gone
+ */
+export function mergeRows(
+  { keyOf }: Pick<MetaTable<unknown, MetaKey>, 'keyOf'>,
+  rows: readonly unknown[],
+  changes: ReadonlyMap<MetaKey, unknown>,
+): readonly unknown[] {
+  const merged: unknown[] = []
+  let copied = 0
+  const copyUpTo = (end: number): void => {
+    for (; copied < end; copied += 1) merged.push(rows[copied])
+  }
+  for (const key of [...changes.keys()].sort(compareKeys)) {
+    const position = lowerBound(rows, (row) => keyOf(row) < key, copied)
+    copyUpTo(position)
+    if (position < rows.length && keyOf(rows[position]) === key) copied += 1
+    const row = changes.get(key)
+    if (row !== REMOVED) merged.push(row)
+  }
+  copyUpTo(rows.length)
+  return merged
+}
+
+/** Rows to encode or decode before yielding to the event loop: one or two ms of work. */
+export const ROWS_IN_A_TURN = 20
+
+/** Lower ids are reserved, as in DingoDB: every counter starts at 1001. */
+export const MAX_RESERVED_ID = 1000
+
+/** Planned changes on top of a view. Readers of the draft see them. They become one increment. */
+export class MetaDraft implements MetaView {
+  readonly #base: MetaView
+  readonly #changes = new Map<string, Map<MetaKey, unknown>>()
+  /** Cached results of {@link list} for changed tables, until the next change. */
+  readonly #lists = new Map<string, readonly unknown[]>()
+
+  constructor(base: MetaView) {
+    this.#base = base
+  }
+
+  get isEmpty(): boolean {
+    return this.#changes.size === 0
+  }
+
+  get<Row, Key extends MetaKey>(table: MetaTable<Row, Key>, key: Key): Row | undefined {
+    const changes = this.#changes.get(table.prefix)
+    if (changes?.has(key) !== true) return this.#base.get(table, key)
+    const row = changes.get(key)
+    return row === REMOVED ? undefined : (row as Row)
+  }
+
+  list<Row>(table: MetaTable<Row, MetaKey>): readonly Row[] {
+    const changes = this.#changes.get(table.prefix)
+    if (changes === undefined) return this.#base.list(table)
+    let list = this.#lists.get(table.prefix)
+    if (list === undefined) {
+      list = mergeRows(table, this.#base.list(table), changes)
+      this.#lists.set(table.prefix, list)
+    }
+    return list as readonly Row[]
+  }
+
+  put<Row, Key extends MetaKey>(table: MetaTable<Row, Key>, key: Key, row: Row): void {
+    this.#of(table.prefix).set(key, row)
+  }
+
+  delete<Key extends MetaKey>(table: MetaTable<unknown, Key>, key: Key): void {
+    this.#of(table.prefix).set(key, REMOVED)
+  }
+
+  /**
+   * The next unused id of a counter.
+   *
+   * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if a client has chosen the id 2^53 - 1, after which there is none
+   */
+  nextId(type: IdEpochType): number {
+    const last = Math.max(MAX_RESERVED_ID, lastIdOf(this, type))
+    if (last >= Number.MAX_SAFE_INTEGER) {
+      const message = `${IdEpochType[type]} has no ids left, because ${String(last)} was chosen. Name an unused id in the request.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    }
+    this.useIdsUpTo(type, last + 1)
+    return last + 1
+  }
+
+  /** Makes sure that {@link nextId} returns only greater ids. */
+  useIdsUpTo(type: IdEpochType, id: number): void {
+    if (id > lastIdOf(this, type)) this.setCounter(type, BigInt(id))
+  }
+
+  setCounter(type: IdEpochType, value: bigint): void {
+    this.put(idEpochs, type, { id: type, value })
+  }
+
+  /** Adds the changes of a draft that is based on this one. */
+  absorb(inner: MetaDraft): void {
+    for (const [prefix, changes] of inner.#changes) {
+      const own = this.#of(prefix)
+      for (const [key, row] of changes) own.set(key, row)
+    }
+  }
+
+  /** Increments the epochs of changed tables. Call it once, after planning. */
+  countEpochs(): void {
+    for (const { prefix, epoch } of metaTables) {
+      if (epoch === undefined || !this.#changes.has(prefix)) continue
+      this.setCounter(epoch, counterOf(this, epoch) + 1n)
+    }
+  }
+
+  /**
+   * Encodes the planned changes as the data of one log entry. It yields to the event loop between rows; do not plan changes
+   * meanwhile.
+   */
+  async toIncrement(
+    term: number,
+    baseIndex: number,
+    clock: Pick<Clock, 'atEndOfTurn'>,
+  ): Promise<Uint8Array<ArrayBuffer>> {
+    type Change = NonNullable<PlainFields<MetaIncrement>['changes']>[number]
+    const changes: Change[] = []
+    for (const table of metaTables) {
+      const { prefix } = table
+      const encode = ([key, row]: readonly [MetaKey, unknown]): void => {
+        const change =
+          row === REMOVED
+            ? ({ case: 'delete', value: true } as const)
+            : ({ case: 'put', value: table.encode(row) } as const)
+        changes.push({ table: prefix, ...(typeof key === 'string' ? { textKey: key } : { key }), change })
+      }
+      await inSlices([...(this.#changes.get(prefix) ?? [])], clock, encode, ROWS_IN_A_TURN)
+    }
+    return toBinary(MetaIncrementSchema, messageOf(MetaIncrementSchema, { term, baseIndex, changes }))
+  }
+
+  /** The changes of a table; add new ones here. */
+  #of(prefix: string): Map<MetaKey, unknown> {
+    this.#lists.delete(prefix)
+    let changes = this.#changes.get(prefix)
+    if (changes === undefined) {
+      changes = new Map()
+      this.#changes.set(prefix, changes)
+    }
+    return changes
+  }
+}

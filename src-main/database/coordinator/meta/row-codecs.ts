@@ -1,0 +1,147 @@
+// Converts the rows of the coordinators' metadata to and from DingoDB's messages, in which they are on disk and in the log.
+import type { DescMessage, MessageShape } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { StoreSchema } from '../../rpc/generated/dingodb/common_pb'
+import {
+  IdEpochInternalSchema,
+  RegionInternalSchema,
+  SchemaInternalSchema,
+  TableInternalSchema,
+} from '../../rpc/generated/dingodb/coordinator_internal_pb'
+import { JobSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { IndexDefinition } from '../../rpc/generated/dingodb/meta_pb'
+import { IndexDefinitionSchema, IndexDefinitionWithIdSchema } from '../../rpc/generated/dingodb/meta_pb'
+import { RegionHistorySchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import type { Decision as DecisionMessage } from '../../rpc/generated/sandbox/scheduling_pb'
+import { DecisionSchema } from '../../rpc/generated/sandbox/scheduling_pb'
+import { jobMessage, jobOf } from '../../rpc/messages/job'
+import { lenient } from '../../rpc/messages/lenient'
+import type { Plain } from '../../rpc/messages/plain'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { regionEntryMessage, regionEntryOf } from '../../rpc/messages/region'
+import { storeMessage, storeOf } from '../../rpc/messages/store'
+import { tableDefinitionMessage, tableEntryOf } from '../../rpc/messages/table'
+import type { RegionEntry } from '../../model/region'
+import type { Schema } from '../../model/table'
+
+/** Converts the rows of one table. Existing bytes must stay readable. */
+export interface RowCodec<Row> {
+  encode(row: Row): Uint8Array
+  decode(bytes: Uint8Array): Row
+}
+
+function codec<Desc extends DescMessage, Row>(
+  schema: Desc,
+  toRow: (message: MessageShape<Desc>) => Row,
+  toMessage: (row: Row) => MessageShape<Desc>,
+): RowCodec<Row> {
+  // Release 1.0.0 stored some ids of clients unchecked. Refusing a committed row would stop all coordinators at each start.
+  const read = lenient(toRow)
+  return { encode: (row) => toBinary(schema, toMessage(row)), decode: (bytes) => read(fromBinary(schema, bytes)) }
+}
+
+/** For rows that the coordinators mostly pass on to clients as they are. */
+export const messageCodec = <Desc extends DescMessage>(schema: Desc): RowCodec<MessageShape<Desc>> =>
+  codec(
+    schema,
+    (message) => message,
+    (row) => row,
+  )
+
+export const storeCodec = codec(StoreSchema, storeOf, storeMessage)
+
+export const jobCodec = codec(JobSchema, jobOf, jobMessage)
+
+/** A region that was dropped, or merged into its neighbour. */
+export interface DeletedRegion extends RegionEntry {
+  /** The region that took its keys, and that region's version after the merge. Old records have the version 0. */
+  readonly mergedInto?: { readonly regionId: number; readonly version: number }
+}
+
+export const regionCodec = codec(
+  RegionInternalSchema,
+  (message): DeletedRegion => {
+    const entry = regionEntryOf(message)
+    if (message.sandbox === undefined) return entry
+    const { mergedInto: regionId, mergedAtVersion: version } = plainOf(message.sandbox)
+    return { ...entry, mergedInto: { regionId, version } }
+  },
+  (region) => {
+    const { regionId, version } = region.mergedInto ?? {}
+    const sandbox =
+      region.mergedInto && messageOf(RegionHistorySchema, { mergedInto: regionId, mergedAtVersion: version })
+    return { ...create(RegionInternalSchema), ...regionEntryMessage(region), sandbox }
+  },
+)
+
+export const schemaCodec = codec(
+  SchemaInternalSchema,
+  ({ id, name, tenantId }): Schema => plainOf({ id, name, tenantId }),
+  (schema) => messageOf(SchemaInternalSchema, schema),
+)
+
+export const tableCodec = codec(TableInternalSchema, tableEntryOf, (table) => {
+  const { id, schemaId, tenantId } = table
+  return { ...messageOf(TableInternalSchema, { id, schemaId, tenantId }), definition: tableDefinitionMessage(table) }
+})
+
+/** A vector table. Each of its regions has its id as `indexId`. */
+export interface IndexEntry {
+  readonly id: number
+  readonly schemaId: number
+  readonly tenantId: number
+  /** As the client wrote it, with the defaults of the coordinators. */
+  readonly definition: IndexDefinition
+}
+
+export const indexCodec = codec(
+  IndexDefinitionWithIdSchema,
+  ({ indexId, tenantId, indexDefinition: definition = create(IndexDefinitionSchema) }): IndexEntry => ({
+    ...plainOf({ id: indexId?.entityId ?? 0n, schemaId: indexId?.parentEntityId ?? 0n, tenantId }),
+    definition,
+  }),
+  ({ id, schemaId, tenantId, definition }) => ({
+    ...messageOf(IndexDefinitionWithIdSchema, { indexId: { entityId: id, parentEntityId: schemaId }, tenantId }),
+    indexDefinition: definition,
+  }),
+)
+
+/** The value is a bigint, because safe points and auto-increment values use all 63 bits. */
+export interface MetaCounter {
+  readonly id: number
+  readonly value: bigint
+}
+
+export const counterCodec = codec(
+  IdEpochInternalSchema,
+  ({ id, value }): MetaCounter => ({ id: Number(id), value }),
+  (counter) => messageOf(IdEpochInternalSchema, counter),
+)
+
+/** The row is the bound itself. */
+export const timestampBoundCodec = codec(
+  IdEpochInternalSchema,
+  ({ value }) => Number(value),
+  (value) => messageOf(IdEpochInternalSchema, { value }),
+)
+
+/** A lease of VersionService. Clients may choose any id of 63 bits. */
+export interface KeyLease {
+  readonly id: bigint
+  readonly ttlSeconds: number
+}
+
+export const leaseCodec = codec(
+  IdEpochInternalSchema,
+  ({ id, value }): KeyLease => ({ id, ttlSeconds: Number(value) }),
+  ({ id, ttlSeconds }) => messageOf(IdEpochInternalSchema, { id, value: ttlSeconds }),
+)
+
+/** The outcome of one run of a scheduler. proto/sandbox/scheduling.proto describes its fields. */
+export type DecisionRecord = Plain<DecisionMessage>
+
+export const decisionCodec = codec(
+  DecisionSchema,
+  (message): DecisionRecord => plainOf(message),
+  (decision) => messageOf(DecisionSchema, decision),
+)

@@ -1,0 +1,155 @@
+import { create } from '@bufbuild/protobuf'
+import { Errno, ErrorSchema } from '../../rpc/generated/dingodb/error_pb'
+import { commandErrorOf } from '../../rpc/messages/region-command'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { jobs, stores } from '../meta/meta-table'
+import { failJob } from './job-cancel'
+import { advanceJobs } from './job-progress'
+import { updateJob } from './jobs'
+import { CHANGES } from './region-checks'
+import { settleDrops } from './replica-deletions'
+import { markCovered } from '../../../base/coverage-points'
+import type { Job, JobOperation } from '../../model/job'
+import type { CommandError, RegionCommand } from '../../model/region-command'
+
+/** Most errors stored with an operation. The oldest go first. */
+const KEPT_ERRORS = 5
+
+/**
+ * Errors of splits, merges and changes of peers that another attempt would get, too. After others, the command is sent again.
+ * EREGION_VERSION is also final if another job has changed the region.
+ */
+const FINAL: ReadonlySet<Errno> = new Set([
+  Errno.ENOT_SUPPORT,
+  Errno.EILLEGAL_PARAMTETERS,
+  Errno.EKEY_INVALID,
+  Errno.EKEY_OUT_OF_RANGE,
+  Errno.EREGION_DISABLE_CHANGE,
+  Errno.EREGION_DISABLE_SPLIT,
+  Errno.EREGION_DISABLE_MERGE,
+])
+
+/** A store's answer to a command. */
+export interface CommandResult {
+  /** Its `storeId` is the store that answered. */
+  readonly command: RegionCommand
+  /** Its errno is OK for success. */
+  readonly error: CommandError
+}
+
+export const NO_ERROR: CommandError = commandErrorOf(create(ErrorSchema))
+
+/**
+ * The meaning of a store's answer to a command. `delivered`: the store accepted a deletion, which is done when the store reports
+ * the region as gone or answers that it has none. `moved`: another store leads the region. `waiting`: the store cannot accept the
+ * command yet, for instance because a region that it is deleting still holds the range; ask again. `refused`: no store will ever execute
+ * it.
+ */
+export type CommandOutcome = 'done' | 'delivered' | 'moved' | 'waiting' | 'failed' | 'refused'
+
+export function commandOutcome(
+  { reports }: Pick<ControlContext, 'reports'>,
+  { command, error }: CommandResult,
+): CommandOutcome {
+  const { type, regionId } = command
+  const errno = error.errno as Errno
+  const isAccepted = errno === Errno.OK || errno === Errno.EREGION_REPEAT_COMMAND
+  if (type === 'CMD_DELETE') {
+    if (errno === Errno.EREGION_NOT_FOUND || errno === Errno.EREGION_DELETED) return 'done'
+    return isAccepted || errno === Errno.EREGION_DELETING ? 'delivered' : 'failed'
+  }
+  if (type === 'CMD_CREATE') {
+    if (errno === Errno.EREGION_RANGE_CONFLICT) return 'waiting'
+    if (errno === Errno.EREGION_EXIST) return 'done'
+  }
+  if (isAccepted) return 'done'
+  if (errno === Errno.ERAFT_NOTLEADER) return 'moved'
+  if (!CHANGES.has(type)) return 'failed'
+  // Once a merge is decided, an earlier leader may still execute it, unless the epoch has changed.
+  const isDecided = command.type === 'CMD_MERGE' && command.phase !== 'FREEZE'
+  if (errno !== Errno.EREGION_VERSION) return FINAL.has(errno) && !isDecided ? 'refused' : 'failed'
+  // The epoch also differs after this job's own change.
+  const replica = reports.replicaOn(reports.leaderOf(regionId), regionId)
+  const isChangedByOther = replica !== undefined && replica.lastChangeJobId !== command.jobId
+  return isChangedByOther ? 'refused' : 'failed'
+}
+
+/** Updates jobs and regions after a store's answers, or its reports of failed commands. Ignores commands of ended jobs. */
+export function applyCommandResults(
+  draft: MetaDraft,
+  context: ControlContext,
+  results: readonly CommandResult[],
+): void {
+  const deletions: Job[] = []
+  for (const result of results) {
+    const { command } = result
+    const job = draft.get(jobs, command.jobId)
+    const operation = job && job.steps.flat().find(({ commands }) => commands.some(({ id }) => id === command.id))
+    if (job === undefined || operation === undefined) continue
+    const outcome = commandOutcome(context, result)
+    if (isKnown(operation, result, outcome)) continue
+    updateJob(draft, context, job, (each) => (each === operation ? changed(draft, operation, result, outcome) : each))
+    const updated = draft.get(jobs, job.id)
+    if (outcome === 'refused' && updated !== undefined) {
+      markCovered('a store refuses a command for good')
+      failJob(draft, context, updated)
+    }
+    if (outcome === 'done' && command.type === 'CMD_DELETE') deletions.push(job)
+  }
+  advanceJobs(draft, context)
+  settleDrops(draft, context, deletions)
+}
+
+/** Whether the operation says so already. Recording the same answer again would only fill the log. */
+function isKnown({ errors, commands }: JobOperation, result: CommandResult, outcome: CommandOutcome): boolean {
+  const { command, error } = result
+  if (outcome === 'delivered') return true
+  const known = commands.find(({ id }) => id === command.id)
+  if (outcome === 'done') return known?.status === 'STATUS_DONE' && known.storeId === command.storeId
+  const isSameError = errors.at(-1)?.errno === error.errno
+  if (outcome === 'waiting') return isSameError
+  return outcome === 'failed' && CHANGES.has(command.type) && isFailed(known) && isSameError
+}
+
+const isFailed = (command: RegionCommand | undefined): boolean => command?.status === 'STATUS_FAIL'
+
+function changed(
+  draft: MetaDraft,
+  operation: JobOperation,
+  { command, error }: CommandResult,
+  outcome: CommandOutcome,
+): JobOperation {
+  if (outcome === 'waiting') return { ...operation, errors: withError(operation, error) }
+  const status = outcome === 'done' ? 'STATUS_DONE' : 'STATUS_FAIL'
+  const isMoved = outcome === 'moved' && draft.get(stores, error.leaderStoreId) !== undefined
+  if (isMoved) markCovered('a command follows the leader to another store')
+  const storeId = isMoved ? error.leaderStoreId : command.storeId
+  return withStatus(sentTo(storeId, operation), command.id, status, error)
+}
+
+/** The operation after the status of one of its commands has changed. */
+export function withStatus(
+  operation: JobOperation,
+  commandId: number,
+  status: RegionCommand['status'],
+  error: CommandError | undefined,
+): JobOperation {
+  if (!operation.commands.some(({ id }) => id === commandId)) return operation
+  const commands = operation.commands.map((command) =>
+    command.id === commandId ? { ...command, status, ...(error !== undefined && { error }) } : command,
+  )
+  const isDone = commands.every((command) => command.status === 'STATUS_DONE')
+  const changed = { ...operation, commands, isDone }
+  if (status !== 'STATUS_FAIL') return changed
+  return { ...changed, retryCount: operation.retryCount + 1, errors: withError(operation, error) }
+}
+
+/** A command for the leader of a region belongs to the store that leads. */
+function sentTo(storeId: number, operation: JobOperation): JobOperation {
+  return { ...operation, storeId, commands: operation.commands.map((command) => ({ ...command, storeId })) }
+}
+
+function withError({ errors }: JobOperation, error: CommandError | undefined): readonly CommandError[] {
+  return error === undefined ? errors : [...errors, error].slice(-KEPT_ERRORS)
+}

@@ -1,0 +1,126 @@
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { deletedRegions, regions } from '../meta/meta-table'
+import type { DeletedRegion } from '../meta/row-codecs'
+import { skipLostTargets } from './plan-merge'
+import { undoLostAdditions } from './plan-peer-change'
+import { applyRegionChange } from './apply-region-change'
+import { setRegionState } from './regions'
+import { ReplicaDeletions } from './replica-deletions'
+import { repairMissing } from './replica-repair'
+import { markCovered } from '../../../base/coverage-points'
+import { isSameEpoch } from '../../model/epoch'
+import { isSameRange } from '../../model/key-range'
+import type { Region, RegionEntry, RegionStateName } from '../../model/region'
+import { peerOn } from '../../model/region'
+
+/** The region state for each state that the leader's store reports, as in DingoDB's GenRegionState. Other states change nothing. */
+const STATE_OF_LEADER: ReadonlyMap<ReplicaReport['state'], RegionStateName> = new Map([
+  ['NORMAL', 'REGION_NORMAL'],
+  ['SPLITTING', 'REGION_SPLITTING'],
+  ['MERGING', 'REGION_MERGING'],
+  ['STANDBY', 'REGION_STANDBY'],
+  ['TOMBSTONE', 'REGION_TOMBSTONE'],
+])
+
+/**
+ * Updates the metadata after a store's report, and plans the deletion of replicas that should not exist and the creation of missing ones.
+ * Most reports change nothing.
+ *
+ * @param allRegionIds the regions of which the store has a replica; undefined if the report does not list them all
+ */
+export function applyRegionReport(
+  draft: MetaDraft,
+  context: ControlContext,
+  storeId: number,
+  replicas: readonly ReplicaReport[],
+  allRegionIds: readonly number[] | undefined,
+): void {
+  let deletions: ReplicaDeletions | undefined
+  for (const replica of replicas) {
+    applyRegionChange(draft, context, replica) // @stage coordinator.applyReport
+    const region = draft.get(regions, replica.regionId)
+    if (region !== undefined && region.state !== 'REGION_DELETING')
+      applyReplica(draft, context, region, storeId, replica) // @stage coordinator.applyReport:CreateTable coordinator.applyReport:CreateRegion
+    if (replica.state === 'DELETED') {
+      deletions ??= new ReplicaDeletions(draft, context)
+      deletions.confirm(storeId, replica.regionId) // @stage coordinator.applyReport:DropTable coordinator.applyReport:DropRegion
+      continue
+    }
+    const superfluous = region ?? draft.get(deletedRegions, replica.regionId)
+    if (superfluous === undefined || !isSuperfluous(superfluous, storeId, replica.region)) continue
+    if (isStillToMerge(context, superfluous, storeId)) {
+      markCovered('a merged replica must stay until its neighbour has merged, too')
+      continue
+    }
+    deletions ??= new ReplicaDeletions(draft, context)
+    const incarnation = replica.region && peerOn(replica.region, storeId)?.incarnation
+    if (!deletions.isWanted(storeId, replica.regionId, incarnation)) {
+      markCovered('a store has a replica that it should not have')
+      deletions.deleteFrom(storeId, superfluous, incarnation)
+    }
+  }
+  if (allRegionIds === undefined) return
+  const present = new Set(allRegionIds)
+  undoLostAdditions(draft, context, storeId, present)
+  skipLostTargets(draft, context, storeId, present)
+  repairMissing(draft, context, storeId, present)
+}
+
+/** Every replica's greater epoch is true, because it follows from a committed log entry. Only the leader decides the region's state. */
+function applyReplica(
+  draft: MetaDraft,
+  { reports }: ControlContext,
+  region: RegionEntry,
+  storeId: number,
+  { region: reported, state: replicaState, leaderStoreId, isClosed }: ReplicaReport,
+): void {
+  let current = region
+  // A range that no job explains would leave a gap or an overlap.
+  if (reported !== undefined && isNewer(reported, region) && isSameRange(reported.range, region.range)) {
+    current = { ...region, epoch: reported.epoch, peers: reported.peers.length > 0 ? reported.peers : region.peers }
+    draft.put(regions, region.id, current)
+  }
+  const state = STATE_OF_LEADER.get(replicaState)
+  // The cluster may have stopped before the coordinators learned the state, and then all replicas can stay closed.
+  const willLead = isClosed && reports.leaderOf(region.id) === storeId
+  if (state !== undefined && (leaderStoreId === storeId || willLead) && mayLead(current, storeId, reported)) {
+    setRegionState(draft, current, state)
+  }
+}
+
+/** Whether the store has a replica of the region, so that it can lead it. A new member may report before the coordinators know it. */
+export function mayLead(region: RegionEntry, storeId: number, reported: Region | undefined): boolean {
+  if (peerOn(region, storeId) !== undefined) return true
+  return reported !== undefined && isNewer(reported, region) && peerOn(reported, storeId) !== undefined
+}
+
+/** Both numbers of an epoch only grow. */
+function isNewer({ epoch }: Region, { epoch: known }: Region): boolean {
+  return epoch.confVersion >= known.confVersion && epoch.version >= known.version && !isSameEpoch(epoch, known)
+}
+
+/**
+ * Whether the store has a replica of the region that this one was merged into. It has not executed the merge yet, because that removes
+ * the source. Until then, only the source has its keys there.
+ */
+function isStillToMerge({ reports }: ControlContext, { mergedInto }: DeletedRegion, storeId: number): boolean {
+  if (mergedInto === undefined) return false
+  const version = reports.replicaOn(storeId, mergedInto.regionId)?.region?.epoch.version ?? 0
+  // A snapshot can bring it past the merge, and past a later split.
+  const isPast = mergedInto.version > 0 && version >= mergedInto.version
+  return !isPast && reports.mayHave(storeId, mergedInto.regionId)
+}
+
+/**
+ * Whether a store should not have this replica, unless an open job creates it: its region is dropped, has removed it, or has a later replica
+ * on this store.
+ */
+function isSuperfluous(region: RegionEntry, storeId: number, reported: Region | undefined): boolean {
+  if (region.state === 'REGION_DELETING' || region.state === 'REGION_DELETED') return true
+  const own = reported && peerOn(reported, storeId)
+  const wanted = peerOn(region, storeId)
+  if (wanted !== undefined) return own !== undefined && own.incarnation < wanted.incarnation
+  return region.epoch.confVersion >= (reported?.epoch.confVersion ?? 0)
+}

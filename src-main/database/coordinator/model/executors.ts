@@ -1,0 +1,91 @@
+import { equals } from '@bufbuild/protobuf'
+import { formatHostPort } from '../../../base/strings/host-port'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { Executor, ExecutorUser } from '../../rpc/generated/dingodb/common_pb'
+import { ExecutorSchema, ExecutorState } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Liveness } from '../liveness/liveness'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { executors, executorUsers } from '../meta/meta-table'
+
+const { EXECUTOR_NEW, EXECUTOR_NORMAL, EXECUTOR_OFFLINE } = ExecutorState
+
+/** Ms without a heartbeat after which an executor is OFFLINE. It is removed after the same time again. */
+export const EXECUTOR_OFFLINE_MS = 30_000
+
+/**
+ * Adds or updates the sender of a heartbeat.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS without an id, EKEYRING_ILLEGAL
+ */
+export function registerExecutor(draft: MetaDraft, wallTimeMs: number, sender: Executor | undefined): void {
+  const executor = requireExecutor(draft, sender)
+  const known = draft.get(executors, executor.id)
+  const createTimestamp = known?.createTimestamp ?? BigInt(wallTimeMs)
+  const row = { ...executor, state: EXECUTOR_NORMAL, createTimestamp, lastSeenTimestamp: 0n }
+  if (known === undefined || !equals(ExecutorSchema, row, known)) draft.put(executors, executor.id, row)
+}
+
+/**
+ * Adds an executor before its first heartbeat. Without an id, its address becomes the id.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEYRING_ILLEGAL
+ */
+export function createExecutor(draft: MetaDraft, wallTimeMs: number, wanted: Executor | undefined): Executor {
+  const { serverLocation } = wanted ?? {}
+  const address = serverLocation === undefined || serverLocation.host === '' ? '' : formatHostPort(serverLocation)
+  const executor = requireExecutor(draft, wanted && { ...wanted, id: wanted.id || address })
+  if (draft.get(executors, executor.id) !== undefined) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The executor ${executor.id} already exists.`)
+  }
+  const created = { ...executor, state: EXECUTOR_NEW, createTimestamp: BigInt(wallTimeMs), lastSeenTimestamp: 0n }
+  draft.put(executors, executor.id, created)
+  return created
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS without an id, EKEYRING_ILLEGAL, EEXECUTOR_NOT_FOUND */
+export function deleteExecutor(draft: MetaDraft, wanted: Executor | undefined): void {
+  const { id } = requireExecutor(draft, wanted)
+  if (draft.get(executors, id) === undefined) {
+    throw dingoError(Errno.EEXECUTOR_NOT_FOUND, `There is no executor ${id}.`)
+  }
+  draft.delete(executors, id)
+}
+
+/**
+ * Sets silent executors OFFLINE, and removes those that already are: statements such as CREATE TABLE wait for all executors of
+ * the map.
+ */
+export function expireExecutors(draft: MetaDraft, ids: readonly string[], liveness: Liveness<string>): void {
+  for (const id of ids) {
+    const executor = draft.get(executors, id)
+    // It may have sent a heartbeat in the meantime.
+    if (executor === undefined || !liveness.isSilent(id)) continue
+    if (executor.state === EXECUTOR_OFFLINE) draft.delete(executors, id)
+    else draft.put(executors, id, { ...executor, state: EXECUTOR_OFFLINE })
+  }
+}
+
+/** @throws SandboxError DINGODB_ERROR EUSER_NOT_EXIST, EKEYRING_ILLEGAL */
+export function requireExecutorUser(view: MetaView, wanted: ExecutorUser | undefined): ExecutorUser {
+  const name = wanted?.user ?? ''
+  const user = view.get(executorUsers, name)
+  if (user === undefined) throw dingoError(Errno.EUSER_NOT_EXIST, `There is no executor user named "${name}".`)
+  if (user.keyring !== wanted?.keyring) throw wrongKeyring(name)
+  return user
+}
+
+/** Executors may name users that do not exist. */
+function requireExecutor(view: MetaView, executor: Executor | undefined): Executor {
+  if (executor === undefined || executor.id === '') {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no executor. Set its id.')
+  }
+  const { user = '', keyring = '' } = executor.executorUser ?? {}
+  const known = view.get(executorUsers, user)
+  if (known !== undefined && known.keyring !== keyring) throw wrongKeyring(user)
+  return executor
+}
+
+const wrongKeyring = (user: string) =>
+  dingoError(Errno.EKEYRING_ILLEGAL, `Wrong keyring for the executor user ${user}.`)

@@ -1,0 +1,103 @@
+import { clone } from '@bufbuild/protobuf'
+import { BUILT_INDEX_TYPES, isBinaryIndex, MAX_VECTOR_DIMENSION } from '../../model/vector-index'
+import type { KeyRange } from '../../model/key-range'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { partitionIdOf, USER_KEY_AT } from '../../model/keys/store-key'
+import { isVectorBorder, vectorIdOf } from '../../model/keys/vector-key'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { CreateHnswParam, IndexParameter, ScalarSchemaItem } from '../../rpc/generated/dingodb/common_pb'
+import {
+  IndexParameterSchema,
+  IndexType,
+  ScalarFieldType,
+  VectorIndexType,
+} from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { vectorIndexKindOf, vectorIndexOf, vectorMetricOf } from '../../rpc/messages/vector-index'
+
+const MAX_LINKS = 4_096
+/** What DingoDB's shipped settings allow for the graph of one region. */
+const GRAPH_BYTES = 2 ** 31
+
+/** Each is a record with the name in its key, also for a delete. All replicas must be able to apply 4,096 deletes at once. */
+const SPED_UP_LIMITS = { most: 64, bytes: 256 }
+
+const illegal = (words: Text | string) => dingoError(Errno.EILLEGAL_PARAMTETERS, words)
+
+/** ENOT_SUPPORT for full-text indexes. */
+export const documentsRefused = (): SandboxError => dingoError(Errno.ENOT_SUPPORT, text('vectorTables.noDocuments'))
+
+/**
+ * Checks the parameters of a vector index as DingoDB does.
+ *
+ * @returns a copy with the limits and defaults that DingoDB's coordinators set
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS; ENOT_SUPPORT for an index that our stores cannot build
+ */
+export function requireIndexParameter(wanted: IndexParameter | undefined): IndexParameter {
+  if (wanted?.indexType === IndexType.DOCUMENT) throw documentsRefused()
+  const parameter = wanted && clone(IndexParameterSchema, wanted)
+  const vectors = parameter?.vectorIndexParameter
+  const type = vectors && vectorIndexKindOf(vectors.vectorIndexType)
+  if (parameter?.indexType !== IndexType.VECTOR || vectors === undefined || type === undefined) {
+    throw illegal('The request needs the parameters of a vector index, with its type.')
+  }
+  if (!BUILT_INDEX_TYPES.some((built) => built === type)) {
+    const refused = text('vectorTables.otherIndex', { type: VectorIndexType[vectors.vectorIndexType] })
+    throw dingoError(Errno.ENOT_SUPPORT, refused)
+  }
+  if (vectors.enableScalarSpeedUpWithDocument) throw documentsRefused()
+  const given = vectors.vectorIndexParameter
+  if (given.case !== undefined) {
+    requireVectors(given.value.dimension, vectorMetricOf(given.value.metricType), isBinaryIndex({ type }))
+  }
+  if (vectorIndexOf(parameter) === undefined) throw illegal(`The request lacks the parameters of the index ${type}.`)
+  if (given.case === 'hnswParameter') completeGraph(given.value)
+  requireScalarSchema(vectors.scalarSchema?.fields ?? [])
+  return parameter
+}
+
+function requireVectors(dimension: number, metric: string | undefined, isBinary: boolean): void {
+  if (dimension < 1 || dimension > MAX_VECTOR_DIMENSION) {
+    throw illegal(text('vectorTables.dimension', { most: MAX_VECTOR_DIMENSION, dimension }))
+  }
+  if (isBinary && dimension % 8 !== 0) throw illegal(text('vectorTables.binaryDimension', { dimension }))
+  if (metric !== undefined && (metric === 'hamming') === isBinary) return
+  throw illegal(text(isBinary ? 'vectorTables.binaryMetric' : 'vectorTables.metric'))
+}
+
+function completeGraph(graph: CreateHnswParam): void {
+  if (graph.efConstruction === 0) throw illegal(text('vectorTables.efConstruction'))
+  if (graph.nlinks < 2) throw illegal(text('vectorTables.nlinks', { nlinks: graph.nlinks }))
+  graph.nlinks = Math.min(graph.nlinks, MAX_LINKS)
+  graph.maxElements ||= Math.floor(GRAPH_BYTES / (2 * graph.nlinks + 32 + 4 * graph.dimension))
+}
+
+function requireScalarSchema(fields: readonly ScalarSchemaItem[]): void {
+  const keys = new Set([''])
+  for (const { key, fieldType } of fields) {
+    if (keys.has(key)) throw illegal(text('vectorTables.scalarKey', { key }))
+    keys.add(key)
+    const isKnown = fieldType >= ScalarFieldType.BOOL && fieldType <= ScalarFieldType.DATETIME
+    if (!isKnown) throw illegal(text('vectorTables.scalarType', { key }))
+  }
+  const spedUp = fields.filter(({ enableSpeedUp }) => enableSpeedUp)
+  const { most, bytes } = SPED_UP_LIMITS
+  if (spedUp.length > most || spedUp.some(({ key }) => Buffer.byteLength(key) > bytes)) {
+    throw illegal(text('vectorTables.spedUp', { most, bytes }))
+  }
+}
+
+/**
+ * Stores build the key of a vector from the partition id, and read the ids of a region from its range. So both must agree.
+ *
+ * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE, as in DingoDB
+ */
+export function requireVectorRange({ start, end }: KeyRange, partitionId: number): void {
+  const ends = partitionId + (end.length === USER_KEY_AT ? 1 : 0)
+  const isOfPartition = partitionId > 0 && partitionIdOf(start) === partitionId && partitionIdOf(end) === ends
+  if (isVectorBorder(start) && isVectorBorder(end) && isOfPartition && vectorIdOf(start) >= 0n) return
+  const message = `A region with vectors needs a positive partition id, and keys of 9 or 17 bytes in that partition. Its id is ${String(partitionId)}.`
+  throw dingoError(Errno.EREGION_UNAVAILABLE, message)
+}

@@ -1,0 +1,185 @@
+import { clone } from '@bufbuild/protobuf'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import type { RegionEntry } from '../../model/region'
+import type { Schema } from '../../model/table'
+import { MAX_PARTITIONS } from '../../model/rows/table-description'
+import { vectorIdOf } from '../../model/keys/vector-key'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { IndexParameterSchema, StorageEngine } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { IndexDefinition } from '../../rpc/generated/dingodb/meta_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import { keyRangeOf } from '../../rpc/messages/region'
+import { indexFieldsOf, vectorIndexOf } from '../../rpc/messages/vector-index'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { autoIncrements, indexes, regions } from '../meta/meta-table'
+import type { IndexEntry } from '../meta/row-codecs'
+import { requireIndexParameter, requireVectorRange } from './index-parameters'
+import { planJob } from './jobs'
+import { requireFreeRange } from './key-ranges'
+import { dropRegions } from './plan-drop'
+import { requireNoChange } from './region-checks'
+import { nextRegionId, planRegion, requireRoomForRegions, requireWritable } from './regions'
+import { replicaCount } from './request-checks'
+import { LeaderOrder, selectStores } from './stores'
+import { isUsedTableId, rawEngineOf } from './tables'
+
+const MAX_INDEXES = 10_000
+
+const illegal = (words: Text | string) => dingoError(Errno.EILLEGAL_PARAMTETERS, words)
+
+/** @throws SandboxError DINGODB_ERROR EINDEX_NOT_FOUND */
+export function requireVectorTable(view: MetaView, indexId: number): IndexEntry {
+  const index = view.get(indexes, indexId)
+  if (index !== undefined) return index
+  throw dingoError(Errno.EINDEX_NOT_FOUND, text('vectorTables.noTable', { table: indexId }))
+}
+
+/** The vector tables of a schema, by id. */
+export const vectorTablesOf = (view: MetaView, schema: Schema): readonly IndexEntry[] =>
+  view.list(indexes).filter(({ schemaId }) => schemaId === schema.id)
+
+/** By key. Leaves out those of an earlier index with the same id. */
+export function regionsOfIndex(view: MetaView, { id }: IndexEntry): readonly RegionEntry[] {
+  return view
+    .list(regions)
+    .filter(({ indexId, tableId, state }) => indexId === id && tableId === 0 && state !== 'REGION_DELETING')
+    .sort((left, right) => compareBytes(left.range.start, right.range.start))
+}
+
+/** @throws SandboxError DINGODB_ERROR EINDEX_COUNT_EXCEED_LIMIT */
+export function requireRoomForIndex(view: MetaView): void {
+  if (view.list(indexes).length < MAX_INDEXES) return
+  throw dingoError(Errno.EINDEX_COUNT_EXCEED_LIMIT, text('vectorTables.tooMany', { most: MAX_INDEXES }))
+}
+
+/**
+ * Plans a vector table: its row, one region per partition, all on the same stores, and a job for each region. The checks have
+ * DingoDB's order.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ENOT_SUPPORT, ETABLE_DEFINITION_ILLEGAL, EINDEX_EXISTS,
+ * ESYSTEM_CLUSTER_READ_ONLY, EREGION_COUNT_EXCEED_LIMIT, EREGION_UNAVAILABLE
+ */
+export function createIndex(
+  draft: MetaDraft,
+  context: ControlContext,
+  schema: Schema,
+  id: number,
+  wanted: IndexDefinition | undefined,
+): IndexEntry {
+  const definition = requireIndexDefinition(wanted)
+  const { name } = definition
+  const partitions = requireIndexPartitions(definition)
+  if (vectorTablesOf(draft, schema).some((index) => index.definition.name === name)) {
+    throw dingoError(Errno.EINDEX_EXISTS, text('tableErrors.tableExists', { schema: schema.name, table: name }))
+  }
+  if (id <= 0) throw illegal('The request has no index id. Get one from CreateTableIds or GenerateTableIds.')
+  if (isUsedTableId(draft, id)) throw illegal(text('tableErrors.tableIdInUse', { table: id }))
+  requireWritable(draft)
+  requireRoomForRegions(draft, context, partitions.length)
+  const count = replicaCount(StorageEngine.STORE_ENG_RAFT_STORE, definition.replica)
+  const leaders = new LeaderOrder(draft, selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE' }))
+  for (const { partitionId, range } of partitions) requireVectorRange(requireFreeRange(draft, range), partitionId)
+  // The Python SDK ends its process when it reads such a definition.
+  if (new Set(partitions.map(({ range }) => vectorIdOf(range.start))).size < partitions.length) {
+    throw dingoError(Errno.ENOT_SUPPORT, text('vectorTables.noHashing'))
+  }
+
+  const index = { id, schemaId: schema.id, tenantId: schema.tenantId, definition }
+  draft.put(indexes, id, index)
+  for (const { partitionId, range } of partitions) {
+    const regionId = nextRegionId(draft)
+    planRegion(draft, context, {
+      type: 'INDEX_REGION',
+      id: regionId,
+      name: `I_${String(schema.id)}_${name}_part_${String(partitionId)}[${String(regionId)}]`,
+      range,
+      peers: leaders.next(),
+      rawEngine: rawEngineOf(definition.engine),
+      storeEngine: 'STORE_ENG_RAFT_STORE',
+      schemaId: schema.id,
+      tableId: 0,
+      indexId: id,
+      partitionId,
+      tenantId: schema.tenantId,
+      ...indexFieldsOf(definition.indexParameter),
+    })
+  }
+  if (definition.autoIncrement > 0n || definition.withAutoIncrment) {
+    draft.put(autoIncrements, id, { id, value: definition.autoIncrement > 0n ? definition.autoIncrement : 1n })
+  }
+  return index
+}
+
+/** Drops a vector table and its regions at once. */
+export function dropIndex(draft: MetaDraft, context: ControlContext, index: IndexEntry): void {
+  draft.delete(indexes, index.id)
+  draft.delete(autoIncrements, index.id)
+  dropRegions(draft, context, regionsOfIndex(draft, index))
+}
+
+/**
+ * Raises `max_elements` of an HNSW index. As in DingoDB, nothing else can change.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_NOT_SUPPORT, ETASK_LIST_CONFLICT
+ */
+export function updateIndex(
+  draft: MetaDraft,
+  context: ControlContext,
+  index: IndexEntry,
+  wanted: IndexDefinition | undefined,
+): void {
+  const maxElements = vectorIndexOf(requireIndexDefinition(wanted).indexParameter)?.hnsw?.maxElements
+  const { definition } = index
+  const indexParameter = definition.indexParameter && clone(IndexParameterSchema, definition.indexParameter)
+  const graph = indexParameter?.vectorIndexParameter?.vectorIndexParameter
+  if (maxElements === undefined || graph?.case !== 'hnswParameter') {
+    throw dingoError(Errno.EVECTOR_NOT_SUPPORT, 'Only max_elements of an HNSW index can be changed.')
+  }
+  if (maxElements <= graph.value.maxElements) {
+    throw illegal(`max_elements can only grow. Use more than ${String(graph.value.maxElements)}.`)
+  }
+  graph.value.maxElements = maxElements
+  const own = regionsOfIndex(draft, index)
+  // A new replica would keep the old value.
+  const regionIds = own.map(({ id }) => id)
+  requireNoChange(draft, regionIds)
+  draft.put(indexes, index.id, { ...index, definition: { ...definition, indexParameter } })
+  for (const before of own) {
+    const region = { ...before, ...indexFieldsOf(indexParameter) }
+    draft.put(regions, region.id, region)
+    const update = { type: 'CMD_UPDATE_DEFINITION', regionId: region.id, region } as const
+    planJob(draft, context, 'UpdateIndex', [region.peers.map(({ storeId }) => ({ ...update, storeId }))])
+  }
+}
+
+function requireIndexDefinition(definition: IndexDefinition | undefined): IndexDefinition {
+  if (definition === undefined || definition.name === '') throw illegal(text('tableErrors.noTableName'))
+  return { ...definition, indexParameter: requireIndexParameter(definition.indexParameter) }
+}
+
+/** The partitions by id. */
+function requireIndexPartitions({
+  name,
+  indexPartition,
+}: IndexDefinition): ReadonlyArray<{ readonly partitionId: number; readonly range: KeyRange }> {
+  const partitions = indexPartition?.partitions ?? []
+  const { length: count } = partitions
+  if (count === 0) throw illegal(text('tableErrors.noPartitions', { table: name }))
+  const refused = (words: Text | string) => dingoError(Errno.ETABLE_DEFINITION_ILLEGAL, words)
+  if (count > MAX_PARTITIONS) throw refused(text('tableErrors.tooManyPartitions', { most: MAX_PARTITIONS, count }))
+  const byId = partitions
+    .map(({ id, range }) => {
+      const partitionId = toNumber(id?.entityId ?? 0n, 'The partition id')
+      if (partitionId <= 0 || range === undefined) throw refused('A partition needs a positive id and a range.')
+      return { partitionId, range: keyRangeOf(range) }
+    })
+    .sort((left, right) => left.partitionId - right.partitionId)
+  if (byId.every(({ partitionId }, position) => partitionId === (byId[0]?.partitionId ?? 0) + position)) return byId
+  throw refused('The ids of the partitions must be consecutive, as CreateTableIds returns them.')
+}

@@ -1,0 +1,47 @@
+import { RaftNodeState } from '../../rpc/generated/dingodb/common_pb'
+import { NO_DEFINITION } from '../../rpc/messages/region'
+import type { EntryCheck, JobCheck, ReplicaCheck } from '../../model/job'
+import { isSameRange } from '../../model/key-range'
+import type { Peer } from '../../model/peer'
+import type { Region } from '../../model/region'
+import type { ReplicaReports } from '../coordinator-node-options'
+import type { MetaView } from '../meta/meta-table'
+import { regions } from '../meta/meta-table'
+
+/** Whether a condition of a job holds. False if the store has not reported the region to this leader of the coordinators. */
+export function checkHolds(view: MetaView, reports: ReplicaReports, check: JobCheck): boolean {
+  return check.kind === 'entry' ? entryMatches(view, check) : reportMatches(reports, check)
+}
+
+function entryMatches(view: MetaView, check: EntryCheck): boolean {
+  const region = view.get(regions, check.regionId)
+  if (region === undefined) return false
+  return regionMatches(region, check) && (check.state === undefined || check.state === region.state)
+}
+
+function reportMatches(reports: ReplicaReports, check: ReplicaCheck): boolean {
+  const { storeId, regionId, state, mustLead = false, lastChangeJobId } = check
+  const report = reports.replicaOn(storeId || reports.leaderOf(regionId), regionId)
+  if (report === undefined) return false
+  return (
+    regionMatches(report.region ?? NO_DEFINITION, check) &&
+    (state === undefined || state === report.state) &&
+    (!mustLead || report.raft?.raftState === RaftNodeState.STATE_LEADER) &&
+    (lastChangeJobId === undefined || lastChangeJobId === report.lastChangeJobId)
+  )
+}
+
+function regionMatches(region: Region, { range, peers }: JobCheck): boolean {
+  return (
+    (range === undefined || isSameRange(range, region.range)) &&
+    (peers === undefined || haveSameMembers(peers, region.peers))
+  )
+}
+
+/** Whether both lists name the same members, in any order. */
+function haveSameMembers(left: readonly Peer[], right: readonly Peer[]): boolean {
+  const names = new Set(left.map(memberName))
+  return names.size === right.length && right.every((peer) => names.has(memberName(peer)))
+}
+
+const memberName = ({ storeId, incarnation, role }: Peer): string => [storeId, incarnation, role].join('/')

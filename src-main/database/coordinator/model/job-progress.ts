@@ -1,0 +1,83 @@
+import { isSameEpoch } from '../../model/epoch'
+import type { Job, JobOperation } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import { peerOn } from '../../model/region'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { jobs, regions } from '../meta/meta-table'
+import { failJob, isMerged } from './job-cancel'
+import { checkHolds } from './job-checks'
+import {
+  activeOperations,
+  archiveJob,
+  currentOperations,
+  isChecking,
+  isGivenUp,
+  putJob,
+  withCurrentOperations,
+  withReason,
+} from './jobs'
+import { abortMerge, isFreezeOverdue, withFrozenSource, withLateStores } from './plan-merge'
+import { obstacleToAddition } from './plan-peer-change'
+import { isOnline } from './region-checks'
+import { isTransferOverdue } from './plan-transfer'
+
+/** Moves all jobs on as far as stores have accepted their commands and reported their effects, and ends those that are done. */
+export function advanceJobs(draft: MetaDraft, context: ControlContext): void {
+  for (const job of draft.list(jobs)) advanceJob(draft, context, job)
+}
+
+function advanceJob(draft: MetaDraft, context: ControlContext, job: Job): void {
+  let current = job
+  while (current.nextStep < current.steps.length) {
+    const open = currentOperations(current).filter((operation) => !isDone(draft, context, operation))
+    if (open.length > 0) {
+      const isHopeless = isChecking(current)
+        ? activeOperations(current).some(isGivenUp)
+        : open.every((operation) => isGivenUp(operation))
+      const obstacle = obstacleToAddition(draft, current)
+      if (obstacle !== undefined) failJob(draft, context, withReason(current, obstacle))
+      else if (isHopeless || isTransferOverdue(context, current)) failJob(draft, context, current)
+      else if (isOutdatedRepair(draft, current)) archiveJob(draft, context, current, 'CANCELLED')
+      else if (isMerged(draft, current) && open.every((operation) => isAway(draft, operation)))
+        archiveJob(draft, context, current, 'DONE')
+      else if (isFreezeOverdue(context, current)) abortMerge(draft, context, withLateStores(current, open))
+      else if (current !== job) putJob(draft, context, current)
+      return
+    }
+    current = withFrozenSource(context, nextStepOf(current))
+  }
+  archiveJob(draft, context, current, current.status === 'CANCELLING' ? 'CANCELLED' : 'DONE')
+}
+
+/** Whether a merged replica is missing only because its store is offline. It merges when it returns, if it does. */
+function isAway(view: MetaView, { check }: JobOperation): boolean {
+  return check?.kind === 'replica' && !isOnline(view, check.storeId)
+}
+
+function isDone(view: MetaView, { reports }: ControlContext, operation: JobOperation): boolean {
+  const { check } = operation
+  return operation.isDone || isReplaced(view, operation) || (check !== undefined && checkHolds(view, reports, check))
+}
+
+/** Whether the region has given up this replica before its store created it. */
+function isReplaced(view: MetaView, { commands }: JobOperation): boolean {
+  return commands.some((command) => {
+    if (command.type !== 'CMD_CREATE' || command.isJoining) return false
+    const region = view.get(regions, command.regionId)
+    return region !== undefined && peerOn(region, command.storeId)?.incarnation !== 0
+  })
+}
+
+function nextStepOf(job: Job): Job {
+  return { ...withCurrentOperations(job, (operation) => ({ ...operation, isDone: true })), nextStep: job.nextStep + 1 }
+}
+
+/** Whether the region has changed since its missing replica was planned. The next full report of the store plans another one. */
+function isOutdatedRepair(view: MetaView, job: Job): boolean {
+  const [command] = commandsOf(job)
+  if (job.name !== 'RepairReplica' || command?.type !== 'CMD_CREATE') return false
+  const current = view.get(regions, command.regionId)
+  return current === undefined || !isSameEpoch(current.epoch, command.region.epoch)
+}

@@ -1,0 +1,196 @@
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { toCommandError } from '../../rpc/messages/region-command'
+import type { Job, JobCheck, JobOperation } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { CommandAction, CommandHeader, CommandType, RegionCommand } from '../../model/region-command'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { archivedJobs, decisions, jobs, regions } from '../meta/meta-table'
+
+/** Errors after which most commands are no longer sent. */
+const MAX_ATTEMPTS = 5
+/** The archive drops its oldest jobs beyond this number. */
+export const MAX_ARCHIVED_JOBS = 1_000
+
+/**
+ * Sent until they succeed or a store refuses them for good. After a lost answer, a store may still execute them, so their jobs must not
+ * end before.
+ */
+const TIRELESS: ReadonlySet<CommandType> = new Set(['CMD_DELETE', 'CMD_SPLIT', 'CMD_MERGE', 'CMD_CHANGE_PEER'])
+
+export type JobName =
+  | 'CreateRegion'
+  | 'DropRegion'
+  | 'SplitRegion'
+  | 'MergeRegion'
+  | 'ChangePeerRegion'
+  | 'TransferLeader'
+  | 'UpdateIndex'
+  | 'RepairReplica'
+  | 'DeleteReplica'
+
+/** `CANCELLING`: its remaining steps undo the others. */
+export type JobStatus = 'RUNNING' | 'CANCELLING' | 'DONE' | 'CANCELLED' | 'FAILED'
+
+/** A command without the fields that its job fills in. */
+export type PlannedCommand = Pick<CommandHeader, 'storeId' | 'regionId'> & CommandAction
+
+/** Either commands or checks. */
+export type PlannedStep = readonly PlannedCommand[] | readonly JobCheck[]
+
+/**
+ * Plans a job: a list of steps, each either commands for stores or checks. Commands are done when their stores have accepted them. If
+ * checks follow, the commands are repeated until the checks hold.
+ *
+ * @returns its id
+ */
+export function planJob(
+  draft: MetaDraft,
+  context: ControlContext,
+  name: JobName,
+  steps: readonly PlannedStep[],
+  jobId = nextJobId(draft),
+): number {
+  const now = context.wallTimeMs()
+  draft.put(jobs, jobId, {
+    id: jobId,
+    name,
+    status: 'RUNNING' satisfies JobStatus,
+    steps: planSteps(draft, context, jobId, steps),
+    nextStep: 0,
+    createdAtMs: now,
+    updatedAtMs: now,
+    finishedAtMs: undefined,
+  })
+  return jobId
+}
+
+export function nextJobId(draft: MetaDraft): number {
+  return draft.nextId(IdEpochType.ID_NEXT_JOB)
+}
+
+/** Makes one operation of each command or check, and gives the commands their ids. */
+export function planSteps(
+  draft: MetaDraft,
+  context: ControlContext,
+  jobId: number,
+  steps: readonly PlannedStep[],
+): Job['steps'] {
+  const empty = { commands: [], check: undefined, isDone: false, retryCount: 0, errors: [] }
+  const operationOf = (planned: PlannedCommand | JobCheck): JobOperation => {
+    if ('kind' in planned)
+      return { ...empty, storeId: planned.kind === 'replica' ? planned.storeId : 0, check: planned }
+    const command: RegionCommand = {
+      ...planned,
+      id: draft.nextId(IdEpochType.ID_NEXT_REGION_CMD),
+      jobId,
+      createdAtMs: context.wallTimeMs(),
+      status: 'STATUS_NONE',
+      error: undefined,
+      isRetry: false,
+    }
+    return { ...empty, storeId: planned.storeId, commands: [command] }
+  }
+  return steps.map((step) => step.map(operationOf))
+}
+
+/** The operations of the first step that is not done; none after the last step. */
+export const currentOperations = ({ steps, nextStep }: Job): readonly JobOperation[] => steps[nextStep] ?? []
+
+/** The job after a change of the operations of its current step. */
+export function withCurrentOperations(job: Job, change: (operation: JobOperation) => JobOperation): Job {
+  return { ...job, steps: job.steps.map((step, position) => (position === job.nextStep ? step.map(change) : step)) }
+}
+
+/** Whether the current step waits until the effect of the step before is seen. */
+export function isChecking(job: Job): boolean {
+  const current = currentOperations(job)
+  return current.length > 0 && current.every(({ check }) => check !== undefined)
+}
+
+/** The first step whose commands stores may still have to execute. */
+export function activeStep(job: Job): number {
+  return job.nextStep - (isChecking(job) ? 1 : 0)
+}
+
+/** The operations that are sent to stores now. */
+export function activeOperations(job: Job): readonly JobOperation[] {
+  return job.steps[activeStep(job)] ?? []
+}
+
+/** The commands that stores may still have to execute, those of later steps included. */
+export function remainingCommands(job: Job): readonly RegionCommand[] {
+  return job.steps
+    .slice(Math.max(0, activeStep(job)))
+    .flat()
+    .flatMap(({ commands }) => commands)
+}
+
+/** Whether the store still has to accept the command, or to confirm a deletion. */
+export function isPending({ status }: RegionCommand): boolean {
+  return status !== 'STATUS_DONE'
+}
+
+/** Whether a store refused an operation too often to be asked again. */
+export function isGivenUp({ retryCount, commands }: JobOperation): boolean {
+  return retryCount >= MAX_ATTEMPTS && !commands.some((command) => TIRELESS.has(command.type))
+}
+
+/** Changes operations of a job. `advanceJobs` then moves it to the next step. */
+export function updateJob(
+  draft: MetaDraft,
+  context: ControlContext,
+  job: Job,
+  change: (operation: JobOperation) => JobOperation,
+): void {
+  putJob(draft, context, { ...job, steps: job.steps.map((step) => step.map(change)) })
+}
+
+export function putJob(draft: MetaDraft, context: ControlContext, job: Job): void {
+  draft.put(jobs, job.id, { ...job, updatedAtMs: context.wallTimeMs() })
+}
+
+/** Records in the current step why the job is about to end. */
+export function withReason(job: Job, reason: SandboxError): Job {
+  const errors = [toCommandError(reason)]
+  return withCurrentOperations(job, (operation) => ({ ...operation, errors }))
+}
+
+/** Ends a job and keeps it in the archive until newer ones replace it. */
+export function archiveJob(
+  draft: MetaDraft,
+  context: Pick<ControlContext, 'wallTimeMs'>,
+  job: Job,
+  status: JobStatus,
+): void {
+  const now = context.wallTimeMs()
+  draft.delete(jobs, job.id)
+  draft.put(archivedJobs, job.id, { ...job, status, updatedAtMs: now, finishedAtMs: now }) // @stage coordinator.finishJob
+  // Decisions outlive the archive, and must not say that the change was made.
+  const hasFailed = status === 'FAILED' || status === 'CANCELLED'
+  if (hasFailed && draft.get(decisions, job.id) !== undefined) draft.delete(decisions, job.id)
+  // Ids are ascending, so this keeps about the newest jobs without listing them.
+  const oldest = job.id - MAX_ARCHIVED_JOBS
+  if (draft.get(archivedJobs, oldest) !== undefined) draft.delete(archivedJobs, oldest)
+}
+
+/**
+ * Reopens an ended job when its store accepted a creation but then failed. Otherwise the region would lack this replica until the next
+ * repair.
+ *
+ * @returns undefined if there is no such command, or the region is being dropped
+ */
+export function reopenedJob(draft: MetaDraft, jobId: number, commandId: number): Job | undefined {
+  const job = draft.get(archivedJobs, jobId)
+  const command = job && commandsOf(job).find(({ id }) => id === commandId)
+  const done: JobStatus = 'DONE'
+  if (job?.status !== done || job.steps.length > 1 || command?.type !== 'CMD_CREATE') return undefined
+  const region = draft.get(regions, command.regionId)
+  if (region === undefined || region.state === 'REGION_DELETING') return undefined
+  const status: JobStatus = 'RUNNING'
+  const reopened = { ...job, status, nextStep: 0, finishedAtMs: undefined }
+  draft.delete(archivedJobs, jobId)
+  draft.put(jobs, jobId, reopened)
+  return reopened
+}

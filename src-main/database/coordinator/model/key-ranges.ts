@@ -1,0 +1,98 @@
+import { lowerBound } from '../../../base/collections'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import { isEmptyRange, LONGEST_KEY } from '../../model/key-range'
+import type { RegionEntry } from '../../model/region'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { MetaView } from '../meta/meta-table'
+import { regions } from '../meta/meta-table'
+
+/** The first byte of every key: executor raw, executor transactional, client raw, client transactional. */
+const NAMESPACES: ReadonlySet<number> = new Set(['r', 't', 'w', 'x'].map((letter) => letter.charCodeAt(0)))
+const MIN_KEY_BYTES = 8
+
+/**
+ * Checks the range of a new region: format, namespace, and overlaps with other regions (CheckRegionPrefix). Regions that are
+ * being deleted do not count: a store that still has one delays the creation.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function requireFreeRange(view: MetaView, range: KeyRange | undefined): KeyRange {
+  const checked = requireRange(range)
+  const [taken] = regionsInRange(view, checked.start, checked.end, 1)
+  if (taken === undefined) return checked
+  const [start, end] = [bytesToHex(checked.start), bytesToHex(checked.end)]
+  const refused = text('tableErrors.overlappingRange', { start, end, region: taken.id })
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused, { advice: text('advice.freeRange') })
+}
+
+/**
+ * Refuses a key for the start or end of a region if stores would refuse it in a scan.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function requireBoundary({ length }: Uint8Array): void {
+  if (length <= LONGEST_KEY) return
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.longBoundary', { bytes: length, most: LONGEST_KEY }))
+}
+
+function requireRange(range: KeyRange | undefined): KeyRange {
+  const illegal = (message: string) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  if (range === undefined) throw illegal('The region has no range. Set a start key and an end key.')
+  const { start, end } = range
+  if (start.length < MIN_KEY_BYTES || end.length < MIN_KEY_BYTES) {
+    throw illegal(`The keys of a range need at least ${String(MIN_KEY_BYTES)} bytes: a namespace and an id.`)
+  }
+  for (const key of [start, end]) requireBoundary(key)
+  if (start[0] !== end[0] || !NAMESPACES.has(start[0] ?? 0)) {
+    throw illegal('Both keys of a range begin with the same namespace, one of r, t, w and x.')
+  }
+  if (isEmptyRange(range)) throw illegal('The start key of a range must be less than its end key.')
+  return range
+}
+
+/** Regions that hold data and are not being deleted, by start key; no two of them share keys. */
+const sortedByStart = new WeakMap<readonly RegionEntry[], readonly RegionEntry[]>()
+
+function regionsByStart(view: MetaView): readonly RegionEntry[] {
+  const all = view.list(regions)
+  let sorted = sortedByStart.get(all)
+  if (sorted === undefined) {
+    sorted = all
+      .filter(({ state }) => state !== 'REGION_DELETING')
+      .filter(({ range }) => !isEmptyRange(range))
+      .sort((left, right) => compareBytes(left.range.start, right.range.start))
+    sortedByStart.set(all, sorted)
+  }
+  return sorted
+}
+
+/**
+ * The regions that share keys with `[key, end)`, in key order, without those that are being deleted.
+ *
+ * @param end undefined for the one region that holds `key`, null for no end
+ * @param limit 0 for all
+ */
+export function regionsInRange(
+  view: MetaView,
+  key: Uint8Array,
+  end: Uint8Array | null | undefined,
+  limit: number,
+): readonly RegionEntry[] {
+  const sorted = regionsByStart(view)
+  // The last region that starts at or before the key may hold it.
+  const after = lowerBound(sorted, (region) => compareBytes(region.range.start, key) <= 0)
+  const found: RegionEntry[] = []
+  for (let position = Math.max(0, after - 1); position < sorted.length; position += 1) {
+    const region = sorted[position]
+    if (region === undefined || (limit > 0 && found.length >= limit)) break
+    const start = region.range.start
+    if (end === undefined ? compareBytes(start, key) > 0 : end !== null && compareBytes(start, end) >= 0) break
+    const isBefore = compareBytes(region.range.end, key) <= 0
+    if (!isBefore) found.push(region)
+  }
+  return found
+}

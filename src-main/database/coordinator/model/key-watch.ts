@@ -1,0 +1,58 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { EventSchema, Kv, OneTimeWatchRequest } from '../../rpc/generated/dingodb/version_pb'
+import { Event_EventType, EventFilterType } from '../../rpc/generated/dingodb/version_pb'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { MetaView } from '../meta/meta-table'
+import { versionKvs } from '../meta/meta-table'
+import { revisionOf } from './version-kvs'
+
+const { PUT, DELETE, NOT_EXISTS } = Event_EventType
+
+type KeyEvent = MessageInitShape<typeof EventSchema>
+
+/** Waits for one event of one key. */
+export class KeyWatch {
+  readonly #request: OneTimeWatchRequest
+  readonly #key: string
+  /** The pair as it was when the watch last checked it. */
+  #kv: Kv | undefined
+  #revision: bigint
+
+  /** @param request with `start_revision` 0, only later changes count */
+  constructor(view: MetaView, request: OneTimeWatchRequest) {
+    this.#request = request
+    this.#key = bytesToHex(request.key)
+    this.#kv = view.get(versionKvs, this.#key)
+    this.#revision = request.startRevision || revisionOf(view)
+  }
+
+  /** Call it at once and after each change. @returns undefined to wait for the next change */
+  look(view: MetaView): KeyEvent | undefined {
+    const previous = this.#kv
+    const since = this.#revision
+    const kv = view.get(versionKvs, this.#key)
+    this.#kv = kv
+    const revision = revisionOf(view)
+    if (revision > since) this.#revision = revision
+    if (kv === undefined) {
+      if (previous !== undefined && this.#reports(EventFilterType.NODELETE))
+        return this.#event(DELETE, previous, previous)
+      return this.#request.waitOnNotExistKey ? undefined : { type: NOT_EXISTS }
+    }
+    if (kv.modRevision <= since) return undefined
+    const older = previous === kv ? undefined : previous
+    if (this.#reports(EventFilterType.NOPUT)) return this.#event(PUT, kv, older)
+    // Deleted and created again since the last look: a client that waits for the deletion of a lock must not miss it.
+    const wasDeleted = previous !== undefined && kv.createRevision > since
+    return wasDeleted ? this.#event(DELETE, older, older) : undefined
+  }
+
+  #reports(filter: EventFilterType): boolean {
+    return !this.#request.filters.includes(filter)
+  }
+
+  #event(type: Event_EventType, kv: Kv | undefined, previous: Kv | undefined): KeyEvent {
+    const hasPrevious = this.#request.needPrevKv && previous !== undefined
+    return { type, ...(kv !== undefined && { kv }), ...(hasPrevious && { prevKv: previous }) }
+  }
+}

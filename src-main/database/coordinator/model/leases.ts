@@ -1,0 +1,47 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { LeaseGrantRequest } from '../../rpc/generated/dingodb/version_pb'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { leases } from '../meta/meta-table'
+import type { KeyLease } from '../meta/row-codecs'
+
+const MIN_TTL_SECONDS = 3
+const MAX_TTL_SECONDS = 300
+
+/** @throws SandboxError DINGODB_ERROR ELEASE_NOT_EXISTS_OR_EXPIRED */
+export function requireLease(view: MetaView, id: bigint): KeyLease {
+  const lease = view.get(leases, String(id))
+  if (lease !== undefined) return lease
+  const message = `The lease ${String(id)} does not exist or has expired. Request a new one with LeaseGrant.`
+  throw dingoError(Errno.ELEASE_NOT_EXISTS_OR_EXPIRED, message)
+}
+
+/**
+ * Creates a lease. A repeated request returns the same lease.
+ *
+ * @param request `ID` 0 lets the coordinator choose; `TTL` is limited to 3 to 300 s
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a negative id, or if the id has another TTL
+ */
+export function grantLease(draft: MetaDraft, request: Pick<LeaseGrantRequest, 'ID' | 'TTL'>): KeyLease {
+  if (request.ID < 0n) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The lease id ${String(request.ID)} is negative. Use 0 to get one.`)
+  }
+  const ttlSeconds = Math.min(MAX_TTL_SECONDS, Math.max(MIN_TTL_SECONDS, Number(request.TTL)))
+  const id = request.ID === 0n ? unusedId(draft) : request.ID
+  const known = draft.get(leases, String(id))
+  if (known !== undefined && known.ttlSeconds !== ttlSeconds) {
+    const message = `The lease ${String(id)} already exists with a TTL of ${String(known.ttlSeconds)} s. Choose another id.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  }
+  const lease = known ?? { id, ttlSeconds }
+  if (known === undefined) draft.put(leases, String(id), lease)
+  return lease
+}
+
+function unusedId(draft: MetaDraft): bigint {
+  let id = draft.nextId(IdEpochType.ID_NEXT_LEASE)
+  while (draft.get(leases, String(id)) !== undefined) id = draft.nextId(IdEpochType.ID_NEXT_LEASE)
+  return BigInt(id)
+}

@@ -1,0 +1,100 @@
+import type { Job, JobOperation } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { RegionEntry } from '../../model/region'
+import { storeIdsOf } from '../../model/region'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { jobs, regions, stores } from '../meta/meta-table'
+import { archiveJob, remainingCommands, updateJob } from './jobs'
+import { advanceJobs } from './job-progress'
+import { abortMerge, isFreezing } from './plan-merge'
+import { forgetChild } from './apply-region-change'
+import { isForLeader, regionIdsOfCommand } from './region-checks'
+import { setRegionState } from './regions'
+import { ReplicaDeletions, settleDrops } from './replica-deletions'
+
+/**
+ * Drops regions: sets them to DELETING, ends their jobs, and plans one job for each store, so that a slow store does not delay the others.
+ * Replicas of a region that is being merged are deleted after the merge, when their stores report them.
+ */
+export function dropRegions(draft: MetaDraft, context: ControlContext, dropped: readonly RegionEntry[]): void {
+  for (const job of draft.list(jobs)) requireBothPartners(draft, job, dropped)
+  const alive = dropped.filter(({ state }) => state !== 'REGION_DELETING')
+  const holders = new Map(alive.map((region) => [region.id, new Set(storeIdsOf(region))]))
+  for (const job of draft.list(jobs)) {
+    if (isConcerned(job, holders)) endForDrop(draft, context, job, holders)
+  }
+  for (const region of alive) setRegionState(draft, region, 'REGION_DELETING')
+  const deletions = new ReplicaDeletions(draft, context)
+  for (const region of alive) {
+    const deleting: RegionEntry = { ...region, state: 'REGION_DELETING' }
+    for (const storeId of holders.get(region.id) ?? []) deletions.deleteFrom(storeId, deleting)
+    deletions.settle(region.id)
+  }
+}
+
+/**
+ * Once a merge is decided, one region cannot be dropped without the keys of the other.
+ *
+ * @throws SandboxError DINGODB_ERROR ETASK_LIST_CONFLICT
+ */
+function requireBothPartners(draft: MetaDraft, job: Job, dropped: readonly RegionEntry[]): void {
+  if (job.name !== 'MergeRegion' || job.status !== 'RUNNING' || isFreezing(job)) return
+  const partners = [...new Set(commandsOf(job).flatMap(regionIdsOfCommand))].flatMap(
+    (id) => draft.get(regions, id) ?? [],
+  )
+  const isDropped = ({ id, state }: RegionEntry) =>
+    state === 'REGION_DELETING' || dropped.some((region) => region.id === id)
+  if (partners.length < 2 || partners.every(isDropped) || !partners.some(isDropped)) return
+  const [first = 0, second = 0] = partners.map(({ id }) => id)
+  const jobId = job.id
+  const refused = text('regionErrors.beingMerged', { first, second, job: jobId })
+  throw dingoError(Errno.ETASK_LIST_CONFLICT, refused, { advice: text('advice.afterJob'), details: { jobId } })
+}
+
+/** Whether the job would do more with the regions than to delete replicas. */
+function isConcerned(job: Job, dropped: ReadonlyMap<number, unknown>): boolean {
+  return remainingCommands(job).some(
+    (command) => command.type !== 'CMD_DELETE' && regionIdsOfCommand(command).some((regionId) => dropped.has(regionId)),
+  )
+}
+
+/** Adds the stores to which the job may have given replicas to `holders`. */
+function endForDrop(
+  draft: MetaDraft,
+  context: ControlContext,
+  job: Job,
+  holders: ReadonlyMap<number, Set<number>>,
+): void {
+  if (job.name === 'MergeRegion') {
+    if (isFreezing(job)) abortMerge(draft, context, job)
+    return
+  }
+  for (const command of commandsOf(job)) {
+    if (draft.get(stores, command.storeId) !== undefined) holders.get(command.regionId)?.add(command.storeId)
+    if (command.type === 'CMD_SPLIT') forgetChild(draft, context, command)
+  }
+  archiveJob(draft, context, job, 'CANCELLED')
+}
+
+/**
+ * Marks the pending operations of a removed store as done, so that nothing waits for them. Commands for the leader of a region remain: they
+ * go to the next one. A merge that the store has not prepared is aborted.
+ */
+export function cleanStoreOperations(draft: MetaDraft, context: ControlContext, storeId: number): void {
+  const wanted = draft.list(jobs).filter((job) => job.steps.flat().some((operation) => operation.storeId === storeId))
+  const isForStore = ({ storeId: id, commands }: JobOperation) =>
+    id === storeId && !commands.some(({ type }) => isForLeader(type))
+  for (const job of wanted) {
+    if (isFreezing(job)) abortMerge(draft, context, job)
+    else
+      updateJob(draft, context, job, (operation) =>
+        isForStore(operation) ? { ...operation, isDone: true } : operation,
+      )
+  }
+  advanceJobs(draft, context)
+  settleDrops(draft, context, wanted)
+}

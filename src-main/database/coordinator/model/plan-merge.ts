@@ -1,0 +1,177 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { toCommandError } from '../../rpc/messages/region-command'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { jobs, regions } from '../meta/meta-table'
+import type { PlannedStep } from './jobs'
+import { currentOperations, nextJobId, planJob, planSteps, putJob, updateJob, withCurrentOperations } from './jobs'
+import { requireHealthy, requireNoChange } from './region-checks'
+import { requireRegion } from './regions'
+import { haveSameItems } from '../../../base/collections'
+import { markCovered } from '../../../base/coverage-points'
+import type { Job, JobOperation, ReplicaCheck } from '../../model/job'
+import type { KeyRange } from '../../model/key-range'
+import type { RegionEntry } from '../../model/region'
+import { storeIdsOf, usesRaft } from '../../model/region'
+import type { RegionCommand } from '../../model/region-command'
+
+/** For all replicas of the source to freeze. Clients wait for so long at most. */
+const FREEZE_DEADLINE_MS = 10_000
+
+/** The steps of a merge: freeze the source, check that it is frozen, commit, check the target. */
+const FROZEN_CHECK = 1
+const COMMIT = 2
+
+/**
+ * Plans to merge a region, the source, into a neighbour on the same stores, the target.
+ *
+ * @returns the id of the job
+ * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND, ETASK_LIST_CONFLICT, EILLEGAL_PARAMTETERS, EMERGE_*
+ */
+export function planMerge(draft: MetaDraft, context: ControlContext, sourceId: number, targetId: number): number {
+  const source = requireRegion(draft, sourceId)
+  const target = requireRegion(draft, targetId)
+  if (sourceId === targetId) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('regionErrors.mergedWithItself'))
+  requireNoChange(draft, [sourceId, targetId])
+  const range = requireMergeable(source, target) // @stage coordinator.validateMerge
+  const sourceLeader = requireHealthy(draft, context, source, Errno.EMERGE_STATUS_ILLEGAL)
+  const targetLeader = requireHealthy(draft, context, target, Errno.EMERGE_STATUS_ILLEGAL)
+
+  const jobId = nextJobId(draft)
+  const merge = { type: 'CMD_MERGE', sourceId, targetId } as const
+  const onEachStore = (condition: Pick<ReplicaCheck, 'regionId' | 'state' | 'range'>): ReplicaCheck[] =>
+    source.peers.map(({ storeId }) => ({ kind: 'replica', storeId, lastChangeJobId: jobId, ...condition }))
+  const steps: PlannedStep[] = [
+    [{ ...merge, phase: 'FREEZE', regionId: sourceId, storeId: sourceLeader, epoch: source.epoch }],
+    onEachStore({ regionId: sourceId, state: 'MERGING' }),
+    [{ ...merge, phase: 'COMMIT', regionId: targetId, storeId: targetLeader, epoch: target.epoch }],
+    onEachStore({ regionId: targetId, state: 'NORMAL', range }),
+  ]
+  return planJob(draft, context, 'MergeRegion', steps, jobId)
+}
+
+/** @returns the keys of both regions @throws SandboxError DINGODB_ERROR EMERGE_* */
+function requireMergeable(source: RegionEntry, target: RegionEntry): KeyRange {
+  const refuse = (errno: Errno, reason: Text, advice?: Text) => {
+    const regions = { source: source.id, target: target.id }
+    return dingoError(errno, text('regionErrors.notMerged', { ...regions, reason }), { advice })
+  }
+  if (source.type !== target.type) {
+    throw refuse(Errno.EMERGE_REGION_TYPE_NOT_MATCH, text('regionErrors.otherType'))
+  }
+  if (source.storeEngine !== target.storeEngine) {
+    throw refuse(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('regionErrors.otherStoreEngine'))
+  }
+  // Its store would refuse the merge, and also the command that cancels it, so the job would never end.
+  if (!usesRaft(source)) {
+    throw dingoError(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('storeErrors.withoutRaft', { region: source.id }))
+  }
+  if (source.rawEngine !== target.rawEngine) {
+    throw refuse(Errno.EMERGE_RAW_ENGINE_NOT_MATCH, text('regionErrors.otherRawEngine'))
+  }
+  const isSamePart =
+    source.partitionId === target.partitionId && source.tableId === target.tableId && source.indexId === target.indexId
+  if (!isSamePart) throw refuse(Errno.EMERGE_PART_NOT_MATCH, text('regionErrors.otherPartition'))
+  if (source.vectorIndex?.type !== target.vectorIndex?.type) {
+    throw refuse(Errno.EMERGE_VECTOR_INDEX_TYPE_NOT_MATCH, text('vectorTables.otherParameters'))
+  }
+  if (JSON.stringify(source.vectorIndex) !== JSON.stringify(target.vectorIndex)) {
+    throw refuse(Errno.EMERGE_VECTOR_INDEX_PARAMETER_NOT_MATCH, text('vectorTables.otherParameters'))
+  }
+  if (!haveSameItems(storeIdsOf(source), storeIdsOf(target))) {
+    throw refuse(Errno.EMERGE_PEER_NOT_MATCH, text('regionErrors.otherStores'), text('advice.moveReplicasFirst'))
+  }
+  const range = unionOf(source.range, target.range)
+  if (range !== undefined) return range
+  throw refuse(Errno.EMERGE_RANGE_NOT_MATCH, text('regionErrors.notNeighbours'))
+}
+
+/** The keys of two neighbouring ranges; undefined if they are not neighbours. */
+export function unionOf(left: KeyRange, right: KeyRange): KeyRange | undefined {
+  if (compareBytes(left.end, right.start) === 0) return { start: left.start, end: right.end }
+  return compareBytes(right.end, left.start) === 0 ? { start: right.start, end: left.end } : undefined
+}
+
+/** Whether the merge can still be aborted: the target has no command yet to take the source's range. */
+export function isFreezing(job: Job): boolean {
+  return job.name === 'MergeRegion' && job.status === 'RUNNING' && job.nextStep <= FROZEN_CHECK
+}
+
+/** Whether the source's replicas had enough time to freeze. */
+export function isFreezeOverdue(context: ControlContext, job: Job): boolean {
+  return isFreezing(job) && context.jobWaits.elapsedMs(job.id) > FREEZE_DEADLINE_MS
+}
+
+/** Records which stores have not frozen the source in time. */
+export function withLateStores(job: Job, late: readonly JobOperation[]): Job {
+  const region = freezeCommandOf(job)?.regionId ?? 0
+  return withCurrentOperations(job, (operation) => {
+    if (!late.includes(operation) || operation.check === undefined) return operation
+    const values = { store: operation.storeId, region, seconds: FREEZE_DEADLINE_MS / 1_000 }
+    const error = dingoError(Errno.ERETRY_LATER, text('regionErrors.notFrozen', values))
+    return { ...operation, errors: [toCommandError(error)] }
+  })
+}
+
+/**
+ * Adds the frozen source's state to the command that commits the merge, when the job comes to that step. Persisting this step is the
+ * decision for the merge.
+ */
+export function withFrozenSource(context: ControlContext, job: Job): Job {
+  if (job.name !== 'MergeRegion' || job.status !== 'RUNNING' || job.nextStep !== COMMIT) return job
+  const storeId = job.steps[FROZEN_CHECK]?.[0]?.storeId ?? 0
+  const { region, frozen } = context.reports.replicaOn(storeId, freezeCommandOf(job)?.regionId ?? 0) ?? {}
+  const source = region && frozen && { epoch: region.epoch, range: region.range, frozen }
+  return withCurrentOperations(job, (operation) => ({
+    ...operation,
+    commands: operation.commands.map((command) => ({ ...command, source })), // @stage coordinator.decideMerge
+  }))
+}
+
+/**
+ * Ends the wait for a store that has lost its replica of a dropped target. It gets no new one, so it would never report the merge.
+ *
+ * @param present the ids of all regions of which the store has a replica
+ */
+export function skipLostTargets(
+  draft: MetaDraft,
+  context: ControlContext,
+  storeId: number,
+  present: ReadonlySet<number>,
+): void {
+  const isLost = ({ isDone, check }: JobOperation): boolean => {
+    if (isDone || check?.kind !== 'replica') return false
+    const isDropped = draft.get(regions, check.regionId)?.state === 'REGION_DELETING'
+    return check.storeId === storeId && isDropped && !present.has(check.regionId)
+  }
+  const committed = draft.list(jobs).filter(({ name, nextStep }) => name === 'MergeRegion' && nextStep > COMMIT)
+  for (const job of committed) {
+    if (!currentOperations(job).some(isLost)) continue
+    markCovered('a merge ends without a replica that was lost')
+    updateJob(draft, context, job, (operation) => (isLost(operation) ? { ...operation, isDone: true } : operation))
+  }
+}
+
+/**
+ * Decides against a merge: its remaining steps make the source accept requests again. They are necessary even if the source is not
+ * frozen, because a store may still have the command to freeze it.
+ */
+export function abortMerge(draft: MetaDraft, context: ControlContext, job: Job): void {
+  const freeze = freezeCommandOf(job)
+  if (freeze?.type !== 'CMD_MERGE') return
+  markCovered('a merge is taken back')
+  const { type, storeId, regionId, epoch, sourceId, targetId } = freeze
+  const rollback: PlannedStep[] = [
+    [{ type, phase: 'ROLLBACK', storeId, regionId, epoch, sourceId, targetId }],
+    [{ kind: 'replica', storeId: 0, regionId, state: 'NORMAL', lastChangeJobId: job.id }],
+  ]
+  const kept = job.steps.slice(0, COMMIT)
+  const steps = [...kept, ...planSteps(draft, context, job.id, rollback)]
+  putJob(draft, context, { ...job, steps, nextStep: kept.length, status: 'CANCELLING' })
+}
+
+const freezeCommandOf = (job: Job): RegionCommand | undefined => job.steps[0]?.[0]?.commands[0]

@@ -1,0 +1,214 @@
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { jobs, regions } from '../meta/meta-table'
+import type { JobStatus, PlannedCommand, PlannedStep } from './jobs'
+import { activeStep, archiveJob, nextJobId, planJob, remainingCommands, withReason } from './jobs'
+import { isOnline, requireLed, requireNoChange } from './region-checks'
+import { ReplicaDeletions } from './replica-deletions'
+import { requireRegion } from './regions'
+import { requireStore, voterOn, withCurrentLocations } from './stores'
+import { markCovered } from '../../../base/coverage-points'
+import type { Job } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { Peer } from '../../model/peer'
+import type { Region, RegionEntry } from '../../model/region'
+import { usesRaft } from '../../model/region'
+import { peerOn } from '../../model/region'
+import type { RegionCommand } from '../../model/region-command'
+
+/**
+ * Plans to add a replica to a region, to remove one, or to replace one by another.
+ *
+ * @param storeIds the stores that will have a replica
+ * @returns the id of the job
+ * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND, ESTORE_NOT_FOUND, ETASK_LIST_CONFLICT, EILLEGAL_PARAMTETERS,
+ * ECHANGE_PEER_STATUS_ILLEGAL, ECHANGE_PEER_STORE_ENGINE_NOT_MATCH, EREGION_SNAPSHOT_EPOCH_NOT_MATCH
+ */
+export function planPeerChange(
+  draft: MetaDraft,
+  context: ControlContext,
+  regionId: number,
+  storeIds: readonly number[],
+): number {
+  const region = requireRegion(draft, regionId)
+  requireNoChange(draft, [regionId])
+  const added = storeIds.filter((storeId) => peerOn(region, storeId) === undefined)
+  const removed = region.peers.filter(({ storeId }) => !storeIds.includes(storeId))
+  requireOneChange(regionId, storeIds, added.length, removed.length) // @stage coordinator.validatePeers
+  const leaderId = requireLed(draft, context, region, Errno.ECHANGE_PEER_STATUS_ILLEGAL)
+  requireReplicated(region)
+  requireSnapshots(context, region)
+
+  const kept = region.peers.filter((peer) => !removed.includes(peer)).map((peer): Peer => ({ ...peer, role: 'voter' }))
+  const [newStoreId] = added
+  const joining = newStoreId === undefined ? undefined : newPeer(draft, context, region, newStoreId)
+  const peers = withCurrentLocations(draft, [...kept, ...(joining === undefined ? [] : [joining])])
+  requireMajority(draft, regionId, peers)
+  const changed = { ...region, peers }
+  const jobId = nextJobId(draft)
+  const creation = joining === undefined ? [] : creationSteps(changed, joining)
+  const steps: PlannedStep[] = [
+    ...creation,
+    ...changeSteps(jobId, leaderId, changed),
+    ...deletionSteps(regionId, removed),
+  ]
+  return planJob(draft, context, 'ChangePeerRegion', steps, jobId)
+}
+
+/** CMD_CREATE of a replica that gets its members and data from its group. */
+export function joiningReplica(region: Region, storeId: number): PlannedCommand {
+  return { type: 'CMD_CREATE', storeId, regionId: region.id, region, isJoining: true }
+}
+
+function creationSteps(region: Region, { storeId }: Peer): PlannedStep[] {
+  return [[joiningReplica(region, storeId)], [{ kind: 'replica', storeId, regionId: region.id, peers: region.peers }]]
+}
+
+/** @param region with its new peers, and still with its present epoch */
+function changeSteps(jobId: number, leaderId: number, region: Region): PlannedStep[] {
+  const { id: regionId, epoch, peers } = region
+  return [
+    [{ type: 'CMD_CHANGE_PEER', storeId: leaderId, regionId, epoch, region }],
+    [
+      { kind: 'entry', regionId, peers },
+      // The coordinators may not know yet what an earlier job has changed.
+      { kind: 'replica', storeId: 0, regionId, lastChangeJobId: jobId },
+    ],
+  ]
+}
+
+function deletionSteps(regionId: number, removed: readonly Peer[]): PlannedStep[] {
+  if (removed.length === 0) return []
+  return [
+    removed.map(({ storeId, incarnation }): PlannedCommand => ({ type: 'CMD_DELETE', storeId, regionId, incarnation })),
+  ]
+}
+
+/** A member with an incarnation that the region never had on this store. The change count of its entry provides it. */
+function newPeer(draft: MetaDraft, context: ControlContext, region: RegionEntry, storeId: number): Peer {
+  const store = requireStore(draft, storeId)
+  const refuse = (reason: Text, advice?: Text) => {
+    const refused = text('regionErrors.notTaken', { store: storeId, region: region.id, reason })
+    return dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, refused, { advice })
+  }
+  if (!isOnline(draft, storeId)) throw refuse(text('regionErrors.isOffline'))
+  if (store.inState !== 'STORE_IN') throw refuse(text('regionErrors.isLeaving'))
+  const isLeaving =
+    context.reports.replicaOn(storeId, region.id) !== undefined ||
+    new ReplicaDeletions(draft, context).isPending(store.id, region.id)
+  if (isLeaving) throw refuse(text('regionErrors.stillDeleting'), text('advice.soon'))
+  const changeCount = region.changeCount + 1
+  draft.put(regions, region.id, { ...region, changeCount })
+  return voterOn(store, changeCount)
+}
+
+function requireOneChange(regionId: number, storeIds: readonly number[], added: number, removed: number): void {
+  const isOne = added <= 1 && removed <= 1 && added + removed > 0
+  if (isOne && storeIds.length > 0 && new Set(storeIds).size === storeIds.length) return
+  const refused = text('regionErrors.oneReplicaAtATime', { added, removed, region: regionId })
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused)
+}
+
+function requireReplicated(region: RegionEntry): void {
+  if (usesRaft(region)) return
+  const refused = text('regionErrors.notReplicated', { region: region.id, engine: region.storeEngine })
+  throw dingoError(Errno.ECHANGE_PEER_STORE_ENGINE_NOT_MATCH, refused)
+}
+
+/** A new replica must not start from a snapshot that was saved before a split or merge. */
+function requireSnapshots({ reports }: ControlContext, { id, epoch, peers }: RegionEntry): void {
+  if (epoch.version <= 1) return
+  for (const { storeId } of peers) {
+    const snapshotVersion = reports.replicaOn(storeId, id)?.snapshotVersion
+    if (snapshotVersion === undefined || snapshotVersion >= epoch.version) continue
+    const refused = text('regionErrors.oldSnapshot', { region: id, store: storeId })
+    throw dingoError(Errno.EREGION_SNAPSHOT_EPOCH_NOT_MATCH, refused, { advice: text('advice.saveSnapshot') })
+  }
+}
+
+function requireMajority(draft: MetaDraft, regionId: number, peers: readonly Peer[]): void {
+  const online = peers.filter(({ storeId }) => isOnline(draft, storeId)).length
+  if (2 * online > peers.length) return
+  const replicas = text('regionErrors.replicas', { count: peers.length })
+  const refused = text('regionErrors.noMajority', { region: regionId, replicas, online })
+  throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, refused, { advice: text('advice.startStores') })
+}
+
+const creationOf = (job: Job): RegionCommand | undefined => commandsOf(job).find(({ type }) => type === 'CMD_CREATE')
+
+/** The store that is getting a replica. Undefined once the replica is a member, because the region then lists the store. */
+export function joiningStore(job: Job): number | undefined {
+  if (job.name !== 'ChangePeerRegion') return undefined
+  const isOpen = remainingCommands(job).some(({ type }) => type === 'CMD_CHANGE_PEER')
+  return isOpen ? creationOf(job)?.storeId : undefined
+}
+
+/** Why a job cannot be cancelled, and what to do instead. */
+export interface CancelObstacle {
+  readonly reason: Text
+  readonly advice?: Text
+}
+
+/** Undefined if the change of peers can be undone. */
+export function obstacleToUndo(view: MetaView, job: Job): CancelObstacle | undefined {
+  const storeId = joiningStore(job)
+  if (storeId === undefined) return { reason: text('regionErrors.mayRemove'), advice: text('advice.addAfterwards') }
+  const region = view.get(regions, commandsOf(job)[0]?.regionId ?? 0)
+  const isVoter = region !== undefined && peerOn(region, storeId)?.role === 'voter'
+  return isVoter ? { reason: text('regionErrors.votes'), advice: text('advice.removeReplica') } : undefined
+}
+
+/**
+ * Ends a change of peers early, and plans the removal of the replica that it added. If that one votes by now, which the coordinators may
+ * not know, the leader refuses to remove it: then the change is complete.
+ */
+export function undoPeerChange(draft: MetaDraft, context: ControlContext, job: Job, status: JobStatus): void {
+  markCovered('a replica is not added after all')
+  archiveJob(draft, context, job, status)
+  if (obstacleToUndo(draft, job) !== undefined) return
+  const creation = creationOf(job)
+  const region = creation && draft.get(regions, creation.regionId)
+  if (creation?.type !== 'CMD_CREATE' || region === undefined) return
+  if (region.state === 'REGION_DELETING') return
+  const isAdded = ({ storeId }: Peer) => storeId === creation.storeId
+  const added = creation.region.peers.filter(isAdded)
+  const peers = region.peers.filter((peer) => !isAdded(peer))
+  const leaderId = context.reports.leaderOf(region.id) || (peers[0]?.storeId ?? 0)
+  // The leader may have got the command to add it.
+  const isKnown = activeStep(job) > 0
+  const jobId = nextJobId(draft)
+  const removal = isKnown ? changeSteps(jobId, leaderId, { ...region, peers }) : []
+  const steps = [...removal, ...deletionSteps(region.id, added)]
+  planJob(draft, context, isKnown ? 'ChangePeerRegion' : 'DeleteReplica', steps, jobId)
+}
+
+/** Ends changes of peers whose new replica was lost with its store's disk: its member must not return without its log. */
+export function undoLostAdditions(
+  draft: MetaDraft,
+  context: ControlContext,
+  storeId: number,
+  present: ReadonlySet<number>,
+): void {
+  for (const job of draft.list(jobs)) {
+    if (joiningStore(job) !== storeId || present.has(commandsOf(job)[0]?.regionId ?? 0)) continue
+    const isCreated = activeStep(job) > 0
+    if (!isCreated || obstacleToUndo(draft, job) !== undefined) continue
+    const lost = text('regionErrors.newReplicaLost', { store: storeId })
+    const reason = dingoError(Errno.ERETRY_LATER, lost, { advice: text('advice.again') })
+    undoPeerChange(draft, context, withReason(job, reason), 'FAILED')
+  }
+}
+
+/** Why the new replica will not get its data; undefined if it may. Without it, the region could not be changed any more. */
+export function obstacleToAddition(view: MetaView, job: Job): SandboxError | undefined {
+  const storeId = joiningStore(job)
+  if (storeId === undefined || isOnline(view, storeId) || obstacleToUndo(view, job) !== undefined) return undefined
+  const offline = text('regionErrors.offlineBeforeData', { store: storeId })
+  return dingoError(Errno.ERETRY_LATER, offline, { advice: text('advice.chooseStoreOrWait') })
+}

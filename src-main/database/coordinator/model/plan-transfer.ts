@@ -1,0 +1,83 @@
+import type { Job } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { Peer } from '../../model/peer'
+import type { RegionEntry } from '../../model/region'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { jobs } from '../meta/meta-table'
+import { archiveJob, planJob } from './jobs'
+import { requireRegion } from './regions'
+import { followerStatus, requireStore, withCurrentLocations } from './stores'
+
+const TRANSFER_DEADLINE_MS = 10_000
+
+/**
+ * Plans to make another store lead a region. Replaces an earlier transfer of the region that has not ended.
+ *
+ * @param isForced also if the region is in STANDBY; the store then does not wait until the region is idle
+ * @returns the id of the job
+ * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND, EREGION_STATE, ESTORE_NOT_FOUND, EILLEGAL_PARAMTETERS, EREGION_BUSY,
+ * ERETRY_LATER
+ */
+export function planTransfer(
+  draft: MetaDraft,
+  context: ControlContext,
+  regionId: number,
+  storeId: number,
+  isForced = false,
+): number {
+  const region = requireRegion(draft, regionId)
+  requireState(region, isForced)
+  const leaderId = context.reports.leaderOf(regionId)
+  const peer = requireTarget(draft, context, region, storeId, leaderId) // @stage coordinator.validateTransfer
+  if (leaderId === 0) {
+    const unknown = text('regionErrors.unknownLeader', { region: regionId })
+    throw dingoError(Errno.ERETRY_LATER, unknown, { advice: text('advice.again') })
+  }
+  for (const job of draft.list(jobs)) {
+    const isEarlier = commandsOf(job).some(
+      (command) => command.type === 'CMD_TRANSFER_LEADER' && command.regionId === regionId,
+    )
+    if (isEarlier) archiveJob(draft, context, job, 'CANCELLED')
+  }
+  return planJob(draft, context, 'TransferLeader', [
+    [{ type: 'CMD_TRANSFER_LEADER', storeId: leaderId, regionId, peer, isForced }],
+    [{ kind: 'replica', storeId, regionId, mustLead: true }],
+  ])
+}
+
+/** Whether the target had enough time to take over. Another election may have ended its leadership before it was reported. */
+export function isTransferOverdue(context: ControlContext, job: Job): boolean {
+  const isWaiting = job.name === 'TransferLeader' && job.nextStep > 0
+  return isWaiting && context.jobWaits.elapsedMs(job.id) > TRANSFER_DEADLINE_MS
+}
+
+function requireState({ id, state }: RegionEntry, isForced: boolean): void {
+  if (state === 'REGION_NORMAL' || (isForced && state === 'REGION_STANDBY')) return
+  const refused = text('regionErrors.notTransferred', { region: id, state })
+  throw dingoError(Errno.EREGION_STATE, refused)
+}
+
+function requireTarget(
+  draft: MetaDraft,
+  { reports }: ControlContext,
+  { id, peers }: RegionEntry,
+  storeId: number,
+  leaderId: number,
+): Peer {
+  const illegal = (reason: Text) => dingoError(Errno.EILLEGAL_PARAMTETERS, reason)
+  const replica = { region: id, store: storeId }
+  const peer = withCurrentLocations(draft, peers).find((each) => each.storeId === storeId)
+  if (peer === undefined) throw illegal(text('regionErrors.noReplica', replica))
+  if (storeId === leaderId) throw illegal(text('regionErrors.leadsAlready', replica))
+  if (peer.role !== 'voter') throw illegal(text('regionErrors.learner', replica))
+  if (requireStore(draft, storeId).state !== 'STORE_NORMAL') {
+    throw illegal(text('regionErrors.cannotLead', { store: storeId }))
+  }
+  if (followerStatus(reports.replicaOn(leaderId, id), peer)?.installingSnapshot !== true) return peer
+  throw dingoError(Errno.EREGION_BUSY, text('regionErrors.installing', replica), { advice: text('advice.later') })
+}

@@ -1,0 +1,95 @@
+import type { RegionEntry } from '../../model/region'
+import type { CommandType, RegionCommand } from '../../model/region-command'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ControlContext, ReplicaReports } from '../coordinator-node-options'
+import type { MetaView } from '../meta/meta-table'
+import { jobs, stores } from '../meta/meta-table'
+import { remainingCommands } from './jobs'
+import { followerStatus } from './stores'
+
+/** The commands that change a region's range or peers. A region executes one of them at a time. */
+export const CHANGES: ReadonlySet<CommandType> = new Set(['CMD_SPLIT', 'CMD_MERGE', 'CMD_CHANGE_PEER'])
+
+/** Whether only the store that leads the region can execute the command. */
+export const isForLeader = (type: CommandType): boolean => CHANGES.has(type) || type === 'CMD_TRANSFER_LEADER'
+
+/** The regions that a command concerns. */
+export function regionIdsOfCommand(command: RegionCommand): readonly number[] {
+  if (command.type === 'CMD_MERGE') return [command.sourceId, command.targetId]
+  return command.type === 'CMD_SPLIT' ? [command.regionId, command.childId] : [command.regionId]
+}
+
+/** @throws SandboxError DINGODB_ERROR ETASK_LIST_CONFLICT if a job changes one of the regions */
+export function requireNoChange(view: MetaView, regionIds: readonly number[]): void {
+  for (const job of view.list(jobs)) {
+    const changed = remainingCommands(job)
+      .filter(({ type }) => CHANGES.has(type))
+      .flatMap(regionIdsOfCommand)
+    const busy = regionIds.find((regionId) => changed.includes(regionId))
+    if (busy === undefined) continue
+    const jobId = job.id
+    const refused = text('regionErrors.beingChanged', { region: busy, job: jobId, name: job.name })
+    const advice = text('advice.afterJob')
+    throw dingoError(Errno.ETASK_LIST_CONFLICT, refused, { advice, details: { regionId: busy, jobId } })
+  }
+}
+
+/**
+ * Checks that a region is ready for a split or merge: it is NORMAL, and so are all its stores and replicas.
+ *
+ * @param errno of the error
+ * @returns the store that leads the region
+ * @throws SandboxError DINGODB_ERROR
+ */
+export function requireHealthy(view: MetaView, { reports }: ControlContext, region: RegionEntry, errno: Errno): number {
+  const leaderId = requireLed(view, { reports }, region, errno)
+  for (const peer of region.peers) {
+    const { storeId } = peer
+    const replica = reports.replicaOn(storeId, region.id)
+    if (!isOnline(view, storeId)) throw notReady(region, errno, text('regionErrors.offline', { store: storeId }))
+    if (peer.role !== 'voter') {
+      throw notReady(region, errno, text('regionErrors.noVoter', { store: storeId }))
+    }
+    if (replica?.state !== 'NORMAL') {
+      throw notReady(region, errno, text('regionErrors.notNormal', { store: storeId }))
+    }
+    if (followerStatus(reports.replicaOn(leaderId, region.id), peer)?.installingSnapshot === true) {
+      throw notReady(region, errno, text('regionErrors.receiving', { store: storeId }))
+    }
+  }
+  return leaderId
+}
+
+/** @returns the store that leads the region @throws SandboxError DINGODB_ERROR if it has no leader or is not NORMAL */
+export function requireLed(
+  view: MetaView,
+  { reports }: Pick<ControlContext, 'reports'>,
+  region: RegionEntry,
+  errno: Errno,
+): number {
+  if (region.state !== 'REGION_NORMAL') {
+    throw notReady(region, errno, text('regionErrors.state', { state: region.state }))
+  }
+  const leaderId = onlineLeader(view, reports, region.id)
+  if (leaderId !== 0) return leaderId
+  throw notReady(region, errno, text('regionErrors.noLeader'))
+}
+
+/** The store that leads the region; 0 if unknown. A store that went offline stays the last known leader until another one reports. */
+export function onlineLeader(view: MetaView, reports: Pick<ReplicaReports, 'leaderOf'>, regionId: number): number {
+  const storeId = reports.leaderOf(regionId)
+  return isOnline(view, storeId) ? storeId : 0
+}
+
+/** Whether a store sends heartbeats. */
+export function isOnline(view: MetaView, storeId: number): boolean {
+  return view.get(stores, storeId)?.state === 'STORE_NORMAL'
+}
+
+function notReady({ id }: RegionEntry, errno: Errno, reason: Text) {
+  const refused = text('regionErrors.notNow', { region: id, reason })
+  return dingoError(errno, refused, { advice: text('advice.later') })
+}

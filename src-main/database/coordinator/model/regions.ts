@@ -1,0 +1,106 @@
+import { commandsOf } from '../../model/job'
+import type { Region, RegionEntry, RegionStateName } from '../../model/region'
+import { text } from '../../../words/text'
+import { requireOpenFiles } from '../../engine/open-files'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { clusterFlags, deletedRegions, jobs, regions } from '../meta/meta-table'
+import type { DeletedRegion } from '../meta/row-codecs'
+import { planJob } from './jobs'
+
+/** Regions in the cluster, at most. */
+const MAX_REGIONS = 40_000
+
+/** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
+export function requireRegion(view: MetaView, regionId: number): RegionEntry {
+  const region = view.get(regions, regionId)
+  if (region !== undefined) return region
+  throw dingoError(Errno.EREGION_NOT_FOUND, text('regionErrors.noRegion', { region: regionId }))
+}
+
+/** @throws SandboxError DINGODB_ERROR ESYSTEM_CLUSTER_READ_ONLY */
+export function requireWritable(view: MetaView): void {
+  const flags = view.get(clusterFlags, 0)
+  if (flags?.isForceReadOnly !== true) return
+  const reason = flags.forceReadOnlyReason === '' ? text('regionErrors.noReason') : flags.forceReadOnlyReason
+  throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, text('regionErrors.readOnly', { reason }))
+}
+
+/**
+ * Also fails if this process, which may run stores, is about to run out of file descriptors.
+ *
+ * @throws SandboxError DINGODB_ERROR EREGION_COUNT_EXCEED_LIMIT
+ */
+export function requireRoomForRegions(view: MetaView, context: ControlContext, count: number): void {
+  requireOpenFiles(context)
+  if (view.list(regions).length + count <= MAX_REGIONS) return
+  throw dingoError(Errno.EREGION_COUNT_EXCEED_LIMIT, text('regionErrors.tooManyRegions', { count: MAX_REGIONS }))
+}
+
+/** Plans a region in state NEW with epoch 1-1, and the job that creates it on its stores. The caller has checked the definition. */
+export function planRegion(
+  draft: MetaDraft,
+  context: ControlContext,
+  planned: Omit<Region, 'epoch' | 'revision'> & Pick<RegionEntry, 'type'>,
+): void {
+  const region: RegionEntry = {
+    ...planned,
+    epoch: { confVersion: 1, version: 1 },
+    revision: 0,
+    state: 'REGION_NEW',
+    changeCount: 0,
+    createdAtMs: context.wallTimeMs(),
+    deletedAtMs: 0,
+  }
+  draft.put(regions, region.id, region)
+  const creation = { type: 'CMD_CREATE', regionId: region.id, region, isJoining: false } as const
+  planJob(draft, context, 'CreateRegion', [region.peers.map(({ storeId }) => ({ ...creation, storeId }))])
+}
+
+/** The next unused region id. Clients may also choose ids themselves. */
+export function nextRegionId(draft: MetaDraft): number {
+  let regionId = draft.nextId(IdEpochType.ID_NEXT_REGION)
+  while (isKnownRegion(draft, regionId)) regionId = draft.nextId(IdEpochType.ID_NEXT_REGION)
+  return regionId
+}
+
+/** Whether a region of this id exists or existed. */
+export function isKnownRegion(view: MetaView, regionId: number): boolean {
+  return view.get(regions, regionId) !== undefined || view.get(deletedRegions, regionId) !== undefined
+}
+
+/**
+ * The id of a new region.
+ *
+ * @param wantedId 0 for the next unused one
+ * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE if the id is or was in use, EILLEGAL_PARAMTETERS if it is negative
+ */
+export function takeRegionId(draft: MetaDraft, wantedId: number): number {
+  if (wantedId === 0) return nextRegionId(draft)
+  if (wantedId < 0) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A region id is positive, or 0 for the next free one.')
+  if (!isKnownRegion(draft, wantedId) && !isChildOfSplit(draft, wantedId)) return wantedId
+  const message = `The region id ${String(wantedId)} is or was in use. Get a new one from CreateRegionId.`
+  throw dingoError(Errno.EREGION_UNAVAILABLE, message)
+}
+
+/** Whether a split that is running will create the region. */
+function isChildOfSplit(view: MetaView, regionId: number): boolean {
+  return view
+    .list(jobs)
+    .flatMap(commandsOf)
+    .some((command) => command.type === 'CMD_SPLIT' && command.childId === regionId)
+}
+
+/** Changes the state of a region and increments its change count. Does nothing if the state is the same. */
+export function setRegionState(draft: MetaDraft, region: RegionEntry, state: RegionStateName): void {
+  if (region.state !== state) draft.put(regions, region.id, { ...region, state, changeCount: region.changeCount + 1 })
+}
+
+/** The row of a region in the table of deleted ones. */
+export function asDeleted(region: RegionEntry, context: ControlContext): DeletedRegion {
+  return { ...region, state: 'REGION_DELETED', changeCount: region.changeCount + 1, deletedAtMs: context.wallTimeMs() }
+}

@@ -1,0 +1,118 @@
+import type { Job, JobOperation } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { RegionEntry } from '../../model/region'
+import { peerOn } from '../../model/region'
+import type { RegionCommand } from '../../model/region-command'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { deletedRegions, jobs, regions } from '../meta/meta-table'
+import type { PlannedCommand } from './jobs'
+import { activeOperations, activeStep, isPending, planJob, updateJob } from './jobs'
+import { regionIdsOfCommand } from './region-checks'
+import { asDeleted } from './regions'
+
+/**
+ * Deletes replicas from their stores. Reads the open jobs once and keeps track while planning: dropping a table of a thousand regions
+ * would otherwise read them a thousand times.
+ */
+export class ReplicaDeletions {
+  readonly #draft: MetaDraft
+  readonly #context: ControlContext
+  /** The pending deletions, by region and store. */
+  readonly #jobIds = new Map<string, number>()
+  /** The incarnations of replicas that open jobs create, by region and store. */
+  readonly #created = new Map<string, number>()
+  /** Regions that take part in a merge. */
+  readonly #merging = new Set<number>()
+
+  constructor(draft: MetaDraft, context: ControlContext) {
+    this.#draft = draft
+    this.#context = context
+    for (const job of draft.list(jobs)) {
+      const active = activeStep(job)
+      for (const [step, operations] of job.steps.entries()) {
+        for (const { commands } of operations) {
+          for (const command of commands) this.#note(job, command, step >= active)
+        }
+      }
+    }
+  }
+
+  #note(job: Job, command: RegionCommand, isRemaining: boolean): void {
+    const { type } = command
+    const name = nameOf(command.regionId, command.storeId)
+    if (type === 'CMD_CREATE') this.#created.set(name, peerOn(command.region, command.storeId)?.incarnation ?? 0)
+    if (!isRemaining) return
+    if (type === 'CMD_DELETE' && isPending(command)) this.#jobIds.set(name, job.id)
+    if (type === 'CMD_MERGE') for (const regionId of regionIdsOfCommand(command)) this.#merging.add(regionId)
+  }
+
+  /** Whether the store still has to delete the region. */
+  isPending(storeId: number, regionId: number): boolean {
+    return this.#jobIds.has(nameOf(regionId, storeId))
+  }
+
+  /** Whether an open job creates this replica. @param incarnation undefined if the replica does not know it */
+  isWanted(storeId: number, regionId: number, incarnation: number | undefined): boolean {
+    const created = this.#created.get(nameOf(regionId, storeId))
+    return created !== undefined && (incarnation === undefined || incarnation >= created)
+  }
+
+  /** How many of its stores still have to delete the region. */
+  pendingCount({ id, peers }: RegionEntry): number {
+    return peers.filter(({ storeId }) => this.isPending(storeId, id)).length
+  }
+
+  /**
+   * Plans a job that deletes a replica, unless one exists or the region takes part in a merge: then its keys may belong to the other
+   * region.
+   *
+   * @param incarnation of the replica; later ones stay. By default all.
+   */
+  deleteFrom(storeId: number, { id: regionId, changeCount, state }: RegionEntry, incarnation = changeCount): void {
+    if (this.isPending(storeId, regionId) || this.#merging.has(regionId)) return
+    const isDropped = state === 'REGION_DELETING' || state === 'REGION_DELETED'
+    const deletion: PlannedCommand = { type: 'CMD_DELETE', storeId, regionId, incarnation }
+    const jobId = planJob(this.#draft, this.#context, isDropped ? 'DropRegion' : 'DeleteReplica', [[deletion]])
+    this.#jobIds.set(nameOf(regionId, storeId), jobId)
+  }
+
+  /** The store reports that it has deleted the region. */
+  confirm(storeId: number, regionId: number): void {
+    const job = this.#draft.get(jobs, this.#jobIds.get(nameOf(regionId, storeId)) ?? 0)
+    const isMeant = ({ commands }: JobOperation) =>
+      commands.some(
+        (command) => command.type === 'CMD_DELETE' && command.storeId === storeId && command.regionId === regionId,
+      )
+    // The deletion of a later step is of a replica that is still needed.
+    if (job === undefined || !activeOperations(job).some(isMeant)) return
+    updateJob(this.#draft, this.#context, job, (operation) => {
+      if (!isMeant(operation)) return operation
+      const commands = operation.commands.map((each): RegionCommand => ({ ...each, status: 'STATUS_DONE' }))
+      return { ...operation, commands, isDone: true }
+    })
+    this.#jobIds.delete(nameOf(regionId, storeId))
+    this.settle(regionId)
+  }
+
+  /** Moves a dropped region to the deleted ones when more than half of its stores have deleted it. */
+  settle(regionId: number): void {
+    const region = this.#draft.get(regions, regionId)
+    if (region?.state !== 'REGION_DELETING' || this.#merging.has(regionId)) return
+    const pending = this.pendingCount(region)
+    if (pending > 0 && pending * 2 >= region.peers.length) return
+    this.#draft.delete(regions, regionId)
+    this.#draft.put(deletedRegions, regionId, asDeleted(region, this.#context))
+  }
+}
+
+/** Completes drops that were waiting for the changed jobs. */
+export function settleDrops(draft: MetaDraft, context: ControlContext, changed: readonly Job[]): void {
+  if (changed.length === 0) return
+  const deletions = new ReplicaDeletions(draft, context)
+  for (const { regionId } of changed.flatMap(commandsOf)) deletions.settle(regionId)
+}
+
+function nameOf(regionId: number, storeId: number): string {
+  return `${String(regionId)}/${String(storeId)}`
+}

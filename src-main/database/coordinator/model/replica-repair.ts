@@ -1,0 +1,51 @@
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { jobs, regions } from '../meta/meta-table'
+import { planJob, remainingCommands } from './jobs'
+import { joiningReplica } from './plan-peer-change'
+import { regionIdsOfCommand } from './region-checks'
+import { markCovered } from '../../../base/coverage-points'
+import type { RegionEntry } from '../../model/region'
+
+/** Most stores are only a moment late. */
+const CHILD_STARTS_WITHIN_MS = 10_000
+
+/**
+ * Plans the creation of replicas that a store should have and does not report, for example because it missed a split. Their groups send
+ * them their data.
+ *
+ * @param present the ids of all regions of which the store has a replica
+ */
+export function repairMissing(
+  draft: MetaDraft,
+  context: ControlContext,
+  storeId: number,
+  present: ReadonlySet<number>,
+): void {
+  const missing = draft.list(regions).filter(({ id, peers }) => {
+    // A single replica has no other to get its data from.
+    return peers.length > 1 && peers.some((peer) => peer.storeId === storeId) && !present.has(id)
+  })
+  if (missing.length === 0) return
+  const commands = draft
+    .list(jobs)
+    .flatMap(remainingCommands)
+    .filter(({ type }) => type !== 'CMD_DELETE')
+  const changing = new Set(commands.flatMap(regionIdsOfCommand))
+  // If only a minority has executed a split, the others get the parent without it, and the child cannot elect a leader.
+  const isStuck = ({ id, state }: RegionEntry) => {
+    if (state !== 'REGION_NEW' || commands.some(({ regionId }) => regionId === id)) return false
+    const split = commands.find((command) => command.type === 'CMD_SPLIT' && command.childId === id)
+    const isOverdue = split !== undefined && context.jobWaits.elapsedMs(split.jobId) >= CHILD_STARTS_WITHIN_MS
+    if (isOverdue) markCovered('a split has reached only a minority')
+    return isOverdue
+  }
+  for (const region of missing) {
+    const { id, state } = region
+    const isReady = (state === 'REGION_NORMAL' && !changing.has(id)) || isStuck(region)
+    if (isReady) {
+      markCovered('a store gets a missing replica again')
+      planJob(draft, context, 'RepairReplica', [[joiningReplica(region, storeId)]])
+    }
+  }
+}

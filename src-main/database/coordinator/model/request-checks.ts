@@ -1,0 +1,46 @@
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { StorageEngine } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+
+/** Replicas of a region if the request names no number. */
+const DEFAULT_REPLICAS = 3
+/** Most ids, timestamps or other values per call. */
+const MAX_COUNT = 100_000
+
+/**
+ * Refuses a number that is not in its enum. proto3 accepts any.
+ *
+ * @param names the generated enum, which also maps numbers to names
+ * @param what names the field in the error
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function requireKnown(names: Readonly<Record<number, string | undefined>>, value: number, what: string): void {
+  if (names[value] === undefined) throw unknownValue(what, value)
+}
+
+/** EILLEGAL_PARAMTETERS for a number that is not in its enum. */
+export function unknownValue(what: string, value: number): SandboxError {
+  const message = `This coordinator does not know the ${what} ${String(value)}. See the enum in DingoDB's protocol.`
+  return dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}
+
+/** @param what the plural of what is allocated @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function requireCount(count: number, what: string, max = MAX_COUNT): number {
+  if (count >= 1 && count <= max) return count
+  const message = `Cannot allocate ${String(count)} ${what} at once. Request 1 to ${String(max)}.`
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}
+
+/**
+ * The number of replicas of each region.
+ *
+ * @param asked 0 if the request names no number
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for several replicas with an engine that does not replicate
+ */
+export function replicaCount(engine: StorageEngine, asked: number): number {
+  if (engine === StorageEngine.STORE_ENG_RAFT_STORE) return asked === 0 ? DEFAULT_REPLICAS : asked
+  if (asked <= 1) return asked === 0 ? 1 : asked
+  const message = `A region with the engine ${StorageEngine[engine]} has one replica, not ${String(asked)}. Request one, or use STORE_ENG_RAFT_STORE.`
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { replicas: asked } })
+}

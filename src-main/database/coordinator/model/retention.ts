@@ -1,0 +1,71 @@
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { Peer } from '../../model/peer'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { archivedJobs, deletedRegions, deletedTables, lastIdOf, stores } from '../meta/meta-table'
+import { MAX_ARCHIVED_JOBS } from './jobs'
+import { isOnline } from './region-checks'
+import { ReplicaDeletions } from './replica-deletions'
+
+/** The longest time between two sweeps, in ms. */
+const MAX_SWEEP_INTERVAL_MS = 3_600_000
+
+/**
+ * Removes the records of tables and regions that were deleted long ago. Sweeps at most once an hour, as part of another change,
+ * so an idle cluster writes nothing.
+ */
+export class Retention {
+  readonly #context: ControlContext
+  readonly #retentionMs: number
+  #nextSweepMs = 0
+
+  constructor(context: ControlContext, retentionMs: number) {
+    this.#context = context
+    this.#retentionMs = retentionMs
+  }
+
+  /** Adds due removals to an increment before it is written. */
+  sweep(draft: MetaDraft): void {
+    const now = this.#context.wallTimeMs()
+    const intervalMs = Math.min(MAX_SWEEP_INTERVAL_MS, this.#retentionMs)
+    // If the clock was set back, sweep now.
+    if (now < this.#nextSweepMs && this.#nextSweepMs - now <= intervalMs) return
+    this.#nextSweepMs = now + intervalMs
+    const oldestMs = Math.floor(now - this.#retentionMs)
+    this.#sweepTables(draft, oldestMs)
+    this.#sweepRegions(draft, oldestMs)
+    this.#sweepJobs(draft)
+  }
+
+  #sweepTables(draft: MetaDraft, oldestMs: number): void {
+    for (const { id, deletedAtMs } of draft.list(deletedTables)) {
+      if (deletedAtMs < oldestMs) draft.delete(deletedTables, id)
+    }
+  }
+
+  #sweepRegions(draft: MetaDraft, oldestMs: number): void {
+    const old = draft.list(deletedRegions).filter(({ deletedAtMs }) => deletedAtMs < oldestMs)
+    if (old.length === 0) return
+    const { reports } = this.#context
+    const mayHave = (peer: Peer, regionId: number) =>
+      draft.get(stores, peer.storeId) !== undefined &&
+      (!isOnline(draft, peer.storeId) || reports.mayHave(peer.storeId, regionId))
+    const drops = new ReplicaDeletions(draft, this.#context)
+    const lastId = lastIdOf(draft, IdEpochType.ID_NEXT_REGION)
+    for (const region of old) {
+      // A store that missed the end of a merge has no job that deletes its replica. It learns of it when it reports the replica.
+      const isNeeded = region.peers.some((peer) => mayHave(peer, region.id))
+      // Stores that were offline need the record to learn of the deletion, and it keeps client-chosen ids from being reused.
+      if (!isNeeded && drops.pendingCount(region) === 0 && region.id <= lastId) draft.delete(deletedRegions, region.id)
+    }
+  }
+
+  /** Removes old jobs that newer ones did not replace, because they ended late. */
+  #sweepJobs(draft: MetaDraft): void {
+    const oldest = lastIdOf(draft, IdEpochType.ID_NEXT_JOB) - MAX_ARCHIVED_JOBS
+    for (const { id } of draft.list(archivedJobs)) {
+      if (id > oldest) break
+      draft.delete(archivedJobs, id)
+    }
+  }
+}

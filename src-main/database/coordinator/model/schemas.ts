@@ -1,0 +1,98 @@
+import type { Schema } from '../../model/table'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { ReservedSchemaIds } from '../../rpc/generated/dingodb/meta_pb'
+import type { MetaDraft } from '../meta/meta-state'
+import { MAX_RESERVED_ID } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { indexes, schemas, tables } from '../meta/meta-table'
+
+const ROOT_ID: number = ReservedSchemaIds.ROOT_SCHEMA
+
+/** DingoDB's built-in schemas, by id. */
+const RESERVED: readonly Schema[] = [
+  [ReservedSchemaIds.ROOT_SCHEMA, 'ROOT'] as const,
+  [ReservedSchemaIds.META_SCHEMA, 'META'] as const,
+  [ReservedSchemaIds.DINGO_SCHEMA, 'DINGO'] as const,
+  [ReservedSchemaIds.MYSQL_SCHEMA, 'MYSQL'] as const,
+  [ReservedSchemaIds.INFORMATION_SCHEMA, 'INFORMATION_SCHEMA'] as const,
+].map(([id, name]) => ({ id, name, tenantId: 0 }))
+
+/** The schemas of a tenant, or of all for a negative id. The reserved ones come first. */
+export function listSchemas(view: MetaView, tenantId: number): readonly Schema[] {
+  return [...RESERVED, ...view.list(schemas)].filter((schema) => tenantId < 0 || schema.tenantId === tenantId)
+}
+
+/** @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND */
+export function requireSchema(view: MetaView, schemaId: number): Schema {
+  const schema = RESERVED.find((reserved) => reserved.id === schemaId) ?? view.get(schemas, schemaId)
+  if (schema !== undefined) return schema
+  throw dingoError(Errno.ESCHEMA_NOT_FOUND, text('tableErrors.noSchema', { schema: schemaId }))
+}
+
+/**
+ * A schema that may hold tables: any but ROOT, which holds schemas.
+ *
+ * @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND, EILLEGAL_PARAMTETERS
+ */
+export function requireTableSchema(view: MetaView, schemaId: number): Schema {
+  const schema = requireSchema(view, schemaId)
+  if (schema.id !== ROOT_ID) return schema
+  const advice = text('advice.otherSchema')
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.rootSchema'), { advice })
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_NOT_FOUND */
+export function requireSchemaByName(view: MetaView, tenantId: number, name: string): Schema {
+  if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no schema.')
+  const schema = listSchemas(view, tenantId).find((candidate) => candidate.name === name)
+  if (schema !== undefined) return schema
+  throw dingoError(Errno.ESCHEMA_NOT_FOUND, text('tableErrors.noSchemaNamed', { schema: name }))
+}
+
+/**
+ * @param wanted with the id 0 for the next unused one
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_EXISTS
+ */
+export function createSchema(draft: MetaDraft, parentId: number, wanted: Schema): Schema {
+  const { name } = wanted
+  if (parentId !== ROOT_ID) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A schema can only be created in the ROOT schema, id 0.')
+  }
+  if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.noSchemaName'))
+  if (listSchemas(draft, wanted.tenantId).some((schema) => schema.name === name)) {
+    throw dingoError(Errno.ESCHEMA_EXISTS, text('tableErrors.schemaExists', { schema: name }))
+  }
+  const schema = { ...wanted, id: chooseSchemaId(draft, wanted.id) }
+  draft.put(schemas, schema.id, schema)
+  return schema
+}
+
+/** @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND, EILLEGAL_PARAMTETERS, ESCHEMA_NOT_EMPTY */
+export function dropSchema(draft: MetaDraft, schemaId: number): void {
+  const schema = requireSchema(draft, schemaId)
+  if (schema.id <= MAX_RESERVED_ID) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.schemaBuiltIn', { schema: schema.name }))
+  }
+  if ([...draft.list(tables), ...draft.list(indexes)].some((table) => table.schemaId === schemaId)) {
+    const refused = text('tableErrors.schemaNotEmpty', { schema: schema.name })
+    throw dingoError(Errno.ESCHEMA_NOT_EMPTY, refused, { advice: text('advice.dropTables') })
+  }
+  draft.delete(schemas, schema.id)
+}
+
+function chooseSchemaId(draft: MetaDraft, wanted: number): number {
+  if (wanted === 0) {
+    let schemaId = draft.nextId(IdEpochType.ID_NEXT_SCHEMA)
+    while (draft.get(schemas, schemaId) !== undefined) schemaId = draft.nextId(IdEpochType.ID_NEXT_SCHEMA)
+    return schemaId
+  }
+  if (wanted <= MAX_RESERVED_ID) {
+    const message = `The schema id ${String(wanted)} is reserved. Use an id above ${String(MAX_RESERVED_ID)}, or 0 for the next free one.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  }
+  if (draft.get(schemas, wanted) === undefined) return wanted
+  throw dingoError(Errno.ESCHEMA_EXISTS, `A schema with the id ${String(wanted)} already exists.`)
+}

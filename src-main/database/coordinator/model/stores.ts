@@ -1,0 +1,128 @@
+import type { Peer } from '../../model/peer'
+import type { Store } from '../../model/store'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { RaftPeerStatus } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Plain } from '../../rpc/messages/plain'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { nodeAddress } from '../../rpc/node-address'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaView } from '../meta/meta-table'
+import { regions, stores } from '../meta/meta-table'
+
+/** @throws SandboxError DINGODB_ERROR ESTORE_NOT_FOUND */
+export function requireStore(view: MetaView, storeId: number): Store {
+  const store = view.get(stores, storeId)
+  if (store !== undefined) return store
+  throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.noStore', { store: storeId }))
+}
+
+export interface StoreChoice {
+  readonly count: number
+  readonly storeType: Store['type']
+  /** Only stores with this tag; by default any. */
+  readonly resourceTag?: string
+  /** Only these stores; by default or if empty any. */
+  readonly storeIds?: readonly number[]
+}
+
+/**
+ * Chooses the stores of a region by load: fewest replicas first, then fewest leaders, then the smallest id. Only stores that
+ * are NORMAL and IN are chosen.
+ *
+ * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE if there are not enough, EILLEGAL_PARAMTETERS for a number below 1
+ */
+export function selectStores(
+  view: MetaView,
+  context: ControlContext,
+  { count, storeType, resourceTag = '', storeIds = [] }: StoreChoice,
+): readonly Peer[] {
+  if (count < 1) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `A region has at least one replica, not ${String(count)}.`)
+  }
+  const replicas = new Map<number, number>()
+  for (const { storeId } of view.list(regions).flatMap(({ peers }) => peers)) {
+    replicas.set(storeId, (replicas.get(storeId) ?? 0) + 1)
+  }
+  const candidates = view
+    .list(stores)
+    .filter((store) => store.state === 'STORE_NORMAL' && store.inState === 'STORE_IN')
+    .filter((store) => store.type === storeType)
+    .filter((store) => resourceTag === '' || store.resourceTag === resourceTag)
+    .filter(({ id }) => storeIds.length === 0 || storeIds.includes(id))
+    .map((store) => ({
+      store,
+      load: [replicas.get(store.id) ?? 0, context.reports.leaderCount(store.id)] as const,
+    }))
+    .sort(
+      ({ load: [replicasLeft, leadersLeft], store: left }, { load: [replicasRight, leadersRight], store: right }) =>
+        replicasLeft - replicasRight || leadersLeft - leadersRight || left.id - right.id,
+    )
+  if (candidates.length < count) {
+    const needed = text('regionErrors.stores', { count })
+    const refused = text('regionErrors.tooFewStores', { stores: needed, candidates: candidates.length })
+    throw dingoError(Errno.EREGION_UNAVAILABLE, refused, { advice: text('advice.startStoresOrFewerReplicas') })
+  }
+  return candidates.slice(0, count).map(({ store }) => voterOn(store, 0))
+}
+
+/** A new voting member of a region on a store. */
+export function voterOn({ id, serverLocation, raftLocation }: Store, incarnation: number): Peer {
+  return { storeId: id, role: 'voter', serverLocation, raftLocation, incarnation }
+}
+
+/** The address at which a store serves requests; undefined for an unknown store, and before its first heartbeat. */
+export function serverAddressOf(view: MetaView, storeId: number): string | undefined {
+  const store = view.get(stores, storeId)
+  return store === undefined || store.state === 'STORE_NEW' ? undefined : nodeAddress(store.serverLocation)
+}
+
+/** Peers with the current addresses of their stores, which may have changed after a restart. Their incarnations stay. */
+export function withCurrentLocations(view: MetaView, peers: readonly Peer[]): Peer[] {
+  return peers.map((peer) => {
+    const store = view.get(stores, peer.storeId)
+    if (store === undefined || store.state === 'STORE_NEW') return peer
+    return { ...peer, serverLocation: store.serverLocation, raftLocation: store.raftLocation }
+  })
+}
+
+/** The leader's last report of a follower; undefined if it does not know it. */
+export function followerStatus(leader: ReplicaReport | undefined, peer: Peer): Plain<RaftPeerStatus> | undefined {
+  const { host, port } = peer.raftLocation
+  const name = `${host}:${String(port)}:${String(peer.incarnation)}`
+  const { stableFollowers = {}, unstableFollowers = {} } = leader?.raft ?? {}
+  return unstableFollowers[name] ?? stableFollowers[name]
+}
+
+/**
+ * Spreads leaders over the stores of a table. The first peer of a new region campaigns at once, so the next region starts with
+ * the store that is first in the fewest regions. Counts planned regions, not current leaders: a table's regions are planned
+ * before any of them has a leader.
+ */
+export class LeaderOrder {
+  readonly #peers: readonly Peer[]
+  readonly #firstIn = new Map<number, number>()
+
+  constructor(view: MetaView, peers: readonly Peer[]) {
+    this.#peers = peers
+    for (const region of view.list(regions)) this.#count(region.peers[0])
+  }
+
+  /** The peers of the next region, in order. */
+  next(): Peer[] {
+    const [first] = [...this.#peers].sort(
+      (left, right) => this.#countOf(left) - this.#countOf(right) || left.storeId - right.storeId,
+    )
+    this.#count(first)
+    return first === undefined ? [] : [first, ...this.#peers.filter((peer) => peer !== first)]
+  }
+
+  #countOf({ storeId }: Peer): number {
+    return this.#firstIn.get(storeId) ?? 0
+  }
+
+  #count(first: Peer | undefined): void {
+    if (first !== undefined) this.#firstIn.set(first.storeId, this.#countOf(first) + 1)
+  }
+}

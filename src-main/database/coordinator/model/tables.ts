@@ -1,0 +1,204 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import type { Region, RegionEntry } from '../../model/region'
+import type { Schema, Table } from '../../model/table'
+import { isTypeOfDingoDb } from '../../model/rows/column-types'
+import { MAX_PARTITIONS } from '../../model/rows/table-description'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { toNumber } from '../../rpc/messages/int64'
+import { Engine, IndexType } from '../../rpc/generated/dingodb/common_pb'
+import { StorageEngine } from '../../rpc/generated/dingodb/common_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { TableDefinition } from '../../rpc/generated/dingodb/meta_pb'
+import { enumName } from '../../rpc/messages/enums'
+import { keyRangeOf } from '../../rpc/messages/region'
+import type { TableEntry } from '../../rpc/messages/table'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { autoIncrements, deletedTables, indexes, regions, tables } from '../meta/meta-table'
+import { documentsRefused } from './index-parameters'
+import { requireFreeRange } from './key-ranges'
+import { dropRegions } from './plan-drop'
+import { nextRegionId, planRegion, requireRoomForRegions, requireWritable } from './regions'
+import { STORE_PROPERTY } from '../../model/rows/table-description'
+import { replicaCount, requireKnown } from './request-checks'
+import { LeaderOrder, selectStores } from './stores'
+
+/** @throws SandboxError DINGODB_ERROR ETABLE_NOT_FOUND */
+export function requireTable(view: MetaView, tableId: number): TableEntry {
+  const table = view.get(tables, tableId)
+  if (table !== undefined) return table
+  throw dingoError(Errno.ETABLE_NOT_FOUND, text('tableErrors.noTable', { table: tableId }))
+}
+
+/** The tables of a schema, by id. */
+export function tablesOf(view: MetaView, schema: Schema): readonly TableEntry[] {
+  return view.list(tables).filter(({ schemaId }) => schemaId === schema.id)
+}
+
+/** The regions of a table, in the order of their partitions, and of their keys within a partition. */
+export function regionsOfTable(view: MetaView, tableId: number): readonly RegionEntry[] {
+  return view
+    .list(regions)
+    .filter((region) => region.tableId === tableId)
+    .sort((left, right) => left.partitionId - right.partitionId || compareBytes(left.range.start, right.range.start))
+}
+
+/** The next unused table id. Partitions take their ids from the same counter. */
+export function nextTableId(draft: MetaDraft): number {
+  let tableId = draft.nextId(IdEpochType.ID_NEXT_TABLE)
+  while (isUsedTableId(draft, tableId)) tableId = draft.nextId(IdEpochType.ID_NEXT_TABLE)
+  return tableId
+}
+
+/** Tables and vector tables share their ids, because auto-increments are found by them. */
+export const isUsedTableId = (view: MetaView, id: number): boolean =>
+  (view.get(tables, id) ?? view.get(deletedTables, id) ?? view.get(indexes, id)) !== undefined
+
+/**
+ * Plans a table: its row, one region per partition, all on the same stores, and a job for each region.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ETABLE_DEFINITION_ILLEGAL, ETABLE_EXISTS,
+ * ESYSTEM_CLUSTER_READ_ONLY, EREGION_COUNT_EXCEED_LIMIT, EREGION_UNAVAILABLE
+ */
+export function createTable(
+  draft: MetaDraft,
+  context: ControlContext,
+  schema: Schema,
+  { id, tenantId, ...wanted }: Pick<Table, 'id' | 'tenantId'> & { readonly definition: TableDefinition | undefined },
+): TableEntry {
+  const definition = requireDefinition(wanted.definition)
+  const { name, storeEngine, replica } = definition
+  requireNewTable(draft, schema, id, name) // @stage coordinator.validateTable
+  const partitions = requirePartitions(draft, definition)
+  requireWritable(draft)
+  requireRoomForRegions(draft, context, partitions.length)
+
+  const table = {
+    id,
+    name,
+    schemaId: schema.id,
+    tenantId,
+    createdAtMs: context.wallTimeMs(),
+    deletedAtMs: 0,
+    definition,
+  }
+  draft.put(tables, id, table)
+  const count = replicaCount(storeEngine, replica)
+  const wantedStore = definition.properties[STORE_PROPERTY]
+  const storeIds = wantedStore === undefined ? [] : [Number(wantedStore)]
+  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', storeIds }) // @stage coordinator.planRegions
+  const leaders = new LeaderOrder(draft, peers)
+  for (const { partitionId, range } of partitions) {
+    const regionId = nextRegionId(draft)
+    planRegion(draft, context, {
+      type: 'STORE_REGION',
+      id: regionId,
+      name: `T_${schema.name}_${name}_part_${String(partitionId)}[${String(regionId)}]`,
+      range,
+      peers: leaders.next(),
+      rawEngine: rawEngineOf(definition.engine),
+      storeEngine: enumName(StorageEngine, storeEngine),
+      schemaId: schema.id,
+      tableId: id,
+      partitionId,
+      indexId: 0,
+      indexParameter: undefined,
+      tenantId,
+    })
+  }
+  if (definition.columns.some(({ isAutoIncrement }) => isAutoIncrement)) {
+    const start = definition.autoIncrement > 0n ? definition.autoIncrement : 1n
+    draft.put(autoIncrements, id, { id, value: start })
+  }
+  return table
+}
+
+/**
+ * Drops a table and its regions at once. DingoDB drops the regions up to a minute later.
+ *
+ * @throws SandboxError DINGODB_ERROR ETABLE_NOT_FOUND
+ */
+export function dropTable(draft: MetaDraft, context: ControlContext, id: number): TableEntry {
+  const table = requireTable(draft, id) // @stage coordinator.validateDrop
+  draft.delete(tables, table.id)
+  draft.delete(autoIncrements, table.id)
+  draft.put(deletedTables, table.id, { ...table, deletedAtMs: context.wallTimeMs() })
+  dropRegions(draft, context, regionsOfTable(draft, table.id))
+  return table
+}
+
+function requireNewTable(view: MetaView, schema: Schema, tableId: number, name: string): void {
+  if (isUsedTableId(view, tableId)) {
+    const refused = text('tableErrors.tableIdInUse', { table: tableId })
+    throw dingoError(Errno.ETABLE_EXISTS, refused, { advice: text('advice.newTableId') })
+  }
+  if (!tablesOf(view, schema).some((table) => table.name === name)) return
+  throw dingoError(Errno.ETABLE_EXISTS, text('tableErrors.tableExists', { schema: schema.name, table: name }))
+}
+
+function requireDefinition(definition: TableDefinition | undefined): TableDefinition {
+  if (definition === undefined) throw illegalDefinition('The request has no table definition.')
+  if (definition.name === '') throw illegalDefinition(text('tableErrors.noTableName'))
+  requireKnown(StorageEngine, definition.storeEngine, 'engine')
+  if (definition.indexParameter?.indexType === IndexType.DOCUMENT) throw documentsRefused()
+  if (definition.indexParameter?.indexType === IndexType.VECTOR) {
+    throw dingoError(Errno.ENOT_SUPPORT, 'A table cannot have a vector index in its definition. Call CreateIndex.')
+  }
+  const names = definition.columns.map(({ name }) => name)
+  const table = definition.name
+  if (names.includes('')) throw illegalDefinition(text('tableErrors.noColumnName', { table }))
+  if (new Set(names).size < names.length) throw illegalDefinition(text('tableErrors.sameColumnNames', { table }))
+  const unknown = definition.columns.find((column) => !isTypeOfDingoDb(column))
+  if (unknown !== undefined) {
+    const type = `${unknown.elementType} ${unknown.sqlType}`.trim()
+    throw illegalDefinition(text('tableErrors.unknownColumnType', { table, column: unknown.name, type }))
+  }
+  return definition
+}
+
+interface PlannedPartition {
+  readonly partitionId: number
+  readonly range: KeyRange
+}
+
+/** The partitions by id. */
+function requirePartitions(view: MetaView, definition: TableDefinition): readonly PlannedPartition[] {
+  const partitions = definition.tablePartition?.partitions ?? []
+  const { length: count } = partitions
+  if (count === 0) throw illegalDefinition(text('tableErrors.noPartitions', { table: definition.name }))
+  if (count > MAX_PARTITIONS) {
+    throw illegalDefinition(text('tableErrors.tooManyPartitions', { most: MAX_PARTITIONS, count }))
+  }
+  const illegal = (words: Text | string) => dingoError(Errno.EILLEGAL_PARAMTETERS, words)
+  const planned = partitions.map(({ id, range }): PlannedPartition => {
+    const partitionId = toNumber(id?.entityId ?? 0n, 'The partition id')
+    if (partitionId <= 0) throw illegal('A partition needs a positive id.')
+    return { partitionId, range: requireFreeRange(view, range && keyRangeOf(range)) }
+  })
+  const byStart = planned.toSorted((left, right) => compareBytes(left.range.start, right.range.start))
+  for (const [position, { partitionId, range }] of byStart.entries()) {
+    const next = byStart[position + 1]
+    if (next === undefined || compareBytes(range.end, next.range.start) <= 0) continue
+    throw illegal(text('tableErrors.overlappingPartition', { partition: Math.max(partitionId, next.partitionId) }))
+  }
+  const byId = planned.toSorted((left, right) => left.partitionId - right.partitionId)
+  if (byId.some(({ partitionId }, position) => partitionId !== (byId[0]?.partitionId ?? 0) + position)) {
+    throw illegal('The ids of the partitions must be consecutive, as GenerateTableIds returns them.')
+  }
+  return byId
+}
+
+/** The raw engine of the regions of a table with this engine. */
+export function rawEngineOf(engine: Engine): Region['rawEngine'] {
+  const isTree = engine === Engine.ENG_BDB || engine === Engine.BTREE || engine === Engine.TXN_BTREE
+  return isTree ? 'RAW_ENG_BDB' : 'RAW_ENG_ROCKSDB'
+}
+
+function illegalDefinition(words: Text | string): Error {
+  return dingoError(Errno.ETABLE_DEFINITION_ILLEGAL, words)
+}

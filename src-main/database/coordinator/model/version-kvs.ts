@@ -1,0 +1,107 @@
+import { create } from '@bufbuild/protobuf'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { KeyValueSchema } from '../../rpc/generated/dingodb/common_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { DeleteRangeRequest, Kv, PutRequest } from '../../rpc/generated/dingodb/version_pb'
+import { KvSchema } from '../../rpc/generated/dingodb/version_pb'
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import { lowerBound } from '../../../base/collections'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { counterOf, leases, versionKvs } from '../meta/meta-table'
+import { requireLease } from './leases'
+
+const MAX_KEY_BYTES = 4_096
+const MAX_VALUE_BYTES = 8_192
+
+/** The revision of the last change; 1 before the first, as in etcd. */
+export function revisionOf(view: MetaView): bigint {
+  return counterOf(view, IdEpochType.ID_NEXT_REVISION) || 1n
+}
+
+/**
+ * The keys of a range, in order.
+ *
+ * @param rangeEnd excluded; empty for one key, a zero byte for all keys from `key`
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS without a key
+ */
+export function kvsInRange(
+  view: MetaView,
+  { key, rangeEnd }: Pick<DeleteRangeRequest, 'key' | 'rangeEnd'>,
+): readonly Kv[] {
+  requireLength(key, 'key', MAX_KEY_BYTES)
+  if (rangeEnd.length === 0) {
+    const found = view.get(versionKvs, bytesToHex(key))
+    return found === undefined ? [] : [found]
+  }
+  const all = view.list(versionKvs)
+  const positionOf = (bound: Uint8Array) => lowerBound(all, ({ kv }) => compareBytes(kv?.key ?? noBytes, bound) < 0)
+  const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0
+  return all.slice(positionOf(key), isOpen ? undefined : positionOf(rangeEnd))
+}
+
+/**
+ * Writes a key at the next revision. An existing key keeps its lease. With `ignore_value`, the value becomes empty, as in
+ * DingoDB (KvPutApply in dingo-store): the SQL layer thus sets a variable to ''.
+ *
+ * @returns what the key was before
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_NOT_FOUND, ELEASE_NOT_EXISTS_OR_EXPIRED
+ */
+export function putKv(draft: MetaDraft, request: PutRequest): Kv | undefined {
+  const { ignoreValue, ignoreLease } = request
+  const { key = noBytes, value = noBytes } = request.keyValue ?? {}
+  requireLength(key, 'key', MAX_KEY_BYTES)
+  if (!ignoreValue) requireLength(value, 'value', MAX_VALUE_BYTES)
+  const row = bytesToHex(key)
+  const previous = draft.get(versionKvs, row)
+  if (ignoreLease && previous === undefined) {
+    throw dingoError(Errno.EKEY_NOT_FOUND, 'With ignore_lease, a key keeps its lease, but this key does not exist.')
+  }
+  const lease = ignoreLease ? (previous?.lease ?? 0n) : request.lease
+  if (lease !== 0n) requireLease(draft, lease)
+  if (previous !== undefined && previous.lease !== lease) {
+    const message = `The key has the lease ${String(previous.lease)}, not ${String(lease)}. Delete it first to change its lease.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  }
+  const revision = nextRevision(draft)
+  const kv = create(KvSchema, {
+    kv: create(KeyValueSchema, { key, value: ignoreValue ? noBytes : value }),
+    createRevision: previous?.createRevision ?? revision,
+    modRevision: revision,
+    version: (previous?.version ?? 0n) + 1n,
+    lease,
+  })
+  draft.put(versionKvs, row, kv)
+  return previous
+}
+
+/** Deletes keys at the next revision. Without keys, there is no new revision. */
+export function deleteKvs(draft: MetaDraft, kvs: readonly Kv[]): void {
+  if (kvs.length > 0) nextRevision(draft)
+  for (const kv of kvs) draft.delete(versionKvs, versionKvs.keyOf(kv))
+}
+
+/** The keys that are deleted with a lease, in order. */
+export function kvsOfLease(view: MetaView, id: bigint): readonly Kv[] {
+  return view.list(versionKvs).filter(({ lease }) => lease === id)
+}
+
+/** Removes a lease and its keys. */
+export function revokeLease(draft: MetaDraft, id: bigint): void {
+  draft.delete(leases, String(id))
+  deleteKvs(draft, kvsOfLease(draft, id))
+}
+
+function nextRevision(draft: MetaDraft): bigint {
+  const revision = revisionOf(draft) + 1n
+  draft.setCounter(IdEpochType.ID_NEXT_REVISION, revision)
+  return revision
+}
+
+function requireLength(bytes: Uint8Array, what: string, max: number): void {
+  if (bytes.length >= 1 && bytes.length <= max) return
+  const message = `The ${what} has ${String(bytes.length)} bytes. It must have 1 to ${String(max)}.`
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}

@@ -1,0 +1,67 @@
+import { LEAST_DIFFERENCE } from '../../model/scheduling'
+import type { ClusterLoad, Decision, Obstacle, Rejection, RegionLoad, StoreLoad } from './decision'
+import { firstPossible, isOnStore, nothingToDo } from './decision'
+
+/**
+ * A store sends a heartbeat every 2 s. One that was just killed leads nothing, but must not get the leadership back: the
+ * leader accepts no writes while it waits for it.
+ */
+const LONGEST_SILENCE_MS = 2_500
+/** So that a region does not move again at once. */
+const REST_MS = 60_000
+
+/** Moves the leadership of one region from the store that leads the most to one that leads fewer. */
+export function balanceLeaders(load: ClusterLoad): Decision {
+  return balance(load, {
+    reason: 'unequal-leaders',
+    kind: 'transfer',
+    countOf: ({ leaders }) => leaders,
+    candidates: (from, to) => load.regions.filter((each) => each.leaderId === from.id && isOnStore(each, to.id)),
+  })
+}
+
+/** Moves one replica from the store that has the most to one that has fewer. */
+export function balanceRegions(load: ClusterLoad): Decision {
+  return balance(load, {
+    reason: 'unequal-regions',
+    kind: 'move',
+    countOf: ({ replicas }) => replicas,
+    candidates: (from, to) => {
+      const movable = load.regions.filter((each) => isOnStore(each, from.id) && !isOnStore(each, to.id))
+      const isLeader = ({ leaderId }: RegionLoad) => leaderId === from.id
+      // Followers first: clients do not notice their moves.
+      return [...movable.filter((each) => !isLeader(each)), ...movable.filter(isLeader)]
+    },
+  })
+}
+
+interface Balance {
+  readonly reason: 'unequal-leaders' | 'unequal-regions'
+  readonly kind: 'transfer' | 'move'
+  readonly countOf: (store: StoreLoad) => number
+  readonly candidates: (from: StoreLoad, to: StoreLoad) => readonly RegionLoad[]
+}
+
+function balance({ stores }: ClusterLoad, { reason, kind, countOf, candidates }: Balance): Decision {
+  const available = stores
+    .filter(({ isOnline, isLeaving, silentMs }) => isOnline && !isLeaving && silentMs < LONGEST_SILENCE_MS)
+    .sort((left, right) => countOf(right) - countOf(left) || left.id - right.id)
+  const rejections = new Map<number, Rejection>()
+  for (const from of available) {
+    for (const to of available.toReversed()) {
+      if (countOf(from) - countOf(to) < LEAST_DIFFERENCE) break
+      const attempt = firstPossible(candidates(from, to), restingOrReady)
+      for (const rejection of attempt.rejections) rejections.set(rejection.regionId, rejection)
+      if (attempt.found === undefined) continue
+      const change = { kind, regionId: attempt.found.region.id, from: from.id, to: to.id }
+      const figures = { from: countOf(from), to: countOf(to), leastDifference: LEAST_DIFFERENCE }
+      return { reason, change, figures, rejections: [...rejections.values()] }
+    }
+  }
+  return rejections.size === 0 ? nothingToDo : { reason: 'no-region-ready', rejections: [...rejections.values()] }
+}
+
+function restingOrReady(load: RegionLoad): RegionLoad | Obstacle {
+  if (!load.isHealthy) return 'replica-not-ready'
+  return load.sinceMoveMs < REST_MS ? 'changed-recently' : load
+}

@@ -1,0 +1,113 @@
+import type { RegionEntry } from '../../model/region'
+import { peerOn } from '../../model/region'
+
+/** How busy a store is, as far as the coordinators know. Counts include replicas that are being created. */
+export interface StoreLoad {
+  readonly id: number
+  readonly isOnline: boolean
+  /** The time since its last heartbeat. */
+  readonly silentMs: number
+  /** Leaving the cluster: its replicas move away. */
+  readonly isLeaving: boolean
+  readonly replicas: number
+  readonly leaders: number
+}
+
+/** Why a region cannot be changed now. */
+export type Obstacle =
+  | 'being-changed'
+  | 'no-leader'
+  | 'not-normal'
+  /** Its engine keeps a single replica, which cannot move. */
+  | 'not-replicated'
+  /** The coordinators have just refused to change it. */
+  | 'refused-recently'
+  /** A replica is offline, or has not been reported as ready. */
+  | 'replica-not-ready'
+  | 'changed-recently'
+  /** It is large, but all its data belongs to a single key. */
+  | 'no-split-key'
+  /** No store can take another replica. */
+  | 'no-other-store'
+
+/** The facts about a region that the schedulers need beyond its entry. */
+export interface RegionLoad {
+  readonly region: RegionEntry
+  /** The store that leads the region; 0 if it is unknown. */
+  readonly leaderId: number
+  /** The first obstacle to any change. */
+  readonly obstacle: Obstacle | undefined
+  /** Whether all replicas are online and ready. */
+  readonly isHealthy: boolean
+  /** Since the last move of a replica or transfer of the leader; Infinity if there is no record of one. */
+  readonly sinceMoveMs: number
+  /** The same for the last split or merge. */
+  readonly sinceResizeMs: number
+  /** Undefined if its present range has not been measured. */
+  readonly size: { readonly bytes: number; readonly keys: number } | undefined
+  /** Whether a scheduler has split it. */
+  readonly wasSplit: boolean
+  /** Whether a scheduler has chosen its start key. */
+  readonly startsAtSplit: boolean
+}
+
+export interface ClusterLoad {
+  readonly stores: readonly StoreLoad[]
+  readonly regions: readonly RegionLoad[]
+}
+
+export type Change =
+  | { readonly kind: 'split'; readonly regionId: number; readonly key: Uint8Array }
+  | { readonly kind: 'merge'; readonly regionId: number; readonly targetRegionId: number }
+  | { readonly kind: 'move' | 'transfer'; readonly regionId: number; readonly from: number; readonly to: number }
+
+export type Reason =
+  /** This and the next ones are reasons for a change. */
+  | 'store-lost'
+  | 'store-leaving'
+  | 'too-large'
+  | 'too-many-keys'
+  | 'neighbours-small'
+  | 'unequal-leaders'
+  | 'unequal-regions'
+  /** This and the remaining ones are reasons why nothing changes. */
+  | 'nothing-to-do'
+  | 'no-region-ready'
+  /** Another move or transfer is running. */
+  | 'waiting-for-job'
+  /** Leaders stay while a user watches a region on Live. */
+  | 'watched'
+  | 'refused'
+
+export interface Rejection {
+  readonly regionId: number
+  readonly reason: Obstacle
+}
+
+/** A change, or the reason why nothing changes. */
+export interface Decision {
+  readonly reason: Reason
+  readonly change?: Change
+  /** The reason in numbers. Limits are named as in SchedulingLimits. */
+  readonly figures?: Readonly<Record<string, number>>
+  readonly rejections?: readonly Rejection[]
+}
+
+export const nothingToDo: Decision = { reason: 'nothing-to-do' }
+
+/** Looks for a region that can be changed, and keeps the reasons of the others. */
+export function firstPossible<Found>(
+  regions: readonly RegionLoad[],
+  attempt: (load: RegionLoad) => Found | Obstacle,
+): { readonly found: Found | undefined; readonly rejections: readonly Rejection[] } {
+  const rejections: Rejection[] = []
+  for (const load of regions) {
+    const outcome = load.obstacle ?? attempt(load)
+    if (typeof outcome !== 'string') return { found: outcome, rejections }
+    rejections.push({ regionId: load.region.id, reason: outcome as Obstacle })
+  }
+  return { found: undefined, rejections }
+}
+
+/** Whether a store has a replica of the region. */
+export const isOnStore = ({ region }: RegionLoad, storeId: number): boolean => peerOn(region, storeId) !== undefined

@@ -1,0 +1,58 @@
+import { pushAll } from '../../../base/collections'
+import type { Change, ClusterLoad, Decision, Obstacle, RegionLoad, Rejection, StoreLoad } from './decision'
+import { firstPossible, isOnStore, nothingToDo } from './decision'
+import type { SchedulingLimits } from './scheduling-settings'
+
+/** Replaces the replicas of a store that has been offline for too long. */
+export function repair(load: ClusterLoad, { repairAfterMs }: Pick<SchedulingLimits, 'repairAfterMs'>): Decision {
+  const isLost = ({ isOnline, isLeaving, silentMs }: StoreLoad) => !isOnline && !isLeaving && silentMs >= repairAfterMs
+  return emptyFirst(load, load.stores.filter(isLost), (store) => ({
+    reason: 'store-lost',
+    figures: { silentMs: store.silentMs, repairAfterMs },
+  }))
+}
+
+/** Moves replicas and leaders away from stores that are leaving the cluster. */
+export function drain(load: ClusterLoad): Decision {
+  const leaving = load.stores.filter(({ isLeaving }) => isLeaving)
+  return emptyFirst(load, leaving, ({ replicas, leaders }) => ({
+    reason: 'store-leaving',
+    figures: { replicas, leaders },
+  }))
+}
+
+function emptyFirst(
+  load: ClusterLoad,
+  stores: readonly StoreLoad[],
+  explain: (store: StoreLoad) => Decision,
+): Decision {
+  const rejections: Rejection[] = []
+  for (const store of stores) {
+    const held = load.regions.filter((each) => isOnStore(each, store.id))
+    const attempt = firstPossible(held, (each) => replaceOn(load, store, each))
+    pushAll(rejections, attempt.rejections)
+    if (attempt.found !== undefined) return { ...explain(store), change: attempt.found, rejections }
+  }
+  return rejections.length === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
+}
+
+/** If no store can take the replica, at least the leader moves. */
+function replaceOn({ stores }: ClusterLoad, { id: from }: StoreLoad, load: RegionLoad): Change | Obstacle {
+  const regionId = load.region.id
+  const available = stores.filter(({ isOnline, isLeaving }) => isOnline && !isLeaving)
+  const target = least(
+    available.filter(({ id }) => !isOnStore(load, id)),
+    ({ replicas }) => replicas,
+  )
+  if (target !== undefined) return { kind: 'move', regionId, from, to: target.id }
+  const follower = least(
+    available.filter(({ id }) => isOnStore(load, id)),
+    ({ leaders }) => leaders,
+  )
+  if (load.leaderId !== from || follower === undefined) return 'no-other-store'
+  return { kind: 'transfer', regionId, from, to: follower.id }
+}
+
+function least(stores: readonly StoreLoad[], countOf: (store: StoreLoad) => number): StoreLoad | undefined {
+  return [...stores].sort((left, right) => countOf(left) - countOf(right) || left.id - right.id)[0]
+}

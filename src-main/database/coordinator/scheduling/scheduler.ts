@@ -1,0 +1,340 @@
+import type { Clock, Timer } from '../../../base/env'
+import { FindSplitKeyRequestSchema, SplitKeyService } from '../../rpc/generated/sandbox/scheduling_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { throwIfError } from '../../rpc/errors/response-error'
+import type { RpcChannels } from '../../rpc/rpc-channel'
+import { messageOf } from '../../rpc/messages/plain'
+import { noBytes } from '../../../base/bytes/bytes'
+import { commandsOf } from '../../model/job'
+import { storeIdsOf } from '../../model/region'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { SchedulerMode, SchedulerName } from '../../model/scheduling'
+import { schedulerNames } from '../../model/scheduling'
+import { text } from '../../../words/text'
+import type { TraceProbe } from '../../tracing/trace-probe'
+import type { MetaControl } from '../control/meta-control'
+import type { ControlContext, CoordinatorSettings } from '../coordinator-node-options'
+import type { RegionReports } from '../liveness/region-reports'
+import type { Liveness } from '../liveness/liveness'
+import type { MetaDraft } from '../meta/meta-state'
+import { decisions, jobs, stores } from '../meta/meta-table'
+import type { DecisionRecord } from '../meta/row-codecs'
+import { remainingCommands } from '../model/jobs'
+import { planMerge } from '../model/plan-merge'
+import { planPeerChange } from '../model/plan-peer-change'
+import { isForLeader } from '../model/region-checks'
+import { requireRegion } from '../model/regions'
+import { planSplit } from '../model/plan-split'
+import { planTransfer } from '../model/plan-transfer'
+import { serverAddressOf } from '../model/stores'
+import { balanceLeaders, balanceRegions } from './balance'
+import { clusterLoad, isLoadKnown } from './cluster-load'
+import type { Change, ClusterLoad, Decision, StoreLoad } from './decision'
+import { drain, repair } from './replace-replicas'
+import type { Oversized } from './split-and-merge'
+import { findOversized, mergeSmall } from './split-and-merge'
+import type { SchedulingLimits } from './scheduling-settings'
+import { SchedulingSettings } from './scheduling-settings'
+
+const ROUND_MS = 5_000
+/** After the coordinators have refused to change a region, or its leader has found no key at which to split it. */
+const REFUSED_MS = 30_000
+const FIND_KEY_TIMEOUT_MS = 30_000
+const MAX_DECISIONS = 1_000
+const MAX_REJECTIONS = 20
+
+/** How often it runs, in rounds, and how many of its changes may run at the same time. */
+const pace: Readonly<Record<SchedulerName, { readonly rounds: number; readonly changes: number }>> = {
+  repair: { rounds: 1, changes: 4 },
+  drain: { rounds: 1, changes: 4 },
+  split: { rounds: 1, changes: 4 },
+  merge: { rounds: 1, changes: 1 },
+  // Each takes less than a second. After restarts, one store can lead all regions.
+  'balance-leaders': { rounds: 1, changes: 16 },
+  'balance-regions': { rounds: 3, changes: 1 },
+}
+
+/** `wait`: changes nothing, and reports that it has something to change. */
+type RunMode = SchedulerMode | 'wait'
+
+interface SchedulerOptions {
+  readonly clock: Clock
+  readonly settings: Pick<CoordinatorSettings, 'schedulers'>
+  readonly control: MetaControl
+  readonly channels: RpcChannels
+  readonly context: ControlContext
+  readonly reports: RegionReports
+  readonly liveness: Liveness<number>
+  readonly probe: Pick<TraceProbe, 'isStepping'>
+  readonly onWarning: (error: SandboxError) => void
+}
+
+/** Changes regions on the leader of the coordinators, with the jobs that users can start, too. See docs/scheduling.md. */
+export class Scheduler {
+  readonly #options: SchedulerOptions
+  readonly #latest = new Map<SchedulerName, DecisionRecord>()
+  /** When each region may be tried again, on the monotonic clock. */
+  readonly #refused = new Map<number, number>()
+  /** The same for splits of regions whose data belongs to a single key. */
+  readonly #indivisible = new Map<number, number>()
+  #timer: Timer | undefined
+  #isLeader = false
+  #isRunning = false
+  #rounds = 0
+
+  constructor(options: SchedulerOptions) {
+    this.#options = options
+  }
+
+  begin(): void {
+    this.#isLeader = true
+    this.wake()
+  }
+
+  end(): void {
+    this.#isLeader = false
+    this.#timer?.cancel()
+    this.#timer = undefined
+    this.#latest.clear()
+    this.#refused.clear()
+    this.#indivisible.clear()
+  }
+
+  /** Call it when settings or stores have changed. Without work there is no timer, so an idle cluster stays idle. */
+  wake(): void {
+    if (!this.#isLeader || this.#isRunning || this.#timer !== undefined || !this.#hasWork()) return
+    this.#timer = this.#options.clock.setTimer(ROUND_MS, () => {
+      this.#timer = undefined
+      this.#isRunning = true
+      void this.#round().finally(() => {
+        this.#isRunning = false
+        this.wake()
+      })
+    })
+  }
+
+  /** The newest run of each scheduler. */
+  get latest(): readonly DecisionRecord[] {
+    return schedulerNames.flatMap((name) => this.#latest.get(name) ?? [])
+  }
+
+  get settings(): SchedulingSettings {
+    return new SchedulingSettings(this.#options.control.state, this.#options.settings.schedulers)
+  }
+
+  /** Moves would hit the user's breakpoints, and change what a lesson explains. */
+  get isResting(): boolean {
+    const { probe, context } = this.#options
+    return probe.isStepping || this.settings.restUntilMs > context.wallTimeMs()
+  }
+
+  load(): ClusterLoad {
+    const { control, context, reports, liveness } = this.#options
+    const wasRefused = (regionId: number) => this.#mustWait(this.#refused, regionId)
+    return clusterLoad({ view: control.state, context, reports, liveness, wasRefused })
+  }
+
+  /**
+   * Runs a scheduler once, even if it is off.
+   *
+   * @param isDryRun only returns what it would change
+   * @throws SandboxError DINGODB_ERROR ERETRY_LATER if not all stores have reported their regions yet
+   */
+  async runNow(name: SchedulerName, isDryRun: boolean): Promise<DecisionRecord> {
+    const { control, reports } = this.#options
+    if (!isLoadKnown({ view: control.state, reports })) {
+      throw dingoError(Errno.ERETRY_LATER, text('regionErrors.regionsUnknown'), { advice: text('advice.soon') })
+    }
+    return this.#run(name, this.load(), () => (isDryRun ? 'suggest' : 'on'))
+  }
+
+  #hasWork(): boolean {
+    const { settings } = this
+    const isOn = (name: SchedulerName) => settings.modeOf(name) !== 'off'
+    if (schedulerNames.some((name) => name !== 'drain' && isOn(name))) return true
+    const isLeaving = () => this.#options.control.state.list(stores).some(({ inState }) => inState === 'STORE_OUT')
+    return isOn('drain') && isLeaving()
+  }
+
+  /** Never rejects. */
+  async #round(): Promise<void> {
+    const { control, reports, onWarning } = this.#options
+    if (this.isResting || !isLoadKnown({ view: control.state, reports })) return
+    this.#rounds += 1
+    try {
+      let load = this.load()
+      for (const name of schedulerNames) {
+        if (this.#rounds % pace[name].rounds !== 0) continue
+        if (this.settings.modeOf(name) === 'off') this.#latest.delete(name)
+        else while (await this.#hasChanged(name, load)) load = this.load()
+      }
+    } catch (thrown) {
+      const error = SandboxError.from(thrown)
+      // Another coordinator leads by now.
+      if (error.code !== 'DINGODB_ERROR') onWarning(error)
+    }
+  }
+
+  #modeNow(name: SchedulerName): RunMode {
+    if (!this.#isLeader || this.isResting) return 'off'
+    const { settings } = this
+    const mode = settings.modeOf(name)
+    if (name !== 'balance-leaders' || mode !== 'on') return mode
+    return settings.keepLeadersUntilMs > this.#options.context.wallTimeMs() ? 'wait' : mode
+  }
+
+  /** Whether the scheduler has changed something, in which case it may have more to do. */
+  async #hasChanged(name: SchedulerName, load: ClusterLoad): Promise<boolean> {
+    const modeNow = () => this.#modeNow(name)
+    return modeNow() !== 'off' && (await this.#run(name, load, modeNow)).id !== 0
+  }
+
+  /** @param modeNow is asked after the decision, because a store may need long to find a split key */
+  async #run(name: SchedulerName, load: ClusterLoad, modeNow: () => RunMode): Promise<DecisionRecord> {
+    const { limits } = this.settings
+    const isFull = this.#openChanges(name) >= pace[name].changes
+    const decision: Decision = isFull ? { reason: 'waiting-for-job' } : await this.#decide(name, load, limits)
+    const record = this.#recordOf(name, load, decision)
+    const { change } = decision
+    const mode = modeNow()
+    if (mode === 'off') return record
+    if (change === undefined || mode === 'suggest') return this.#note(name, record)
+    if (mode === 'wait') return this.#note(name, this.#recordOf(name, load, { reason: 'watched' }))
+    try {
+      return this.#note(name, await this.#options.control.run((draft) => this.#plan(draft, change, record)))
+    } catch (thrown) {
+      this.#delay(this.#refused, change.regionId)
+      return this.#note(name, { ...record, reason: 'refused', error: SandboxError.from(thrown).message })
+    }
+  }
+
+  #note(name: SchedulerName, record: DecisionRecord): DecisionRecord {
+    // Another coordinator may lead by now.
+    if (this.#isLeader) this.#latest.set(name, record)
+    return record
+  }
+
+  #delay(regions: Map<number, number>, regionId: number): void {
+    regions.set(regionId, this.#options.clock.monotonicMs() + REFUSED_MS)
+  }
+
+  #mustWait(regions: ReadonlyMap<number, number>, regionId: number): boolean {
+    return (regions.get(regionId) ?? 0) > this.#options.clock.monotonicMs()
+  }
+
+  /** Without those that only wait until a store has deleted a replica. */
+  #openChanges(name: SchedulerName): number {
+    const { state } = this.#options.control
+    return state.list(jobs).filter((job) => {
+      const isOwn = state.get(decisions, job.id)?.scheduler === name
+      return isOwn && remainingCommands(job).some(({ type }) => isForLeader(type))
+    }).length
+  }
+
+  #decide(name: SchedulerName, load: ClusterLoad, limits: SchedulingLimits): Decision | Promise<Decision> {
+    switch (name) {
+      case 'repair':
+        return repair(load, limits)
+      case 'drain':
+        return drain(load)
+      case 'split':
+        return this.#split(load, limits)
+      case 'merge':
+        return mergeSmall(load, limits)
+      case 'balance-leaders':
+        return balanceLeaders(load)
+      case 'balance-regions':
+        return balanceRegions(load)
+    }
+  }
+
+  async #split(load: ClusterLoad, limits: SchedulingLimits): Promise<Decision> {
+    const isIndivisible = (regionId: number) => this.#mustWait(this.#indivisible, regionId)
+    for (;;) {
+      const decision = findOversized(load, limits, isIndivisible)
+      if (!('regionId' in decision)) return decision
+      const split = await this.#withSplitKey(decision, load)
+      if (split !== undefined) return split
+      this.#delay(this.#indivisible, decision.regionId)
+    }
+  }
+
+  /** Asks the region's leader where to split. @returns undefined if all data belongs to a single key */
+  async #withSplitKey(oversized: Oversized, { regions: all }: ClusterLoad): Promise<Decision | undefined> {
+    const { regionId, afterBytes, afterKeys, ...decision } = oversized
+    const { control, channels } = this.#options
+    const leaderId = all.find(({ region }) => region.id === regionId)?.leaderId ?? 0
+    const address = serverAddressOf(control.state, leaderId)
+    const request = messageOf(FindSplitKeyRequestSchema, { regionId, afterBytes, afterKeys })
+    try {
+      if (address === undefined) return { ...decision, reason: 'no-region-ready' }
+      const response = await channels
+        .to(address)
+        .unary(SplitKeyService.method.findSplitKey, request, { timeoutMs: FIND_KEY_TIMEOUT_MS })
+      throwIfError(response)
+      if (response.key.length === 0) return undefined
+      return { ...decision, change: { kind: 'split', regionId, key: response.key } }
+    } catch {
+      // The store has just stopped, or no longer leads the region.
+      return { ...decision, reason: 'no-region-ready' }
+    }
+  }
+
+  #plan(draft: MetaDraft, change: Change, record: DecisionRecord): DecisionRecord {
+    const jobId = planChange(draft, this.#options.context, change)
+    const job = draft.get(jobs, jobId)
+    const [command] = job === undefined ? [] : commandsOf(job)
+    const made = { ...record, id: jobId, ...(command?.type === 'CMD_SPLIT' && { targetRegionId: command.childId }) }
+    draft.put(decisions, jobId, made)
+    const known = draft.list(decisions)
+    for (const { id } of known.slice(0, Math.max(0, known.length - MAX_DECISIONS))) draft.delete(decisions, id)
+    return made
+  }
+
+  #recordOf(
+    scheduler: SchedulerName,
+    load: ClusterLoad,
+    { reason, change, figures = {}, rejections = [] }: Decision,
+  ): DecisionRecord {
+    const isMove = change?.kind === 'move' || change?.kind === 'transfer'
+    return {
+      id: 0,
+      atMs: Math.floor(this.#options.context.wallTimeMs()),
+      scheduler,
+      reason,
+      change: change?.kind ?? '',
+      regionId: change?.regionId ?? 0,
+      splitKey: change?.kind === 'split' ? change.key : noBytes,
+      targetRegionId: change?.kind === 'merge' ? change.targetRegionId : 0,
+      fromStoreId: isMove ? change.from : 0,
+      toStoreId: isMove ? change.to : 0,
+      figures: Object.fromEntries(Object.entries(figures).map(([name, value]) => [name, Math.round(value)])),
+      stores: load.stores.map(recordedLoad),
+      rejections: rejections.slice(0, MAX_REJECTIONS),
+      error: '',
+    }
+  }
+}
+
+/** The load of a store as decisions record it. */
+export function recordedLoad({
+  id,
+  replicas,
+  leaders,
+  isLeaving,
+  isOnline,
+}: StoreLoad): DecisionRecord['stores'][number] {
+  return { storeId: id, replicas, leaders, isLeaving, isOnline }
+}
+
+/** @returns the id of the job @throws SandboxError DINGODB_ERROR if the change is impossible now */
+function planChange(draft: MetaDraft, context: ControlContext, change: Change): number {
+  const { kind, regionId } = change
+  if (kind === 'split') return planSplit(draft, context, regionId, change.key)
+  if (kind === 'merge') return planMerge(draft, context, regionId, change.targetRegionId)
+  const { from, to } = change
+  if (kind === 'transfer') return planTransfer(draft, context, regionId, to)
+  const present = storeIdsOf(requireRegion(draft, regionId))
+  return planPeerChange(draft, context, regionId, [...present.filter((storeId) => storeId !== from), to])
+}

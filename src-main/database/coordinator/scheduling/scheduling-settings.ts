@@ -1,0 +1,115 @@
+import type { SchedulerMode, SchedulerName } from '../../model/scheduling'
+import { KEEP_LEADERS_UNTIL, limitPresets, REST_UNTIL, schedulerSwitches } from '../../model/scheduling'
+import type { MetaView } from '../meta/meta-table'
+import { clusterFlags } from '../meta/meta-table'
+
+/** As in DingoDB's ControlConfig: `true` and `false` are allowed, too. */
+const modeOf: Readonly<Record<string, SchedulerMode | undefined>> = {
+  false: 'off',
+  true: 'on',
+  off: 'off',
+  on: 'on',
+  suggest: 'suggest',
+}
+
+/** As in DingoDB: see docs/scheduling.md. */
+export const splitPolicies = ['HALF', 'SIZE', 'KEYS'] as const
+
+export interface SchedulingLimits {
+  readonly splitPolicy: (typeof splitPolicies)[number]
+  /** In bytes. */
+  readonly regionMaxSize: number
+  readonly splitKeysNumber: number
+  /** In bytes. */
+  readonly mergeMaxSize: number
+  readonly mergeMaxKeys: number
+  readonly mergeRestMs: number
+  readonly repairAfterMs: number
+}
+
+const { sandbox } = limitPresets
+
+export const defaultLimits: SchedulingLimits = {
+  splitPolicy: 'HALF',
+  regionMaxSize: sandbox.region_max_size,
+  splitKeysNumber: sandbox.split_keys_number,
+  mergeMaxSize: sandbox.max_merge_region_size,
+  mergeMaxKeys: sandbox.max_merge_region_keys,
+  mergeRestMs: sandbox.split_merge_interval * 1_000,
+  repairAfterMs: 300_000,
+}
+
+type NumericLimit = Exclude<keyof SchedulingLimits, 'splitPolicy'>
+
+/** The settings of these limits. Times are in seconds there. */
+const numbers: Readonly<Record<NumericLimit, readonly [name: string, factor: number]>> = {
+  regionMaxSize: ['region_max_size', 1],
+  splitKeysNumber: ['split_keys_number', 1],
+  mergeMaxSize: ['max_merge_region_size', 1],
+  mergeMaxKeys: ['max_merge_region_keys', 1],
+  mergeRestMs: ['split_merge_interval', 1_000],
+  repairAfterMs: ['repair_after_s', 1_000],
+}
+const numericLimits = Object.keys(numbers) as readonly NumericLimit[]
+const SPLIT_POLICY = 'split_policy'
+
+/** The settings of the cluster, which ControlConfig changes. */
+export class SchedulingSettings {
+  readonly #stored: Readonly<Record<string, string>>
+  readonly #defaultMode: SchedulerMode
+
+  constructor(view: MetaView, defaultMode: SchedulerMode) {
+    this.#stored = view.get(clusterFlags, 0)?.schedulingSettings ?? {}
+    this.#defaultMode = defaultMode
+  }
+
+  modeOf(scheduler: SchedulerName): SchedulerMode {
+    if (scheduler === 'drain') return 'on'
+    return modeOf[this.#stored[schedulerSwitches[scheduler]] ?? ''] ?? this.#defaultMode
+  }
+
+  /** Nothing is changed before this wall time. */
+  get restUntilMs(): number {
+    return Number(this.#stored[REST_UNTIL] ?? 0)
+  }
+
+  /** Leaders are not balanced before this wall time. */
+  get keepLeadersUntilMs(): number {
+    return Number(this.#stored[KEEP_LEADERS_UNTIL] ?? 0)
+  }
+
+  get limits(): SchedulingLimits {
+    const limits: Record<NumericLimit, number> = { ...defaultLimits }
+    for (const limit of numericLimits) {
+      const [name, factor] = numbers[limit]
+      const stored = this.#stored[name]
+      if (stored !== undefined) limits[limit] = Number(stored) * factor
+    }
+    const splitPolicy = splitPolicies.find((policy) => policy === this.#stored[SPLIT_POLICY])
+    return { ...limits, splitPolicy: splitPolicy ?? defaultLimits.splitPolicy }
+  }
+
+  /** All settings as text. */
+  list(): ReadonlyArray<{ readonly name: string; readonly value: string }> {
+    const { limits } = this
+    return [
+      ...Object.entries(schedulerSwitches).map(([scheduler, name]) => ({
+        name,
+        value: this.modeOf(scheduler as SchedulerName),
+      })),
+      { name: SPLIT_POLICY, value: limits.splitPolicy },
+      ...numericLimits.map((limit) => {
+        const [name, factor] = numbers[limit]
+        return { name, value: String(limits[limit] / factor) }
+      }),
+    ]
+  }
+}
+
+/** Whether there is such a setting, and it may have this value. */
+export function isSchedulingSetting(name: string, value: string): boolean {
+  if (Object.values(schedulerSwitches).includes(name)) return modeOf[value] !== undefined
+  if (name === REST_UNTIL || name === KEEP_LEADERS_UNTIL) return /^\d{1,15}$/.test(value)
+  if (name === SPLIT_POLICY) return splitPolicies.some((policy) => policy === value)
+  return Object.values(numbers).some(([known]) => known === name) && /^[1-9]\d{0,14}$/.test(value)
+}

@@ -1,0 +1,110 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import { haveSameItems } from '../../../base/collections'
+import type { RegionEntry } from '../../model/region'
+import { storeIdsOf } from '../../model/region'
+import { isOfSqlCatalogue } from '../../model/keys/store-key'
+import type { ClusterLoad, Decision, Obstacle, RegionLoad } from './decision'
+import { firstPossible, nothingToDo } from './decision'
+import type { SchedulingLimits } from './scheduling-settings'
+
+/** Of the limits for a split, for both regions together. Otherwise the result would soon be split again. */
+const MERGED_SHARE = 0.2
+
+/** A region that should be split. Its leader finds the key. */
+export interface Oversized extends Decision {
+  readonly regionId: number
+  /** Where to split: the first key after this many bytes or keys. Both 0 for the middle. */
+  readonly afterBytes: number
+  readonly afterKeys: number
+}
+
+/**
+ * Finds the region that exceeds its limit the most. As in DingoDB, the policy chooses the limit and the key.
+ *
+ * @param isIndivisible whether a region's data belongs to a single key
+ */
+export function findOversized(
+  { regions }: ClusterLoad,
+  { splitPolicy, regionMaxSize, splitKeysNumber }: SchedulingLimits,
+  isIndivisible: (regionId: number) => boolean = () => false,
+): Oversized | Decision {
+  const isByKeys = splitPolicy === 'KEYS'
+  const limit = isByKeys ? splitKeysNumber : regionMaxSize
+  const valueOf = ({ size }: RegionLoad) => (isByKeys ? size?.keys : size?.bytes) ?? 0
+  const large = regions
+    .filter((load) => valueOf(load) >= limit && !isOfSqlCatalogue(load.region.range.start))
+    .sort((left, right) => valueOf(right) - valueOf(left))
+  const { found, rejections } = firstPossible(large, (load) =>
+    isIndivisible(load.region.id) ? 'no-split-key' : healthy(load),
+  )
+  if (found === undefined) return large.length === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
+  return {
+    regionId: found.region.id,
+    reason: isByKeys ? 'too-many-keys' : 'too-large',
+    figures: {
+      regionSize: found.size?.bytes ?? 0,
+      regionKeys: found.size?.keys ?? 0,
+      ...(isByKeys ? { splitKeysNumber } : { regionMaxSize }),
+    },
+    rejections,
+    afterBytes: splitPolicy === 'SIZE' ? Math.ceil(regionMaxSize / 2) : 0,
+    afterKeys: isByKeys ? Math.ceil(splitKeysNumber / 2) : 0,
+  }
+}
+
+/** Merges a small region into its neighbour, but only where a scheduler has split: other regions are as their users want them. */
+export function mergeSmall({ regions }: ClusterLoad, limits: SchedulingLimits): Decision {
+  const { regionMaxSize, splitKeysNumber, mergeMaxSize, mergeMaxKeys, mergeRestMs } = limits
+  const sorted = regions
+    .filter(({ wasSplit }) => wasSplit)
+    .sort((left, right) => compareBytes(left.region.range.start, right.region.range.start))
+  const targets = new Map<RegionLoad, RegionLoad>()
+  const isSmall = ({ size }: RegionLoad) =>
+    size !== undefined && size.bytes <= mergeMaxSize && size.keys <= mergeMaxKeys
+  for (const [position, source] of sorted.entries()) {
+    const target = [sorted[position - 1], sorted[position + 1]].find((next) => {
+      if (next?.size === undefined || source.size === undefined || !areSmallNeighbours(source, next)) return false
+      const isRoomy =
+        source.size.bytes + next.size.bytes <= MERGED_SHARE * regionMaxSize &&
+        source.size.keys + next.size.keys <= MERGED_SHARE * splitKeysNumber
+      return isRoomy && isSmall(source)
+    })
+    if (target !== undefined) targets.set(source, target)
+  }
+  const { found, rejections } = firstPossible([...targets.keys()], (source) => {
+    const target = targets.get(source) ?? source
+    if (target.obstacle !== undefined) return target.obstacle
+    if (!source.isHealthy || !target.isHealthy) return 'replica-not-ready'
+    return Math.min(source.sinceResizeMs, target.sinceResizeMs) < mergeRestMs ? 'changed-recently' : { source, target }
+  })
+  if (found === undefined) return targets.size === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
+  return {
+    reason: 'neighbours-small',
+    change: { kind: 'merge', regionId: found.source.region.id, targetRegionId: found.target.region.id },
+    figures: {
+      regionSize: found.source.size?.bytes ?? 0,
+      regionKeys: found.source.size?.keys ?? 0,
+      targetSize: found.target.size?.bytes ?? 0,
+      targetKeys: found.target.size?.keys ?? 0,
+      mergeMaxSize,
+      mergeMaxKeys,
+    },
+    rejections,
+  }
+}
+
+const healthy = (load: RegionLoad): RegionLoad | Obstacle => (load.isHealthy ? load : 'replica-not-ready')
+
+/** Only regions for which this is equal can be merged. */
+const partOf = ({ type, tableId, indexId, partitionId, storeEngine, rawEngine }: RegionEntry): string =>
+  [type, tableId, indexId, partitionId, storeEngine, rawEngine].join()
+
+function areSmallNeighbours(left: RegionLoad, right: RegionLoad): boolean {
+  const touches = (first: RegionLoad, second: RegionLoad) =>
+    compareBytes(first.region.range.end, second.region.range.start) === 0 && second.startsAtSplit
+  return (
+    partOf(left.region) === partOf(right.region) &&
+    (touches(left, right) || touches(right, left)) &&
+    haveSameItems(storeIdsOf(left.region), storeIdsOf(right.region))
+  )
+}

@@ -1,0 +1,284 @@
+import { name, version } from '../../../../package.json'
+import { inSlices } from '../../../base/env/time/in-slices'
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import { timestampAt } from '../../model/keys/timestamp'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { peerOn } from '../../model/region'
+import { dingoError, toErrorMessage } from '../../rpc/errors/dingo-error'
+import type { ServiceHandlers } from '../../rpc/call'
+import {
+  CoordinatorMapSchema,
+  CoordinatorState,
+  ExecutorState,
+  LocationSchema,
+  StoreInState,
+  StoreMetricsSchema,
+  StoreSchema,
+} from '../../rpc/generated/dingodb/common_pb'
+import type { CoordinatorService, HelloRequest, HelloResponseSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import {
+  CreateStoreResponseSchema,
+  IdEpochType,
+  UpdateGCSafePointRequest_GcFlagType,
+} from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { ClusterFlagsSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import { enumName } from '../../rpc/messages/enums'
+import { messageOf } from '../../rpc/messages/plain'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
+import { storeOf } from '../../rpc/messages/store'
+import { storeHeartbeat } from '../liveness/heartbeat'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { clusterFlags, counterOf, executors, jobs, regions, stores } from '../meta/meta-table'
+import { joiningStore } from '../model/plan-peer-change'
+import { cleanStoreOperations } from '../model/plan-drop'
+import { requireKnown } from '../model/request-checks'
+import { requireStore } from '../model/stores'
+import { isSchedulingSetting } from '../scheduling/scheduling-settings'
+import { requestFields } from './request-fields'
+import type { GetServiceContext } from './service-context'
+import { clusterStateOf, memoryInfoOf, storeMapOf } from './service-context'
+
+const KEYRING_BYTES = 16
+/** DingoDB's own begin with the number. */
+const VERSION_TAG = `${name}-v${version}`
+
+type Handlers = ServiceHandlers<typeof CoordinatorService>
+
+/** Handlers of CoordinatorService for coordinators, stores and the whole cluster. */
+export function clusterHandlers(service: GetServiceContext): Handlers {
+  const hello = async (request: HelloRequest): Promise<MessageInitShape<typeof HelloResponseSchema>> => {
+    const { leadership, control, machine } = service()
+    if (request.isJustVersionInfo) return { versionInfo: { gitTagName: VERSION_TAG } }
+    // A follower answers with both an error and the map, as in DingoDB. The state is NEW even for a healthy coordinator.
+    const error = await leadership.ready().then(
+      () => undefined,
+      (thrown: unknown) => toErrorMessage(thrown),
+    )
+    return {
+      ...(error !== undefined && { error }),
+      state: CoordinatorState.COORDINATOR_NEW,
+      statusDetail: 'OK',
+      ...(request.getMemoryInfo && { memoryInfo: memoryInfoOf(machine) }),
+      clusterState: clusterStateOf(control.state),
+    }
+  }
+
+  return {
+    hello,
+    getMemoryInfo: (request) => hello({ ...request, getMemoryInfo: true, isJustVersionInfo: false }),
+
+    storeHeartbeat: (request) => storeHeartbeat(service(), request),
+
+    async getCoordinatorMap(request) {
+      const { leadership, node, control } = service()
+      if (request.getCoordinatorMap) await leadership.barrier()
+      const leaderLocation = leadership.leader?.serverLocation
+      const location = leaderLocation && create(LocationSchema, leaderLocation)
+      const coordinators = node.coordinators.map(({ id, serverLocation }) => ({
+        id,
+        state: CoordinatorState.COORDINATOR_NORMAL,
+        location: serverLocation,
+      }))
+      const epoch = counterOf(control.state, IdEpochType.EPOCH_COORINATOR)
+      return {
+        epoch,
+        // DingoDB has four Raft groups where we have one, so all four have the same leader.
+        ...(location !== undefined && {
+          leaderLocation: location,
+          kvLeaderLocation: location,
+          tsoLeaderLocation: location,
+          autoIncrementLeaderLocation: location,
+        }),
+        coordinatorLocations: node.coordinators.map(({ serverLocation }) => serverLocation),
+        ...(request.getCoordinatorMap && { coordinatorMap: messageOf(CoordinatorMapSchema, { epoch, coordinators }) }),
+      }
+    },
+
+    getStoreMap(request) {
+      const { control, liveness } = service()
+      return control.read((state) => {
+        const epoch = counterOf(state, IdEpochType.EPOCH_STORE)
+        const storemap = storeMapOf(state, liveness, epoch)
+        const wanted = request.filterStoreTypes
+        const listed = storemap.stores.filter(({ storeType }) => wanted.length === 0 || wanted.includes(storeType))
+        return { epoch, storemap: { ...storemap, stores: listed } }
+      })
+    },
+
+    createStore() {
+      const { control, context, keyrings } = service()
+      return control.run((draft) => {
+        let storeId = draft.nextId(IdEpochType.ID_NEXT_STORE)
+        while (draft.get(stores, storeId) !== undefined) storeId = draft.nextId(IdEpochType.ID_NEXT_STORE)
+        const keyring = bytesToHex(keyrings.bytes(KEYRING_BYTES))
+        const unknown = storeOf(create(StoreSchema))
+        draft.put(stores, storeId, {
+          ...unknown,
+          id: storeId,
+          keyring,
+          state: 'STORE_NEW',
+          changeCount: 1,
+          createdAtMs: context.wallTimeMs(),
+        })
+        return messageOf(CreateStoreResponseSchema, { storeId, keyring })
+      })
+    },
+
+    async deleteStore(request) {
+      const { control, context, liveness, reports } = service()
+      const { storeId } = requestFields(request)
+      await control.run((draft) => {
+        const store = requireStoreWithKeyring(draft, storeId, request.keyring)
+        const isUsed =
+          draft.list(jobs).some((job) => joiningStore(job) === storeId) ||
+          draft.list(regions).some((region) => peerOn(region, storeId) !== undefined)
+        if (isUsed || (store.inState === 'STORE_IN' && store.state === 'STORE_NORMAL')) {
+          const message = `Store ${String(storeId)} is in use. Set it to STORE_OUT with UpdateStore and remove its regions first.`
+          throw dingoError(Errno.ESTORE_IN_USE, message)
+        }
+        draft.delete(stores, storeId)
+        cleanStoreOperations(draft, context, storeId)
+      })
+      liveness.forget(storeId)
+      reports.forgetStore(storeId)
+      return {}
+    },
+
+    updateStore(request) {
+      const { storeId } = requestFields(request)
+      requireKnown(StoreInState, request.storeInState, 'state of a store in the cluster')
+      const inState = enumName(StoreInState, request.storeInState)
+      return service().control.run((draft) => {
+        const store = requireStoreWithKeyring(draft, storeId, request.keyring)
+        if (store.inState !== inState)
+          draft.put(stores, storeId, { ...store, inState, changeCount: store.changeCount + 1 })
+        return {}
+      })
+    },
+
+    async getStoreMetrics(request) {
+      const { control, reports, clock } = service()
+      const { storeId, regionId } = requestFields(request)
+      if (regionId > 0 && storeId === 0) {
+        throw dingoError(
+          Errno.EILLEGAL_PARAMTETERS,
+          'A request for the metrics of a region on a store also needs the id of the store.',
+        )
+      }
+      const { epoch, reported } = await control.read((state) => ({
+        epoch: counterOf(state, IdEpochType.EPOCH_STORE),
+        reported: (storeId === 0 ? state.list(stores) : [requireStore(state, storeId)]).map(({ id }) => ({
+          message: messageOf(StoreMetricsSchema, { id, storeOwnMetrics: reports.ownOf(id) }),
+          replicas: regionId === 0 ? [...reports.ofStore(id).values()] : [reports.replicaOn(id, regionId) ?? []].flat(),
+        })),
+      }))
+      // In slices, so that heartbeats can be processed in between.
+      for (const { message, replicas } of reported) {
+        await inSlices(replicas, clock, (replica) => {
+          message.regionMetricsMap[replica.regionId] = replicaReportMessage(replica)
+        })
+      }
+      return { epoch, storeMetrics: reported.map(({ message }) => message) }
+    },
+
+    getStoreOwnMetrics(request) {
+      const { control, reports } = service()
+      const { storeIds: wanted } = requestFields(request)
+      return control.read((state) => {
+        for (const storeId of wanted) requireStore(state, storeId)
+        const storeIds = wanted.length === 0 ? state.list(stores).map(({ id }) => id) : [...new Set(wanted)]
+        return { storeOwnMetrics: storeIds.flatMap((id) => reports.ownOf(id) ?? []) }
+      })
+    },
+
+    configCoordinator(request) {
+      return service().control.run((draft) => {
+        if (!request.setForceReadOnly) return {}
+        const { isForceReadOnly, forceReadOnlyReason } = request
+        draft.put(clusterFlags, 0, { ...flagsOf(draft), isForceReadOnly, forceReadOnlyReason })
+        return {}
+      })
+    },
+
+    /** Each result is `is_already_set` on success, and `is_error_occurred` for an unknown setting or invalid value. */
+    controlConfig({ controlConfigVariable }) {
+      const answers = controlConfigVariable.map(({ name, value }) => {
+        const isAlreadySet = isSchedulingSetting(name, value)
+        return { name, value, isAlreadySet, isErrorOccurred: !isAlreadySet }
+      })
+      const changed = answers.flatMap(({ name, value, isAlreadySet }) => (isAlreadySet ? [[name, value]] : []))
+      return service().control.run((draft) => {
+        const flags = flagsOf(draft)
+        const schedulingSettings = { ...flags.schedulingSettings, ...Object.fromEntries(changed) } as Record<
+          string,
+          string
+        >
+        if (changed.length > 0) draft.put(clusterFlags, 0, { ...flags, schedulingSettings })
+        return { controlConfigVariable: answers }
+      })
+    },
+
+    updateGCSafePoint(request) {
+      requireKnown(UpdateGCSafePointRequest_GcFlagType, request.gcFlag, 'flag of garbage collection')
+      return service().control.run((draft) => {
+        raiseCounter(draft, IdEpochType.ID_GC_SAFE_POINT, request.safePoint)
+        // Without it, the coordinators remove the older locks first: the SQL layer does so only in its own tables.
+        raiseCounter(draft, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT, request.resolveLockSafePoint)
+        if (request.gcFlag !== UpdateGCSafePointRequest_GcFlagType.GC_NONE) {
+          const gcStop = request.gcFlag === UpdateGCSafePointRequest_GcFlagType.GC_STOP
+          draft.put(clusterFlags, 0, { ...flagsOf(draft), gcStop })
+        }
+        return {
+          newSafePoint: counterOf(draft, IdEpochType.ID_GC_SAFE_POINT),
+          gcStop: flagsOf(draft).gcStop,
+          newResolveLockSafePoint: counterOf(draft, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT),
+        }
+      })
+    },
+
+    getGCSafePoint() {
+      const { control, context, settings, transactionSafePoint } = service()
+      const { keepVersionsMs } = settings
+      const next = keepVersionsMs === 0 ? 0n : timestampAt(context.wallTimeMs() - keepVersionsMs)
+      // A SQL layer may have older transactions. It sets the safe point itself.
+      const hasSqlLayer = (view: MetaView): boolean =>
+        view.list(executors).some(({ state }) => state !== ExecutorState.EXECUTOR_NEW)
+      const isBehind = (view: MetaView): boolean =>
+        view.get(clusterFlags, 0)?.gcStop !== true &&
+        next > counterOf(view, IdEpochType.ID_GC_SAFE_POINT) &&
+        !hasSqlLayer(view)
+      const chosen = counterOf(control.state, IdEpochType.ID_GC_SAFE_POINT)
+      void transactionSafePoint.advance(hasSqlLayer(control.state) || next < chosen ? chosen : next)
+      const answer = (state: MetaView) => ({
+        safePoint: counterOf(state, IdEpochType.ID_GC_SAFE_POINT),
+        gcStop: state.get(clusterFlags, 0)?.gcStop ?? false,
+        resolveLockSafePoint: counterOf(state, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT),
+      })
+      // The safe point advances only on request, so an idle cluster writes nothing. It is committed before the answer, so a later
+      // leader never returns a smaller one.
+      if (!isBehind(control.state)) return control.read(answer)
+      return control.run((draft) => {
+        if (isBehind(draft)) draft.setCounter(IdEpochType.ID_GC_SAFE_POINT, next)
+        return answer(draft)
+      })
+    },
+  }
+}
+
+/** A safe point never goes back. */
+function raiseCounter(draft: MetaDraft, type: IdEpochType, value: bigint): void {
+  if (value > counterOf(draft, type)) draft.setCounter(type, value)
+}
+
+function flagsOf(draft: MetaDraft) {
+  return draft.get(clusterFlags, 0) ?? create(ClusterFlagsSchema)
+}
+
+function requireStoreWithKeyring(draft: MetaDraft, storeId: number, keyring: string) {
+  const store = requireStore(draft, storeId)
+  if (store.keyring === keyring) return store
+  throw dingoError(Errno.EKEYRING_ILLEGAL, `Wrong keyring for store ${String(storeId)}.`)
+}

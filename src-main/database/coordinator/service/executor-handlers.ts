@@ -1,0 +1,101 @@
+import { create } from '@bufbuild/protobuf'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { ExecutorMap } from '../../rpc/generated/dingodb/common_pb'
+import { ExecutorMapSchema, ExecutorUserSchema } from '../../rpc/generated/dingodb/common_pb'
+import type { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Liveness } from '../liveness/liveness'
+import type { MetaView } from '../meta/meta-table'
+import { counterOf, executors, executorUsers } from '../meta/meta-table'
+import { createExecutor, deleteExecutor, registerExecutor, requireExecutorUser } from '../model/executors'
+import type { GetServiceContext } from './service-context'
+
+const KEYRING_BYTES = 16
+
+/** Handlers of CoordinatorService for executors, the processes of the SQL layer. */
+export function executorHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
+  return {
+    /** Only changes of the metadata go through Raft, as for stores. */
+    async executorHeartbeat({ executor }) {
+      const { leadership, control, context, executorLiveness } = service()
+      await leadership.ready()
+      await control.runIfNeeded((draft) => {
+        registerExecutor(draft, context.wallTimeMs(), executor)
+      })
+      executorLiveness.seen(executor?.id ?? '')
+      const executormap = executorMapOf(control.state, executorLiveness)
+      return { executormapEpoch: executormap.epoch, executormap }
+    },
+
+    getExecutorMap({ clusterName }) {
+      const { control, executorLiveness } = service()
+      return control.read((state) => {
+        const executormap = executorMapOf(state, executorLiveness, clusterName)
+        return { epoch: executormap.epoch, executormap }
+      })
+    },
+
+    createExecutor({ executor }) {
+      const { control, context } = service()
+      return control.run((draft) => ({ executor: createExecutor(draft, context.wallTimeMs(), executor) }))
+    },
+
+    deleteExecutor({ executor }) {
+      return service().control.run((draft) => {
+        deleteExecutor(draft, executor)
+        return {}
+      })
+    },
+
+    getExecutorUserMap() {
+      return service().control.read((state) => ({ executorUserMap: { executorUsers: [...state.list(executorUsers)] } }))
+    },
+
+    /** Without a keyring, the coordinator chooses one. */
+    createExecutorUser(request) {
+      const { control, keyrings } = service()
+      const { user = '', keyring = '' } = request.executorUser ?? {}
+      return control.run((draft) => {
+        if (user === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'An executor user needs a name.')
+        if (draft.get(executorUsers, user) !== undefined) {
+          throw dingoError(Errno.EUSER_ALREADY_EXIST, `The executor user ${user} already exists.`)
+        }
+        const chosen = keyring === '' ? bytesToHex(keyrings.bytes(KEYRING_BYTES)) : keyring
+        const executorUser = create(ExecutorUserSchema, { user, keyring: chosen })
+        draft.put(executorUsers, user, executorUser)
+        return { executorUser }
+      })
+    },
+
+    /** Changes the keyring. */
+    updateExecutorUser(request) {
+      return service().control.run((draft) => {
+        const { user } = requireExecutorUser(draft, request.executorUser)
+        const keyring = request.executorUserUpdate?.keyring ?? ''
+        if (keyring === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The request has no new keyring for ${user}.`)
+        const executorUser = create(ExecutorUserSchema, { user, keyring })
+        draft.put(executorUsers, user, executorUser)
+        return { executorUser }
+      })
+    },
+
+    deleteExecutorUser(request) {
+      return service().control.run((draft) => {
+        draft.delete(executorUsers, requireExecutorUser(draft, request.executorUser).user)
+        return {}
+      })
+    },
+  }
+}
+
+/** The executors of a cluster of SQL layers, with the times of their last heartbeats. @param clusterName '' for all */
+function executorMapOf(view: MetaView, liveness: Liveness<string>, clusterName = ''): ExecutorMap {
+  const wanted = view.list(executors).filter((each) => clusterName === '' || each.clusterName === clusterName)
+  return create(ExecutorMapSchema, {
+    epoch: counterOf(view, IdEpochType.EPOCH_EXECUTOR),
+    executors: wanted.map((each) => ({ ...each, lastSeenTimestamp: BigInt(liveness.lastSeenMs(each.id) ?? 0) })),
+  })
+}

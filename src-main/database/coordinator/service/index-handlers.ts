@@ -1,0 +1,211 @@
+import { ALL_TENANTS } from '../../model/region'
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { clone } from '@bufbuild/protobuf'
+import { assert } from '../../../base/errors/assert'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { Schema } from '../../model/table'
+import { isVectorBorder, vectorIdOf } from '../../model/keys/vector-key'
+import { text } from '../../../words/text'
+import type { CallContext, ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { DingoCommonId, IndexDefinition, IndexDefinitionWithIdSchema } from '../../rpc/generated/dingodb/meta_pb'
+import {
+  EntityType,
+  IndexDefinitionSchema,
+  IndexMetricsSchema,
+  MetaService,
+  ReservedSchemaIds,
+} from '../../rpc/generated/dingodb/meta_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import { messageOf } from '../../rpc/messages/plain'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { cppScalarTypeOf } from '../../rpc/messages/vector-index'
+import type { IndexCounts } from '../../model/index-state'
+import type { MetaView } from '../meta/meta-table'
+import type { IndexEntry } from '../meta/row-codecs'
+import {
+  createIndex,
+  dropIndex,
+  vectorTablesOf,
+  regionsOfIndex,
+  requireVectorTable,
+  requireRoomForIndex,
+  updateIndex,
+} from '../model/indexes'
+import { listSchemas, requireSchema } from '../model/schemas'
+import { nextTableId } from '../model/tables'
+import { commonIdMessage, requireSchemaId } from './request-fields'
+import type { GetServiceContext } from './service-context'
+
+/** Regions are usually ready much sooner. A call that timed out would be retried, and fail with EINDEX_EXISTS. */
+const NEW_REGIONS_WAIT_MS = 4_000
+
+/** Handlers of MetaService for vector tables, which DingoDB calls indexes. */
+export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeof MetaService> {
+  const inSchema = (view: MetaView, id: DingoCommonId | undefined) =>
+    vectorTablesOf(view, requireSchema(view, requireSchemaId(id)))
+  return {
+    getIndexes: ({ schemaId }, call) =>
+      service().control.read((state) => ({
+        indexDefinitionWithIds: inSchema(state, schemaId).map((index) => indexMessage(index, call)),
+      })),
+
+    getIndexesCount: ({ schemaId }) =>
+      service().control.read((state) => ({ indexesCount: BigInt(inSchema(state, schemaId).length) })),
+
+    getIndex: ({ indexId }, call) =>
+      service().control.read((state) => {
+        const { index, schemaId } = namedIndex(state, indexId)
+        // The SDK always names the schema DINGO, and DingoDB answers with the one that was named.
+        return { indexDefinitionWithId: indexMessage({ ...index, schemaId: schemaId || index.schemaId }, call) }
+      }),
+
+    getIndexByName: ({ schemaId, indexName }, call) =>
+      service().control.read((state) => {
+        if (indexName === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no index.')
+        const index = inSchema(state, schemaId).find(({ definition }) => definition.name === indexName)
+        if (index !== undefined) return { indexDefinitionWithId: indexMessage(index, call) }
+        throw dingoError(Errno.EINDEX_NOT_FOUND, text('vectorTables.noTable', { table: indexName }))
+      }),
+
+    getIndexRange({ indexId }) {
+      const { control, messages } = service()
+      return control.read((state) => {
+        const regions = regionsOfIndex(state, namedIndex(state, indexId).index)
+        return { indexRange: { rangeDistribution: regions.map((region) => messages.distribution(state, region)) } }
+      })
+    },
+
+    getIndexMetrics({ indexId }) {
+      const { control, reports } = service()
+      return control.read((state) => {
+        const { index } = namedIndex(state, indexId)
+        const reported = regionsOfIndex(state, index).flatMap(({ id }) => reports.leaderReport(id) ?? [])
+        const known = reported.flatMap(({ figures }) => figures ?? [])
+        const total = (name: keyof IndexCounts) => reported.reduce((sum, report) => sum + countsOf(report)[name], 0)
+        const [rowsCount, deletedCount] = [total('count'), total('deletedCount')]
+        const minKey = known.find((figures) => figures.minKey !== undefined)?.minKey
+        const maxKey = known.findLast((figures) => figures.maxKey !== undefined)?.maxKey
+        const indexMetrics = messageOf(IndexMetricsSchema, {
+          ...{ rowsCount, currentCount: rowsCount + deletedCount, deletedCount, minKey, maxKey },
+          memoryBytes: total('memoryBytes'),
+          ...{ minId: vectorIdOf(minKey ?? noBytes), maxId: vectorIdOf(maxKey ?? noBytes) },
+          partCount: index.definition.indexPartition?.partitions.length,
+          vectorIndexType: index.definition.indexParameter?.vectorIndexParameter?.vectorIndexType,
+        })
+        return { indexMetrics: { id: indexIdMessage(index), indexMetrics } }
+      })
+    },
+
+    createIndexId: ({ schemaId }) =>
+      service().control.run((draft) => ({
+        indexId: indexIdMessage({
+          schemaId: schemaToChange(draft, requireSchemaId(schemaId)).id,
+          id: nextTableId(draft),
+        }),
+      })),
+
+    async createIndex(request, call) {
+      const { context, control, tracer, waitingCalls } = service()
+      const asked = { operation: 'CreateTable', method: MetaService.method.createIndex, request, call } as const
+      const index = await tracer.run(asked, (draft) => {
+        requireRoomForIndex(draft)
+        const schema = schemaToChange(draft, requireSchemaId(request.schemaId))
+        return createIndex(draft, context, schema, idsOf(request.indexId).id, request.indexDefinition)
+      })
+      // The Python SDK 0.1.0 does not retry EREGION_NEW. Other clients wait themselves, and can show the progress.
+      if (call.isCppSdk === true) {
+        const isServed = () => regionsOfIndex(control.state, index).every(({ state }) => state !== 'REGION_NEW')
+        // The index exists even if this coordinator stops leading.
+        await waitingCalls.until(call, () => isServed() || undefined, NEW_REGIONS_WAIT_MS).catch(() => undefined)
+      }
+      return { indexId: indexIdMessage(index) }
+    },
+
+    updateIndex({ indexId, newIndexDefinition }) {
+      const { context, control } = service()
+      return control.run((draft) => {
+        updateIndex(draft, context, namedIndex(draft, indexId).index, newIndexDefinition)
+        return {}
+      })
+    },
+
+    async dropIndex(request, call) {
+      const { context, tracer } = service()
+      const asked = { operation: 'DropTable', method: MetaService.method.dropIndex, request, call } as const
+      const { id, schemaId } = idsOf(request.indexId)
+      await tracer.run(asked, (draft) => {
+        const schema = schemaToChange(draft, schemaId)
+        const index = requireVectorTable(draft, id)
+        if (index.schemaId !== schema.id) {
+          const message = `The index ${String(id)} is not in the schema ${String(schemaId)}, but in ${String(index.schemaId)}.`
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+        }
+        dropIndex(draft, context, index)
+        return index
+      })
+      return {}
+    },
+  }
+}
+
+const idsOf = (id: DingoCommonId | undefined) => ({
+  id: toNumber(id?.entityId ?? 0n, 'The index id'),
+  schemaId: toNumber(id?.parentEntityId ?? 0n, 'The schema id'),
+})
+
+/** The schema must exist, but need not be that of the index. */
+function namedIndex(view: MetaView, indexId: DingoCommonId | undefined) {
+  const { id, schemaId } = idsOf(indexId)
+  requireSchema(view, schemaId)
+  return { index: requireVectorTable(view, id), schemaId }
+}
+
+/** For indexes, DingoDB answers an unknown schema with EILLEGAL_PARAMTETERS. */
+function schemaToChange(view: MetaView, schemaId: number): Schema {
+  const isRoot = schemaId === (ReservedSchemaIds.ROOT_SCHEMA as number)
+  const schema = listSchemas(view, ALL_TENANTS).find(({ id }) => id === schemaId)
+  if (schema !== undefined && !isRoot) return schema
+  const refused = isRoot ? text('tableErrors.rootSchema') : text('tableErrors.noSchema', { schema: schemaId })
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused)
+}
+
+/** DingoDB's id of a vector table. */
+export const indexIdMessage = ({ id, schemaId }: Pick<IndexEntry, 'id' | 'schemaId'>): DingoCommonId =>
+  commonIdMessage(EntityType.INDEX, schemaId, id)
+
+function indexMessage(
+  index: IndexEntry,
+  { isCppSdk }: CallContext,
+): MessageInitShape<typeof IndexDefinitionWithIdSchema> {
+  const { id, schemaId, definition } = index
+  const starts = (definition.indexPartition?.partitions ?? []).map(({ range }) => range?.startKey ?? noBytes)
+  const hasPartitions =
+    starts.length > 0 && starts.every(isVectorBorder) && new Set(starts.map(vectorIdOf)).size === starts.length
+  assert(
+    id > 0 && schemaId > 0 && definition.name !== '' && hasPartitions,
+    "the definition of an index cannot end the process of DingoDB's SDK",
+    { indexId: id },
+  )
+  const indexDefinition = isCppSdk === true ? withCppScalarTypes(definition) : definition
+  return { indexId: indexIdMessage(index), indexDefinition, tenantId: BigInt(index.tenantId) }
+}
+
+/** Uses the types in which stores return scalar values to the SDK. */
+function withCppScalarTypes(definition: IndexDefinition): IndexDefinition {
+  const copy = clone(IndexDefinitionSchema, definition)
+  const schema = copy.indexParameter?.vectorIndexParameter?.scalarSchema
+  if (schema === undefined) return copy
+  schema.fields = schema.fields.flatMap((field) => {
+    const fieldType = cppScalarTypeOf(field.fieldType)
+    return fieldType === undefined ? [] : { ...field, fieldType }
+  })
+  return copy
+}
+
+/** From the region's last measurement while it has no index, or one that still has the vectors of before a split. */
+function countsOf({ index, figures, region }: ReplicaReport): IndexCounts {
+  const counts = index?.builtForVersion === region?.epoch.version ? index?.counts : undefined
+  return counts ?? { count: figures?.keyCount ?? 0, deletedCount: 0, memoryBytes: 0 }
+}

@@ -1,0 +1,149 @@
+import { create } from '@bufbuild/protobuf'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { toNumber } from '../../rpc/messages/int64'
+import type { ServiceHandlers } from '../../rpc/call'
+import type { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdStatus } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno, ErrorSchema } from '../../rpc/generated/dingodb/error_pb'
+import { enumName } from '../../rpc/messages/enums'
+import { jobMessage } from '../../rpc/messages/job'
+import { commandErrorOf, regionCommandMessage } from '../../rpc/messages/region-command'
+import { groupBy } from '../../../base/collections'
+import type { Job } from '../../model/job'
+import { commandsOf } from '../../model/job'
+import type { CommandError } from '../../model/region-command'
+import type { MetaView } from '../meta/meta-table'
+import { archivedJobs, jobs } from '../meta/meta-table'
+import { applyCommandResults, NO_ERROR, withStatus } from '../model/apply-command-results'
+import { cancelAndUndoJob, obstacleTo } from '../model/job-cancel'
+import { advanceJobs } from '../model/job-progress'
+import { activeOperations, reopenedJob, updateJob } from '../model/jobs'
+import { cleanStoreOperations } from '../model/plan-drop'
+import { settleDrops } from '../model/replica-deletions'
+import { requestFields } from './request-fields'
+import type { GetServiceContext } from './service-context'
+
+/** Archived jobs per call if the request names no number. */
+const ARCHIVE_PAGE = 1000
+
+/** Handlers of CoordinatorService for jobs, and for store operations and region commands, which are views of them. */
+export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
+  return {
+    getJobList(request) {
+      // The start stays a bigint: it is a bound, which a client may set to 2^63-1.
+      const { archiveStartId, ...others } = request
+      const { jobId } = requestFields(others)
+      return service().control.read((state) => {
+        const open = state.list(jobs)
+        const archived =
+          request.includeArchive || jobId !== 0 ? archivePage(state, archiveStartId, request.archiveLimit) : []
+        const wanted =
+          jobId === 0
+            ? [...open, ...archived]
+            : [state.get(jobs, jobId) ?? state.get(archivedJobs, jobId)].flatMap(present)
+        return { jobList: request.getJobIdOnly ? wanted.map(({ id }) => ({ id: BigInt(id) })) : wanted.map(jobMessage) }
+      })
+    },
+
+    cleanJobList(request) {
+      const { control, context } = service()
+      const { jobId } = requestFields(request)
+      return control.run((draft) => {
+        if (jobId === 0) {
+          for (const job of draft.list(jobs))
+            if (obstacleTo(draft, job) === undefined) cancelAndUndoJob(draft, context, job)
+        } else {
+          for (const job of [draft.get(jobs, jobId)].flatMap(present)) cancelAndUndoJob(draft, context, job)
+        }
+        return {}
+      })
+    },
+
+    getStoreOperation(request) {
+      const { storeId } = requestFields(request)
+      return service().control.read((state) => ({ storeOperations: operationsByStore(state, storeId) }))
+    },
+
+    cleanStoreOperation(request) {
+      const { control, context } = service()
+      const { storeId } = requestFields(request)
+      return control.run((draft) => {
+        cleanStoreOperations(draft, context, storeId)
+        return {}
+      })
+    },
+
+    getRegionCmd(request) {
+      // The bounds stay bigints: a client may ask for all commands up to 2^63-1.
+      const { startRegionCmdId, endRegionCmdId } = request
+      const storeId = toNumber(request.storeId, 'The store id')
+      return service().control.read((state) => {
+        const regionCmds = [...state.list(archivedJobs), ...state.list(jobs)]
+          .flatMap(commandsOf)
+          .filter((command) => storeId === 0 || command.storeId === storeId)
+          .filter(({ id }) => id >= startRegionCmdId && (endRegionCmdId === 0n || id <= endRegionCmdId))
+          .sort((left, right) => left.id - right.id)
+          .map(regionCommandMessage)
+        const regionCmdErrors = regionCmds.map(({ error }) => error ?? create(ErrorSchema))
+        return { regionCmds, regionCmdErrors }
+      })
+    },
+
+    updateRegionCmdStatus(request) {
+      const { control, context } = service()
+      const { jobId, regionCmdId: commandId } = requestFields(request)
+      const status = enumName(RegionCmdStatus, request.status)
+      const error = request.error && commandErrorOf(request.error)
+      return control.run((draft) => {
+        if (status !== 'STATUS_DONE' && status !== 'STATUS_FAIL') {
+          const message = `Invalid status ${String(request.status)} of a region command: a store reports STATUS_DONE or STATUS_FAIL.`
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+        }
+        const hasFailed = status === 'STATUS_FAIL'
+        const job = draft.get(jobs, jobId) ?? (hasFailed ? reopenedJob(draft, jobId, commandId) : undefined)
+        const command = job && commandsOf(job).find(({ id }) => id === commandId)
+        if (job === undefined || command === undefined) {
+          const message = `There is no open job ${String(jobId)} with the command ${String(commandId)}.`
+          throw dingoError(Errno.EREGION_CMD_NOT_FOUND, message)
+        }
+        if (hasFailed) {
+          applyCommandResults(draft, context, [{ command, error: failureOf(error) }])
+        } else {
+          updateJob(draft, context, job, (operation) => withStatus(operation, commandId, status, error))
+          advanceJobs(draft, context)
+          settleDrops(draft, context, [job])
+        }
+        return {}
+      })
+    },
+  }
+}
+
+/** Some stores report a failure without its reason. */
+function failureOf(error: CommandError | undefined): CommandError {
+  if (error !== undefined && error.errno !== NO_ERROR.errno) return error
+  return { ...NO_ERROR, errno: Errno.EINTERNAL, message: 'The store did not report the reason.' }
+}
+
+function archivePage(view: MetaView, startId: bigint, limit: number): readonly Job[] {
+  return view
+    .list(archivedJobs)
+    .filter(({ id }) => id >= startId)
+    .slice(0, limit > 0 ? limit : ARCHIVE_PAGE)
+}
+
+/** @param wanted the id of a store; 0 for all */
+function operationsByStore(view: MetaView, wanted: number) {
+  const open = view
+    .list(jobs)
+    .flatMap(activeOperations)
+    .filter(({ isDone, storeId }) => !isDone && (wanted === 0 || storeId === wanted))
+  return [...groupBy(open, ({ storeId }) => storeId)].map(([storeId, operations]) => ({
+    storeId: BigInt(storeId),
+    regionCmds: operations.flatMap(({ commands }) => commands).map(regionCommandMessage),
+  }))
+}
+
+function present<T>(value: T | undefined): readonly T[] {
+  return value === undefined ? [] : [value]
+}

@@ -1,0 +1,262 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { Schema, Table } from '../../model/table'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { toNumber } from '../../rpc/messages/int64'
+import type { ServiceHandlers } from '../../rpc/call'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type {
+  DingoCommonId,
+  SchemaSchema,
+  TableDefinitionWithId,
+  TableDefinitionWithIdSchema,
+} from '../../rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService, ReservedSchemaIds, TableMetricsSchema } from '../../rpc/generated/dingodb/meta_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import type { TableEntry } from '../../rpc/messages/table'
+import { tableDefinitionMessage } from '../../rpc/messages/table'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { deletedTables } from '../meta/meta-table'
+import { vectorTablesOf } from '../model/indexes'
+import { requireCount } from '../model/request-checks'
+import {
+  createSchema,
+  dropSchema,
+  listSchemas,
+  requireSchema,
+  requireSchemaByName,
+  requireTableSchema,
+} from '../model/schemas'
+import { createTable, dropTable, nextTableId, regionsOfTable, requireTable, tablesOf } from '../model/tables'
+import { indexIdMessage } from './index-handlers'
+import { commonIdMessage, requestFields, requireSchemaId, requireTableId } from './request-fields'
+import type { GetServiceContext } from './service-context'
+import { memoryInfoOf } from './service-context'
+
+/** Handlers of MetaService for schemas and tables. */
+export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof MetaService> {
+  return {
+    async hello(request) {
+      const { leadership, machine } = service()
+      await leadership.ready()
+      return request.getMemoryInfo ? { memoryInfo: memoryInfoOf(machine) } : {}
+    },
+
+    getSchemas(request) {
+      return service().control.read((state) => ({
+        schemas: listSchemas(state, requestFields(request).tenantId).map((schema) => schemaMessage(state, schema)),
+      }))
+    },
+
+    getSchema(request) {
+      return service().control.read((state) => ({
+        schema: schemaMessage(state, requireSchema(state, requireSchemaId(request.schemaId))),
+      }))
+    },
+
+    getSchemaByName(request) {
+      return service().control.read((state) => ({
+        schema: schemaMessage(state, requireSchemaByName(state, requestFields(request).tenantId, request.schemaName)),
+      }))
+    },
+
+    createSchema(request) {
+      const { parentSchemaId, schemaId: id, schemaName: name, tenantId } = requestFields(request)
+      const parentId = parentSchemaId?.entityId ?? ReservedSchemaIds.ROOT_SCHEMA
+      return service().control.run((draft) => ({
+        schema: schemaMessage(draft, createSchema(draft, parentId, { id, name, tenantId })),
+      }))
+    },
+
+    dropSchema(request) {
+      return service().control.run((draft) => {
+        dropSchema(draft, requireSchemaId(request.schemaId))
+        return {}
+      })
+    },
+
+    getTablesBySchema(request) {
+      return service().control.read((state) => ({
+        tableDefinitionWithIds: tablesOf(state, requireSchema(state, requireSchemaId(request.schemaId))).map(
+          tableMessage,
+        ),
+      }))
+    },
+
+    getTablesCount(request) {
+      return service().control.read((state) => ({
+        tablesCount: BigInt(tablesOf(state, requireSchema(state, requireSchemaId(request.schemaId))).length),
+      }))
+    },
+
+    getTable(request) {
+      return service().control.read((state) => ({
+        tableDefinitionWithId: tableMessage(requireTable(state, requireTableId(request.tableId))),
+      }))
+    },
+
+    getTables(request) {
+      // A table with its indexes. No index belongs to a table here, so this is the table alone.
+      return service().control.read((state) => ({
+        tableDefinitionWithIds: [tableMessage(requireTable(state, requireTableId(request.tableId)))],
+      }))
+    },
+
+    getTableByName(request) {
+      return service().control.read((state) => {
+        if (request.tableName === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no table.')
+        const schema = requireSchema(state, requireSchemaId(request.schemaId))
+        const table = tablesOf(state, schema).find(({ name }) => name === request.tableName)
+        if (table !== undefined) return { tableDefinitionWithId: tableMessage(table) }
+        const message = `The schema ${schema.name} has no table named ${request.tableName}.`
+        throw dingoError(Errno.ETABLE_NOT_FOUND, message)
+      })
+    },
+
+    getTableRange(request) {
+      const { control, messages } = service()
+      return control.read((state) => {
+        const table = requireTable(state, requireTableId(request.tableId))
+        const rangeDistribution = regionsOfTable(state, table.id).map((region) => messages.distribution(state, region))
+        return { tableRange: { rangeDistribution } }
+      })
+    },
+
+    getTableMetrics(request) {
+      const { control, reports } = service()
+      return control.read((state) => {
+        const table = requireTable(state, requireTableId(request.tableId))
+        const parts = regionsOfTable(state, table.id)
+        const known = parts.flatMap(({ id }) => reports.leaderReport(id)?.figures ?? [])
+        const tableMetrics = messageOf(TableMetricsSchema, {
+          rowsCount: known.reduce((sum, { keyCount }) => sum + keyCount, 0),
+          tableSize: known.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+          partCount: table.definition.tablePartition?.partitions.length,
+          minKey: known.find(({ minKey }) => minKey !== undefined)?.minKey,
+          maxKey: known.findLast(({ maxKey }) => maxKey !== undefined)?.maxKey,
+        })
+        return { tableMetrics: { id: tableId(table), tableMetrics } }
+      })
+    },
+
+    createTableId(request) {
+      return service().control.run((draft) => {
+        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
+        return { tableId: newTableId(draft, schema.id) }
+      })
+    },
+
+    createTableIds(request) {
+      const { count } = requestFields(request)
+      return service().control.run((draft) => {
+        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
+        requireCount(count, 'ids')
+        return { tableIds: Array.from({ length: count }, () => newTableId(draft, schema.id)) }
+      })
+    },
+
+    generateTableIds(request) {
+      return service().control.run((draft) => {
+        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
+        const { hasTable = false, tablePartCount = 0, indexCount = 0, indexPartCount = [] } = request.count ?? {}
+        if (indexPartCount.length !== indexCount) {
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request needs a number of partitions for each index.')
+        }
+        const partCounts = [...(hasTable ? [tablePartCount] : []), ...indexPartCount]
+        requireCount(
+          partCounts.reduce((sum, parts) => sum + parts + 1, 0),
+          'ids',
+        )
+        const ids = partCounts.map((parts, position) => {
+          const ownerId = nextTableId(draft)
+          const entityType = hasTable && position === 0 ? EntityType.TABLE : EntityType.INDEX
+          const newPartId = () => commonIdMessage(EntityType.PART, ownerId, draft.nextId(IdEpochType.ID_NEXT_TABLE))
+          return {
+            tableId: commonIdMessage(entityType, schema.id, ownerId),
+            partIds: Array.from({ length: parts }, newPartId),
+          }
+        })
+        return { ids }
+      })
+    },
+
+    async createTable(request, call) {
+      const { context, tracer } = service()
+      const asked = { operation: 'CreateTable', method: MetaService.method.createTable, request, call } as const
+      const planned = { tenantId: 0n, ...request }
+      const table = await tracer.run(asked, (draft) => createRequested(draft, context, request.schemaId, planned))
+      return { tableId: tableId(table) }
+    },
+
+    async createTables(request, call) {
+      const { context, tracer } = service()
+      const asked = { operation: 'CreateTable', method: MetaService.method.createTables, request, call } as const
+      const created = await tracer.run(asked, (draft) =>
+        request.tableDefinitionWithIds.map((planned) => createRequested(draft, context, request.schemaId, planned)),
+      )
+      return { tableIds: created.map(tableId) }
+    },
+
+    async dropTable(request, call) {
+      const { context, tracer } = service()
+      const asked = { operation: 'DropTable', method: MetaService.method.dropTable, request, call } as const
+      await tracer.run(asked, (draft) => dropTable(draft, context, requireTableId(request.tableId)))
+      return {}
+    },
+
+    async dropTables(request, call) {
+      const { context, tracer } = service()
+      const asked = { operation: 'DropTable', method: MetaService.method.dropTables, request, call } as const
+      await tracer.run(asked, (draft) => request.tableIds.map((id) => dropTable(draft, context, requireTableId(id))))
+      return {}
+    },
+
+    getDeletedTable(request) {
+      const wanted = requestFields(request).tableId?.entityId ?? 0
+      return service().control.read((state) => ({
+        tableDefinitionWithIds: state
+          .list(deletedTables)
+          .filter(({ id }) => wanted === 0 || id === wanted)
+          .map(tableMessage),
+      }))
+    },
+  }
+}
+
+function createRequested(
+  draft: MetaDraft,
+  context: ControlContext,
+  schemaId: DingoCommonId | undefined,
+  requested: Pick<TableDefinitionWithId, 'tableId' | 'tableDefinition' | 'tenantId'>,
+): TableEntry {
+  const schema = requireTableSchema(draft, requireSchemaId(schemaId))
+  return createTable(draft, context, schema, {
+    id: requireTableId(requested.tableId),
+    tenantId: toNumber(requested.tenantId, 'The tenant id'),
+    definition: requested.tableDefinition,
+  })
+}
+
+function newTableId(draft: MetaDraft, schemaId: number): DingoCommonId {
+  return tableId({ id: nextTableId(draft), schemaId })
+}
+
+function tableId({ id, schemaId }: Pick<Table, 'id' | 'schemaId'>): DingoCommonId {
+  return commonIdMessage(EntityType.TABLE, schemaId, id)
+}
+
+function tableMessage(table: TableEntry): MessageInitShape<typeof TableDefinitionWithIdSchema> {
+  return { tableId: tableId(table), tableDefinition: tableDefinitionMessage(table), tenantId: BigInt(table.tenantId) }
+}
+
+function schemaMessage(view: MetaView, schema: Schema): MessageInitShape<typeof SchemaSchema> {
+  return {
+    id: commonIdMessage(EntityType.SCHEMA, ReservedSchemaIds.ROOT_SCHEMA, schema.id),
+    name: schema.name,
+    tableIds: tablesOf(view, schema).map(tableId),
+    indexIds: vectorTablesOf(view, schema).map(indexIdMessage),
+    tenantId: BigInt(schema.tenantId),
+  }
+}

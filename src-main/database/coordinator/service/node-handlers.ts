@@ -1,0 +1,81 @@
+import { raftStatusMessage } from '../../engine/raft-status-message'
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { ClusterRole } from '../../rpc/generated/dingodb/common_pb'
+import type { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { RaftControlOp } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { NodeService } from '../../rpc/generated/dingodb/node_pb'
+import { nodeFaultsMessage } from '../../rpc/messages/node-identity'
+import { nodeAddress } from '../../rpc/node-address'
+import type { CoordinatorNodeOptions } from '../coordinator-node-options'
+import { META_REGION_ID } from '../meta/meta-table'
+import type { GetServiceContext } from './service-context'
+
+/** Handlers of NodeService. They describe this coordinator, so it answers even if it does not lead. */
+export function nodeHandlers(
+  node: CoordinatorNodeOptions,
+  service: GetServiceContext,
+): ServiceHandlers<typeof NodeService> {
+  return {
+    getNodeInfo: async () => ({
+      ...nodeFaultsMessage(await node.faults?.()),
+      nodeInfo: {
+        id: BigInt(node.coordinatorId),
+        role: ClusterRole.COORDINATOR,
+        serverLocation: node.serverLocation,
+        raftLocation: node.raftLocation,
+      },
+    }),
+
+    /** The coordinators' Raft group is not a region of a store. */
+    getRegionInfo: () => ({ regions: [] }),
+
+    getRaftStatus(request) {
+      const raftLocationOf = (memberId: number) => node.coordinators.find(({ id }) => id === memberId)?.raftLocation
+      const status = service().leadership.node?.status()
+      const isWanted = request.regionIds.length === 0 || request.regionIds.includes(BigInt(META_REGION_ID))
+      if (status === undefined || !isWanted) return { entries: [] }
+      return {
+        entries: [{ regionId: BigInt(META_REGION_ID), raftStatus: raftStatusMessage(status, raftLocationOf) }],
+      }
+    },
+  }
+}
+
+/**
+ * RaftControl for the coordinators' Raft group: status and transfer of leadership, no membership changes. Peers are named as in
+ * braft, `host:raft port`, optionally followed by an index.
+ */
+export function raftControlHandler(
+  service: GetServiceContext,
+): Pick<ServiceHandlers<typeof CoordinatorService>, 'raftControl'> {
+  return {
+    async raftControl({ opType, newLeader }) {
+      const { leadership, node } = service()
+      const leaderName = () => {
+        const { leader } = leadership
+        return leader === undefined ? '' : nodeAddress(leader.raftLocation)
+      }
+      if (opType === RaftControlOp.GetLeader) return { leader: leaderName() }
+      if (opType !== RaftControlOp.TransferLeader) {
+        const message = `RaftControl does not support ${RaftControlOp[opType] ?? String(opType)}, only GetLeader and TransferLeader.`
+        throw dingoError(Errno.ENOT_SUPPORT, message)
+      }
+      const raft = leadership.node
+      if (raft === undefined || !leadership.isLeader) throw leadership.notLeader()
+      const target = node.coordinators.find(({ raftLocation }) => {
+        const address = nodeAddress(raftLocation)
+        return newLeader === address || newLeader === `${address}:0`
+      })
+      if (target === undefined) {
+        const known = node.coordinators.map(({ raftLocation }) => nodeAddress(raftLocation)).join(', ')
+        const message = `No coordinator has the Raft address "${newLeader}". Set new_leader to one of ${known}.`
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+      }
+      const result = await raft.transferLeadership(target.id)
+      if (result.kind === 'refused') throw dingoError(Errno.ERAFT_TRANSFER_LEADER, result.message)
+      return { leader: leaderName() }
+    },
+  }
+}

@@ -1,0 +1,295 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import type { RegionEntry } from '../../model/region'
+import { ALL_TENANTS, storeIdsOf } from '../../model/region'
+import type { IndexParameter, Region as RegionMessage, RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
+import { inSlices } from '../../../base/env/time/in-slices'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { peerOperation } from '../../tracing/common/stages'
+import { text } from '../../../words/text'
+import type { ServiceHandlers } from '../../rpc/call'
+import { IndexType, RawEngine, RegionType } from '../../rpc/generated/dingodb/common_pb'
+import { StorageEngine } from '../../rpc/generated/dingodb/common_pb'
+import type { CreateRegionRequest } from '../../rpc/generated/dingodb/coordinator_pb'
+import { CoordinatorService, IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { enumName } from '../../rpc/messages/enums'
+import { keyRangeOf, NO_DEFINITION, regionOf } from '../../rpc/messages/region'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
+import { indexFieldsOf } from '../../rpc/messages/vector-index'
+import type { ControlContext } from '../coordinator-node-options'
+import type { MetaDraft } from '../meta/meta-state'
+import { counterOf, deletedRegions, regions } from '../meta/meta-table'
+import { documentsRefused, requireIndexParameter, requireVectorRange } from '../model/index-parameters'
+import { regionsInRange, requireFreeRange } from '../model/key-ranges'
+import { planMerge } from '../model/plan-merge'
+import { planPeerChange } from '../model/plan-peer-change'
+import { dropRegions } from '../model/plan-drop'
+import {
+  nextRegionId,
+  planRegion,
+  requireRegion,
+  requireRoomForRegions,
+  requireWritable,
+  takeRegionId,
+} from '../model/regions'
+import { ReplicaDeletions } from '../model/replica-deletions'
+import { replicaCount, requireCount, requireKnown } from '../model/request-checks'
+import { planSplit } from '../model/plan-split'
+import { LeaderOrder, selectStores } from '../model/stores'
+import { nextTableId } from '../model/tables'
+import { planTransfer } from '../model/plan-transfer'
+import { requestFields } from './request-fields'
+import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
+
+/** Handlers of CoordinatorService for regions. */
+export function regionHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
+  return {
+    getRegionMap(request) {
+      const { tenantId: wanted } = requestFields(request)
+      return regionMap(service(), regions, ({ tenantId }) => wanted === ALL_TENANTS || tenantId === wanted)
+    },
+
+    getDeletedRegionMap() {
+      return regionMap(service(), deletedRegions, () => true)
+    },
+
+    getRegionCount() {
+      return service().control.read((state) => ({ regionCount: BigInt(state.list(regions).length) }))
+    },
+
+    queryRegion(request) {
+      const { control, messages } = service()
+      const { regionId } = requestFields(request)
+      return control.read((state) => ({
+        region: messages.region(state, requireRegion(state, regionId), true),
+      }))
+    },
+
+    scanRegions({ key, rangeEnd, limit }) {
+      const { control, messages } = service()
+      if (key.length === 0) {
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A scan of regions needs a start key.')
+      }
+      // Some clients send 2^63-1 to ask for all, which needs no exact conversion.
+      const max = Math.max(0, Number(limit))
+      const isUpToTheEnd = rangeEnd.length === 1 && rangeEnd[0] === 0
+      const end = rangeEnd.length === 0 ? undefined : isUpToTheEnd ? null : rangeEnd
+      return control.read((state) => ({
+        regions: regionsInRange(state, key, end, max).map((region) => ({
+          regionId: BigInt(region.id),
+          ...messages.located(state, region),
+        })),
+      }))
+    },
+
+    async createRegion(request, call) {
+      const { context, tracer } = service()
+      const { createRegion: method } = CoordinatorService.method
+      const asked = { operation: 'CreateRegion', method, request, call } as const
+      return tracer.run(asked, (draft) => ({ regionId: BigInt(createRegion(draft, context, request)) }))
+    },
+
+    async dropRegion(request, call) {
+      const { context, tracer } = service()
+      const { regionId } = requestFields(request)
+      const asked = { operation: 'DropRegion', method: CoordinatorService.method.dropRegion, request, call } as const
+      await tracer.run(asked, (draft) => {
+        const region = requireRegion(draft, regionId)
+        dropRegions(draft, context, [region])
+        return region
+      })
+      return {}
+    },
+
+    dropRegionPermanently(request) {
+      const { control, context } = service()
+      const { regionId } = requestFields(request)
+      return control.run((draft) => {
+        const deleted = draft.get(deletedRegions, regionId)
+        if (deleted === undefined) dropRegions(draft, context, [requireRegion(draft, regionId)])
+        else forgetDeleted(draft, context, deleted)
+        return {}
+      })
+    },
+
+    createRegionId(request) {
+      const count = requireCount(request.count, 'ids')
+      return service().control.run((draft) => ({
+        regionIds: Array.from({ length: count }, () => BigInt(nextRegionId(draft))),
+      }))
+    },
+
+    createIds(request) {
+      const count = requireCount(requestFields(request).count, 'ids')
+      return service().control.run((draft) => ({
+        ids: Array.from({ length: count }, () => BigInt(nextIdOf(draft, request.idEpochType))),
+      }))
+    },
+
+    getRegionMetrics(request) {
+      const { control, reports } = service()
+      const { regionId } = requestFields(request)
+      return control.read((state) => {
+        if (regionId !== 0) requireRegion(state, regionId)
+        const wanted = regionId === 0 ? state.list(regions).map(({ id }) => id) : [regionId]
+        return { regionMetrics: wanted.flatMap((id) => reports.leaderReport(id) ?? []).map(replicaReportMessage) }
+      })
+    },
+
+    getOrphanRegion(request) {
+      const { control, reports } = service()
+      const { storeId } = requestFields(request)
+      return control.read(() => {
+        // By store id, as in DingoDB: one orphan per store is reported.
+        const orphanRegions: Record<string, RegionMetrics> = {}
+        for (const id of storeId === 0 ? reports.storeIds : [storeId]) {
+          for (const replica of reports.ofStore(id).values()) {
+            if (replica.state === 'ORPHAN') orphanRegions[String(id)] = replicaReportMessage(replica)
+          }
+        }
+        return { orphanRegions }
+      })
+    },
+
+    async splitRegion(request, call) {
+      const { tracer, context } = service()
+      const { splitRequest } = requestFields(request)
+      const {
+        splitFromRegionId: regionId = 0,
+        splitToRegionId: childId = 0,
+        splitWatershedKey = noBytes,
+      } = splitRequest ?? {}
+      const { splitRegion: method } = CoordinatorService.method
+      await tracer.run({ operation: 'SplitRegion', regionId, method, request, call }, (draft) =>
+        planSplit(draft, context, regionId, splitWatershedKey, childId),
+      )
+      return {}
+    },
+
+    async mergeRegion(request, call) {
+      const { tracer, context } = service()
+      const { sourceRegionId: sourceId = 0, targetRegionId: targetId = 0 } = requestFields(request).mergeRequest ?? {}
+      const { mergeRegion: method } = CoordinatorService.method
+      await tracer.run({ operation: 'MergeRegion', regionId: sourceId, method, request, call }, (draft) =>
+        planMerge(draft, context, sourceId, targetId),
+      )
+      return {}
+    },
+
+    async changePeerRegion(request, call) {
+      const { control, tracer, context } = service()
+      const definition = request.changePeerRequest?.regionDefinition
+      const wanted = definition === undefined ? NO_DEFINITION : regionOf(definition)
+      const regionId = wanted.id
+      const storeIds = storeIdsOf(wanted)
+      const { changePeerRegion: method } = CoordinatorService.method
+      const present = control.state.get(regions, regionId)?.peers ?? []
+      const operation = peerOperation(present.length, storeIds.length)
+      await tracer.run({ operation, regionId, method, request, call }, (draft) =>
+        planPeerChange(draft, context, regionId, storeIds),
+      )
+      return {}
+    },
+
+    async transferLeaderRegion(request, call) {
+      const { tracer, context } = service()
+      const { regionId, leaderStoreId: storeId, isForce } = requestFields(request)
+      const { transferLeaderRegion: method } = CoordinatorService.method
+      await tracer.run({ operation: 'TransferLeaderRegion', regionId, method, request, call }, (draft) =>
+        planTransfer(draft, context, regionId, storeId, isForce),
+      )
+      return {}
+    },
+  }
+}
+
+/** The wanted regions as of one moment. Builds them in slices, so that heartbeats can be processed in between. */
+async function regionMap(
+  { control, messages, clock }: CoordinatorServiceContext,
+  table: typeof regions,
+  isWanted: (region: RegionEntry) => boolean,
+): Promise<{ epoch: bigint; regionmap: { epoch: bigint; regions: RegionMessage[] } }> {
+  const { state, epoch, rows } = await control.read((now) => ({
+    state: now,
+    epoch: counterOf(now, IdEpochType.EPOCH_REGION),
+    rows: now.list(table),
+  }))
+  const listed: RegionMessage[] = []
+  await inSlices(rows, clock, (region) => {
+    if (isWanted(region)) listed.push(messages.region(state, region, false))
+  })
+  return { epoch, regionmap: { epoch, regions: listed } }
+}
+
+function createRegion(draft: MetaDraft, context: ControlContext, request: CreateRegionRequest): number {
+  if (request.splitFromRegionId !== 0n) {
+    const message = 'A region cannot be created for a split. Call SplitRegion, which creates the new region itself.'
+    throw dingoError(Errno.ENOT_SUPPORT, message)
+  }
+  const fields = requestFields({ ...request, indexParameter: undefined })
+  const range = requireFreeRange(draft, request.range && keyRangeOf(request.range))
+  requireWritable(draft)
+  requireRoomForRegions(draft, context, 1)
+  const id = takeRegionId(draft, fields.regionId)
+  const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName } = fields
+  requireKnown(RegionType, regionType, 'type of a region')
+  requireKnown(RawEngine, rawEngine, 'raw engine')
+  requireKnown(StorageEngine, storeEngine, 'engine')
+  const indexParameter = indexParameterFor(request)
+  if (regionType === RegionType.INDEX_REGION) requireVectorRange(range, fields.partId)
+  const replicas = storeIds.length > 0 ? storeIds.length : fields.replicaNum
+  const count = replicaCount(storeEngine, replicas)
+  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', resourceTag, storeIds })
+  planRegion(draft, context, {
+    id,
+    type: enumName(RegionType, regionType),
+    name: request.useRegionNameDirect ? regionName : `${regionName}[${String(id)}]`,
+    range,
+    peers: new LeaderOrder(draft, peers).next(),
+    rawEngine: enumName(RawEngine, rawEngine),
+    storeEngine: enumName(StorageEngine, storeEngine),
+    schemaId: fields.schemaId,
+    tableId: fields.tableId,
+    indexId: fields.indexId,
+    partitionId: fields.partId,
+    tenantId: fields.tenantId,
+    ...indexFieldsOf(indexParameter),
+  })
+  return id
+}
+
+/** That of a scalar index is passed on unread. */
+function indexParameterFor({ regionType, indexParameter }: CreateRegionRequest): IndexParameter | undefined {
+  if (regionType === RegionType.DOCUMENT_REGION) throw documentsRefused()
+  if (regionType === RegionType.INDEX_REGION) return requireIndexParameter(indexParameter)
+  if (indexParameter?.indexType !== IndexType.VECTOR) return indexParameter
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A region with a vector index needs the type INDEX_REGION.')
+}
+
+/** Forgets a region that all its stores have deleted. A store that still has it needs the record. */
+function forgetDeleted(draft: MetaDraft, context: ControlContext, region: RegionEntry): void {
+  if (new ReplicaDeletions(draft, context).pendingCount(region) > 0) {
+    const refused = text('regionErrors.stillDeleted', { region: region.id })
+    throw dingoError(Errno.EREGION_DELETING, refused, { advice: text('advice.afterDeletion') })
+  }
+  draft.delete(deletedRegions, region.id)
+}
+
+function nextIdOf(draft: MetaDraft, type: IdEpochType): number {
+  switch (type) {
+    case IdEpochType.ID_NEXT_REGION:
+      return nextRegionId(draft)
+    case IdEpochType.ID_NEXT_TABLE:
+      return nextTableId(draft)
+    case IdEpochType.ID_NEXT_INDEX:
+    case IdEpochType.ID_NEXT_SCHEMA:
+    case IdEpochType.ID_NEXT_TENANT:
+    case IdEpochType.ID_SCHEMA_VERSION:
+    case IdEpochType.ID_DDL_JOB:
+      return draft.nextId(type)
+    default: {
+      const message = `Clients cannot request ids of the type ${IdEpochType[type]}.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    }
+  }
+}

@@ -1,0 +1,135 @@
+import { create } from '@bufbuild/protobuf'
+import type { Region as RegionMessage } from '../../rpc/generated/dingodb/common_pb'
+import type { RegionStatus } from '../../rpc/generated/dingodb/common_pb'
+import {
+  RegionHeartbeatState,
+  RegionMetricsSchema,
+  RegionRaftStatus,
+  RegionSchema,
+  RegionStatusSchema,
+  ReplicaStatus,
+} from '../../rpc/generated/dingodb/common_pb'
+import { RegionState, RegionType } from '../../rpc/generated/dingodb/common_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { EntityType } from '../../rpc/generated/dingodb/meta_pb'
+import { enumValue } from '../../rpc/messages/enums'
+import { indexStatusMessage } from '../../rpc/messages/index-state'
+import { epochMessage, regionEntryMessage, wireRangeOf } from '../../rpc/messages/region'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
+import type { Peer } from '../../model/peer'
+import type { RegionEntry } from '../../model/region'
+import { peerOn } from '../../model/region'
+import type { RegionReports } from '../liveness/region-reports'
+import type { MetaView } from '../meta/meta-table'
+import { counterOf } from '../meta/meta-table'
+import { isOnline, onlineLeader } from '../model/region-checks'
+import { followerStatus, withCurrentLocations } from '../model/stores'
+import { commonIdMessage } from './request-fields'
+
+/** A follower is unavailable after this many unanswered election timeouts in a row, as in DingoDB. */
+const MAX_CONSECUTIVE_ERRORS = 10
+
+/** Builds clients' view of a region from its metadata and the latest heartbeats. */
+export class RegionMessages {
+  readonly #reports: RegionReports
+
+  constructor(reports: RegionReports) {
+    this.#reports = reports
+  }
+
+  /** @param withMetrics false for the map of all regions, as in DingoDB */
+  region(view: MetaView, region: RegionEntry, withMetrics: boolean): RegionMessage {
+    const report = withMetrics ? this.#reports.leaderReport(region.id) : undefined
+    const entry = regionEntryMessage({ ...region, peers: withCurrentLocations(view, region.peers) })
+    // Without `create`, which would walk all fields again for each region of the map.
+    return Object.assign(entry, {
+      $typeName: RegionSchema.typeName,
+      status: this.status(view, region),
+      leaderStoreId: BigInt(this.#reports.leaderOf(region.id)),
+      metrics: report ? replicaReportMessage(report) : this.#indexStatus(region),
+    })
+  }
+
+  /** The only metrics in the map of all regions. */
+  #indexStatus({ id, vectorIndex }: RegionEntry) {
+    const report = vectorIndex && this.#reports.leaderReport(id)
+    return report && create(RegionMetricsSchema, { vectorIndexStatus: indexStatusMessage(report) })
+  }
+
+  /** A region in the list of those of a table. */
+  distribution(view: MetaView, region: RegionEntry) {
+    return {
+      id: commonIdMessage(EntityType.PART, region.partitionId, region.id),
+      ...this.located(view, region),
+      regionmapEpoch: counterOf(view, IdEpochType.EPOCH_REGION),
+      storemapEpoch: counterOf(view, IdEpochType.EPOCH_STORE),
+    }
+  }
+
+  /** The location and status of a region, for lookups of keys. */
+  located(view: MetaView, region: RegionEntry) {
+    const peers = withCurrentLocations(view, region.peers)
+    const leader = peerOn({ peers }, this.#reports.leaderOf(region.id))
+    const located = (role: Peer['role']) =>
+      peers.filter((peer) => peer.role === role).map((peer) => peer.serverLocation)
+    const { raftStatus, replicaStatus, heartbeatStatus, lastUpdateTimestamp } = this.status(view, region)
+    return {
+      range: wireRangeOf(region.range),
+      regionEpoch: epochMessage(region.epoch),
+      ...(leader !== undefined && { leader: leader.serverLocation }),
+      voters: located('voter'),
+      learners: located('learner'),
+      status: {
+        state: enumValue(RegionState, region.state),
+        raftStatus,
+        replicaStatus,
+        heartbeatState: heartbeatStatus,
+        regionType: enumValue(RegionType, region.type),
+        createTimestamp: BigInt(region.createdAtMs),
+        lastUpdateTimestamp,
+      },
+    }
+  }
+
+  /**
+   * The health of a region. DingoDB intends the same values but always reports HEALTHY, because it compares enum values. Without
+   * a majority of its replicas, a region is unavailable, not degraded.
+   */
+  status(view: MetaView, region: RegionEntry): RegionStatus {
+    const report = this.#reports.leaderReport(region.id)
+    const { peers } = region
+    const away = peers.filter((peer) => isAway(view, peer, report)).length
+    return {
+      $typeName: RegionStatusSchema.typeName,
+      raftStatus: raftStatusOf(report),
+      replicaStatus:
+        away === 0
+          ? ReplicaStatus.REPLICA_NORMAL
+          : 2 * away < peers.length
+            ? ReplicaStatus.REPLICA_DEGRAED
+            : ReplicaStatus.REPLICA_UNAVAILABLE,
+      heartbeatStatus:
+        onlineLeader(view, this.#reports, region.id) !== 0
+          ? RegionHeartbeatState.REGION_ONLINE
+          : RegionHeartbeatState.REGION_DOWN,
+      lastUpdateTimestamp: BigInt(report?.figures?.collectedAtMs ?? 0),
+    }
+  }
+}
+
+function isAway(view: MetaView, peer: Peer, report: ReplicaReport | undefined): boolean {
+  if (!isOnline(view, peer.storeId)) return true
+  return (followerStatus(report, peer)?.consecutiveErrorTimes ?? 0) > MAX_CONSECUTIVE_ERRORS
+}
+
+function raftStatusOf(report: ReplicaReport | undefined): RegionRaftStatus {
+  const status = report?.raft
+  if (status === undefined) return RegionRaftStatus.REGION_RAFT_NONE
+  const followers = [...Object.values(status.stableFollowers), ...Object.values(status.unstableFollowers)]
+  if (followers.some(({ consecutiveErrorTimes }) => consecutiveErrorTimes > MAX_CONSECUTIVE_ERRORS)) {
+    return RegionRaftStatus.REGION_RAFT_CONSECUTIVE_ERROR
+  }
+  if (followers.some(({ installingSnapshot }) => installingSnapshot)) return RegionRaftStatus.REGION_RAFT_RECOVERING
+  return RegionRaftStatus.REGION_RAFT_HEALTHY
+}

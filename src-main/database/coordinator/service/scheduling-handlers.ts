@@ -1,0 +1,77 @@
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { BalanceLeaderResponseSchema, BalanceRegionResponseSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { SchedulingService } from '../../rpc/generated/sandbox/scheduling_pb'
+import { DecisionSchema, GetSchedulingResponseSchema } from '../../rpc/generated/sandbox/scheduling_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import type { SchedulerName } from '../../model/scheduling'
+import { schedulerNames } from '../../model/scheduling'
+import { decisions } from '../meta/meta-table'
+import type { DecisionRecord } from '../meta/row-codecs'
+import { recordedLoad } from '../scheduling/scheduler'
+import { requestFields } from './request-fields'
+import type { GetServiceContext } from './service-context'
+
+/** Shows what the schedulers do, and why. */
+export function schedulingHandlers(service: GetServiceContext): ServiceHandlers<typeof SchedulingService> {
+  return {
+    getScheduling(request) {
+      const { control, scheduler } = service()
+      const { regionId } = requestFields(request)
+      return control.read((state) =>
+        messageOf(GetSchedulingResponseSchema, {
+          settings: scheduler.settings.list(),
+          latest: scheduler.latest,
+          decisions: state
+            .list(decisions)
+            .filter((made) => regionId === 0 || made.regionId === regionId || made.targetRegionId === regionId),
+          stores: scheduler.load().stores.map(recordedLoad),
+          isResting: scheduler.isResting,
+        }),
+      )
+    },
+
+    async runScheduler({ scheduler: wanted, dryRun }) {
+      const name = schedulerNames.find((known) => known === wanted)
+      if (name !== undefined) return { decision: messageOf(DecisionSchema, await run(service, name, dryRun)) }
+      const message = `There is no scheduler "${wanted}", only ${schedulerNames.join(', ')}.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    },
+  }
+}
+
+/** DingoDB's calls for two of the schedulers. */
+export function balanceHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
+  return {
+    async balanceLeader({ dryrun }) {
+      const decision = await run(service, 'balance-leaders', dryrun)
+      return messageOf(BalanceLeaderResponseSchema, {
+        leaderScore: scoreOf(decision, 'leaders'),
+        tasks: tasksOf(decision),
+      })
+    },
+
+    async balanceRegion({ dryrun }) {
+      const decision = await run(service, 'balance-regions', dryrun)
+      const [task] = tasksOf(decision)
+      return messageOf(BalanceRegionResponseSchema, { score: scoreOf(decision, 'replicas'), task })
+    },
+  }
+}
+
+async function run(service: GetServiceContext, name: SchedulerName, isDryRun: boolean): Promise<DecisionRecord> {
+  const { leadership, scheduler } = service()
+  await leadership.barrier()
+  return scheduler.runNow(name, isDryRun)
+}
+
+/** The counts before the change, by store, such as `20001:3,20002:1`. */
+const scoreOf = ({ stores }: DecisionRecord, count: 'leaders' | 'replicas'): string =>
+  stores.map((store) => `${String(store.storeId)}:${String(store[count])}`).join()
+
+function tasksOf({ change, reason, regionId, fromStoreId, toStoreId }: DecisionRecord) {
+  if (change === '' || reason === 'refused') return []
+  return [{ regionId, sourceStoreId: fromStoreId, targetStoreId: toStoreId }]
+}

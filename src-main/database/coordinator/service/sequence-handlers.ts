@@ -1,0 +1,96 @@
+import { TIMESTAMP_EPOCH_MS } from '../../model/keys/timestamp'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { toNumber } from '../../rpc/messages/int64'
+import type { ServiceHandlers } from '../../rpc/call'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { MetaService, TsoRequest } from '../../rpc/generated/dingodb/meta_pb'
+import { TsoOpType, TsoResponseSchema } from '../../rpc/generated/dingodb/meta_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import {
+  createAutoIncrement,
+  generateAutoIncrement,
+  requireAutoIncrement,
+  updateAutoIncrement,
+} from '../model/auto-increment'
+import { autoIncrements } from '../meta/meta-table'
+import { unknownValue } from '../model/request-checks'
+import { requireTableId } from './request-fields'
+import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
+
+/** Handlers of MetaService for timestamps and auto-increment columns. */
+export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<typeof MetaService> {
+  return {
+    async tsoService(request) {
+      switch (request.opType) {
+        case TsoOpType.OP_GEN_TSO:
+          return generate(service(), request)
+        case TsoOpType.OP_QUERY_TSO_INFO:
+          return tsoInfo(service())
+        case TsoOpType.OP_NONE:
+        case TsoOpType.OP_RESET_TSO:
+        case TsoOpType.OP_UPDATE_TSO: {
+          const message = `${TsoOpType[request.opType]} is not supported: only the coordinators advance timestamps.`
+          throw dingoError(Errno.ENOT_SUPPORT, message)
+        }
+        default:
+          throw unknownValue('operation on timestamps', request.opType)
+      }
+    },
+
+    getTsoInfo: () => tsoInfo(service()),
+
+    getAutoIncrement(request) {
+      return service().control.read((state) => ({
+        startId: requireAutoIncrement(state, requireTableId(request.tableId)),
+      }))
+    },
+
+    getAutoIncrements() {
+      return service().control.read((state) => ({
+        tableIncrements: state.list(autoIncrements).map(({ id, value }) => ({ tableId: BigInt(id), startId: value })),
+      }))
+    },
+
+    createAutoIncrement(request) {
+      return service().control.run((draft) => {
+        createAutoIncrement(draft, requireTableId(request.tableId), request.startId)
+        return {}
+      })
+    },
+
+    updateAutoIncrement(request) {
+      return service().control.run((draft) => {
+        updateAutoIncrement(draft, requireTableId(request.tableId), request.startId, request.force)
+        return {}
+      })
+    },
+
+    generateAutoIncrement(request) {
+      return service().control.run((draft) => generateAutoIncrement(draft, requireTableId(request.tableId), request))
+    },
+
+    /** Also succeeds if there is none: the SQL layer does not know whether a dropped table had one. */
+    deleteAutoIncrement(request) {
+      return service().control.run((draft) => {
+        draft.delete(autoIncrements, requireTableId(request.tableId))
+        return {}
+      })
+    },
+  }
+}
+
+async function generate({ oracle }: CoordinatorServiceContext, request: TsoRequest) {
+  const count = toNumber(request.count, 'The number of timestamps')
+  const startTimestamp = await oracle.generate(count)
+  return messageOf(TsoResponseSchema, { opType: request.opType, startTimestamp, count })
+}
+
+async function tsoInfo({ oracle, leadership, context }: CoordinatorServiceContext) {
+  await leadership.ready()
+  const { next: reserved, bound } = oracle.info
+  const nowMs = Math.floor(context.wallTimeMs()) - TIMESTAMP_EPOCH_MS
+  // The oracle catches up with the clock only for a request. DingoDB's catches up continuously, and an oracle that lags counts as stalled.
+  const next = reserved.physical < nowMs ? { physical: nowMs, logical: 0 } : reserved
+  const opType = TsoOpType.OP_QUERY_TSO_INFO
+  return messageOf(TsoResponseSchema, { opType, startTimestamp: next, savePhysical: bound, systemTime: nowMs })
+}

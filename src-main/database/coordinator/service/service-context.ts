@@ -1,0 +1,99 @@
+import { create } from '@bufbuild/protobuf'
+import type { Clock, Random } from '../../../base/env'
+import type { StoreMap } from '../../rpc/generated/dingodb/common_pb'
+import { StoreMapSchema } from '../../rpc/generated/dingodb/common_pb'
+import type { ClusterState, CoordinatorMemoryInfo } from '../../rpc/generated/dingodb/coordinator_pb'
+import { ClusterStateSchema, CoordinatorMemoryInfoSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import { storeMessage } from '../../rpc/messages/store'
+import type { Leadership } from '../control/leadership'
+import type { MetaControl } from '../control/meta-control'
+import type { TransactionSafePoint } from '../control/transaction-safe-point'
+import type { MetaTracer } from '../control/meta-tracer'
+import type { RegionWatches } from '../control/region-watches'
+import type { WaitingCalls } from '../control/waiting-calls'
+import type { ControlContext, CoordinatorNodeOptions, CoordinatorSettings } from '../coordinator-node-options'
+import type { RegionReports } from '../liveness/region-reports'
+import type { Liveness } from '../liveness/liveness'
+import type { MetaStateMachine } from '../meta/meta-state-machine'
+import type { MetaView } from '../meta/meta-table'
+import type { Scheduler } from '../scheduling/scheduler'
+import type { TimestampOracle } from '../control/timestamp-oracle'
+import type { RegionMessages } from './region-messages'
+import * as tables from '../meta/meta-table'
+
+/** Everything that the handlers use while the coordinator runs. */
+export interface CoordinatorServiceContext {
+  readonly node: CoordinatorNodeOptions
+  readonly clock: Clock
+  readonly settings: CoordinatorSettings
+  readonly keyrings: Random
+  readonly machine: MetaStateMachine
+  readonly leadership: Leadership
+  readonly control: MetaControl
+  readonly tracer: MetaTracer
+  readonly context: ControlContext
+  readonly reports: RegionReports
+  readonly liveness: Liveness<number>
+  readonly executorLiveness: Liveness<string>
+  readonly leaseLiveness: Liveness<string>
+  readonly waitingCalls: WaitingCalls
+  readonly regionWatches: RegionWatches
+  readonly scheduler: Scheduler
+  readonly transactionSafePoint: TransactionSafePoint
+  readonly messages: RegionMessages
+  readonly oracle: TimestampOracle
+}
+
+/**
+ * Handlers call it for each request, to get the current context.
+ *
+ * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER before start and after stop
+ */
+export type GetServiceContext = () => CoordinatorServiceContext
+
+/** All stores, with the times of their last heartbeats. */
+export function storeMapOf(view: MetaView, liveness: Liveness<number>, epoch: bigint): StoreMap {
+  return create(StoreMapSchema, {
+    epoch,
+    stores: view
+      .list(tables.stores)
+      .map((store) => storeMessage({ ...store, lastSeenAtMs: liveness.lastSeenMs(store.id) ?? 0 })),
+  })
+}
+
+/** Whether the cluster accepts writes. */
+export function clusterStateOf(view: MetaView): ClusterState {
+  const flags = view.get(tables.clusterFlags, 0)
+  const isReadOnly = flags?.isForceReadOnly ?? false
+  const reason = flags?.forceReadOnlyReason ?? ''
+  return create(ClusterStateSchema, {
+    clusterIsReadOnly: isReadOnly,
+    clusterIsForceReadOnly: isReadOnly,
+    clusterReadOnlyReason: reason,
+    clusterForceReadOnlyReason: reason,
+  })
+}
+
+/** The number of rows of each table. Their sizes in bytes are not counted. */
+export function memoryInfoOf({ state, applied }: MetaStateMachine): CoordinatorMemoryInfo {
+  return messageOf(CoordinatorMemoryInfoSchema, {
+    appliedTerm: applied.last.term,
+    appliedIndex: applied.last.index,
+    idEpochMapCount: state.count(tables.idEpochs),
+    storeMapCount: state.count(tables.stores),
+    executorMapCount: state.count(tables.executors),
+    executorUserMapCount: state.count(tables.executorUsers),
+    schemaMapCount: state.count(tables.schemas),
+    regionMapCount: state.count(tables.regions),
+    tableMapCount: state.count(tables.tables),
+    indexMapCount: state.count(tables.indexes),
+    jobMapCount: state.count(tables.jobs) + state.count(tables.archivedJobs),
+    deletedRegionMapCount: state.count(tables.deletedRegions),
+    deletedTableMapCount: state.count(tables.deletedTables),
+    tenantMapCount: state.count(tables.tenants),
+    kvIndexMapCount: state.count(tables.versionKvs),
+    kvLeaseMapCount: state.count(tables.leases),
+    autoIncrementMapCount: state.count(tables.autoIncrements),
+  })
+}

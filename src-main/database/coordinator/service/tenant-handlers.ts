@@ -1,0 +1,64 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { toNumber } from '../../rpc/messages/int64'
+import type { ServiceHandlers } from '../../rpc/call'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { MetaService, Tenant } from '../../rpc/generated/dingodb/meta_pb'
+import type { MetaView } from '../meta/meta-table'
+import { tenants } from '../meta/meta-table'
+import type { GetServiceContext } from './service-context'
+
+/** Handlers of MetaService for tenants. The coordinators only store them. */
+export function tenantHandlers(service: GetServiceContext): ServiceHandlers<typeof MetaService> {
+  return {
+    /** Keeps the id: the SQL layer creates its first tenant with id 0. A repeated request succeeds. */
+    createTenant(request) {
+      return service().control.run((draft) => {
+        const tenant = requireNamed(request.tenant)
+        const id = toNumber(tenant.id, 'The tenant id')
+        const known = draft.get(tenants, id)
+        if (known !== undefined && known.name !== tenant.name) {
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The tenant ${String(id)} already exists as ${known.name}.`)
+        }
+        if (known === undefined) draft.put(tenants, id, tenant)
+        return { tenant: known ?? tenant }
+      })
+    },
+
+    /** Changes name and comment. */
+    updateTenant(request) {
+      const { control, context } = service()
+      return control.run((draft) => {
+        const { id, name, comment } = requireNamed(request.tenant)
+        const updateTimestamp = BigInt(context.wallTimeMs())
+        const tenant = requireTenant(draft, id)
+        draft.put(tenants, tenants.keyOf(tenant), { ...tenant, name, comment, updateTimestamp })
+        return {}
+      })
+    },
+
+    dropTenant({ tenantId }) {
+      return service().control.run((draft) => {
+        draft.delete(tenants, tenants.keyOf(requireTenant(draft, tenantId)))
+        return {}
+      })
+    },
+
+    /** Without ids, returns all. */
+    getTenants({ tenantIds }) {
+      return service().control.read((state) => ({
+        tenants: state.list(tenants).filter(({ id }) => tenantIds.length === 0 || tenantIds.includes(id)),
+      }))
+    },
+  }
+}
+
+function requireNamed(tenant: Tenant | undefined): Tenant {
+  if (tenant !== undefined && tenant.name !== '') return tenant
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no tenant.')
+}
+
+function requireTenant(view: MetaView, id: bigint): Tenant {
+  const tenant = view.get(tenants, toNumber(id, 'The tenant id'))
+  if (tenant !== undefined) return tenant
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `There is no tenant ${String(id)}.`)
+}

@@ -1,0 +1,166 @@
+import { create } from '@bufbuild/protobuf'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { KeyValueSchema } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { HelloRequest, Kv, OneTimeWatchRequest, VersionService } from '../../rpc/generated/dingodb/version_pb'
+import { EventFilterType, LeaseQueryResponseSchema } from '../../rpc/generated/dingodb/version_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import type { ControlFunction } from '../control/meta-control'
+import type { MetaView } from '../meta/meta-table'
+import { leases } from '../meta/meta-table'
+import type { KeyLease } from '../meta/row-codecs'
+import { KeyWatch } from '../model/key-watch'
+import { grantLease, requireLease } from '../model/leases'
+import { deleteKvs, kvsInRange, kvsOfLease, putKv, revisionOf, revokeLease } from '../model/version-kvs'
+import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
+import { memoryInfoOf } from './service-context'
+
+/**
+ * Handlers of VersionService: a small etcd in the coordinators' metadata. It keeps only the newest value of each key.
+ * GetCurrVersion, GetNewVersion, GetRawKvIndex and GetRawKvRev are not served.
+ */
+export function versionHandlers(service: GetServiceContext): ServiceHandlers<typeof VersionService> {
+  const hello = async ({ getMemoryInfo }: Pick<HelloRequest, 'getMemoryInfo'>) => {
+    const { leadership, machine } = service()
+    await leadership.ready()
+    return getMemoryInfo ? { memoryInfo: memoryInfoOf(machine) } : {}
+  }
+
+  return {
+    hello,
+    getMemoryInfo: () => hello({ getMemoryInfo: true }),
+
+    kvRange(request) {
+      return service().control.read((state) => {
+        const { limit, revision, countOnly, keysOnly } = request
+        if (revision !== 0n && revision !== revisionOf(state)) {
+          const message = `The coordinators keep only the newest values, not those of revision ${String(revision)}. Read without a revision.`
+          throw dingoError(Errno.ENOT_SUPPORT, message)
+        }
+        const inRange = kvsInRange(state, request)
+        const wanted = inRange.filter(
+          ({ modRevision, createRevision }) =>
+            isWithin(modRevision, request.minModRevision, request.maxModRevision) &&
+            isWithin(createRevision, request.minCreateRevision, request.maxCreateRevision),
+        )
+        const kvs = countOnly ? [] : wanted.slice(0, limit > 0n ? Number(limit) : undefined)
+        return {
+          ...headerOf(state),
+          kvs: keysOnly ? kvs.map(withoutValue) : kvs,
+          more: !countOnly && kvs.length < wanted.length,
+          count: BigInt(inRange.length),
+        }
+      })
+    },
+
+    kvPut(request) {
+      return service().control.run((draft) => {
+        const prevKv = putKv(draft, request)
+        return { ...headerOf(draft), ...(request.needPrevKv && prevKv !== undefined && { prevKv }) }
+      })
+    },
+
+    kvDeleteRange(request) {
+      return service().control.run((draft) => {
+        const deleted = kvsInRange(draft, request)
+        deleteKvs(draft, deleted)
+        const prevKvs = request.needPrevKv ? [...deleted] : []
+        return { ...headerOf(draft), deleted: BigInt(deleted.length), prevKvs }
+      })
+    },
+
+    /** There are no old values to remove. */
+    kvCompaction(request) {
+      return service().control.read((state) => ({
+        ...headerOf(state),
+        compactionCount: BigInt(kvsInRange(state, request).length),
+      }))
+    },
+
+    leaseGrant(request) {
+      return keepLease(service(), (draft) => grantLease(draft, request))
+    },
+
+    leaseRenew(request) {
+      return keepLease(service(), (draft) => requireLease(draft, request.ID))
+    },
+
+    leaseRevoke(request) {
+      return service().control.run((draft) => {
+        revokeLease(draft, requireLease(draft, request.ID).id)
+        return headerOf(draft)
+      })
+    },
+
+    leaseQuery(request) {
+      const { control, leaseLiveness } = service()
+      return control.read((state) => {
+        const { id, ttlSeconds } = requireLease(state, request.ID)
+        const remainingMs = ttlSeconds * 1_000 - leaseLiveness.silentMs(String(id))
+        return messageOf(LeaseQueryResponseSchema, {
+          ...headerOf(state),
+          ID: id,
+          TTL: Math.max(0, Math.ceil(remainingMs / 1_000)),
+          grantedTTL: ttlSeconds,
+          keys: request.keys ? kvsOfLease(state, id).map(({ kv }) => kv?.key ?? noBytes) : [],
+        })
+      })
+    },
+
+    listLeases() {
+      return service().control.read((state) => ({
+        ...headerOf(state),
+        leases: state.list(leases).map(({ id }) => ({ ID: id })),
+      }))
+    },
+
+    async watch({ requestUnion }, call) {
+      if (requestUnion.case !== 'oneTimeRequest') {
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'Watch supports only one_time_request.')
+      }
+      const request = requireWatchable(requestUnion.value)
+      const { control, waitingCalls } = service()
+      let watch: KeyWatch | undefined
+      const event = await waitingCalls.until(call, () => {
+        watch ??= new KeyWatch(control.state, request)
+        return watch.look(control.state)
+      })
+      return { ...headerOf(control.state), events: event === undefined ? [] : [event] }
+    },
+  }
+}
+
+/** Restarts the TTL of a lease. */
+async function keepLease({ control, leaseLiveness }: CoordinatorServiceContext, find: ControlFunction<KeyLease>) {
+  const restart = ({ id, ttlSeconds }: KeyLease): void => {
+    leaseLiveness.seen(String(id), ttlSeconds * 1_000)
+  }
+  const { lease, header } = await control.run((draft) => {
+    const found = find(draft)
+    // An expiry in the same increment must see it.
+    restart(found)
+    return { lease: found, ...headerOf(draft) }
+  })
+  // A new leader does not watch the leases yet when it plans its first increment.
+  restart(lease)
+  return { header, ID: lease.id, TTL: BigInt(lease.ttlSeconds) }
+}
+
+const headerOf = (view: MetaView) => ({ header: { revision: revisionOf(view) } })
+
+/** @param min and `max` are included; 0 for no limit */
+const isWithin = (revision: bigint, min: bigint, max: bigint): boolean =>
+  revision >= min && (max === 0n || revision <= max)
+
+const withoutValue = (kv: Kv): Kv => ({ ...kv, kv: create(KeyValueSchema, { key: kv.kv?.key ?? noBytes }) })
+
+function requireWatchable(request: OneTimeWatchRequest): OneTimeWatchRequest {
+  const { key, filters } = request
+  if (key.length === 0) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request has no key to watch.')
+  if (filters.includes(EventFilterType.NOPUT) && filters.includes(EventFilterType.NODELETE)) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'With both filters, the watch would never end. Leave one out.')
+  }
+  return request
+}

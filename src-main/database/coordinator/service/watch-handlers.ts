@@ -1,0 +1,59 @@
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { MetaService } from '../../rpc/generated/dingodb/meta_pb'
+import { MetaEventType } from '../../rpc/generated/dingodb/meta_pb'
+import { isRegionEvent } from '../control/region-watches'
+import type { GetServiceContext } from './service-context'
+
+/** Ms after which a request for events returns without any. Below the usual deadlines of clients. */
+const MAX_WAIT_MS = 10_000
+
+/** The handler of MetaService.Watch, for events of regions. */
+export function watchHandlers(service: GetServiceContext): ServiceHandlers<typeof MetaService> {
+  return {
+    async watch({ requestUnion }, call) {
+      const { control, leadership, waitingCalls, regionWatches } = service()
+      switch (requestUnion.case) {
+        case 'createRequest': {
+          const { eventTypes } = requestUnion.value
+          const unknown = eventTypes.find((type) => !isRegionEvent(type))
+          if (unknown !== undefined) {
+            const message = `The coordinators report only events of regions, not ${MetaEventType[unknown] ?? String(unknown)}.`
+            throw dingoError(Errno.ENOT_SUPPORT, message)
+          }
+          // Replicated, so that the next leader does not use the id again.
+          const watchId = await control.run((draft) => BigInt(draft.nextId(IdEpochType.ID_NEXT_META_WATCH)))
+          regionWatches.add(watchId, eventTypes, control.state)
+          return { watchId, created: true }
+        }
+        case 'progressRequest': {
+          const { watchId } = requestUnion.value
+          const take = () => {
+            const events = regionWatches.take(watchId)
+            return events?.length === 0 ? undefined : { events }
+          }
+          const taken = await waitingCalls.until(call, take, MAX_WAIT_MS)
+          if (taken === undefined) return { watchId }
+          if (taken.events === undefined) throw unknownWatch(watchId)
+          return { watchId, events: [...taken.events] }
+        }
+        case 'cancelRequest': {
+          const { watchId } = requestUnion.value
+          await leadership.barrier()
+          if (!regionWatches.delete(watchId)) throw unknownWatch(watchId)
+          waitingCalls.look()
+          return { watchId, canceled: true }
+        }
+        case undefined:
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'Set create_request, progress_request or cancel_request.')
+      }
+    },
+  }
+}
+
+function unknownWatch(watchId: bigint) {
+  const message = `This coordinator has no watch ${String(watchId)}. Create a new one, and read the regions again.`
+  return dingoError(Errno.EWATCH_NOT_EXIST, message)
+}

@@ -1,0 +1,186 @@
+import { pushAll } from '../../../base/collections'
+import { epochText } from '../../model/epoch'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { RaftCommand } from '../command/decode-command'
+import type { LoggedTransaction } from '../command/transaction-command'
+import type { Epoch } from '../../model/epoch'
+import { commitForgotten, transactionTooOld } from '../engine-errors'
+import type { MvccStore } from '../mvcc/mvcc-store'
+import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { mayBeForgotten } from '../transactions/decide-commit'
+import type { TransactionAnswer } from '../transactions/decide-transaction'
+import { decideTransaction, wantedKeys } from '../transactions/decide-transaction'
+import { KeyStates } from '../transactions/key-states'
+import { applyRequest, keysRead } from './apply-request'
+import { PendingChanges } from './pending-changes'
+import { vectorCommitListener } from './vector-commits'
+import type { Replica, VersionBounds } from '../../model/replica'
+import { appliesCommands } from '../../model/replica'
+import { text } from '../../../words/text'
+import { markCovered } from '../../../base/coverage-points'
+
+/** In ms of the monotonic clock. One object per batch, filled in step by step. */
+export interface ApplyMoments {
+  readonly applyBeganMs: number
+  storeWriteMs: number
+  appliedMs: number
+}
+
+export type ApplyResult =
+  | {
+      readonly kind: 'applied'
+      readonly ts: bigint
+      /** Becomes `WriteResult.keyStates`. */
+      readonly keyStates: readonly boolean[]
+      /** Undefined if not measured. */
+      readonly moments?: Readonly<ApplyMoments> | undefined
+    }
+  | { readonly kind: 'answered'; readonly answer: TransactionAnswer; readonly moments?: Readonly<ApplyMoments> }
+  /** Refused on every replica, without a change. */
+  | { readonly kind: 'refused'; readonly error: SandboxError }
+  /** A leader's first entry, or a membership change. */
+  | { readonly kind: 'nothing' }
+
+export interface AppliedCommands {
+  /** The caller adds the applied index and writes the batch. */
+  readonly batch: RawWriteBatch
+  /** One per command, in order. */
+  readonly results: readonly ApplyResult[]
+  /** The bounds after all commands are applied. */
+  readonly bounds: VersionBounds
+}
+
+/**
+ * Applies the commands of several log entries as one change (SmApplyEventListener in dingo-store). Refuses commands
+ * that the region's state or epoch no longer allows.
+ *
+ * @param commands undefined for entries without a command
+ * @param terms of the entries; undefined without a log
+ * @param bounds before the first command
+ * @param moments times to include in the results
+ */
+export async function applyCommands(
+  commands: ReadonlyArray<RaftCommand | undefined>,
+  region: Replica,
+  store: MvccStore,
+  bounds: VersionBounds,
+  moments?: ApplyMoments,
+  terms?: readonly number[],
+): Promise<AppliedCommands> {
+  const changes = await PendingChanges.open(store, region.range, keysReadBy(commands, region), bounds)
+  const wanted = commands.flatMap((command) => (command?.transaction ? wantedKeys(command.transaction.request) : []))
+  const isNew = store.newKeysOf(region.range, wanted.length)
+  const keys = await KeyStates.open(
+    store.rawEngine,
+    wanted,
+    changes.batch,
+    vectorCommitListener(region, changes),
+    isNew,
+  )
+  let { maxAppliedTs } = bounds
+  const results = commands.map((command, position): ApplyResult => {
+    if (command === undefined) return { kind: 'nothing' }
+    const error = regionRefusalOf(command.epoch, region)
+    if (error !== undefined) {
+      markCovered('a region has changed before a write reaches it')
+      return { kind: 'refused', error }
+    }
+    if (command.transaction !== undefined) {
+      const outcome = applyTransaction(command.transaction, keys, changes, region, terms?.[position])
+      return outcome.kind === 'answered' && moments !== undefined ? { ...outcome, moments } : outcome
+    }
+    const result = applyCommand(command, changes, region, moments)
+    if (result.kind === 'applied' && result.ts > maxAppliedTs) maxAppliedTs = result.ts
+    return result
+  })
+  const { batch, maxEndingTs, safePoint } = changes
+  return { batch, results, bounds: { maxAppliedTs, maxEndingTs, safePoint } }
+}
+
+function applyTransaction(
+  { request, leaderTs, leaderTerm }: LoggedTransaction,
+  keys: KeyStates,
+  changes: PendingChanges,
+  { id: regionId }: Replica,
+  term: number | undefined,
+): ApplyResult {
+  // Between the two terms, another leader may have answered reads above the timestamp.
+  if (leaderTerm !== 0 && term !== undefined && term !== leaderTerm) {
+    markCovered('the leader changes before a transaction is in its log')
+    return {
+      kind: 'refused',
+      error: dingoError(Errno.ERAFT_NOTLEADER, text('storeErrors.leaderChanged', { region: regionId }), {
+        advice: text('advice.again'),
+        details: { regionId },
+      }),
+    }
+  }
+  if (request.case === 'removeRecords') changes.raiseSafePoint(request.value.safePoint)
+  // The commits and rollbacks that a late request would conflict with may be removed.
+  const locks = request.case === 'prewrite' || request.case === 'pessimisticLock'
+  if (locks && request.value.startTs <= changes.safePoint) {
+    return { kind: 'refused', error: transactionTooOld(request.value.startTs, changes.safePoint) }
+  }
+  if (request.case === 'commit' && mayBeForgotten(request.value, keys, changes.safePoint)) {
+    return { kind: 'refused', error: commitForgotten(request.value.startTs, changes.safePoint) }
+  }
+  return { kind: 'answered', answer: decideTransaction(request, keys, leaderTs) }
+}
+
+function applyCommand(
+  { requests }: RaftCommand,
+  changes: PendingChanges,
+  region: Replica,
+  moments: ApplyMoments | undefined,
+): ApplyResult {
+  let ts = 0n
+  let keyStates: readonly boolean[] = []
+  for (const request of requests) {
+    const result = applyRequest(request, changes, region)
+    if ('refusedWith' in result) {
+      changes.drop()
+      return { kind: 'refused', error: result.refusedWith }
+    }
+    if (request.ts > ts) ts = request.ts
+    keyStates = keyStates.length === 0 ? result : [...keyStates, ...result]
+  }
+  changes.commit()
+  return { kind: 'applied', ts, keyStates, moments }
+}
+
+function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>, region: Replica): readonly Uint8Array[] {
+  const keys: Uint8Array[] = []
+  for (const command of commands)
+    for (const request of command?.requests ?? []) pushAll(keys, keysRead(request, region))
+  return keys
+}
+
+/** The region may have been frozen, split or merged since the request was checked. */
+export function regionRefusalOf(epoch: Epoch, region: Replica): SandboxError | undefined {
+  // Some stores have merged it already, but all must decide the same.
+  if (region.frozen !== undefined || region.state === 'TOMBSTONE') {
+    return dingoError(Errno.EREGION_MERGEING, text('storeErrors.merging', { region: region.id }), {
+      advice: text('advice.soon'),
+      details: { regionId: region.id },
+    })
+  }
+  if (!appliesCommands(region)) {
+    return dingoError(
+      Errno.EREGION_UNAVAILABLE,
+      text('storeErrors.state', { region: region.id, state: region.state }),
+      { advice: text('advice.lookUp'), details: { regionId: region.id } },
+    )
+  }
+  return epoch.version === region.epoch.version ? undefined : wrongEpoch(epoch, region)
+}
+
+export function wrongEpoch(epoch: Epoch, { id, epoch: { confVersion, version } }: Replica): SandboxError {
+  const given = epochText(epoch)
+  const current = epochText({ confVersion, version })
+  return dingoError(Errno.EREGION_VERSION, text('storeErrors.otherEpoch', { region: id, epoch: current, given }), {
+    advice: text('advice.lookUp'),
+    details: { regionId: id },
+  })
+}

@@ -1,0 +1,111 @@
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { CommandRequest } from '../command/decode-command'
+import { vectorKeyIn } from '../../model/keys/vector-key'
+import type { VectorRegion } from '../vectors/vector-records'
+import { vectorRecords } from '../vectors/vector-records'
+import type { PendingChanges } from './pending-changes'
+import { text } from '../../../words/text'
+
+/** One state per key, if any, or the error that refuses the whole command. */
+export type RequestResult = readonly boolean[] | { readonly refusedWith: SandboxError }
+
+const NO_STATES: readonly boolean[] = []
+
+/** Plain keys whose current values the request needs. */
+export function keysRead({ kind, entries, keys, ids }: CommandRequest, region: VectorRegion): readonly Uint8Array[] {
+  if (ids !== undefined) return ids.map((id) => vectorKeyIn(region, id))
+  if (kind === 'delete-batch') return keys
+  return kind === 'put-if-absent' || kind === 'compare-and-set' ? entries.map(({ key }) => key) : []
+}
+
+/**
+ * Stages the changes of a request. They must depend only on the request and the previous state, so that they are the same on
+ * all replicas.
+ */
+export function applyRequest(request: CommandRequest, changes: PendingChanges, region: VectorRegion): RequestResult {
+  const { keys, decidedAtMs } = request
+  switch (request.kind) {
+    case 'put':
+      for (const { key, value } of request.entries) changes.putVersion(key, value)
+      return NO_STATES
+    case 'put-if-absent':
+      return putIfAbsent(request, changes)
+    case 'compare-and-set':
+      return request.isAtomic ? setAll(request, changes) : setEach(request, changes)
+    case 'delete-batch':
+      return keys.map((key) => {
+        const existed = changes.valueOf(key, decidedAtMs) !== undefined
+        changes.delete(key, request)
+        return existed
+      })
+    case 'delete-range':
+      for (const range of request.ranges) changes.deleteRange(range, region)
+      return NO_STATES
+    case 'delete-versions':
+      changes.raiseSafePoint(request.ts)
+      for (const key of keys) changes.deleteVersion(key, region)
+      return NO_STATES
+    case 'vector-add':
+      for (const vector of request.vectors ?? []) {
+        changes.putVector(vectorRecords(region, vector, request.ts, request.expiresAtMs))
+      }
+      return NO_STATES
+    case 'vector-delete': {
+      // Unlike a repeated key, a repeated id has existed both times, as in DingoDB.
+      const existed = keysRead(request, region).map((key) => changes.valueOf(key, decidedAtMs) !== undefined)
+      for (const id of request.ids ?? []) changes.deleteVector(region, id, request.ts)
+      return existed
+    }
+  }
+}
+
+function putIfAbsent(request: CommandRequest, changes: PendingChanges): RequestResult {
+  const { entries, isAtomic, decidedAtMs } = request
+  const isAbsent = (key: Uint8Array) => changes.valueOf(key, decidedAtMs) === undefined
+  if (isAtomic && !entries.every(({ key }) => isAbsent(key))) return entries.map(() => false)
+  return entries.map(({ key, value }) => {
+    // An atomic request sets a repeated key twice, because all keys were checked first.
+    const isSet = isAtomic || isAbsent(key)
+    if (isSet) changes.put(key, value, request)
+    return isSet
+  })
+}
+
+function setEach(request: CommandRequest, changes: PendingChanges): RequestResult {
+  return request.entries.map((entry, position) => {
+    const current = changes.valueOf(entry.key, request.decidedAtMs)
+    const isExpected = compare(current, request.expectedValues[position]) === 'equal'
+    if (isExpected) set(entry, request, changes)
+    return isExpected
+  })
+}
+
+function setAll(request: CommandRequest, changes: PendingChanges): RequestResult {
+  const { entries, expectedValues, decidedAtMs } = request
+  for (const [position, { key }] of entries.entries()) {
+    const outcome = compare(changes.valueOf(key, decidedAtMs), expectedValues[position])
+    if (outcome === 'equal') continue
+    if (outcome === 'different') return entries.map(() => false)
+    return {
+      refusedWith: dingoError(Errno.EKEY_NOT_FOUND, text('storeErrors.missingKey'), { details: { position } }),
+    }
+  }
+  for (const entry of entries) set(entry, request, changes)
+  return entries.map(() => true)
+}
+
+/** An empty expected value means that the key does not exist. */
+function compare(current: Uint8Array | undefined, expected: Uint8Array = noBytes): 'equal' | 'different' | 'missing' {
+  if (current === undefined) return expected.length === 0 ? 'equal' : 'missing'
+  return expected.length > 0 && compareBytes(current, expected) === 0 ? 'equal' : 'different'
+}
+
+/** An empty value deletes the key. */
+function set({ key, value }: KeyValue, request: CommandRequest, changes: PendingChanges): void {
+  if (value.length === 0) changes.delete(key, request)
+  else changes.put(key, value, request)
+}

@@ -1,0 +1,177 @@
+import { timestampWallMs } from '../../model/keys/timestamp'
+import { vectorKeyIn } from '../../model/keys/vector-key'
+import type { KeyRange } from '../../model/key-range'
+import type { CommandRequest } from '../command/decode-command'
+import {
+  encodeKey,
+  encodeValue,
+  encodeVersionKey,
+  mayEnd,
+  TIMESTAMP_BYTES,
+  TOMBSTONE,
+  versionTimestamp,
+  visibleValue,
+} from '../mvcc/version-codec'
+import type { MvccStore } from '../mvcc/mvcc-store'
+import { nameOfKey } from '../mvcc/newest-timestamps'
+import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { defaultColumnFamily } from '../../raw-engines/column-family'
+import { isTransactional } from '../transactions/transaction-records'
+import type { VectorRecord, VectorRegion } from '../vectors/vector-records'
+import { companionKeys, ONLY_VERSION_TS, VECTOR_FAMILIES, vectorTombstones } from '../vectors/vector-records'
+import type { VersionBounds } from '../../model/replica'
+
+/**
+ * Collects the changes of several commands for one write. Later commands see the changes of earlier ones. A command's
+ * changes are staged until {@link commit}.
+ */
+export class PendingChanges {
+  readonly batch = new RawWriteBatch()
+  readonly #newest: Map<string, Uint8Array | undefined>
+  /** Requests reuse their key arrays, and building a name costs more than looking it up. */
+  readonly #names: ReadonlyMap<Uint8Array, string>
+  #staged: Array<() => void> = []
+  readonly #stagedNewest = new Map<string, Uint8Array | undefined>()
+  /** See {@link VersionBounds}; includes all commands so far. */
+  maxEndingTs: bigint
+  safePoint: bigint
+
+  private constructor(
+    newest: Map<string, Uint8Array | undefined>,
+    names: ReadonlyMap<Uint8Array, string>,
+    bounds: VersionBounds,
+  ) {
+    this.#names = names
+    this.#newest = newest
+    this.maxEndingTs = bounds.maxEndingTs
+    this.safePoint = bounds.safePoint
+  }
+
+  /**
+   * @param range of the region
+   * @param plainKeys keys whose values the commands will read; duplicates are allowed
+   * @param bounds before the first command
+   */
+  static async open(
+    store: MvccStore,
+    range: KeyRange,
+    plainKeys: readonly Uint8Array[],
+    bounds: VersionBounds,
+  ): Promise<PendingChanges> {
+    const isNew = store.newKeysOf(range, plainKeys.length)
+    const newest = new Map<string, Uint8Array | undefined>()
+    const names = new Map<Uint8Array, string>()
+    const keys: Uint8Array[] = []
+    for (const key of plainKeys) {
+      const name = nameOfKey(encodeKey(key))
+      names.set(key, name)
+      if (newest.has(name)) continue
+      newest.set(name, undefined)
+      if (!isNew(key)) keys.push(key)
+    }
+    const stored = keys.length === 0 ? [] : await store.newestStored(keys)
+    for (const [position, key] of keys.entries()) newest.set(names.get(key) as string, stored[position])
+    return new PendingChanges(newest, names, bounds)
+  }
+
+  /** Includes changes since {@link open}. */
+  valueOf(plainKey: Uint8Array, nowMs: number): Uint8Array | undefined {
+    const name = this.#names.get(plainKey) ?? nameOfKey(encodeKey(plainKey))
+    const stored = this.#stagedNewest.has(name) ? this.#stagedNewest.get(name) : this.#newest.get(name)
+    // A value that expired before the safe point may already be removed. Both cases must give the same result.
+    const removedBeforeMs = this.safePoint === 0n ? 0 : timestampWallMs(this.safePoint)
+    return stored && visibleValue(stored, Math.max(nowMs, removedBeforeMs))
+  }
+
+  /** @param name of the key, if it is known */
+  putVersion(key: Uint8Array, value: Uint8Array, name?: string): void {
+    this.#staged.push(() => this.batch.put(key, value))
+    if (mayEnd(value)) {
+      const ts = versionTimestamp(key)
+      if (ts > this.maxEndingTs) this.maxEndingTs = ts
+    }
+    this.#setNewest(key, value, name)
+  }
+
+  #setNewest(key: Uint8Array, value: Uint8Array | undefined, knownName?: string): void {
+    if (this.#newest.size === 0) return
+    const name = knownName ?? nameOfKey(key, key.length - TIMESTAMP_BYTES)
+    if (this.#newest.has(name)) this.#stagedNewest.set(name, value)
+  }
+
+  put(plainKey: Uint8Array, value: Uint8Array, { ts, expiresAtMs }: CommandRequest): void {
+    this.putVersion(encodeVersionKey(plainKey, ts), encodeValue(value, expiresAtMs), this.#names.get(plainKey))
+  }
+
+  delete(plainKey: Uint8Array, { ts }: CommandRequest): void {
+    this.putVersion(encodeVersionKey(plainKey, ts), TOMBSTONE)
+  }
+
+  putVector(records: readonly VectorRecord[]): void {
+    for (const { columnFamily, key, value } of records) {
+      if (columnFamily === defaultColumnFamily) this.putVersion(key, value)
+      else this.#staged.push(() => this.batch.put(key, value, columnFamily))
+    }
+  }
+
+  /** With transactions, it removes the only version: nothing would collect a tombstone there. */
+  deleteVector(region: VectorRegion, id: bigint, ts: bigint): void {
+    if (isTransactional(region.range)) {
+      const key = encodeVersionKey(vectorKeyIn(region, id), ONLY_VERSION_TS)
+      this.deleteVersion(key, region)
+      this.#setNewest(key, undefined)
+    } else this.putVector(vectorTombstones(region, id, ts))
+  }
+
+  /** For versions that no read at or after the safe point needs. */
+  deleteVersion(key: Uint8Array, region: VectorRegion): void {
+    this.#staged.push(() => {
+      this.batch.delete(key)
+      for (const companion of companionKeys(region, key)) this.batch.delete(companion.key, companion.columnFamily)
+    })
+  }
+
+  /** @param ts old versions are removed up to here */
+  raiseSafePoint(ts: bigint): void {
+    if (ts > this.safePoint) this.safePoint = ts
+  }
+
+  /** @param range in a region with vectors, only versions of one key */
+  deleteRange(range: KeyRange, region: VectorRegion): void {
+    this.#staged.push(() => {
+      this.batch.deleteRange(range)
+      const ends = companionKeys(region, range.end)
+      for (const [position, { key, columnFamily }] of companionKeys(region, range.start).entries()) {
+        this.batch.deleteRange({ start: key, end: ends[position]?.key ?? key }, columnFamily)
+      }
+    })
+    this.#forgetRange(range)
+  }
+
+  /** Deletes all versions of the vectors in an encoded range, with their data. */
+  deleteVectors(range: KeyRange): void {
+    this.#staged.push(() => {
+      for (const family of [defaultColumnFamily, ...VECTOR_FAMILIES]) this.batch.deleteRange(range, family)
+    })
+    this.#forgetRange(range)
+  }
+
+  #forgetRange(range: KeyRange): void {
+    const start = nameOfKey(range.start)
+    const end = nameOfKey(range.end)
+    for (const name of this.#newest.keys()) if (name >= start && name < end) this.#stagedNewest.set(name, undefined)
+  }
+
+  commit(): void {
+    for (const change of this.#staged) change()
+    this.#staged = []
+    if (this.#stagedNewest.size === 0) return
+    for (const [name, stored] of this.#stagedNewest) this.#newest.set(name, stored)
+    this.#stagedNewest.clear()
+  }
+
+  drop(): void {
+    this.#staged = []
+    this.#stagedNewest.clear()
+  }
+}

@@ -1,0 +1,148 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import type { AppliedState } from '../../raft/node/state-machine'
+import { RaftMetaSchema } from '../../rpc/generated/sandbox/storage_pb'
+import { confStateSize, writeConfState } from '../../raft/common/encode-conf-state'
+import { rangeCovers, rangesOverlap } from '../../model/key-range'
+import {
+  bytesFieldSize,
+  numberFieldSize,
+  ProtobufWriter,
+  tagSize,
+  varint64Size,
+} from '../../../base/bytes/protobuf-writer'
+import type { Replica, VersionBounds } from '../../model/replica'
+import { encodeRange } from '../mvcc/version-codec'
+import type { MvccStore } from '../mvcc/mvcc-store'
+import type { RawEngine, RawReader } from '../../raw-engines/raw-engine'
+import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { VECTOR_FAMILIES } from '../vectors/vector-records'
+
+export const META_FAMILY = 'meta'
+
+/** An engine may have only some of them. */
+export const DATA_FAMILIES: readonly string[] = ['default', 'data', 'lock', 'write', ...VECTOR_FAMILIES]
+
+// Of RaftMeta.
+const MEMBERSHIP_FIELD = 1000
+const MAX_APPLIED_TS_FIELD = 1001
+const MAX_ENDING_TS_FIELD = 1003
+const SAFE_POINT_FIELD = 1004
+const TIMESTAMP_TAG_BYTES = tagSize(SAFE_POINT_FIELD)
+
+/** A replica's apply position, written in the same batch as its data. */
+export interface RaftRecord extends VersionBounds {
+  readonly applied: AppliedState
+}
+
+export const EMPTY_RECORD: RaftRecord = {
+  applied: {
+    last: { index: 0, term: 0 },
+    confState: { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false },
+  },
+  maxAppliedTs: 0n,
+  maxEndingTs: 0n,
+  safePoint: 0n,
+}
+
+/** The key of a replica's Raft record: `META_RAFT_<id>`. */
+export function recordKey(regionId: number): Uint8Array {
+  return new TextEncoder().encode(`META_RAFT_${String(regionId)}`)
+}
+
+/** {@link EMPTY_RECORD} if there is none. */
+export async function readRecord(reader: RawReader, regionId: number): Promise<RaftRecord> {
+  const bytes = await reader.get(recordKey(regionId), { columnFamily: META_FAMILY })
+  return bytes === undefined ? EMPTY_RECORD : decodeRecord(bytes)
+}
+
+/** As {@link readRecord}, in the order of the regions. */
+export async function readRecords(reader: RawReader, regionIds: readonly number[]): Promise<readonly RaftRecord[]> {
+  const stored = await reader.getMany(regionIds.map(recordKey), { columnFamily: META_FAMILY })
+  return stored.map((bytes) => (bytes === undefined ? EMPTY_RECORD : decodeRecord(bytes)))
+}
+
+/** As RaftMeta of proto/sandbox/storage.proto. Without a message object, because each batch of applied entries needs it. */
+export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Array {
+  const { maxAppliedTs, maxEndingTs, safePoint } = record
+  const { last, confState } = record.applied
+  const membershipSize = confStateSize(confState)
+  const writer = new ProtobufWriter(
+    new Uint8Array(
+      numberFieldSize(regionId) +
+        numberFieldSize(last.term) +
+        numberFieldSize(last.index) +
+        bytesFieldSize(membershipSize, MEMBERSHIP_FIELD) +
+        timestampSize(maxAppliedTs) +
+        TIMESTAMP_TAG_BYTES +
+        varint64Size(maxEndingTs) +
+        timestampSize(safePoint),
+    ),
+  )
+  writer.number(1, regionId)
+  writer.number(2, last.term)
+  writer.number(3, last.index)
+  writer.begin(MEMBERSHIP_FIELD, membershipSize)
+  writeConfState(writer, confState)
+  writer.bigint(MAX_APPLIED_TS_FIELD, maxAppliedTs)
+  writer.optionalBigint(MAX_ENDING_TS_FIELD, maxEndingTs)
+  writer.bigint(SAFE_POINT_FIELD, safePoint)
+  return writer.bytes
+}
+
+const timestampSize = (ts: bigint): number => (ts === 0n ? 0 : TIMESTAMP_TAG_BYTES + varint64Size(ts))
+
+function decodeRecord(bytes: Uint8Array): RaftRecord {
+  const record = fromBinary(RaftMetaSchema, bytes)
+  const { term, appliedIndex, membership } = record
+  const last = { index: Number(appliedIndex), term: Number(term) }
+  const confState = {
+    voters: (membership?.voters ?? []).map(Number),
+    votersOutgoing: (membership?.votersOutgoing ?? []).map(Number),
+    learners: (membership?.learners ?? []).map(Number),
+    learnersNext: (membership?.learnersNext ?? []).map(Number),
+    autoLeave: membership?.autoLeave ?? false,
+  }
+  return { applied: { last, confState }, ...versionBoundsOf(record) }
+}
+
+/** Without `max_ending_ts`, any version may be a tombstone. */
+export function versionBoundsOf(stored: {
+  readonly maxAppliedTs: bigint
+  readonly maxEndingTs?: bigint | undefined
+  readonly safePoint: bigint
+}): VersionBounds {
+  const { maxAppliedTs, maxEndingTs = maxAppliedTs, safePoint } = stored
+  return { maxAppliedTs, maxEndingTs, safePoint }
+}
+
+/** The families in which a region can have keys; without a region, those of all regions. */
+export function dataFamilies({ columnFamilies }: RawEngine, region?: Pick<Replica, 'vectorIndex'>): readonly string[] {
+  const hasVectors = region === undefined || region.vectorIndex !== undefined
+  return DATA_FAMILIES.filter(
+    (family) => columnFamilies.includes(family) && (hasVectors || !VECTOR_FAMILIES.includes(family)),
+  )
+}
+
+/** In one batch. Includes the rest of an interrupted snapshot. */
+export async function deleteRegionData(store: MvccStore, region: Replica): Promise<void> {
+  const { rawEngine } = store
+  await store.replace(() => discardIncompleteIngests(rawEngine, region))
+  const range = encodeRange(region.range)
+  const batch = new RawWriteBatch()
+  for (const family of dataFamilies(rawEngine, region)) batch.deleteRange(range, family)
+  await store.write(batch.delete(recordKey(region.id), META_FAMILY))
+}
+
+/** Deletes the data of interrupted ingests into the region's range. */
+export async function discardIncompleteIngests(rawEngine: RawEngine, region: Replica): Promise<void> {
+  const range = encodeRange(region.range)
+  for (const ingest of await rawEngine.incompleteIngests()) {
+    if (rangeCovers(range, ingest.range)) await rawEngine.discardIncompleteIngest(ingest)
+  }
+}
+
+/** Whether an interrupted ingest has left a part of the region's range incomplete. */
+export async function hasIncompleteIngest(rawEngine: RawEngine, region: Replica): Promise<boolean> {
+  const range = encodeRange(region.range)
+  return (await rawEngine.incompleteIngests()).some((ingest) => rangesOverlap(range, ingest.range))
+}

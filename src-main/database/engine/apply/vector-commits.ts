@@ -1,0 +1,31 @@
+import { BinaryReader } from '@bufbuild/protobuf/wire'
+import { vectorIdOf } from '../../model/keys/vector-key'
+import { encodeRange } from '../mvcc/version-codec'
+import type { CommitListener } from '../transactions/key-states'
+import type { VectorRegion } from '../vectors/vector-records'
+import { ONLY_VERSION_TS, readEncodedVector, vectorRecords } from '../vectors/vector-records'
+import type { PendingChanges } from './pending-changes'
+
+/**
+ * Repeats what transactions commit in the column families of vectors, in the same batch. Searches, scans and counts read only
+ * those, so they see no locks and no snapshots, as in DingoDB. The value of each row must be an encoded VectorWithId.
+ *
+ * @returns undefined for a region without vectors
+ */
+export function vectorCommitListener(region: VectorRegion, changes: PendingChanges): CommitListener | undefined {
+  if (region.vectorIndex === undefined) return undefined
+  return {
+    committed(key, value) {
+      if (value === undefined) changes.deleteVector(region, vectorIdOf(key), ONLY_VERSION_TS)
+      else {
+        const vector = readEncodedVector(new BinaryReader(value), value.length)
+        changes.putVector(vectorRecords(region, vector, ONLY_VERSION_TS))
+      }
+      changes.commit()
+    },
+    rangeDeleted(range) {
+      changes.deleteVectors(encodeRange(range))
+      changes.commit()
+    },
+  }
+}

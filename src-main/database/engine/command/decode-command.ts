@@ -1,0 +1,232 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
+import { timestampWallMs } from '../../model/keys/timestamp'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { RequestHeader } from '../../rpc/generated/dingodb/raft_pb'
+import { CmdType } from '../../rpc/generated/dingodb/raft_pb'
+import { RegionChangeCommandSchema } from '../../rpc/generated/sandbox/region_change_pb'
+import type { Epoch } from '../../model/epoch'
+import type { RegionChange } from '../region-change'
+import type { EncodedVector } from '../vectors/vector-records'
+import { readEncodedVector } from '../vectors/vector-records'
+import { DECIDED_AT_FIELD } from './encode-command'
+import { messageEnd, readBytesPair } from './read-fields'
+import { epochOf } from '../../rpc/messages/region'
+import { decodeRegionChange, regionChangeTypes } from './region-change-codec'
+import type { LoggedTransaction } from './transaction-command'
+import { decodeTransaction } from './transaction-command'
+
+const kinds = {
+  [CmdType.PUT]: 'put',
+  [CmdType.PUTIFABSENT]: 'put-if-absent',
+  [CmdType.COMPAREANDSET]: 'compare-and-set',
+  [CmdType.DELETEBATCH]: 'delete-batch',
+  [CmdType.DELETERANGE]: 'delete-range',
+  [CmdType.VECTOR_ADD]: 'vector-add',
+  [CmdType.VECTOR_DELETE]: 'vector-delete',
+  /** With deletes only; otherwise it is a {@link LoggedTransaction}. */
+  [CmdType.TXN]: 'delete-versions',
+} as const
+
+/** The body of a Request in raft.proto, for the column family `default`. Fields that its kind lacks are empty. */
+interface RequestBody {
+  /** As stored in a put, with timestamp and flag; otherwise plain keys and values. */
+  readonly entries: KeyValue[]
+  /** Plain in a `delete-batch`, as stored in `delete-versions`. */
+  readonly keys: Uint8Array[]
+  /** Encoded bounds. */
+  readonly ranges: KeyRange[]
+  readonly expectedValues: Uint8Array[]
+  isAtomic: boolean
+  /** Only in a `vector-add`. */
+  readonly vectors?: readonly EncodedVector[]
+  /** Only in a `vector-delete`. */
+  readonly ids?: readonly bigint[]
+}
+
+export interface CommandRequest extends Readonly<RequestBody> {
+  readonly kind: (typeof kinds)[keyof typeof kinds]
+  /** The safe point for `delete-versions`. */
+  readonly ts: bigint
+  readonly expiresAtMs: number | undefined
+  /** Wall time in ms at which values expire for this command, so that all replicas decide alike. */
+  readonly decidedAtMs: number
+}
+
+/** See RaftCmdRequest in raft.proto. Applied completely or not at all. */
+export interface RaftCommand {
+  readonly regionId: number
+  readonly epoch: Epoch
+  readonly requests: readonly CommandRequest[]
+  /** A command with a change of the region has no requests. */
+  readonly change?: RegionChange
+  /** A command with a transaction has no requests. */
+  readonly transaction?: LoggedTransaction
+}
+
+/**
+ * Returns views of `bytes`. Written by hand, because every replica decodes every write; a test compares it with the
+ * generated code.
+ *
+ * @throws SandboxError RAFT_STATE_MACHINE_FAILED for a damaged or unknown command, which must not be skipped
+ */
+export function decodeCommand(bytes: Uint8Array): RaftCommand {
+  try {
+    const command = readCommand(new BinaryReader(bytes))
+    if (command === 'transaction') return transactionCommand(bytes)
+    return command === 'change' ? changeCommand(bytes) : command
+  } catch (thrown) {
+    if (SandboxError.is(thrown)) throw thrown
+    const reason = thrown instanceof Error ? thrown.message : String(thrown)
+    throw new SandboxError('RAFT_STATE_MACHINE_FAILED', text('dataErrors.entryDamaged', { reason }), { cause: thrown })
+  }
+}
+
+/** Rare, so the generated code decodes it. */
+function changeCommand(bytes: Uint8Array): RaftCommand {
+  const { header } = fromBinary(RegionChangeCommandSchema, bytes)
+  const change = decodeRegionChange(bytes)
+  return { ...targetOf(header), requests: [], change }
+}
+
+function transactionCommand(bytes: Uint8Array): RaftCommand {
+  const { header, ...transaction } = decodeTransaction(bytes)
+  return { ...targetOf(header), requests: [], transaction }
+}
+
+const targetOf = (header: RequestHeader | undefined): Pick<RaftCommand, 'regionId' | 'epoch'> => ({
+  regionId: Number(header?.regionId ?? 0n),
+  epoch: epochOf(header?.epoch),
+})
+
+type OtherCommand = 'change' | 'transaction'
+
+function readCommand(reader: BinaryReader): RaftCommand | OtherCommand {
+  let regionId = 0
+  let epoch: Epoch = { confVersion: 0, version: 0 }
+  const requests: CommandRequest[] = []
+  while (reader.pos < reader.len) {
+    const [field, wireType] = reader.tag()
+    if (field === 1 && wireType === WireType.LengthDelimited) {
+      const end = messageEnd(reader)
+      while (reader.pos < end) {
+        const [headerField, headerType] = reader.tag()
+        if (headerField === 1) regionId = Number(reader.int64())
+        else if (headerField === 2) epoch = readEpoch(reader)
+        else reader.skip(headerType, headerField)
+      }
+    } else if (field === 2 && wireType === WireType.LengthDelimited) {
+      const request = readRequest(reader)
+      if (typeof request === 'string') return request
+      requests.push(request)
+    } else reader.skip(wireType, field)
+  }
+  return { regionId, epoch, requests }
+}
+
+function readEpoch(reader: BinaryReader): Epoch {
+  let confVersion = 0
+  let version = 0
+  const end = messageEnd(reader)
+  while (reader.pos < end) {
+    const [field, wireType] = reader.tag()
+    if (field === 1) confVersion = Number(reader.int64())
+    else if (field === 2) version = Number(reader.int64())
+    else reader.skip(wireType, field)
+  }
+  return { confVersion, version }
+}
+
+function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
+  let type = 0
+  let ts = 0n
+  let expiresAtMs = 0
+  let decidedAtMs: number | undefined
+  let body: RequestBody | undefined
+  const end = messageEnd(reader)
+  while (reader.pos < end) {
+    const [field, wireType] = reader.tag()
+    if (field === 1) type = reader.int32()
+    else if (field === 2) ts = BigInt(reader.int64())
+    else if (field === 3) expiresAtMs = Number(reader.int64())
+    else if (field === DECIDED_AT_FIELD) decidedAtMs = Number(reader.int64())
+    else if (field === 4000) body = readDeletes(reader)
+    else if (field === 3000 || field === 3001) body = readVectors(reader, field === 3000)
+    else if (field >= 1000 && field <= 1005 && field !== 1004) body = readBody(reader, field)
+    else reader.skip(wireType, field)
+  }
+  if (regionChangeTypes.has(type)) return 'change'
+  if (type === CmdType.TXN && body === undefined) return 'transaction'
+  const kind = kinds[type as keyof typeof kinds] as CommandRequest['kind'] | undefined
+  if (kind === undefined || body === undefined) throw unknownCommand(type)
+  return {
+    kind,
+    ts,
+    expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
+    // Older entries lack this field.
+    decidedAtMs: decidedAtMs ?? timestampWallMs(ts),
+    ...body,
+  }
+}
+
+/** Of a TxnRaftRequest. This program only writes deletes in one column family. */
+function readDeletes(reader: BinaryReader): RequestBody {
+  const end = messageEnd(reader)
+  if (reader.tag()[0] !== 4000) throw unknownCommand(CmdType.TXN)
+  messageEnd(reader)
+  if (reader.tag()[0] !== 2) throw unknownCommand(CmdType.TXN)
+  const body = readBody(reader, 1003)
+  if (reader.pos !== end) throw unknownCommand(CmdType.TXN)
+  return body
+}
+
+/** @param bodyField the field of the body in its request */
+function readBody(reader: BinaryReader, bodyField: number): RequestBody {
+  const body = emptyBody()
+  const expectedField = bodyField === 1005 ? 3 : 0
+  const atomicField = bodyField === 1005 ? 4 : 3
+  const end = messageEnd(reader)
+  while (reader.pos < end) {
+    const [field, wireType] = reader.tag()
+    if (field === 2 && bodyField === 1003) body.keys.push(reader.bytes())
+    else if (field === 2) {
+      const pair = readBytesPair(reader)
+      if (bodyField === 1002) body.ranges.push({ start: pair.key, end: pair.value })
+      else body.entries.push(pair)
+    } else if (field === expectedField) body.expectedValues.push(reader.bytes())
+    else if (field === atomicField && wireType === WireType.Varint) body.isAtomic = reader.bool()
+    else reader.skip(wireType, field)
+  }
+  return body
+}
+
+/** A VectorAddRequest or VectorDeleteRequest. This program packs the ids. */
+function readVectors(reader: BinaryReader, isAdd: boolean): RequestBody {
+  const vectors: EncodedVector[] = []
+  const ids: bigint[] = []
+  const end = messageEnd(reader)
+  while (reader.pos < end) {
+    const [field, wireType] = reader.tag()
+    if (field !== 2) reader.skip(wireType, field)
+    else if (isAdd) vectors.push(readEncodedVector(reader))
+    else for (const idsEnd = messageEnd(reader); reader.pos < idsEnd;) ids.push(BigInt(reader.int64()))
+  }
+  return { ...emptyBody(), ...(isAdd ? { vectors } : { ids }) }
+}
+
+const emptyBody = (): RequestBody => ({ entries: [], keys: [], ranges: [], expectedValues: [], isAtomic: false })
+
+function unknownCommand(type: number): SandboxError {
+  const name = CmdType[type] ?? 'unknown'
+  return new SandboxError(
+    'RAFT_STATE_MACHINE_FAILED',
+    text('dataErrors.entryNewer', { what: `${String(type)} (${name})` }),
+    {
+      advice: text('advice.sameProgram'),
+      details: { command: type, name },
+    },
+  )
+}

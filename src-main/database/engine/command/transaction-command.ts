@@ -1,0 +1,47 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { CmdType } from '../../rpc/generated/dingodb/raft_pb'
+import type { TransactionCommand } from '../../rpc/generated/sandbox/transaction_pb'
+import { TransactionCommandSchema } from '../../rpc/generated/sandbox/transaction_pb'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Epoch } from '../../model/epoch'
+import { epochMessage } from '../../rpc/messages/region'
+import type { TransactionRequest } from '../transactions/transaction-request'
+
+/** A request of a transaction in the log. */
+export interface LoggedTransaction {
+  readonly request: TransactionRequest
+  /** At which the leader commits it; 0 if the client does that. */
+  readonly leaderTs: bigint
+  /** The entry has no effect in another term; 0 for any. */
+  readonly leaderTerm: number
+}
+
+export function encodeTransaction(
+  regionId: number,
+  epoch: Epoch,
+  { request, leaderTs, leaderTerm }: LoggedTransaction,
+): Uint8Array {
+  // The command has its own epoch.
+  const value = { ...request.value, context: undefined, requestInfo: undefined }
+  const command = create(TransactionCommandSchema, {
+    header: { regionId: BigInt(regionId), epoch: epochMessage(epoch) },
+    request: {
+      cmdType: CmdType.TXN,
+      request: { case: request.case, value } as TransactionRequest,
+      leaderTs,
+      leaderTerm: BigInt(leaderTerm),
+    },
+  })
+  return toBinary(TransactionCommandSchema, command)
+}
+
+/** @throws SandboxError RAFT_STATE_MACHINE_FAILED if it is another command */
+export function decodeTransaction(bytes: Uint8Array): Pick<TransactionCommand, 'header'> & LoggedTransaction {
+  const { header, request } = fromBinary(TransactionCommandSchema, bytes)
+  if (request?.request.case === undefined) {
+    throw new SandboxError('RAFT_STATE_MACHINE_FAILED', text('dataErrors.entryNewer', { what: 'transaction' }))
+  }
+  const { leaderTs, leaderTerm } = request
+  return { ...(header && { header }), request: request.request, leaderTs, leaderTerm: Number(leaderTerm) }
+}

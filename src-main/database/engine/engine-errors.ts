@@ -1,0 +1,87 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { dingoError } from '../rpc/errors/dingo-error'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { nodeOfMember } from '../model/member-id'
+import type { ShortageCode } from '../raw-engines/native-errors'
+
+export function replicaNotFound(regionId: number): SandboxError {
+  return dingoError(Errno.ERAFT_NOT_FOUND, text('dataErrors.noReplica', { region: regionId }), {
+    advice: text('advice.lookUp'),
+    details: { regionId },
+  })
+}
+
+/** @param leaderId as a member; 0 if unknown */
+export function notLeader(regionId: number, leaderId: number): SandboxError {
+  const leader = nodeOfMember(leaderId)
+  if (leader === 0) {
+    return dingoError(Errno.ERAFT_NOTLEADER, text('storeErrors.unknownLeader', { region: regionId }), {
+      advice: text('advice.soonOrOther'),
+      details: { regionId },
+    })
+  }
+  return dingoError(Errno.ERAFT_NOTLEADER, text('storeErrors.otherLeader', { region: regionId, store: leader }), {
+    storeId: leader,
+    details: { regionId, leader },
+  })
+}
+
+export function regionExists(regionId: number): SandboxError {
+  return dingoError(Errno.EREGION_EXIST, text('storeErrors.exists', { region: regionId }), { details: { regionId } })
+}
+
+export function versionsRemoved(ts: bigint, safePoint: bigint): SandboxError {
+  return dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('storeErrors.versionsRemoved', { timestamp: String(ts), safePoint: String(safePoint) }),
+    { advice: text('advice.laterTimestamp'), details: { ts, safePoint } },
+  )
+}
+
+export function transactionTooOld(startTs: bigint, safePoint: bigint): SandboxError {
+  return dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('storeErrors.tooOld', { timestamp: String(startTs), safePoint: String(safePoint) }),
+    { advice: text('advice.beginAgain'), details: { startTs, safePoint } },
+  )
+}
+
+/** The transaction may have been committed, so its client must not simply repeat it. */
+export function commitForgotten(startTs: bigint, safePoint: bigint): SandboxError {
+  return dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('storeErrors.commitForgotten', { timestamp: String(startTs), safePoint: String(safePoint) }),
+    { advice: text('advice.readToSee'), details: { startTs, safePoint } },
+  )
+}
+
+export function givenUp(regionId: number): SandboxError {
+  return new SandboxError('CANCELLED', text('requestErrors.givenUp', { region: regionId }), { details: { regionId } })
+}
+
+export function engineClosed(): SandboxError {
+  return dingoError(Errno.ERAFT_NOT_FOUND, text('storeErrors.closed'), { advice: text('advice.soonOrOther') })
+}
+
+export const writesRefused = (regionId: number, shortage: ShortageCode, cause: unknown): SandboxError =>
+  dingoError(
+    shortage === 'DISK_FULL' ? Errno.ESYSTEM_DISK_CAPACITY_FULL : Errno.EREGION_UNAVAILABLE,
+    text(`storeErrors.${shortage}`, { region: regionId }),
+    { details: { regionId }, cause },
+  )
+
+/** Returns the shortage that caused an error, directly or through its `cause`. */
+export function shortageOf(thrown: unknown): ShortageCode | undefined {
+  for (let error = thrown; error instanceof Error; error = error.cause) {
+    if (SandboxError.is(error, 'DISK_FULL')) return 'DISK_FULL'
+    if (SandboxError.is(error, 'DISK_OPEN_FILE_LIMIT')) return 'DISK_OPEN_FILE_LIMIT'
+  }
+  return undefined
+}
+
+/** @param failure the error that stopped the replica, if any */
+export function replicaEnded(regionId: number, failure: SandboxError | undefined): SandboxError {
+  const shortage = shortageOf(failure)
+  return shortage === undefined ? replicaNotFound(regionId) : writesRefused(regionId, shortage, failure)
+}

@@ -1,0 +1,55 @@
+import type { KeyRange } from '../../model/key-range'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { firstEntry } from './newest-versions'
+import { storedBytes, storedVersionsOf } from './stored-versions'
+import { decodeVersionKey, encodeRange, isSameKey } from './version-codec'
+
+/** Estimates of smaller ranges are too rough, and reading them is quick. */
+const LEAST_BYTES = 8 * 1024 * 1024
+/** The share of the range's bytes by which the result may miss the middle. */
+const TOLERANCE = 0.01
+const MOST_STEPS = 64
+
+/**
+ * Finds the middle of a large range by bisection over the raw engine's estimates of sizes, without reading the range.
+ *
+ * @returns undefined if the range is small, or if the estimates lead to no key after its first
+ */
+export async function estimateMiddle(engine: RawEngine, range: KeyRange): Promise<Uint8Array | undefined> {
+  const { start, end } = encodeRange(range)
+  const totalBytes = await storedBytes(engine, { start, end })
+  if (totalBytes < LEAST_BYTES) return undefined
+  const { columnFamily } = storedVersionsOf(range)
+  const keyIn = async (part: KeyRange, reverse: boolean) =>
+    (await firstEntry(engine, { range: part, columnFamily, reverse, keysOnly: true }))?.key
+  const first = await keyIn({ start, end }, false)
+  if (first === undefined) return undefined
+
+  // Both bounds are stored keys, so that no steps are spent on gaps and common prefixes.
+  let low: Uint8Array | undefined = first
+  let high = await keyIn({ start, end }, true)
+  let missingBytes = totalBytes / 2
+  for (let step = 0; step < MOST_STEPS && Math.abs(missingBytes) > TOLERANCE * totalBytes; step += 1) {
+    if (low === undefined || high === undefined || isSameKey(low, high)) break
+    const middle = halfway(low, high)
+    const bytes = await storedBytes(engine, { start: low, end: middle })
+    if (bytes > missingBytes + TOLERANCE * totalBytes) {
+      high = await keyIn({ start: low, end: middle }, true)
+    } else {
+      missingBytes -= bytes
+      low = await keyIn({ start: middle, end }, false)
+    }
+  }
+  return low === undefined || isSameKey(low, first) ? undefined : decodeVersionKey(low)
+}
+
+/** Returns bytes after `low` and up to `high`, which are versions of different keys. */
+function halfway(low: Uint8Array, high: Uint8Array): Uint8Array {
+  const at = low.findIndex((byte, position) => byte !== high[position])
+  // The timestamp follows, so both have four more bytes.
+  const numberOf = (key: Uint8Array) => new DataView(key.buffer, key.byteOffset).getUint32(at)
+  const middle = new Uint8Array(at + 4)
+  middle.set(low.subarray(0, at))
+  new DataView(middle.buffer).setUint32(at, Math.ceil((numberOf(low) + numberOf(high)) / 2))
+  return middle
+}

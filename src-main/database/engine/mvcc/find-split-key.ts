@@ -1,0 +1,60 @@
+import type { KeyRange } from '../../model/key-range'
+import type { SplitPosition } from '../engine-reader'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { decodeVersionKey, encodeRange } from './version-codec'
+import { estimateMiddle } from './estimate-middle'
+import { NewestVersions, valueBytes } from './newest-versions'
+import { storedVersionsOf } from './stored-versions'
+
+/** At this number, every second one is dropped. */
+const MAX_CANDIDATES = 1_024
+
+interface Candidate {
+  readonly key: Uint8Array
+  /** The size of all versions before this key. */
+  readonly bytes: number
+}
+
+/** See EngineReader.findSplitKey. Reads the range once, except for the middle of a large one. */
+export async function findSplitKey(
+  engine: RawEngine,
+  range: KeyRange,
+  { afterBytes, afterKeys }: SplitPosition,
+): Promise<Uint8Array | undefined> {
+  const estimated = afterBytes === 0 && afterKeys === 0 ? await estimateMiddle(engine, range) : undefined
+  if (estimated !== undefined) return estimated
+  const { columnFamily } = storedVersionsOf(range)
+  const walk = engine.iterate({ range: encodeRange(range), columnFamily, skipLargeValues: true })
+  const versions = new NewestVersions(walk)
+  // Long values are not read in full, so a large region may seem to end before `afterBytes`.
+  const mayBeMiddle = afterKeys === 0
+  let candidates: Candidate[] = []
+  let distance = 1
+  let bytes = 0
+  let keys = 0
+  try {
+    for (;;) {
+      const page = await versions.nextPage()
+      if (page.length === 0) break
+      for (const version of page) {
+        if (versions.isNewest(version)) {
+          const isPast = (afterBytes > 0 && bytes >= afterBytes) || (afterKeys > 0 && keys >= afterKeys)
+          if (isPast) return decodeVersionKey(version.key)
+          // The first key cannot divide the range.
+          if (mayBeMiddle && bytes > 0 && bytes >= (candidates.at(-1)?.bytes ?? 0) + distance) {
+            candidates.push({ key: version.key, bytes })
+          }
+          keys += 1
+        }
+        bytes += version.key.length + valueBytes(version)
+      }
+      if (candidates.length < MAX_CANDIDATES) continue
+      candidates = candidates.filter((_, position) => position % 2 === 0)
+      distance = Math.max(2 * distance, Math.floor(bytes / MAX_CANDIDATES))
+    }
+  } finally {
+    await walk.close()
+  }
+  const middle = candidates.find((candidate) => 2 * candidate.bytes >= bytes) ?? candidates.at(-1)
+  return middle && decodeVersionKey(middle.key)
+}

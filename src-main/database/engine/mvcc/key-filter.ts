@@ -1,0 +1,97 @@
+import { defaultColumnFamily } from '../../raw-engines/column-family'
+import type { RawReader } from '../../raw-engines/raw-engine'
+import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import { rangeContains } from '../../model/key-range'
+import { isTransactional, transactionFamilies } from '../transactions/transaction-records'
+import { encodeKey, encodeRange, TIMESTAMP_BYTES } from './version-codec'
+
+/** 4 MiB. With a million keys, 1 in 1,600 new keys seems to exist; with five million, 1 in 20. */
+const BITS = 2 ** 25
+const BITS_PER_KEY = 3
+
+const RAW_FAMILIES = [defaultColumnFamily]
+/** A long value in the family `data` always has a lock or a commit record. */
+const ALL_FAMILIES = [defaultColumnFamily, transactionFamilies.write, transactionFamilies.lock]
+
+/**
+ * A Bloom filter of the keys that have a version, a lock or a commit record. It proves that a key is new, which otherwise takes
+ * an iterator for each key. It must see every write from its creation on, and those in flight at that time.
+ */
+export class KeyFilter {
+  readonly #bits = new Uint8Array(BITS / 8)
+  /** The filter has all keys of these ranges. */
+  readonly #scanned: KeyRange[] = []
+  #isScanning = false
+  #isDiscarded = false
+
+  add(operations: readonly RawWriteOperation[]): void {
+    for (const operation of operations) {
+      if (operation.kind === 'put' && ALL_FAMILIES.includes(operation.columnFamily)) this.#addVersion(operation.key)
+    }
+  }
+
+  /** Returns a test that is true only for keys with nothing stored; undefined until the range has been scanned. */
+  newKeysOf({ start, end }: KeyRange): ((key: Uint8Array) => boolean) | undefined {
+    const scanned = this.#scanned.find(
+      (range) => compareBytes(range.start, start) <= 0 && compareBytes(range.end, end) >= 0,
+    )
+    return scanned && ((key) => rangeContains(scanned, key) && !this.#mayHave(encodeKey(key)))
+  }
+
+  /** Adds the stored keys of a range. Does nothing during another scan, and never rejects. */
+  async scan(reader: RawReader, range: KeyRange): Promise<void> {
+    if (this.#isScanning) return
+    this.#isScanning = true
+    try {
+      for (const columnFamily of isTransactional(range) ? ALL_FAMILIES : RAW_FAMILIES) {
+        for await (const { key } of reader.iterate({ columnFamily, range: encodeRange(range), keysOnly: true })) {
+          if (this.#isDiscarded) return
+          this.#addVersion(key)
+        }
+      }
+      this.#scanned.push(range)
+    } catch {
+      // The keys of the range are still looked up in the raw engine, which reports its errors itself.
+    } finally {
+      this.#isScanning = false
+    }
+  }
+
+  /** Ends a scan early. */
+  discard(): void {
+    this.#isDiscarded = true
+  }
+
+  #addVersion(stored: Uint8Array): void {
+    let hash = hashOfKey(stored, stored.length - TIMESTAMP_BYTES)
+    for (let count = 0; count < BITS_PER_KEY; count += 1) {
+      hash = mixed(hash)
+      const at = (hash & (BITS - 1)) >>> 3
+      this.#bits[at] = (this.#bits[at] as number) | (1 << (hash & 7))
+    }
+  }
+
+  #mayHave(encoded: Uint8Array): boolean {
+    let hash = hashOfKey(encoded, encoded.length)
+    for (let count = 0; count < BITS_PER_KEY; count += 1) {
+      hash = mixed(hash)
+      if (((this.#bits[(hash & (BITS - 1)) >>> 3] as number) & (1 << (hash & 7))) === 0) return false
+    }
+    return true
+  }
+}
+
+/** FNV-1a with 32 bits. */
+function hashOfKey(bytes: Uint8Array, length: number): number {
+  let hash = 0x811c9dc5 | 0
+  for (let at = 0; at < length; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193)
+  return hash
+}
+
+/** Derives another hash, whose low bits depend on all bits. */
+function mixed(hash: number): number {
+  const product = Math.imul(hash ^ (hash >>> 16), 0x9e3779b1)
+  return product ^ (product >>> 15)
+}

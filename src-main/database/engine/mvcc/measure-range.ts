@@ -1,0 +1,128 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import type { MeasureOptions, RangeMeasure } from '../engine-reader'
+import type { RawIterator, RawReader } from '../../raw-engines/raw-engine'
+import { decodeVersionKey, encodeRange, keyAfterVersions, versionKeyAt } from './version-codec'
+import { firstEntry, NewestVersions, valueBytes } from './newest-versions'
+import { otherValuesOf, storedVersionsOf } from './stored-versions'
+
+/** Keys to check from the end of a range. */
+const GREATEST_KEYS = 64
+const NEWEST_TS = 2n ** 64n - 1n
+
+/** See EngineReader.measure. */
+export async function measureRange(
+  reader: RawReader,
+  range: KeyRange,
+  { maxBytes = Infinity, hasVectors, nowMs }: MeasureOptions & { readonly nowMs: number },
+): Promise<RangeMeasure> {
+  const encoded = encodeRange(range)
+  const { columnFamily, isVisible } = storedVersionsOf(range)
+  const walk = reader.iterate({ range: encoded, columnFamily, skipLargeValues: true })
+  const versions = new NewestVersions(walk)
+  const others = otherValuesOf(range, hasVectors === true).map((other) => ({
+    keyOf: other.keyOf,
+    values: new AscendingReads(
+      reader.iterate({ range: encoded, columnFamily: other.columnFamily, skipLargeValues: true }),
+    ),
+  }))
+  const counted = { keyCount: 0, currentBytes: 0 }
+  let readBytes = 0
+  let least: Uint8Array | undefined
+  let greatest: Uint8Array | undefined
+  /** The first key after those that were counted. */
+  let next: Uint8Array | undefined
+  try {
+    while (next === undefined) {
+      const page = await versions.nextPage()
+      const last = page[page.length - 1]
+      if (last === undefined) return withKeys(counted, least, greatest)
+      for (const version of page) {
+        if (versions.isNewest(version)) {
+          if (readBytes >= maxBytes) {
+            next = version.key
+            break
+          }
+          if (isVisible(version.value, nowMs)) {
+            counted.keyCount += 1
+            counted.currentBytes += currentBytes(version)
+            for (const { keyOf, values } of others) {
+              const valueKey = keyOf(version)
+              const value = valueKey && (await values.get(valueKey))
+              if (value === undefined) continue
+              counted.currentBytes += currentBytes(value)
+              readBytes += value.key.length + valueBytes(value)
+            }
+            least ??= version.key
+            greatest = version.key
+          }
+        }
+        readBytes += version.key.length + valueBytes(version)
+      }
+      if (next !== undefined || readBytes < maxBytes) continue
+      const rest = { start: keyAfterVersions(last.key), end: encoded.end }
+      next = (await firstEntry(reader, { range: rest, columnFamily, keysOnly: true }))?.key
+      if (next === undefined) return withKeys(counted, least, greatest)
+    }
+  } finally {
+    await walk.close()
+    for (const { values } of others) await values.close()
+  }
+  return { ...withKeys(counted, least, await greatestKey(reader, encoded, nowMs)), endKey: decodeVersionKey(next) }
+}
+
+const currentBytes = ({ key, value }: KeyValue): number => (value.length === 0 ? Infinity : key.length + value.length)
+
+/** Reads keys in ascending order. Seeks only if other keys are in between, because a seek is slow. */
+class AscendingReads {
+  readonly #walk: RawIterator
+  #entry: KeyValue | undefined
+
+  constructor(walk: RawIterator) {
+    this.#walk = walk
+  }
+
+  async get(key: Uint8Array): Promise<KeyValue | undefined> {
+    const isBefore = (entry: KeyValue | undefined) => entry !== undefined && compareBytes(entry.key, key) < 0
+    if (this.#entry === undefined || isBefore(this.#entry)) this.#entry = await this.#walk.next()
+    if (isBefore(this.#entry)) {
+      this.#walk.seek(key)
+      this.#entry = await this.#walk.next()
+    }
+    return this.#entry !== undefined && compareBytes(this.#entry.key, key) === 0 ? this.#entry : undefined
+  }
+
+  close(): Promise<void> {
+    return this.#walk.close()
+  }
+}
+
+/** Undefined if too many deleted keys follow it. */
+async function greatestKey(reader: RawReader, range: KeyRange, nowMs: number): Promise<Uint8Array | undefined> {
+  const { columnFamily, isVisible } = storedVersionsOf(range)
+  const walk = reader.iterate({ range, columnFamily, reverse: true, keysOnly: true })
+  try {
+    for (let looked = 0; looked < GREATEST_KEYS; looked += 1) {
+      const oldest = await walk.next()
+      if (oldest === undefined) return undefined
+      const start = versionKeyAt(oldest.key, NEWEST_TS)
+      const newest = await firstEntry(reader, { range: { start, end: range.end }, columnFamily, skipLargeValues: true })
+      if (newest !== undefined && isVisible(newest.value, nowMs)) return newest.key
+      walk.seek(start)
+    }
+    return undefined
+  } finally {
+    await walk.close()
+  }
+}
+
+const withKeys = (
+  counted: Pick<RangeMeasure, 'keyCount' | 'currentBytes'>,
+  least: Uint8Array | undefined,
+  greatest: Uint8Array | undefined,
+): RangeMeasure => ({
+  ...counted,
+  ...(least !== undefined && { minKey: decodeVersionKey(least) }),
+  ...(greatest !== undefined && { maxKey: decodeVersionKey(greatest) }),
+})

@@ -1,0 +1,194 @@
+import type { RequestTrace, StageDescription } from '../../tracing/trace-probe'
+import { stage } from '../../tracing/stage'
+import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
+import type { StageDatum } from '../../tracing/stage-event'
+import type { CallCause, RawReader } from '../../raw-engines/raw-engine'
+import type { KeyBounds, KeyRange } from '../../model/key-range'
+import type {
+  EngineReader,
+  EngineScan,
+  MeasureOptions,
+  RangeMeasure,
+  EngineScanOptions,
+  SplitPosition,
+  StoredVersion,
+  VersionsOptions,
+} from '../engine-reader'
+import { VectorReader } from '../vectors/vector-reader'
+import type { VectorRegion } from '../vectors/vector-records'
+import { versionsRemoved } from '../engine-errors'
+import { text } from '../../../words/text'
+import { decodeValue, decodeVersionKey, encodeKey, encodeRange, versionTimestamp, visibleValue } from './version-codec'
+import { findSplitKey } from './find-split-key'
+import { measureRange } from './measure-range'
+import { MvccScan } from './mvcc-scan'
+import { newestVersions } from './mvcc-store'
+import type { MvccStore } from './mvcc-store'
+import { nameOfKey } from './newest-timestamps'
+
+/** Reads the newest version up to a timestamp, like DingoDB's KvReader. */
+export class MvccReader implements EngineReader {
+  readonly #store: MvccStore
+  readonly #nowMs: () => number
+  readonly #safePoint: () => bigint
+  readonly #trace: RequestTrace | undefined
+  readonly #cause: CallCause
+
+  /**
+   * @param nowMs wall time for expiry
+   * @param safePoint see VersionBounds
+   */
+  constructor(store: MvccStore, nowMs: () => number, safePoint: () => bigint = () => 0n, trace?: RequestTrace) {
+    this.#store = store
+    this.#nowMs = nowMs
+    this.#safePoint = safePoint
+    this.#trace = trace
+    this.#cause = trace === undefined ? {} : { traceIds: [trace.traceId] }
+  }
+
+  async kvGet(key: Uint8Array, ts?: bigint): Promise<Uint8Array | undefined> {
+    return stage(
+      this.#trace,
+      'rawEngine.get',
+      () => describeGet([key], ts),
+      () => this.#get(key, ts),
+      (value) => ({ after: [valueDatum(value)] }),
+    )
+  }
+
+  async kvBatchGet(keys: readonly Uint8Array[], ts?: bigint): Promise<ReadonlyArray<Uint8Array | undefined>> {
+    return stage(
+      this.#trace,
+      'rawEngine.get',
+      () => describeGet(keys, ts),
+      () => this.#getMany(keys, ts),
+      (values) => ({ after: values.slice(0, MAX_TRACED_KEYS).map(valueDatum) }),
+    )
+  }
+
+  async #get(key: Uint8Array, ts: bigint | undefined): Promise<Uint8Array | undefined> {
+    const stored = await this.#store.getStored(key, ts, this.#cause)
+    this.#checkIsKept(ts)
+    return stored && visibleValue(stored, this.#nowMs())
+  }
+
+  async #getMany(keys: readonly Uint8Array[], ts: bigint | undefined): Promise<ReadonlyArray<Uint8Array | undefined>> {
+    if (keys.length === 0) return []
+    const snapshot = this.#store.rawEngine.snapshot()
+    try {
+      this.#checkIsKept(ts)
+      const nowMs = this.#nowMs()
+      // Each read copies its value, so a repeated key is read once.
+      const names = keys.map((key) => nameOfKey(key))
+      const distinct = new Map(keys.map((key, at) => [names[at], key]))
+      const stored = await newestVersions(snapshot, [...distinct.values()], ts, this.#cause) // @stage rawEngine.get:KvBatchGet
+      const values = new Map(
+        [...distinct.keys()].map((name, at) => [name, stored[at] && visibleValue(stored[at], nowMs)]),
+      )
+      return names.map((name) => values.get(name))
+    } finally {
+      await snapshot.close()
+    }
+  }
+
+  async readVectors<Result>(
+    region: VectorRegion,
+    ts: bigint | undefined,
+    read: (vectors: VectorReader) => Promise<Result>,
+  ): Promise<Result> {
+    const snapshot = this.#store.rawEngine.snapshot()
+    try {
+      this.#checkIsKept(ts)
+      return await read(new VectorReader(snapshot, { region, ts, nowMs: this.#nowMs(), cause: this.#cause }))
+    } finally {
+      await snapshot.close()
+    }
+  }
+
+  scan({ range, ts, keysOnly = false }: EngineScanOptions): EngineScan {
+    const versions = this.#store.rawEngine.iterate({ range: encodeRange(range) })
+    const scan = new MvccScan(versions, ts, keysOnly, this.#nowMs())
+    try {
+      this.#checkIsKept(ts)
+    } catch (error) {
+      // Keep the first error.
+      scan.close().catch(() => undefined)
+      throw error
+    }
+    return scan
+  }
+
+  async versions(
+    range: KeyRange,
+    { offset = 0, limit = Infinity, maxBytes = Infinity }: VersionsOptions = {},
+  ): Promise<readonly StoredVersion[]> {
+    const found: StoredVersion[] = []
+    const snapshot = this.#store.rawEngine.snapshot()
+    try {
+      const { start, end } = encodeRange(range)
+      const first = offset === 0 ? start : await storedKeyAt(snapshot, { start, end }, offset)
+      if (first === undefined) return found
+      let bytes = 0
+      for await (const { key, value } of snapshot.iterate({ range: { start: first, end }, limit })) {
+        const { expiresAtMs, ...version } = decodeValue(value)
+        const expiry = expiresAtMs === undefined ? {} : { expiresAtMs }
+        found.push({ key: decodeVersionKey(key), ts: versionTimestamp(key), ...version, ...expiry })
+        bytes += key.length + value.length
+        if (bytes >= maxBytes) break
+      }
+      return found
+    } finally {
+      await snapshot.close()
+    }
+  }
+
+  measure(range: KeyRange, { maxBytes = Infinity, hasVectors = false }: MeasureOptions = {}): Promise<RangeMeasure> {
+    return measureRange(this.#store.rawEngine, range, { maxBytes, hasVectors, nowMs: this.#nowMs() })
+  }
+
+  findSplitKey(range: KeyRange, position: SplitPosition): Promise<Uint8Array | undefined> {
+    return findSplitKey(this.#store.rawEngine, range, position)
+  }
+
+  /**
+   * Call it after reading: the safe point rises before versions are removed, so this sees every removal that affects
+   * the read.
+   */
+  #checkIsKept(ts: bigint | undefined): void {
+    if (ts === undefined) return
+    const safePoint = this.#safePoint()
+    if (ts < safePoint) throw versionsRemoved(ts, safePoint)
+  }
+}
+
+/** A trace records at most this many of the keys that a request reads. */
+const MAX_TRACED_KEYS = 32
+
+function describeGet(keys: readonly Uint8Array[], ts: bigint | undefined): StageDescription {
+  const stored = keys.slice(0, MAX_TRACED_KEYS).map(encodeKey)
+  return {
+    before: [
+      ...stored.map((key) => bytesDatum('key, as it is stored before its timestamp', 'key', key)),
+      jsonDatum('timestamp', 'text', ts ?? 'the newest'),
+    ],
+    cause: text('causes.engine.get'),
+  }
+}
+
+function valueDatum(value: Uint8Array | undefined): StageDatum {
+  return value === undefined ? jsonDatum('value', 'text', 'the key is not there') : bytesDatum('value', 'bytes', value)
+}
+
+async function storedKeyAt(reader: RawReader, range: KeyBounds, position: number): Promise<Uint8Array | undefined> {
+  const walk = reader.iterate({ range, keysOnly: true, limit: position + 1 })
+  let before = position
+  try {
+    for (let page = await walk.nextPage(); page.length > 0; page = await walk.nextPage()) {
+      if (before < page.length) return page[before]?.key
+      before -= page.length
+    }
+  } finally {
+    await walk.close()
+  }
+  return undefined
+}

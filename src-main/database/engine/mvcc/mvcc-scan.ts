@@ -1,0 +1,48 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { RawIterator } from '../../raw-engines/raw-engine'
+import type { EngineScan } from '../engine-reader'
+import { decodeVersionKey, visibleValue } from './version-codec'
+import { NewestVersions } from './newest-versions'
+
+const noEntries: readonly KeyValue[] = []
+
+/** Skips deleted and expired keys. */
+export class MvccScan implements EngineScan {
+  readonly #walk: RawIterator
+  readonly #versions: NewestVersions
+  readonly #keysOnly: boolean
+  readonly #nowMs: number
+  #page = noEntries
+  #position = 0
+
+  constructor(walk: RawIterator, ts: bigint | undefined, keysOnly: boolean, nowMs: number) {
+    this.#walk = walk
+    this.#versions = new NewestVersions(walk, ts)
+    this.#keysOnly = keysOnly
+    this.#nowMs = nowMs
+  }
+
+  async next(maxCount: number, maxBytes: number): Promise<readonly KeyValue[]> {
+    const found: KeyValue[] = []
+    let bytes = 0
+    while (found.length < maxCount && (found.length === 0 || bytes < maxBytes)) {
+      if (this.#position === this.#page.length) {
+        this.#page = await this.#versions.nextPage()
+        this.#position = 0
+        if (this.#page.length === 0) break
+      }
+      const version = this.#page[this.#position++] as KeyValue
+      const value = this.#versions.isNewest(version) ? visibleValue(version.value, this.#nowMs) : undefined
+      if (value === undefined) continue
+      const row = { key: decodeVersionKey(version.key), value: this.#keysOnly ? noBytes : value }
+      found.push(row)
+      bytes += row.key.length + row.value.length
+    }
+    return found
+  }
+
+  close(): Promise<void> {
+    return this.#walk.close()
+  }
+}

@@ -1,0 +1,255 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import type { CallCause, RawEngine, RawReader, WriteOptions } from '../../raw-engines/raw-engine'
+import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { encodeKey, encodeVersionKey, isRangeOfOneKey, versionRange, versionTimestamp } from './version-codec'
+import { KeyFilter } from './key-filter'
+import { deletesManyKeys, nameOfKey, NewestTimestamps } from './newest-timestamps'
+import { firstEntry } from './newest-versions'
+import { walkVersions } from './walk-versions'
+import { defaultColumnFamily } from '../../raw-engines/column-family'
+import { markCovered } from '../../../base/coverage-points'
+
+/** Keeps the thread pool busy without opening thousands of cursors. */
+const WALKS_AT_ONCE = 32
+/** Smaller ranges are left to the compactions that writes cause anyway. */
+const WORTH_COMPACTING_BYTES = 8 * 1024 * 1024
+/** A filter pays off for imports: the store builds one after it has looked up this many keys in batches. */
+const LOOK_UPS_BEFORE_FILTER = 4_096
+const FEWEST_KEYS_OF_BATCH = 16
+
+/** Versioned keys in a raw engine. All writes to regions must go through this class, because it caches timestamps and filters keys. */
+export class MvccStore {
+  readonly rawEngine: RawEngine
+  readonly newest = new NewestTimestamps()
+  readonly #gets: GatheredGets
+  readonly #deletedRanges: KeyRange[] = []
+  #isReclaiming = false
+  #filter: KeyFilter | undefined
+  #lookUps = 0
+  #replacing = 0
+
+  constructor(rawEngine: RawEngine) {
+    this.rawEngine = rawEngine
+    this.#gets = new GatheredGets(rawEngine)
+  }
+
+  /** Operations on the family `default` must be versions or delete ranges. */
+  async write(batch: RawWriteBatch, options?: WriteOptions): Promise<void> {
+    const filter = this.#filter
+    filter?.add(batch.operations)
+    try {
+      await this.newest.during(batch.operations, () => this.rawEngine.write(batch, options))
+    } finally {
+      // The scan of a newer filter may have missed this write.
+      if (this.#filter !== filter) this.#filter?.add(batch.operations)
+    }
+    if (!batch.deletesRanges) return
+    // Otherwise the keys of dropped tables would fill it.
+    if (batch.operations.some(deletesManyKeys)) this.#discardFilter()
+    for (const operation of batch.operations) {
+      if (operation.kind === 'delete-range' && isRangeOfOneKey(operation.range)) {
+        this.#deletedRanges.push(operation.range)
+      }
+    }
+    if (!this.#isReclaiming) void this.#reclaimSpace()
+  }
+
+  /** Runs any other change of region data, such as an ingest. */
+  async replace<T>(change: (rawEngine: RawEngine) => Promise<T>): Promise<T> {
+    this.#discardFilter()
+    this.#replacing += 1
+    try {
+      return await this.newest.duringChangeOfRanges(() => change(this.rawEngine))
+    } finally {
+      this.#replacing -= 1
+    }
+  }
+
+  /**
+   * Returns a test that is true only for keys without a version, lock or commit record. It may be false for any key. Use it at
+   * once, while nothing writes to the range.
+   *
+   * @param range of the region
+   * @param count of the keys that the caller is about to look up
+   */
+  newKeysOf(range: KeyRange, count: number): (key: Uint8Array) => boolean {
+    const isNew = this.#filter?.newKeysOf(range)
+    if (isNew !== undefined) return isNew
+    if (count >= FEWEST_KEYS_OF_BATCH) this.#lookUps += count
+    if (count >= FEWEST_KEYS_OF_BATCH && this.#lookUps >= LOOK_UPS_BEFORE_FILTER && this.#replacing === 0) {
+      this.#filter ??= new KeyFilter()
+      void this.#filter.scan(this.rawEngine, range)
+    }
+    return () => false
+  }
+
+  #discardFilter(): void {
+    this.#filter?.discard()
+    this.#filter = undefined
+    this.#lookUps = 0
+  }
+
+  /** The newest stored value up to a timestamp. Includes tombstones. */
+  async getStored(key: Uint8Array, ts: bigint | undefined, cause?: CallCause): Promise<Uint8Array | undefined> {
+    const name = nameOfKey(encodeKey(key))
+    const known = this.newest.find(name)
+    if (known !== undefined && (ts === undefined || known <= ts)) {
+      const stored = await this.#gets.get(encodeVersionKey(key, known), cause) // @stage rawEngine.get
+      // Its range may have been deleted in the meantime.
+      if (stored !== undefined) return stored
+      markCovered('a key disappears while it is read')
+    }
+    const search = ts === undefined ? this.newest.beginSearch(name) : undefined
+    let found: KeyValue | undefined
+    try {
+      found = await newestVersion(this.rawEngine, key, ts, cause)
+    } finally {
+      if (search !== undefined) this.newest.endSearch(name, search, found && versionTimestamp(found.key))
+    }
+    return found?.value
+  }
+
+  /**
+   * The newest stored values, including tombstones. The keys must differ, and the caller must prevent concurrent writes.
+   * Only keys without a cached timestamp need an iterator.
+   */
+  async newestStored(keys: readonly Uint8Array[]): Promise<ReadonlyArray<Uint8Array | undefined>> {
+    const known: Uint8Array[] = []
+    const unknown: Uint8Array[] = []
+    const isKnown = keys.map((key) => {
+      const ts = this.newest.find(nameOfKey(encodeKey(key)))
+      if (ts === undefined) unknown.push(key)
+      else known.push(encodeVersionKey(key, ts))
+      return ts !== undefined
+    })
+    const got = (await this.rawEngine.getMany(known)).values()
+    const read = unknown.length > WALKS_AT_ONCE ? newestOfMany : newestVersions
+    const walked = (await read(this.rawEngine, unknown)).values()
+    return isKnown.map((each) => (each ? got : walked).next().value as Uint8Array | undefined)
+  }
+
+  /** Compacts deleted ranges, one at a time. Otherwise an idle cluster would never free their space. */
+  async #reclaimSpace(): Promise<void> {
+    this.#isReclaiming = true
+    for (let range = this.#deletedRanges.shift(); range !== undefined; range = this.#deletedRanges.shift()) {
+      try {
+        if ((await this.rawEngine.approximateSize(range)) < WORTH_COMPACTING_BYTES) continue
+        // Also frees the write-ahead log. Engines in memory would write all their data.
+        if (this.rawEngine.supports.survivesProcessDeath) await this.rawEngine.flush()
+        await this.rawEngine.compact({ range })
+      } catch {
+        // A later compaction frees the space.
+      }
+    }
+    this.#isReclaiming = false
+  }
+}
+
+interface WaitingGet extends CallCause {
+  readonly key: Uint8Array
+  readonly resolve: (value: Uint8Array | undefined) => void
+  readonly reject: (reason: unknown) => void
+}
+
+/** Combines the gets of one event-loop turn, which saves trips to the raw engine's threads. */
+class GatheredGets {
+  readonly #reader: RawReader
+  #waiting: WaitingGet[] = []
+
+  constructor(reader: RawReader) {
+    this.#reader = reader
+  }
+
+  get(key: Uint8Array, { traceIds }: CallCause = {}): Promise<Uint8Array | undefined> {
+    return new Promise((resolve, reject) => {
+      if (this.#waiting.push({ key, traceIds, resolve, reject }) === 1) queueMicrotask(() => void this.#read())
+    })
+  }
+
+  /** Never rejects. */
+  async #read(): Promise<void> {
+    const waiting = this.#waiting
+    this.#waiting = []
+    try {
+      const traceIds = waiting.flatMap((each) => each.traceIds ?? [])
+      const cause = traceIds.length === 0 ? undefined : { traceIds }
+      const values = await this.#reader.getMany(
+        waiting.map(({ key }) => key),
+        cause,
+      )
+      for (const [position, { resolve }] of waiting.entries()) resolve(values[position])
+    } catch (error) {
+      for (const { reject } of waiting) reject(error)
+    }
+  }
+}
+
+/** Finds the newest version of a key, even if it is a tombstone. */
+function newestVersion(
+  reader: RawReader,
+  key: Uint8Array,
+  ts?: bigint,
+  cause?: CallCause,
+): Promise<KeyValue | undefined> {
+  return firstEntry(reader, { range: versionRange(key, ts), ...cause })
+}
+
+/** The newest stored value of each key up to a timestamp. Includes tombstones. */
+export function newestVersions(
+  reader: RawReader,
+  keys: readonly Uint8Array[],
+  ts?: bigint,
+  cause?: CallCause,
+): Promise<ReadonlyArray<Uint8Array | undefined>> {
+  return readNewest(reader, keys, (version) => version.value, ts, cause)
+}
+
+/** As {@link newestVersions}, for many different keys, of which neighbours share an iterator. */
+async function newestOfMany(
+  reader: RawReader,
+  keys: readonly Uint8Array[],
+): Promise<ReadonlyArray<Uint8Array | undefined>> {
+  const values = new Array<Uint8Array | undefined>(keys.length)
+  const walked = keys.map((key, position) => ({
+    key,
+    visit: ({ value }: KeyValue) => {
+      values[position] = value
+      return false
+    },
+  }))
+  await walkVersions(reader, defaultColumnFamily, walked)
+  return values
+}
+
+/** As {@link newestVersions}, with the stored keys. */
+export function newestEntries(
+  reader: RawReader,
+  keys: readonly Uint8Array[],
+  ts?: bigint,
+  cause?: CallCause,
+): Promise<ReadonlyArray<KeyValue | undefined>> {
+  return readNewest(reader, keys, (version) => version, ts, cause)
+}
+
+async function readNewest<Part>(
+  reader: RawReader,
+  keys: readonly Uint8Array[],
+  partOf: (version: KeyValue) => Part,
+  ts: bigint | undefined,
+  cause: CallCause | undefined,
+): Promise<ReadonlyArray<Part | undefined>> {
+  const versions = new Array<Part | undefined>(keys.length)
+  const left = keys.entries()
+  const walkOn = async () => {
+    for (const [position, key] of left) {
+      const version = await newestVersion(reader, key, ts, cause)
+      versions[position] = version && partOf(version)
+    }
+  }
+  // All reads must end before their reader is closed.
+  const walks = await Promise.allSettled(Array.from({ length: Math.min(WALKS_AT_ONCE, keys.length) }, walkOn))
+  const failed = walks.find((walk) => walk.status === 'rejected')
+  if (failed !== undefined) throw failed.reason
+  return versions
+}

@@ -1,0 +1,64 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { LARGE_VALUE_BYTES } from '../../raw-engines/limits'
+import type { IterateOptions, RawIterator, RawReader } from '../../raw-engines/raw-engine'
+import { isSameKey, keyAfterVersions, versionKeyAt, versionTimestamp } from './version-codec'
+
+/** A seek costs about as much as reading this many versions. */
+const SEEK_VERSIONS = 32
+
+/** Stored values are never empty: an empty one is a large value that was not read. */
+export function valueBytes({ value }: KeyValue): number {
+  return value.length === 0 ? LARGE_VALUE_BYTES : value.length
+}
+
+export async function firstEntry(
+  reader: RawReader,
+  options: Omit<IterateOptions, 'limit'>,
+): Promise<KeyValue | undefined> {
+  const walk = reader.iterate({ limit: 1, ...options })
+  try {
+    return await walk.next()
+  } finally {
+    await walk.close()
+  }
+}
+
+/** Finds the newest version of each key up to a timestamp, and seeks past the others. */
+export class NewestVersions {
+  readonly #walk: RawIterator
+  readonly #ts: bigint | undefined
+  #newest: Uint8Array | undefined
+  #last: Uint8Array | undefined
+  #versions = 0
+  #bytes = 0
+
+  /** @param walk forward, with values and without limit */
+  constructor(walk: RawIterator, ts?: bigint) {
+    this.#walk = walk
+    this.#ts = ts
+  }
+
+  /** Empty at the end. Pass each version to {@link isNewest} in order. */
+  nextPage(): Promise<readonly KeyValue[]> {
+    const last = this.#last
+    if (last !== undefined && (this.#versions >= SEEK_VERSIONS || this.#bytes >= LARGE_VALUE_BYTES)) {
+      const isFound = this.#newest !== undefined && isSameKey(this.#newest, last)
+      this.#walk.seek(isFound || this.#ts === undefined ? keyAfterVersions(last) : versionKeyAt(last, this.#ts))
+      this.#versions = 0
+      this.#bytes = 0
+    }
+    return this.#walk.nextPage()
+  }
+
+  isNewest(version: KeyValue): boolean {
+    const { key } = version
+    const isFirst = this.#last === undefined || !isSameKey(this.#last, key)
+    this.#last = key
+    this.#versions = isFirst ? 1 : this.#versions + 1
+    this.#bytes = valueBytes(version) + (isFirst ? 0 : this.#bytes)
+    if (!isFirst && this.#newest !== undefined && isSameKey(this.#newest, key)) return false
+    if (this.#ts !== undefined && versionTimestamp(key) > this.#ts) return false
+    this.#newest = key
+    return true
+  }
+}

@@ -1,0 +1,215 @@
+import { pushAll } from '../../../base/collections'
+import { timestampWallMs, timestampAt } from '../../model/keys/timestamp'
+import type { KeyRange } from '../../model/key-range'
+import type { EngineContext } from '../engine-context'
+import { decodeValue, mayEnd, versionTimestamp } from './version-codec'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { VersionBounds } from '../../model/replica'
+import type { WriteDatum } from '../write-data'
+import type { KeyVersions, VersionSlice } from './version-walk'
+import { VersionRun, VersionWalk } from './version-walk'
+
+/** Larger versions are always removed as ranges, which are compacted at once. */
+const LARGE_VERSION_BYTES = 64 * 1024
+/** Values of larger slices are read one by one. */
+const READ_TOGETHER_BYTES = 4 * 1024 * 1024
+/** Versions per delete range in engines that must visit each key. */
+const LONGEST_VISITED_RUN = 8 * 1024
+
+export interface CollectedReplica {
+  readonly rawEngine: RawEngine
+  range(): KeyRange
+  bounds(): VersionBounds
+  write(context: EngineContext, datums: readonly WriteDatum[]): Promise<unknown>
+}
+
+export interface RemovedVersions {
+  readonly versions: number
+  /** The estimated size of the removed versions. */
+  readonly bytes: number
+}
+
+/** Removes data that no read at or after a safe point needs. */
+export interface Collector {
+  /** Lowest safe point that may allow removals; undefined if there are none until the next write. */
+  readonly removableAt: bigint | undefined
+  /**
+   * @param context with the current epoch; if that changes, the region refuses further removals
+   * @param pause awaited after each batch
+   * @throws SandboxError see `Engine.write`, and ENGINE_*; earlier removals remain
+   */
+  collect(context: EngineContext, safePoint: bigint, pause: (removed: RemovedVersions) => Promise<void>): Promise<void>
+}
+
+interface LastWalk {
+  readonly safePoint: bigint
+  /** The replica's newest applied timestamp when the iteration began. */
+  readonly maxAppliedTs: bigint
+  /** The lowest safe point that allows another removal; undefined if none does. */
+  readonly removableAt: bigint | undefined
+  /** The safe point at which the first value expires. */
+  readonly expiryAt: bigint | undefined
+}
+
+/**
+ * Removes versions that no read at or after the safe point needs. For each key, the newest version up to the safe point
+ * hides all older ones. If it is a tombstone or has expired, it is removed as well, but only after the older ones:
+ * otherwise a deleted key could reappear.
+ */
+export class RegionCollector implements Collector {
+  readonly #replica: CollectedReplica
+  #last: LastWalk | undefined
+
+  constructor(replica: CollectedReplica) {
+    this.#replica = replica
+  }
+
+  get removableAt(): bigint | undefined {
+    const { maxAppliedTs } = this.#replica.bounds()
+    const last = this.#last
+    if (last === undefined) return maxAppliedTs === 0n ? undefined : 0n
+    const seen = max(last.maxAppliedTs, last.safePoint)
+    return least(last.removableAt, maxAppliedTs > seen ? seen + 1n : undefined)
+  }
+
+  async collect(
+    context: EngineContext,
+    safePoint: bigint,
+    pause: (removed: RemovedVersions) => Promise<void>,
+  ): Promise<void> {
+    const { rawEngine } = this.#replica
+    const bounds = this.#replica.bounds()
+    const longestRun = rawEngine.supports.nativeDeleteRange ? Infinity : LONGEST_VISITED_RUN
+    const walk = new VersionWalk(rawEngine, this.#replica.range(), safePoint, longestRun)
+    const endings = new Endings(this.#last, bounds.maxEndingTs, safePoint)
+    let removableAt: bigint | undefined
+    for (let slice = await walk.next(); slice !== undefined; slice = await walk.next()) {
+      const { datums, removed } = await this.#removalOf(slice, safePoint, endings)
+      if (datums.length > 0) await this.#replica.write(context, datums)
+      for (const { coversMoreAt, oldestAbove } of slice.keys) {
+        const endsAt = oldestAbove !== undefined && oldestAbove <= bounds.maxEndingTs ? oldestAbove : undefined
+        removableAt = least(removableAt, least(coversMoreAt, endsAt))
+      }
+      await pause(removed)
+    }
+    const { expiryAt } = endings
+    removableAt = least(removableAt, expiryAt)
+    this.#last = { safePoint, maxAppliedTs: bounds.maxAppliedTs, removableAt, expiryAt }
+  }
+
+  async #removalOf(slice: VersionSlice, safePoint: bigint, endings: Endings): Promise<Removal> {
+    const { rawEngine } = this.#replica
+    const asked = slice.keys.filter(({ base }) => base !== undefined && endings.mayHaveEnded(base))
+    if (asked.length === 0 && slice.keys.every(({ covered }) => covered === undefined)) return NOTHING
+    const sliceBytes = await rawEngine.approximateSize(slice.range)
+    const ended = await this.#readEnded(asked, sliceBytes <= READ_TOGETHER_BYTES, endings)
+
+    const keys: Uint8Array[] = []
+    const ranges: KeyRange[] = []
+    let versions = 0
+    let bytes = 0
+    const averageBytes = sliceBytes / Math.max(1, slice.count)
+    for (const key of slice.keys) {
+      const run = removableRun(key, ended.has(key))
+      if (run === undefined) continue
+      versions += run.count
+      if (run.isListed && averageBytes < LARGE_VERSION_BYTES) {
+        pushAll(keys, run.keys)
+        bytes += run.count * averageBytes
+      } else {
+        ranges.push(run.range)
+        bytes += await rawEngine.approximateSize(run.range)
+      }
+    }
+    if (versions === 0) return NOTHING
+    const datums: WriteDatum[] = [{ kind: 'delete-versions', safePoint, keys }]
+    if (ranges.length > 0) datums.push({ kind: 'delete-version-ranges', safePoint, ranges })
+    return { datums, removed: { versions, bytes: Math.round(bytes) } }
+  }
+
+  async #readEnded(
+    keys: readonly KeyVersions[],
+    isReadTogether: boolean,
+    endings: Endings,
+  ): Promise<ReadonlySet<KeyVersions>> {
+    const ended = new Set<KeyVersions>()
+    if (keys.length === 0) return ended
+    // The cache is for client reads.
+    const snapshot = this.#replica.rawEngine.snapshot()
+    try {
+      const step = isReadTogether ? keys.length : 1
+      for (let from = 0; from < keys.length; from += step) {
+        const group = keys.slice(from, from + step)
+        const values = await snapshot.getMany(group.map(({ base }) => base as Uint8Array))
+        for (const [position, key] of group.entries()) {
+          const value = values[position]
+          if (value !== undefined && endings.hasEnded(value)) ended.add(key)
+        }
+      }
+    } finally {
+      await snapshot.close()
+    }
+    return ended
+  }
+}
+
+/**
+ * Finds tombstones and expired versions. Reads only values that are new since the last iteration, or all if one has
+ * expired since.
+ */
+class Endings {
+  readonly #fromTs: bigint
+  readonly #toTs: bigint
+  readonly #nowMs: number
+  #expiryAt: bigint | undefined
+
+  constructor(last: LastWalk | undefined, maxEndingTs: bigint, safePoint: bigint) {
+    const isAnyDue = last?.expiryAt !== undefined && last.expiryAt <= safePoint
+    this.#fromTs = last === undefined || isAnyDue ? 0n : min(last.safePoint, last.maxAppliedTs)
+    this.#toTs = maxEndingTs
+    this.#nowMs = timestampWallMs(safePoint)
+    this.#expiryAt = isAnyDue ? undefined : last?.expiryAt
+  }
+
+  /** Safe point at which the first remaining value expires. */
+  get expiryAt(): bigint | undefined {
+    return this.#expiryAt
+  }
+
+  /** Whether the value must be read. */
+  mayHaveEnded(version: Uint8Array): boolean {
+    const ts = versionTimestamp(version)
+    return ts > this.#fromTs && ts <= this.#toTs
+  }
+
+  hasEnded(stored: Uint8Array): boolean {
+    if (!mayEnd(stored)) return false
+    const { expiresAtMs } = decodeValue(stored)
+    if (expiresAtMs === undefined || expiresAtMs <= this.#nowMs) return true
+    this.#expiryAt = least(this.#expiryAt, timestampAt(expiresAtMs))
+    return false
+  }
+}
+
+interface Removal {
+  readonly datums: readonly WriteDatum[]
+  readonly removed: RemovedVersions
+}
+
+const NOTHING: Removal = { datums: [], removed: { versions: 0, bytes: 0 } }
+
+function removableRun({ base, covered }: KeyVersions, hasEnded: boolean): VersionRun | undefined {
+  if (base === undefined || !hasEnded) return covered
+  if (covered === undefined) return new VersionRun(base)
+  covered.addBefore(base)
+  return covered
+}
+
+const max = (left: bigint, right: bigint): bigint => (left > right ? left : right)
+const min = (left: bigint, right: bigint): bigint => (left < right ? left : right)
+
+/** The smaller of two timestamps, ignoring one that is undefined. */
+function least(left: bigint | undefined, right: bigint | undefined): bigint | undefined {
+  if (left === undefined || right === undefined) return left ?? right
+  return left < right ? left : right
+}

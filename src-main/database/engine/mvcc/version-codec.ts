@@ -1,0 +1,191 @@
+import type { KeyBounds, KeyRange } from '../../model/key-range'
+import { keyAfter, pooledBytes } from '../../../base/bytes/bytes'
+import { shortHex } from '../../../base/bytes/hex'
+import { encodedKeyLength, encodeKey, writeKey } from '../../model/keys/memcomparable'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+
+export { encodedKeyLength, encodeKey, writeKey }
+
+// A version in DingoDB's format. Key: the encoded key and its inverted timestamp, so that newer versions come first. Value:
+// the value, the expiry time if there is a TTL (eight bytes, wall time in ms), and a flag.
+
+const GROUP_BYTES = 8
+/** Marker of a full group; one less per byte of padding. */
+const FULL_GROUP = 0xff
+const ENCODED_GROUP_BYTES = GROUP_BYTES + 1
+
+const PUT = 0
+const PUT_WITH_TTL = 1
+const DELETE = 2
+const EXPIRY_BYTES = 8
+
+const TWO_TO_32 = 2 ** 32
+
+/** Bytes of the timestamp after an encoded key. */
+export const TIMESTAMP_BYTES = 8
+
+export const versionKeyLength = (plainLength: number): number => encodedKeyLength(plainLength) + TIMESTAMP_BYTES
+
+/** A view of the key itself would be slow: V8 moves a small array off the heap when its `buffer` is accessed. */
+const scratchBytes = new Uint8Array(TIMESTAMP_BYTES)
+const scratch = new DataView(scratchBytes.buffer)
+
+/** @param ts from 0, below 2^63. @returns the position after it */
+export function writeVersionKey(target: Uint8Array, at: number, plain: Uint8Array, ts: bigint): number {
+  const end = writeKey(target, at, plain)
+  scratch.setBigUint64(0, ~ts)
+  target.set(scratchBytes, end)
+  return end + TIMESTAMP_BYTES
+}
+
+/** @param ts from 0, below 2^63 */
+export function encodeVersionKey(plain: Uint8Array, ts: bigint): Uint8Array {
+  const encoded = pooledBytes(versionKeyLength(plain.length))
+  writeVersionKey(encoded, 0, plain, ts)
+  return encoded
+}
+
+/** Newest first; without a timestamp, all versions. */
+export function versionRange(plain: Uint8Array, ts: bigint | undefined): KeyBounds {
+  const length = encodedKeyLength(plain.length)
+  // One byte longer than the oldest possible version, to include it.
+  const end = new Uint8Array(length + TIMESTAMP_BYTES + 1)
+  writeKey(end, 0, plain)
+  end.fill(0xff, length)
+  return { start: ts === undefined ? end.slice(0, length) : encodeVersionKey(plain, ts), end }
+}
+
+export function encodeRange({ start, end }: KeyRange): KeyRange {
+  return { start: encodeKey(start), end: encodeKey(end) }
+}
+
+/** @throws SandboxError ENGINE_CORRUPTION for an invalid key */
+export function decodeVersionKey(stored: Uint8Array): Uint8Array {
+  return decodeKey(stored, stored.length - TIMESTAMP_BYTES)
+}
+
+/** @throws SandboxError ENGINE_CORRUPTION for an invalid key */
+export function decodeKey(encoded: Uint8Array, length = encoded.length): Uint8Array {
+  if (length < ENCODED_GROUP_BYTES || length % ENCODED_GROUP_BYTES !== 0) throw notEncoded(encoded)
+  const padding = FULL_GROUP - (encoded[length - 1] as number)
+  if (padding < 1 || padding > GROUP_BYTES) throw notEncoded(encoded)
+  const plain = new Uint8Array((length / ENCODED_GROUP_BYTES) * GROUP_BYTES - padding)
+  let to = 0
+  for (let from = 0; from < length; from += ENCODED_GROUP_BYTES) {
+    const count = Math.min(GROUP_BYTES, plain.length - to)
+    for (let byte = 0; byte < count; byte += 1) plain[to + byte] = encoded[from + byte] as number
+    for (let byte = count; byte < GROUP_BYTES; byte += 1) if (encoded[from + byte] !== 0) throw notEncoded(encoded)
+    if (from + ENCODED_GROUP_BYTES < length && encoded[from + GROUP_BYTES] !== FULL_GROUP) throw notEncoded(encoded)
+    to += count
+  }
+  return plain
+}
+
+/** @throws SandboxError ENGINE_CORRUPTION if the key is too short */
+export function versionTimestamp(stored: Uint8Array): bigint {
+  const at = stored.length - TIMESTAMP_BYTES
+  if (at < 0) throw notEncoded(stored)
+  for (let byte = 0; byte < TIMESTAMP_BYTES; byte += 1) scratch.setUint8(byte, ~(stored[at + byte] as number))
+  return scratch.getBigUint64(0)
+}
+
+/** The stored key of another version of the same key. */
+export function versionKeyAt(stored: Uint8Array, ts: bigint): Uint8Array {
+  const other = stored.slice()
+  scratch.setBigUint64(0, ~ts)
+  other.set(scratchBytes, stored.length - TIMESTAMP_BYTES)
+  return other
+}
+
+/** Sorts after all versions of the same key and before all other keys. */
+export function keyAfterVersions(stored: Uint8Array): Uint8Array {
+  return keyAfter(versionKeyAt(stored, 0n))
+}
+
+export function isSameKey(left: Uint8Array, right: Uint8Array): boolean {
+  if (left.length !== right.length) return false
+  for (let at = left.length - TIMESTAMP_BYTES - 1; at >= 0; at -= 1) if (left[at] !== right[at]) return false
+  return true
+}
+
+/** Whether both bounds are versions of the same key. */
+export function isRangeOfOneKey(range: KeyBounds): range is KeyRange {
+  const { start, end } = range
+  if (start === undefined || end === undefined) return false
+  return start.length % ENCODED_GROUP_BYTES === TIMESTAMP_BYTES && isSameKey(start, end)
+}
+
+function notEncoded(key: Uint8Array): SandboxError {
+  const shown = shortHex(key)
+  return new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: shown }), {
+    details: { key: shown },
+  })
+}
+
+/** Shared: never change it. */
+export const TOMBSTONE = Uint8Array.of(DELETE)
+
+export interface VersionValue {
+  readonly kind: 'put' | 'put-with-ttl' | 'delete'
+  /** A view of the stored bytes; empty for a tombstone. */
+  readonly value: Uint8Array
+  /** Wall time in ms; undefined without TTL. */
+  readonly expiresAtMs: number | undefined
+}
+
+export function storedValueLength(plainLength: number, expiresAtMs: number | undefined): number {
+  return plainLength + 1 + (expiresAtMs === undefined ? 0 : EXPIRY_BYTES)
+}
+
+/** @returns the position after it */
+export function writeValue(target: Uint8Array, at: number, plain: Uint8Array, expiresAtMs: number | undefined): number {
+  target.set(plain, at)
+  let position = at + plain.length
+  if (expiresAtMs === undefined) target[position] = PUT
+  else {
+    const view = new DataView(target.buffer, target.byteOffset + position, EXPIRY_BYTES)
+    view.setUint32(0, Math.floor(expiresAtMs / TWO_TO_32))
+    view.setUint32(4, expiresAtMs % TWO_TO_32)
+    position += EXPIRY_BYTES
+    target[position] = PUT_WITH_TTL
+  }
+  return position + 1
+}
+
+export function encodeValue(plain: Uint8Array, expiresAtMs: number | undefined): Uint8Array {
+  const encoded = pooledBytes(storedValueLength(plain.length, expiresAtMs))
+  writeValue(encoded, 0, plain, expiresAtMs)
+  return encoded
+}
+
+/** @throws SandboxError ENGINE_CORRUPTION for an invalid value */
+export function decodeValue(stored: Uint8Array): VersionValue {
+  const end = stored.length - 1
+  const flag = stored[end]
+  if (flag === PUT) return { kind: 'put', value: stored.subarray(0, end), expiresAtMs: undefined }
+  if (flag === DELETE) return { kind: 'delete', value: stored.subarray(0, 0), expiresAtMs: undefined }
+  const at = end - EXPIRY_BYTES
+  if (flag === PUT_WITH_TTL && at >= 0) {
+    const view = new DataView(stored.buffer, stored.byteOffset + at, EXPIRY_BYTES)
+    const expiresAtMs = view.getUint32(0) * TWO_TO_32 + view.getUint32(4)
+    return { kind: 'put-with-ttl', value: stored.subarray(0, at), expiresAtMs }
+  }
+  throw new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: shortHex(stored) }), {
+    details: { flag: flag ?? null },
+  })
+}
+
+/** Tombstones and values with a TTL. All others stay visible until they are overwritten. */
+export function mayEnd(stored: Uint8Array): boolean {
+  return stored[stored.length - 1] !== PUT
+}
+
+/** Undefined if it is deleted or expired. */
+export function visibleValue(stored: Uint8Array, nowMs: number): Uint8Array | undefined {
+  // The most frequent case.
+  if (stored[stored.length - 1] === PUT) return stored.subarray(0, stored.length - 1)
+  const { kind, value, expiresAtMs } = decodeValue(stored)
+  if (kind === 'delete') return undefined
+  return expiresAtMs !== undefined && expiresAtMs <= nowMs ? undefined : value
+}

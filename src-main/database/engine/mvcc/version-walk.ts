@@ -1,0 +1,177 @@
+import type { KeyRange } from '../../model/key-range'
+import { keyAfter } from '../../../base/bytes/bytes'
+import { isSameKey, versionKeyAt, versionTimestamp } from './version-codec'
+import type { RawReader } from '../../raw-engines/raw-engine'
+
+/** The most versions that one slice reads. */
+const SLICE_VERSIONS = 1024
+const SLICE_BYTES = 1024 * 1024
+/** After this many versions above the safe point, seeks to those below it. */
+const SEEK_AFTER = 16
+/** Longer runs keep only their ends. */
+export const LISTED_VERSIONS = 32
+
+export class VersionRun {
+  readonly keys: Uint8Array[] = []
+  #first: Uint8Array
+  #last: Uint8Array
+  #count = 0
+
+  constructor(first: Uint8Array) {
+    this.#first = first
+    this.#last = first
+    this.add(first)
+  }
+
+  get count(): number {
+    return this.#count
+  }
+
+  get range(): KeyRange {
+    return { start: this.#first, end: versionKeyAt(this.#last, versionTimestamp(this.#last) - 1n) }
+  }
+
+  get isListed(): boolean {
+    return this.#count <= LISTED_VERSIONS
+  }
+
+  add(version: Uint8Array): void {
+    this.#last = version
+    this.#count += 1
+    if (this.isListed) this.keys.push(version)
+  }
+
+  addBefore(version: Uint8Array): void {
+    this.#first = version
+    this.#count += 1
+    if (this.isListed) this.keys.unshift(version)
+  }
+}
+
+/** The versions of one key, divided by the safe point. */
+export interface KeyVersions {
+  /** The newest version up to the safe point. */
+  readonly base?: Uint8Array | undefined
+  /** Older versions, hidden by the base. */
+  readonly covered?: VersionRun | undefined
+  /** Oldest timestamp above the safe point. */
+  readonly oldestAbove?: bigint | undefined
+  /** The lowest safe point that hides another version. */
+  readonly coversMoreAt?: bigint | undefined
+}
+
+export interface VersionSlice {
+  /** Number of versions read. */
+  readonly count: number
+  readonly range: KeyRange
+  /** Complete keys, and parts of long runs. */
+  readonly keys: readonly KeyVersions[]
+}
+
+/**
+ * Finds the versions that a safe point makes obsolete. Keeps no iterator open between slices, and uses limited memory
+ * for keys with many versions.
+ */
+export class VersionWalk {
+  readonly #reader: RawReader
+  readonly #safePoint: bigint
+  readonly #longestRun: number
+  readonly #end: Uint8Array
+  #start: Uint8Array | undefined
+  #key: KeyInWalk | undefined
+
+  /** @param longestRun longer runs are returned in parts */
+  constructor(reader: RawReader, range: KeyRange, safePoint: bigint, longestRun: number) {
+    this.#reader = reader
+    this.#start = range.start
+    this.#end = range.end
+    this.#safePoint = safePoint
+    this.#longestRun = longestRun
+  }
+
+  /** Undefined at the end. @throws SandboxError ENGINE_* */
+  async next(): Promise<VersionSlice | undefined> {
+    if (this.#start === undefined) return undefined
+    const start = this.#key?.newest ?? this.#start
+    const keys: KeyVersions[] = []
+    const count = await this.#readSlice(this.#start, keys)
+    if (this.#start === undefined) this.#endKey(keys)
+    return { count, range: { start, end: this.#start ?? this.#end }, keys }
+  }
+
+  /** Reads the versions of one slice into `keys`, and moves `#start` past them. */
+  async #readSlice(start: Uint8Array, keys: KeyVersions[]): Promise<number> {
+    const range = { start, end: this.#end }
+    const versions = this.#reader.iterate({ range, keysOnly: true, limit: SLICE_VERSIONS })
+    let count = 0
+    let bytes = 0
+    try {
+      for (let page = await versions.nextPage(); page.length > 0; page = await versions.nextPage()) {
+        for (const { key: version } of page) {
+          count += 1
+          bytes += version.length
+          const seekTo = this.#visit(version, keys)
+          const isFull = count === SLICE_VERSIONS || bytes >= SLICE_BYTES
+          this.#start = seekTo ?? (isFull ? keyAfter(version) : undefined)
+          if (this.#start !== undefined) return count
+        }
+      }
+    } finally {
+      await versions.close()
+    }
+    this.#start = undefined
+    return count
+  }
+
+  /** @returns where to continue, if not with the next version */
+  #visit(version: Uint8Array, keys: KeyVersions[]): Uint8Array | undefined {
+    if (this.#key === undefined || !isSameKey(this.#key.newest, version)) {
+      this.#endKey(keys)
+      this.#key = new KeyInWalk(version)
+    }
+    const key = this.#key
+    const ts = versionTimestamp(version)
+    if (ts > this.#safePoint) {
+      key.addAbove(ts)
+      if (key.aboveCount < SEEK_AFTER) return undefined
+      // A skipped version may be the oldest one above the safe point.
+      key.addAbove(this.#safePoint + 1n)
+      key.addAbove(this.#safePoint + 1n)
+      return versionKeyAt(version, this.#safePoint)
+    }
+    if (key.base === undefined) key.base = version
+    else if (key.covered === undefined) key.covered = new VersionRun(version)
+    else key.covered.add(version)
+    if (key.covered !== undefined && key.covered.count >= this.#longestRun) {
+      keys.push({ covered: key.covered })
+      key.covered = undefined
+    }
+    return undefined
+  }
+
+  #endKey(keys: KeyVersions[]): void {
+    if (this.#key === undefined) return
+    const { base, covered, oldestAbove, secondAbove } = this.#key
+    this.#key = undefined
+    keys.push({ base, covered, oldestAbove, coversMoreAt: base === undefined ? secondAbove : oldestAbove })
+  }
+}
+
+class KeyInWalk {
+  readonly newest: Uint8Array
+  aboveCount = 0
+  oldestAbove: bigint | undefined
+  secondAbove: bigint | undefined
+  base: Uint8Array | undefined
+  covered: VersionRun | undefined
+
+  constructor(newest: Uint8Array) {
+    this.newest = newest
+  }
+
+  addAbove(ts: bigint): void {
+    this.secondAbove = this.oldestAbove
+    this.oldestAbove = ts
+    this.aboveCount += 1
+  }
+}

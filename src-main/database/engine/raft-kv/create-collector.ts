@@ -1,0 +1,16 @@
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { KeyRange } from '../../model/key-range'
+import type { CollectedReplica, Collector } from '../mvcc/region-collector'
+import { RegionCollector } from '../mvcc/region-collector'
+import { encodeRange } from '../mvcc/version-codec'
+import type { CollectedTransactions } from '../transactions/transaction-collector'
+import { TransactionCollector } from '../transactions/transaction-collector'
+import { isTransactional } from '../transactions/transaction-records'
+
+type Replica = Pick<CollectedReplica, 'bounds' | 'write'> & Pick<CollectedTransactions, 'appliedIndex' | 'transactions'>
+
+/** @param range not encoded; it must not change */
+export function createCollector(rawEngine: RawEngine, range: KeyRange, replica: Replica): Collector {
+  const collected = { ...replica, rawEngine, range: () => encodeRange(range) }
+  return isTransactional(range) ? new TransactionCollector(collected) : new RegionCollector(collected)
+}

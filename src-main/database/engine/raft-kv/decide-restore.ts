@@ -1,0 +1,95 @@
+import { assert } from '../../../base/errors/assert'
+import { largerKey, smallerKey } from '../../../base/bytes/bytes'
+import { markCovered } from '../../../base/coverage-points'
+import type { KeyRange } from '../../model/key-range'
+import { isEmptyRange } from '../../model/key-range'
+import type { Members } from '../../model/peer'
+import type { Replica } from '../../model/replica'
+import { mergedAway } from '../apply/decide-change'
+import type { RegionEvent } from '../region-change'
+import type { ReplicaChange, ReplicaRecords } from '../replica-records'
+import type { SnapshotPreamble } from './snapshot-stream'
+
+/** A snapshot can skip splits and merges, so it changes the store's replicas in two steps around its data. */
+export interface DecidedRestore {
+  /** Written before the data: the ingest must fill exactly the region's range. */
+  readonly beforeData: readonly ReplicaChange[]
+  /** Keys that the region has lost. They are deleted together with `beforeData`. */
+  readonly deletedRanges: readonly KeyRange[]
+  /**
+   * Written after the data. Until then, a new member must not take itself for a founder, and no other region may take the
+   * keys of a frozen one.
+   */
+  readonly afterData: ReplicaChange
+  readonly event: RegionEvent
+}
+
+/**
+ * Refuses a snapshot from before the last split or merge here, or with keys of another replica: that one will shrink
+ * or go first. Otherwise reserves its range.
+ */
+export function reserveForSnapshot(
+  { range, epoch }: SnapshotPreamble,
+  replica: Replica,
+  records: ReplicaRecords,
+): boolean {
+  if (range === undefined) return true
+  const others = records.regionsIn(range, replica.id)
+  if (epoch.version < replica.epoch.version || others.some(({ frozen }) => frozen === undefined)) {
+    markCovered('a replica refuses a snapshot from before a split or merge')
+    return false
+  }
+  records.reserve(replica.id, range)
+  return true
+}
+
+/**
+ * Decides what an accepted snapshot changes, apart from the data.
+ *
+ * @param groupMembers for older snapshots, which do not name the members
+ */
+export function decideRestore(
+  preamble: SnapshotPreamble,
+  groupMembers: Members,
+  replica: Replica,
+  records: ReplicaRecords,
+): DecidedRestore {
+  const { id } = replica
+  // Older snapshots have no range, and their regions never changed.
+  const { range = replica.range, members = groupMembers, epoch, lastChangeJobId, frozen } = preamble
+  const sources = records.regionsIn(range, id)
+  const sourceIds = sources.map((source) => source.id)
+  assert(
+    sources.every((source) => source.frozen !== undefined),
+    'a snapshot takes only keys of frozen regions',
+    { regionId: id, other: sourceIds[0] ?? 0 },
+  )
+  if (sourceIds.length > 0) markCovered('a replica gets a merge with a snapshot')
+  // Until it has its data, a frozen region is as it was before the freeze.
+  const version = frozen === undefined ? epoch.version : epoch.version - 1
+  const own: ReplicaChange = {
+    id,
+    range,
+    epoch: { confVersion: epoch.confVersion, version: Math.max(version, replica.epoch.version) },
+    members,
+    // An earlier freeze has ended.
+    ...(replica.frozen !== undefined && { state: 'NORMAL' }),
+  }
+  return {
+    beforeData: [own, ...sourceIds.map((sourceId) => mergedAway(sourceId, lastChangeJobId))],
+    deletedRanges: without(replica.range, range),
+    afterData:
+      frozen === undefined
+        ? { id, lastChangeJobId, state: 'NORMAL' }
+        : { id, lastChangeJobId, epoch, state: 'MERGING', frozen },
+    event: sourceIds.length === 0 ? { kind: 'changed', regionId: id } : { kind: 'merged', regionId: id, sourceIds },
+  }
+}
+
+/** The parts of a range before and after another one. */
+function without(range: KeyRange, taken: KeyRange): readonly KeyRange[] {
+  return [
+    { start: range.start, end: smallerKey(range.end, taken.start) },
+    { start: largerKey(range.start, taken.end), end: range.end },
+  ].filter((part) => !isEmptyRange(part))
+}

@@ -1,0 +1,219 @@
+import { maxOf } from '../../../base/collections'
+import { text } from '../../../words/text'
+import type { Clock } from '../../../base/env'
+import type { ConfChangeSingle, ConfChangeType } from '../../raft/core/model/conf-change'
+import type { NodeId } from '../../raft/core/model/node-id'
+import type { RaftNode } from '../../raft/node/raft-node'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { PeerChangeOptions } from '../engine'
+import { notLeader } from '../engine-errors'
+import type { Members } from '../../model/peer'
+import { jsonDatum } from '../../tracing/stage-data'
+import type { StageName } from '../../tracing/common/stages'
+import { stageOfEntry } from '../../tracing/stage'
+import type { OpenStage, RequestTrace } from '../../tracing/trace-probe'
+import { handOver } from './hand-over'
+import { peerChangeContext } from './peers'
+import { changeRefused, refusalError } from './proposal-outcome'
+import type { RegionLeadership } from './region-leadership'
+import { markCovered } from '../../../base/coverage-points'
+
+/** As in DingoDB: a member may be this many entries behind when it becomes a voter or the leader. */
+const MAX_LAG = 16
+export const PAUSE_MS = 20
+
+interface ChangingReplica {
+  readonly regionId: number
+  readonly node: Pick<
+    RaftNode<unknown>,
+    | 'id'
+    | 'regionId'
+    | 'traceMembership'
+    | 'confState'
+    | 'coreStatus'
+    | 'proposeMembershipChange'
+    | 'transferLeadership'
+  >
+  readonly leadership: Pick<RegionLeadership, 'isReady' | 'leader'>
+  readonly failure: SandboxError | undefined
+  readonly lastChangeJobId: number
+  readonly hasRecordedMembers: boolean
+}
+
+/**
+ * Brings the members of a group to a target. New members get all data as learners. Then they replace the old voters in
+ * one joint change, so that there are never more voters to lose than before. Each step depends only on the group's
+ * members, so another leader can continue.
+ */
+export class PeerChange {
+  readonly #replica: ChangingReplica
+  readonly #clock: Clock
+  readonly #target: Members
+  readonly #options: PeerChangeOptions
+  #catchingUp: OpenStage | undefined
+  /** Voters that did not take over the leadership, such as one that has lost its disk. The leader still takes them for complete. */
+  readonly #unwilling = new Set<NodeId>()
+
+  constructor(replica: ChangingReplica, clock: Clock, target: Members, options: PeerChangeOptions) {
+    this.#replica = replica
+    this.#clock = clock
+    this.#target = target
+    this.#options = options
+  }
+
+  async run(): Promise<void> {
+    const { node } = this.#replica
+    node.traceMembership(this.#options.trace)
+    try {
+      while (await this.#step());
+    } finally {
+      node.traceMembership(undefined)
+      this.#catchingUp?.leave()
+    }
+  }
+
+  /** @returns whether more is left to do */
+  async #step(): Promise<boolean> {
+    const { regionId, node, leadership } = this.#replica
+    if (!this.#options.mayContinue()) throw changeRefused(regionId)
+    if (!leadership.isReady) throw notLeader(regionId, leadership.leader)
+    const { voters, votersOutgoing, learners, learnersNext } = node.confState
+    // The group leaves a joint configuration by itself.
+    if (votersOutgoing.length > 0) return this.#pause()
+    const target = this.#target
+    const all = [...voters, ...learners, ...learnersNext]
+    const unknown = [...target.voters, ...target.learners].filter((id) => !all.includes(id))
+    // One after the other: each is a change without a joint configuration.
+    if (unknown[0] !== undefined) return this.#propose('ConfChangeAddLearnerNode', [unknown[0]]) // @stage raft.addLearner
+    const promoted = target.voters.filter((id) => !voters.includes(id))
+    if (!promoted.every((id) => this.#hasCaughtUp(id))) return this.#catchUp(promoted)
+    this.#catchingUp?.leave()
+    const removed = voters.filter((id) => !target.voters.includes(id))
+    if (removed.includes(node.id)) {
+      // Only voters can take over. So for a moment, a group with one member has two, and needs both.
+      const isAlone = removed.length === voters.length
+      return isAlone ? this.#propose('ConfChangeAddNode', promoted) : this.#handOver()
+    }
+    if (promoted.length + removed.length > 0) {
+      const changes = [
+        ...promoted.map((nodeId) => ({ type: 'ConfChangeAddNode', nodeId }) as const),
+        ...removed.map((nodeId) => this.#removal(nodeId)),
+      ]
+      return this.#change(changes) // @stage raft.changeVoters
+    }
+    const spare = learners.find((id) => !target.learners.includes(id))
+    if (spare !== undefined) return this.#propose('ConfChangeRemoveNode', [spare]) // @stage raft.removeLearner
+    const { lastChangeJobId, hasRecordedMembers } = this.#replica
+    // The replica confirms the removal by itself.
+    if (!hasRecordedMembers) return this.#pause()
+    if (lastChangeJobId >= this.#options.jobId) return false
+    // Records the job, although the members stay: commands of earlier jobs, which stores may still have, must have no effect from now on.
+    return this.#propose('ConfChangeAddNode', [node.id])
+  }
+
+  #removal(nodeId: NodeId): ConfChangeSingle {
+    const type = this.#target.learners.includes(nodeId) ? 'ConfChangeAddLearnerNode' : 'ConfChangeRemoveNode'
+    return { type, nodeId }
+  }
+
+  /** One stage, however long it takes. */
+  async #catchUp(ids: readonly NodeId[]): Promise<true> {
+    this.#catchingUp ??= this.#options.trace?.enter('raft.catchUp', () => {
+      const { members, log } = this.#replica.node.coreStatus()
+      const missing = members.filter(({ id }) => ids.includes(id)).map(({ match }) => log.lastIndex - match)
+      return {
+        before: [jsonDatum('members', 'meta', members)],
+        cause: text('causes.raft.catchUp', { entries: maxOf(missing, 0) }),
+      }
+    })
+    await this.#catchingUp?.held
+    return this.#pause()
+  }
+
+  #hasCaughtUp(id: NodeId): boolean {
+    const { members, log } = this.#replica.node.coreStatus()
+    const member = members.find((each) => each.id === id)
+    return member !== undefined && member.state === 'StateReplicate' && log.lastIndex - member.match <= MAX_LAG // @stage raft.catchUp
+  }
+
+  /** A leader that removes itself would leave the others without one. */
+  async #handOver(): Promise<boolean> {
+    const { regionId, node, leadership } = this.#replica
+    const { voters } = node.confState
+    const candidates = this.#target.voters.filter((id) => voters.includes(id) && this.#hasCaughtUp(id))
+    const successor = candidates.find((id) => !this.#unwilling.has(id))
+    if (successor === undefined) {
+      this.#unwilling.clear()
+      return this.#pause()
+    }
+    const result = await handOver(this.#options.trace, node, successor)
+    if (result.kind === 'transferred') {
+      markCovered('a leader hands over before it leaves its group')
+      throw notLeader(regionId, result.leader)
+    }
+    markCovered('a voter does not take over the leadership')
+    this.#unwilling.add(successor)
+    if (!leadership.isReady) throw notLeader(regionId, leadership.leader)
+    return this.#pause()
+  }
+
+  #propose(type: ConfChangeType, nodeIds: readonly NodeId[]): Promise<boolean> {
+    return this.#change(nodeIds.map((nodeId) => ({ type, nodeId })))
+  }
+
+  async #change(changes: readonly ConfChangeSingle[]): Promise<boolean> {
+    const { regionId, node, failure } = this.#replica
+    const change = {
+      version: 2,
+      transition: 'ConfChangeTransitionAuto',
+      changes,
+      context: peerChangeContext(this.#options.jobId),
+    } as const
+    const describe = () => ({
+      before: [jsonDatum('members', 'meta', node.confState), jsonDatum('changes', 'meta', changes)],
+      cause: text('causes.raft.changeMembers'),
+    })
+    const result = await stageOfEntry(this.#options.trace, regionId, stageOf(changes), describe, (appended) =>
+      node.proposeMembershipChange(change, appended),
+    )
+    // Otherwise look at the members again: the change may have been made.
+    if (result.kind === 'refused' && result.code === 'NODE_STOPPED') throw refusalError(regionId, result, failure)
+    return result.kind === 'applied' || this.#pause()
+  }
+
+  async #pause(): Promise<true> {
+    await this.#clock.sleep(PAUSE_MS)
+    return true
+  }
+}
+
+/**
+ * Proposes a change that keeps the members. A store that accepts it knows that earlier changes are committed, so the region's record can
+ * forget removed members; see `peersAfterChange`.
+ */
+export function confirmMembers(
+  node: Pick<RaftNode<unknown>, 'id' | 'regionId' | 'confState' | 'proposeMembershipChange'>,
+  trace: RequestTrace | undefined,
+) {
+  const change = {
+    version: 2,
+    transition: 'ConfChangeTransitionAuto',
+    changes: [{ type: 'ConfChangeAddNode', nodeId: node.id }], // @stage raft.confirmMembers
+    context: noBytes,
+  } as const
+  const describe = () => ({
+    before: [jsonDatum('members', 'meta', node.confState)],
+    cause: text('causes.raft.confirmMembers'),
+  })
+  return stageOfEntry(trace, node.regionId, 'raft.confirmMembers', describe, (appended) =>
+    node.proposeMembershipChange(change, appended),
+  )
+}
+
+/** A learner is added or removed by itself. */
+function stageOf(changes: readonly ConfChangeSingle[]): StageName {
+  const [first, second] = changes
+  if (second !== undefined || first?.type === 'ConfChangeAddNode') return 'raft.changeVoters'
+  return first?.type === 'ConfChangeAddLearnerNode' ? 'raft.addLearner' : 'raft.removeLearner'
+}

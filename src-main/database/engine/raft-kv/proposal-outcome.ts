@@ -1,0 +1,110 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { assert } from '../../../base/errors/assert'
+import type { Applied, ProposalResult, Refused } from '../../raft/node/outcome'
+import type { RaftNode } from '../../raft/node/raft-node'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { ApplyResult } from '../apply/apply-commands'
+import { notLeader, replicaEnded, shortageOf } from '../engine-errors'
+import type { TransactionAnswer } from '../transactions/decide-transaction'
+import type { WriteMoments, WriteResult } from '../write-data'
+import { markCovered } from '../../../base/coverage-points'
+
+/**
+ * Undefined unless the command was applied and measured.
+ *
+ * @param proposedMs monotonic time of the proposal in ms
+ */
+export function writeMomentsOf(
+  outcome: ProposalResult<ApplyResult>,
+  proposedMs: number,
+  node: Pick<RaftNode<ApplyResult>, 'commitOf'>,
+): WriteMoments | undefined {
+  const moments = outcome.kind === 'applied' && 'moments' in outcome.result ? outcome.result.moments : undefined
+  if (outcome.kind !== 'applied' || moments === undefined) return undefined
+  const { applyBeganMs, storeWriteMs, appliedMs } = moments
+  return { proposedMs, commit: node.commitOf(outcome.index), applyBeganMs, storeWriteMs, appliedMs }
+}
+
+/** @throws SandboxError DINGODB_ERROR, see `Engine.write` */
+export function toWriteResult(
+  regionId: number,
+  outcome: ProposalResult<ApplyResult>,
+  failure: SandboxError | undefined,
+  moments?: WriteMoments,
+): WriteResult {
+  const { result, index, term } = appliedOf(regionId, outcome, failure)
+  if (result.kind !== 'applied') return { ts: 0n, keyStates: [], entry: { index, term } }
+  const { ts, keyStates } = result
+  return { ts, keyStates, entry: { index, term }, moments }
+}
+
+/** @throws SandboxError DINGODB_ERROR, see `Engine.transact` */
+export function toTransactionAnswer(
+  regionId: number,
+  outcome: ProposalResult<ApplyResult>,
+  failure: SandboxError | undefined,
+): TransactionAnswer {
+  const { result } = appliedOf(regionId, outcome, failure)
+  assert(result.kind === 'answered', 'a transaction has an answer')
+  return result.answer
+}
+
+function appliedOf(
+  regionId: number,
+  outcome: ProposalResult<ApplyResult>,
+  failure: SandboxError | undefined,
+): Applied<Exclude<ApplyResult, { readonly kind: 'refused' }>> {
+  if (outcome.kind === 'refused') throw refusalError(regionId, outcome, failure)
+  if (outcome.kind === 'unknown') {
+    markCovered('a leader does not learn whether its entry was committed')
+    throw outcomeUnknown(regionId, failure)
+  }
+  const { result } = outcome
+  if (result.kind === 'refused') throw result.error
+  return { ...outcome, result }
+}
+
+/** Converts an error of `RaftNode.propose`: a command that is too long is EILLEGAL_PARAMTETERS. */
+export function proposalError(regionId: number, thrown: unknown): SandboxError {
+  const error = SandboxError.from(thrown)
+  if (error.code !== 'INVALID_ARGUMENT') return error
+  return dingoError(Errno.EILLEGAL_PARAMTETERS, error.words, { details: { regionId }, cause: error })
+}
+
+export function refusalError(
+  regionId: number,
+  { code, leader }: Refused,
+  failure: SandboxError | undefined,
+): SandboxError {
+  switch (code) {
+    case 'UNCOMMITTED_LIMIT':
+      return dingoError(Errno.EREQUEST_FULL, text('storeErrors.full', { region: regionId }), {
+        advice: text('advice.soon'),
+        details: { regionId },
+      })
+    case 'NODE_STOPPED':
+      return replicaEnded(regionId, failure)
+    default:
+      return notLeader(regionId, leader)
+  }
+}
+
+/** The region already has another split, merge or change of peers. */
+export function changeRefused(regionId: number): SandboxError {
+  return dingoError(Errno.EREGION_PEER_CHANGEING, text('storeErrors.changing', { region: regionId }), {
+    advice: text('advice.soon'),
+    details: { regionId },
+  })
+}
+
+function outcomeUnknown(regionId: number, failure: SandboxError | undefined): SandboxError {
+  const shortage = shortageOf(failure)
+  const reason = shortage === undefined ? failure?.words : text(`storeErrors.${shortage}`, { region: regionId })
+  const unknown = text('storeErrors.outcomeUnknown', { region: regionId })
+  return dingoError(Errno.ERAFT_COMMITLOG, reason === undefined ? unknown : [unknown, reason], {
+    advice: text('advice.readKey'),
+    details: { regionId },
+  })
+}

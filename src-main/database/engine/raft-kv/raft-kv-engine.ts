@@ -1,0 +1,318 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { stage } from '../../tracing/stage'
+import type { RequestTrace } from '../../tracing/trace-probe'
+import { jsonDatum } from '../../tracing/stage-data'
+import type { OnNodeStep } from '../../raft/node/raft-node-manager'
+import type { RaftNodeStatus } from '../../raft/node/raft-node-status'
+import { nodeOfMember } from '../../model/member-id'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Engine, EngineSupport, PeerChangeOptions, RegionWrites } from '../engine'
+import type { EngineContext, ReadMode } from '../engine-context'
+import { engineClosed, notLeader, regionExists, replicaNotFound } from '../engine-errors'
+import type { EngineReader } from '../engine-reader'
+import type { Members } from '../../model/peer'
+import type { Replica } from '../../model/replica'
+import type { RegionChange } from '../region-change'
+import type { Collector } from '../mvcc/region-collector'
+import { MvccReader } from '../mvcc/mvcc-reader'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { MvccStore } from '../mvcc/mvcc-store'
+import { deleteRegionData } from '../apply/raft-record'
+import { markCovered } from '../../../base/coverage-points'
+import { text } from '../../../words/text'
+import type { ReadScope } from '../transactions/memory-locks'
+import { readSnapshot } from '../transactions/read-snapshot'
+import type { TransactionReader } from '../transactions/transaction-reader'
+import type { RequestOf, TransactionAnswers, TransactionKind } from '../transactions/transaction-request'
+import { ClosedReplicas } from './closed-replicas'
+import { handOver } from './hand-over'
+import { refusalError } from './proposal-outcome'
+import { RegionReplica } from './region-replica'
+import type { RaftKvEngineOptions } from './region-replica'
+
+/** For the first leader of closed replicas. */
+const ELECTION_WAIT_MS = 1_000
+
+/** The replicated engine (RaftStoreEngine in dingo-store): one Raft group per region, all on one raw engine. */
+export class RaftKvEngine implements Engine {
+  readonly kind = 'raft-kv'
+  readonly supports: EngineSupport = { replicated: true, durable: true }
+  readonly #options: RaftKvEngineOptions
+  readonly #store: MvccStore
+  readonly #readMode: ReadMode
+  readonly #replicas = new Map<number, RegionReplica>()
+  readonly #closed: ClosedReplicas
+  /** Closed replicas that campaign, by region. */
+  readonly #waking = new Map<number, Promise<void>>()
+  readonly #changing = new Set<number>()
+  #closing: Promise<void> | undefined
+
+  constructor(options: RaftKvEngineOptions) {
+    this.#options = options
+    this.#store = new MvccStore(options.rawEngine)
+    this.#readMode = options.readMode ?? 'read-index'
+    this.#closed = new ClosedReplicas(options.raftManager, (region) => this.#openClosed(region))
+  }
+
+  get rawEngine(): RawEngine {
+    return this.#store.rawEngine
+  }
+
+  leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>> {
+    return this.#closed.add(regions, this.#options.rawEngine)
+  }
+
+  isClosed(regionId: number): boolean {
+    return this.#closed.has(regionId)
+  }
+
+  wake(regionId: number, beginElection: () => void): Promise<void> | undefined {
+    const waking = this.#waking.get(regionId)
+    const opening = waking === undefined ? this.#closed.open(regionId) : undefined
+    if (opening === undefined) return waking
+    markCovered('a request opens a replica that was closed since the start')
+    const led = this.#untilLed(regionId, opening, beginElection).finally(() => this.#waking.delete(regionId))
+    this.#waking.set(regionId, led)
+    return led
+  }
+
+  async #untilLed(regionId: number, opening: Promise<void>, beginElection: () => void): Promise<void> {
+    await opening
+    beginElection()
+    const leadership = this.#replicas.get(regionId)?.leadership
+    await leadership?.untilLed(ELECTION_WAIT_MS)
+    await leadership?.untilReady(ELECTION_WAIT_MS)
+  }
+
+  /** The listener learns of a failure. */
+  async #openClosed(region: Replica): Promise<void> {
+    try {
+      await this.#start(region, undefined)
+    } catch (thrown) {
+      if (this.#closing === undefined) this.#options.listener?.failed?.(region.id, SandboxError.from(thrown))
+    }
+  }
+
+  async addRegion(region: Replica, peers: Members | undefined, onStep?: OnNodeStep): Promise<void> {
+    const before = this.#replicas.get(region.id)
+    if (this.isClosed(region.id) || (before !== undefined && before.failure === undefined))
+      throw regionExists(region.id)
+    await this.#start(region, peers, onStep)
+  }
+
+  async #start(region: Replica, peers: Members | undefined, onStep?: OnNodeStep): Promise<void> {
+    await this.#exclusively(region.id, async () => {
+      // Until the new replica runs, requests get the error of the failed one.
+      await this.#replicas.get(region.id)?.end({ deleteFiles: false })
+      const replica = await this.#open(region, peers, onStep)
+      if (this.#closing !== undefined) {
+        await replica.end({ deleteFiles: false })
+        throw engineClosed()
+      }
+      this.#replicas.set(region.id, replica)
+    })
+  }
+
+  async removeRegion(regionId: number, onStep?: OnNodeStep): Promise<void> {
+    if (this.isClosed(regionId)) await this.#closed.forget(regionId)
+    await this.#exclusively(regionId, async () => {
+      const replica = this.#replicas.get(regionId)
+      this.#replicas.delete(regionId)
+      if (replica === undefined) {
+        await onStep?.('raft.closePeer')
+        await this.#options.raftManager.removeFiles(regionId)
+      } else await replica.end({ deleteFiles: true, onStep })
+    })
+  }
+
+  removeUnused(regionIds: ReadonlySet<number>): Promise<void> {
+    return this.#options.raftManager.removeUnused(regionIds)
+  }
+
+  async deleteData(region: Replica): Promise<void> {
+    if (this.#replicas.has(region.id) || this.isClosed(region.id)) throw regionExists(region.id)
+    await this.#exclusively(region.id, () => deleteRegionData(this.#store, region))
+  }
+
+  writesOf(regionId: number): RegionWrites {
+    return this.#requireReplica(regionId).writes
+  }
+
+  transact<Kind extends TransactionKind>(
+    context: EngineContext,
+    request: RequestOf<Kind>,
+  ): Promise<TransactionAnswers[Kind]> {
+    return this.#requireReplica(context.regionId).transactions.run(context, request)
+  }
+
+  async readTransactions<Result>(
+    context: EngineContext,
+    scope: ReadScope,
+    read: (reader: TransactionReader) => Promise<Result>,
+  ): Promise<Result> {
+    // First the locks: a write whose lock has just ended is applied, so the proof covers it.
+    await this.#requireReplica(context.regionId).transactions.locks.untilReadable(scope)
+    const { machine } = await this.#readable(context)
+    return readSnapshot(this.#store.rawEngine, scope, () => machine.bounds.safePoint, read, context.trace)
+  }
+
+  async newReader(context: EngineContext): Promise<EngineReader> {
+    const closedAt = context.readMode === 'local' ? this.#closed.safePointOf(context.regionId) : undefined
+    const { clock } = this.#options.env
+    const askedMs = clock.monotonicMs()
+    const bounds = closedAt === undefined ? (await this.#readable(context)).machine : { safePoint: closedAt }
+    if (context.times !== undefined) context.times.confirmMs += clock.monotonicMs() - askedMs
+    return new MvccReader(
+      this.#store,
+      () => clock.wallTimeMs(),
+      () => bounds.safePoint,
+      context.trace,
+    )
+  }
+
+  /** Proves that the data of a replica is current. */
+  async #readable({ regionId, readMode = this.#readMode, trace }: EngineContext): Promise<RegionReplica> {
+    const replica = this.#requireReplica(regionId)
+    await stage(
+      trace,
+      'engine.newReader',
+      () => ({ before: [], cause: text(`causes.engine.newReader.${readMode}`) }),
+      () => this.#proveReadable(replica, readMode),
+      (proof) => ({ after: proof === undefined ? [] : [jsonDatum('proven by', 'text', proof)] }),
+    )
+    // The replica may have been removed or replaced meanwhile.
+    if (this.#replicas.get(regionId) !== replica) throw replicaNotFound(regionId)
+    return replica
+  }
+
+  collector(regionId: number): Collector | undefined {
+    const replica = this.#replicas.get(regionId)
+    if (replica !== undefined) return replica.leadership.isReady ? replica.collector : undefined
+    return this.#closed.collectorOf(regionId, this.#options.rawEngine, async () => {
+      await this.wake(regionId, () => {
+        this.campaign(regionId)
+      })
+      return this.#requireReplica(regionId)
+    })
+  }
+
+  status(regionId: number): RaftNodeStatus | undefined {
+    return this.#replicas.get(regionId)?.node.status() ?? this.#closed.status(regionId)
+  }
+
+  async changeRegion(context: EngineContext, change: RegionChange): Promise<void> {
+    await this.#requireReplica(context.regionId).changeRegion(context, change)
+  }
+
+  async changePeers(regionId: number, peers: Members, options: PeerChangeOptions): Promise<void> {
+    await this.#requireReplica(regionId).changePeers(peers, options)
+  }
+
+  async transferLeader(regionId: number, targetStoreId: number, trace?: RequestTrace): Promise<void> {
+    const { node } = this.#requireReplica(regionId)
+    const target = node.confState.voters.find((id) => nodeOfMember(id) === targetStoreId)
+    const result = await handOver(trace, node, target ?? targetStoreId)
+    if (result.kind === 'transferred') return
+    const { code } = result
+    if (code === 'NOT_A_MEMBER' || code === 'TRANSFER_FAILED') {
+      throw dingoError(
+        Errno.ERAFT_TRANSFER_LEADER,
+        text('storeErrors.notTransferred', { store: targetStoreId, region: regionId }),
+        { advice: text('advice.soon'), details: { regionId, targetStoreId } },
+      )
+    }
+    throw refusalError(regionId, result, undefined)
+  }
+
+  async saveSnapshot(regionId: number): Promise<number> {
+    const { node } = this.#requireReplica(regionId)
+    if (node.applied.index === 0) {
+      throw dingoError(Errno.ERAFT_NOT_NEED_SNAPSHOT, text('storeErrors.noEntries', { region: regionId }), {
+        details: { regionId },
+      })
+    }
+    let saved
+    try {
+      saved = await node.saveSnapshot()
+    } catch (error) {
+      if (SandboxError.is(error, 'RAFT_NODE_STOPPED')) throw replicaNotFound(regionId)
+      throw error
+    }
+    if (saved !== undefined) return saved.index
+    throw dingoError(Errno.ERAFT_SAVE_SNAPSHOT, text('storeErrors.notSaved', { region: regionId }), {
+      details: { regionId },
+    })
+  }
+
+  campaign(regionId: number): void {
+    this.#replicas.get(regionId)?.node.campaign()
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async #open(region: Replica, peers: Members | undefined, onStep: OnNodeStep | undefined): Promise<RegionReplica> {
+    try {
+      return await RegionReplica.open({ ...this.#options, region, peers, onStep, store: this.#store })
+    } catch (thrown) {
+      const cause = SandboxError.from(thrown)
+      if (cause.code === 'RAFT_NODE_EXISTS') throw regionExists(region.id)
+      throw dingoError(Errno.ERAFT_INIT, text('storeErrors.notStarted', { region: region.id, reason: cause.words }), {
+        details: { regionId: region.id, code: cause.code },
+        cause,
+      })
+    }
+  }
+
+  /** @returns undefined if the mode needs no proof */
+  async #proveReadable(replica: RegionReplica, mode: ReadMode): Promise<'lease' | 'quorum' | undefined> {
+    const { regionId, node, leadership } = replica
+    if (mode === 'local') {
+      if (!replica.machine.isBeingReplaced) return undefined // @stage engine.newReader:local
+      throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, text('storeErrors.receiving', { region: regionId }), {
+        advice: text('advice.soonOrOther'),
+        details: { regionId },
+      })
+    }
+    if (!node.isLeader) throw notLeader(regionId, replica.failure === undefined ? node.leader : 0)
+    if (mode === 'leader') {
+      if (leadership.isReady) return undefined // @stage engine.newReader:leader
+      throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, text('storeErrors.applying', { region: regionId }), {
+        advice: text('advice.soon'),
+        details: { regionId },
+      })
+    }
+    const barrier = await node.readBarrier(mode === 'read-index' ? 'quorum' : 'as-configured') // @stage engine.newReader
+    if (barrier.kind === 'refused') throw refusalError(regionId, barrier, replica.failure)
+    return barrier.proof
+  }
+
+  #requireReplica(regionId: number): RegionReplica {
+    const replica = this.#replicas.get(regionId)
+    if (replica === undefined || this.#closing !== undefined) throw replicaNotFound(regionId)
+    return replica
+  }
+
+  async #exclusively(regionId: number, work: () => Promise<void>): Promise<void> {
+    if (this.#closing !== undefined) throw engineClosed()
+    if (this.#changing.has(regionId)) throw regionExists(regionId)
+    this.#changing.add(regionId)
+    try {
+      await work()
+    } finally {
+      this.#changing.delete(regionId)
+    }
+  }
+
+  async #close(): Promise<void> {
+    const replicas = [...this.#replicas.values()]
+    this.#replicas.clear()
+    const ends = await Promise.allSettled(replicas.map((replica) => replica.end({ deleteFiles: false })))
+    await this.#closed.idle()
+    const failed = ends.find((end) => end.status === 'rejected')
+    if (failed !== undefined) throw SandboxError.from(failed.reason)
+  }
+}

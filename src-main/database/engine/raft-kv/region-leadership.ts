@@ -1,0 +1,105 @@
+import type { Clock } from '../../../base/env'
+import type { Entry } from '../../raft/core/model/entry'
+import type { SoftState } from '../../raft/core/ready'
+import { nodeOfMember } from '../../model/member-id'
+import { Emitter, rethrow } from '../../../base/emitter'
+import type { EngineListener } from '../engine-listener'
+
+export type LeadershipWait = 'ready' | 'not-leader' | 'timeout'
+
+/**
+ * Tracks whether this replica leads and may serve writes. A new leader must first apply an entry of its own term.
+ * Otherwise it could assign a timestamp below an earlier leader's write, and no read would ever see that version.
+ */
+export class RegionLeadership {
+  readonly #regionId: number
+  readonly #clock: Clock
+  readonly #listener: EngineListener
+  /** The leading store, 0 if unknown. */
+  leader = 0
+  /** The term in which this replica leads; 0 if it does not. */
+  term = 0
+  /** Whether this replica leads and has applied an entry of its own term. */
+  isReady = false
+  #waiting = new Set<(wait: LeadershipWait) => void>()
+  readonly #lost = new Emitter<void>(rethrow)
+  /** Fires when this replica stops leading. {@link leader} may be known already. */
+  readonly onLost = this.#lost.event
+  readonly #found = new Emitter<void>(rethrow)
+
+  constructor(regionId: number, clock: Clock, listener: EngineListener) {
+    this.#regionId = regionId
+    this.#clock = clock
+    this.#listener = listener
+  }
+
+  untilReady(timeoutMs: number): Promise<LeadershipWait> {
+    if (this.isReady) return Promise.resolve('ready')
+    if (this.term === 0) return Promise.resolve('not-leader')
+    return new Promise((resolve) => {
+      const timer = this.#clock.setTimer(timeoutMs, () => {
+        answer('timeout')
+      })
+      const answer = (wait: LeadershipWait) => {
+        timer.cancel()
+        this.#waiting.delete(answer)
+        resolve(wait)
+      }
+      this.#waiting.add(answer)
+    })
+  }
+
+  /** Resolves when a leader is known, or after the timeout. */
+  async untilLed(timeoutMs: number): Promise<void> {
+    if (this.leader !== 0) return
+    await new Promise<void>((resolve) => {
+      const end = () => {
+        timer.cancel()
+        stop()
+        resolve()
+      }
+      const timer = this.#clock.setTimer(timeoutMs, end)
+      const stop = this.#found.event(end)
+    })
+  }
+
+  roleChanged({ leader: leaderId, role }: SoftState, currentTerm: number): void {
+    const leader = nodeOfMember(leaderId)
+    const term = role === 'StateLeader' ? currentTerm : 0
+    const isLost = this.term !== 0 && term !== this.term
+    if (term !== this.term) {
+      this.#stopLeading()
+      this.term = term
+    }
+    const isNewLeader = leader !== this.leader
+    this.leader = leader
+    if (isLost) this.#lost.fire()
+    if (leader !== 0) this.#found.fire()
+    if (isNewLeader) this.#listener.leaderChanged?.(this.#regionId, leader)
+  }
+
+  applied(entries: readonly Entry[]): void {
+    if (this.isReady || this.term === 0 || entries.at(-1)?.term !== this.term) return
+    this.isReady = true
+    this.#answer('ready')
+    this.#listener.leaderStarted?.(this.#regionId, this.term)
+  }
+
+  end(): void {
+    this.#stopLeading()
+    this.#found.fire()
+    this.term = 0
+    this.leader = 0
+  }
+
+  #stopLeading(): void {
+    const wasReady = this.isReady
+    this.isReady = false
+    this.#answer('not-leader')
+    if (wasReady) this.#listener.leaderStopped?.(this.#regionId)
+  }
+
+  #answer(wait: LeadershipWait): void {
+    for (const answer of [...this.#waiting]) answer(wait)
+  }
+}

@@ -1,0 +1,297 @@
+import { text } from '../../../words/text'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Clock, Env } from '../../../base/env'
+import type { RequestTrace, TraceProbe } from '../../tracing/trace-probe'
+import type { RaftNode } from '../../raft/node/raft-node'
+import type { OnNodeStep, RaftNodeManager } from '../../raft/node/raft-node-manager'
+import type { ApplyResult } from '../apply/apply-commands'
+import { encodeRegionChange } from '../command/region-change-codec'
+import { givenUp, notLeader, replicaEnded } from '../engine-errors'
+import type { EngineContext, ReadMode } from '../engine-context'
+import type { Members } from '../../model/peer'
+import type { Replica } from '../../model/replica'
+import type { EngineListener } from '../engine-listener'
+import type { RegionChange } from '../region-change'
+import type { ReplicaRecords } from '../replica-records'
+import type { Collector } from '../mvcc/region-collector'
+import type { KeyRange } from '../../model/key-range'
+import { isSameRange } from '../../model/key-range'
+import type { MvccStore } from '../mvcc/mvcc-store'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { PeerChangeOptions, TimestampProvider } from '../engine'
+import { stageOfEntry } from '../../tracing/stage'
+import { bytesDatum } from '../../tracing/stage-data'
+import type { TransactionAnswer } from '../transactions/decide-transaction'
+import { RegionTransactions } from '../transactions/region-transactions'
+import { createCollector } from './create-collector'
+import { confirmMembers, PAUSE_MS, PeerChange } from './peer-change'
+import { peersOf, samePeers, toConfState } from './peers'
+import { changeRefused, toTransactionAnswer, toWriteResult } from './proposal-outcome'
+import { RegionLeadership } from './region-leadership'
+import { RegionStateMachine } from './region-state-machine'
+import { WriteQueue } from './write-queue'
+import { membersOf } from '../../model/peer'
+
+const DEFAULT_LEADER_WAIT_MS = 3000
+
+/** The owner closes the dependencies after the engine. */
+export interface RaftKvEngineOptions {
+  readonly env: Pick<Env, 'clock'>
+  /** Needs the column family `meta` and those of DingoDB's families that store data. */
+  readonly rawEngine: RawEngine
+  readonly raftManager: RaftNodeManager
+  readonly records: ReplicaRecords
+  readonly timestamps: TimestampProvider
+  /** Default `read-index`. Lease reads work only if this is `lease`; otherwise they use ReadIndex. */
+  readonly readMode?: ReadMode
+  readonly listener?: EngineListener
+  readonly probe?: TraceProbe
+  /** Longest wait for a new leader to become ready, in ms. Default 3000. */
+  readonly leaderWaitMs?: number
+}
+
+export interface RegionReplicaOptions extends RaftKvEngineOptions {
+  readonly region: Replica
+  /** Founding peers; undefined when joining an existing group. */
+  readonly peers: Members | undefined
+  readonly onStep: OnNodeStep | undefined
+  readonly store: MvccStore
+}
+
+/** One replica of a region: its Raft node, state machine and write queue. */
+export class RegionReplica {
+  readonly regionId: number
+  readonly leadership: RegionLeadership
+  readonly writes: WriteQueue
+  readonly transactions: RegionTransactions
+  readonly node: RaftNode<ApplyResult>
+  readonly machine: RegionStateMachine
+  readonly #raftManager: RaftNodeManager
+  readonly #failure: ReplicaFailure
+  readonly #region: Replica
+  readonly #rawEngine: RawEngine
+  readonly #clock: Clock
+  #isChanging = false
+  #isConfirming = false
+  /** The trace of the change of peers that is in flight. */
+  #changeTrace: RequestTrace | undefined
+  #collected: { readonly range: KeyRange; readonly collector: Collector } | undefined
+
+  private constructor(
+    options: RegionReplicaOptions,
+    machine: RegionStateMachine,
+    leadership: RegionLeadership,
+    node: RaftNode<ApplyResult>,
+    failure: ReplicaFailure,
+  ) {
+    const { region, env, store, raftManager, timestamps, leaderWaitMs = DEFAULT_LEADER_WAIT_MS } = options
+    this.regionId = region.id
+    this.leadership = leadership
+    this.node = node
+    this.#raftManager = raftManager
+    this.machine = machine
+    this.#failure = failure
+    this.#region = region
+    this.#rawEngine = store.rawEngine
+    this.#clock = env.clock
+    this.writes = new WriteQueue({
+      regionId: region.id,
+      clock: env.clock,
+      findNode: () => this.#findNode(),
+      leadership,
+      timestamps,
+      machine,
+      failure: () => this.failure,
+      leaderWaitMs,
+    })
+    this.transactions = new RegionTransactions({
+      timestamps,
+      term: () => this.#termOfReadyLeader(leaderWaitMs),
+      propose: (context, command) => this.#proposeTransaction(context, command),
+    })
+    failure.noticed = () => {
+      this.#endWrites()
+    }
+    // The node may have failed right after opening.
+    if (failure.error !== undefined) this.#endWrites()
+  }
+
+  /** A new one for each range: a joining replica learns its range later, and a merge brings keys with old versions. */
+  get collector(): Collector {
+    const { range } = this.#region
+    if (this.#collected === undefined || !isSameRange(this.#collected.range, range)) {
+      this.#collected = { range, collector: this.#newCollector(range) }
+    }
+    return this.#collected.collector
+  }
+
+  #newCollector(range: KeyRange): Collector {
+    const { machine, transactions } = this
+    return createCollector(this.#rawEngine, range, {
+      bounds: () => machine.bounds,
+      appliedIndex: () => machine.applied.last.index,
+      write: (context, datums) => this.writes.write(context, datums),
+      transactions,
+    })
+  }
+
+  /** @throws SandboxError of the raw engine and of {@link RaftNodeManager.open} */
+  static async open(options: RegionReplicaOptions): Promise<RegionReplica> {
+    const { region, peers, store, raftManager, records, listener = {}, probe, readMode, onStep } = options
+    const { clock } = options.env
+    const machine = await RegionStateMachine.open({ region, store, records, listener, probe, clock })
+    const leadership = new RegionLeadership(region.id, clock, listener)
+    const failure: ReplicaFailure = { error: undefined, noticed: undefined }
+    /** The node is open before its replica. */
+    const opened: { replica?: RegionReplica } = {}
+    const node = await raftManager.open<ApplyResult>({
+      regionId: region.id,
+      incarnation: region.incarnation,
+      stateMachine: machine,
+      onStep,
+      ...(peers !== undefined && { initialMembers: toConfState(peers) }),
+      lostBeforeTerm: region.lostBeforeTerm,
+      settings: { readMode: readMode === 'lease' ? 'lease' : 'safe' },
+      observer: {
+        roleChanged: (state, term) => {
+          leadership.roleChanged(state, term)
+        },
+        applied: (entries) => {
+          const wasReady = leadership.isReady
+          leadership.applied(entries)
+          if (leadership.isReady && (!wasReady || entries[0]?.type !== 'EntryNormal'))
+            void opened.replica?.confirmRemoval()
+        },
+        failed: (error) => {
+          failure.error = error
+          leadership.end()
+          failure.noticed?.()
+          listener.failed?.(region.id, error)
+        },
+      },
+    })
+    const replica = new RegionReplica(options, machine, leadership, node, failure)
+    opened.replica = replica
+    void replica.confirmRemoval()
+    return replica
+  }
+
+  /**
+   * Proposes a change of regions. One at a time, because the next one must see its result.
+   *
+   * @throws SandboxError the errors of `Engine.changeRegion`
+   */
+  async changeRegion({ epoch, trace }: EngineContext, change: RegionChange): Promise<void> {
+    await this.#alone(async () => {
+      const command = encodeRegionChange(this.regionId, epoch, change)
+      const describe = () => ({
+        before: [bytesDatum('command', 'dingodb.pb.raft.RaftCmdRequest', command)],
+        cause: text('causes.raft.propose'),
+      })
+      const outcome = await stageOfEntry(trace, this.regionId, 'raftNode.propose', describe, (appended) =>
+        this.node.propose(command, appended),
+      )
+      toWriteResult(this.regionId, outcome, this.failure)
+    })
+  }
+
+  async #termOfReadyLeader(waitMs: number): Promise<number> {
+    const { leadership } = this
+    const wait = await leadership.untilReady(waitMs)
+    const { term, leader } = leadership
+    // The leadership may have ended right after the wait.
+    if (wait !== 'ready' || term === 0) throw notLeader(this.regionId, leader)
+    return term
+  }
+
+  async #proposeTransaction({ trace, signal, times }: EngineContext, command: Uint8Array): Promise<TransactionAnswer> {
+    const begin = () => {
+      if (signal?.aborted === true) throw givenUp(this.regionId)
+    }
+    return this.writes.proposeAndAnswer(trace, command, begin, (outcome, moments) => {
+      if (times !== undefined) times.write = moments
+      return toTransactionAnswer(this.regionId, outcome, this.failure)
+    })
+  }
+
+  #findNode(): RaftNode<ApplyResult> {
+    // A failed node may have been replaced.
+    if (this.#raftManager.find(this.regionId) !== this.node) throw replicaEnded(this.regionId, this.failure) // @stage raftManager.route
+    return this.node
+  }
+
+  /** @throws SandboxError the errors of `Engine.changePeers` */
+  async changePeers(peers: Members, options: PeerChangeOptions): Promise<void> {
+    await this.#alone(async () => {
+      this.#changeTrace = options.trace
+      await new PeerChange(this, this.#clock, peers, options).run().finally(() => (this.#changeTrace = undefined))
+    })
+  }
+
+  /** As leader, until the region's record has no more removed members. Never rejects. */
+  async confirmRemoval(): Promise<void> {
+    if (this.#isConfirming) return
+    this.#isConfirming = true
+    while (this.leadership.isReady && !this.hasRecordedMembers) {
+      const { kind } = await confirmMembers(this.node, this.#changeTrace)
+      // Another change may be pending.
+      if (kind !== 'applied') await this.#clock.sleep(PAUSE_MS)
+    }
+    this.#isConfirming = false
+  }
+
+  /** A new leader has applied all changes of its predecessors when it is ready. */
+  async #alone(work: () => Promise<void>): Promise<void> {
+    const { isReady, leader } = this.leadership
+    if (!isReady) throw notLeader(this.regionId, leader)
+    if (this.#isChanging) throw changeRefused(this.regionId)
+    this.#isChanging = true
+    try {
+      await work()
+    } finally {
+      this.#isChanging = false
+    }
+  }
+
+  /** Whether the region's record has exactly the group's members. */
+  get hasRecordedMembers(): boolean {
+    return samePeers(membersOf(this.#region), peersOf(this.node.confState))
+  }
+
+  get lastChangeJobId(): number {
+    return this.#region.lastChangeJobId
+  }
+
+  get failure(): SandboxError | undefined {
+    return this.#failure.error
+  }
+
+  /** @throws SandboxError of {@link RaftNodeManager.remove} */
+  async end({
+    deleteFiles,
+    onStep,
+  }: {
+    readonly deleteFiles: boolean
+    readonly onStep?: OnNodeStep | undefined
+  }): Promise<void> {
+    this.leadership.end()
+    this.#endWrites()
+    // A failed replica may already have been replaced.
+    if (this.#raftManager.find(this.regionId) === this.node) {
+      await this.#raftManager.remove(this.regionId, { deleteFiles, onStep })
+    } else if (deleteFiles) {
+      await onStep?.('raft.closePeer')
+      await this.#raftManager.removeFiles(this.regionId)
+    }
+  }
+
+  #endWrites(): void {
+    this.writes.end(() => replicaEnded(this.regionId, this.failure))
+  }
+}
+
+/** Shared with the node's observer, which is created first. */
+interface ReplicaFailure {
+  error: SandboxError | undefined
+  noticed: (() => void) | undefined
+}

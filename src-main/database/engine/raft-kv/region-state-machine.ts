@@ -1,0 +1,373 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { KeyRange } from '../../model/key-range'
+import type { Clock } from '../../../base/env'
+import type { TraceProbe } from '../../tracing/trace-probe'
+import { noProbe } from '../../tracing/trace-probe'
+import { stage } from '../../tracing/stage'
+import type { Tracer } from '../../tracing/stage'
+import { jsonDatum } from '../../tracing/stage-data'
+import type { ConfState } from '../../raft/core/model/conf-state'
+import type { Entry, EntryId } from '../../raft/core/model/entry'
+import type { AppliedState, ApplyBatch, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
+import { applyCommands } from '../apply/apply-commands'
+import type { ApplyMoments, ApplyResult } from '../apply/apply-commands'
+import { decideChange, decidePeerChange } from '../apply/decide-change'
+import type { DecidedChange } from '../apply/decide-change'
+import { decodeCommand } from '../command/decode-command'
+import type { RaftCommand } from '../command/decode-command'
+import type { EngineListener } from '../engine-listener'
+import { encodeRange } from '../mvcc/version-codec'
+import type { MvccStore } from '../mvcc/mvcc-store'
+import type { CallCause } from '../../raw-engines/raw-engine'
+import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { stageOfRawWrite } from '../raw-write-stages'
+import { causeOfChange, changesData, regionData, stageOfChange } from '../trace-region-change'
+import {
+  dataFamilies,
+  discardIncompleteIngests,
+  EMPTY_RECORD,
+  encodeRaftRecord,
+  hasIncompleteIngest,
+  META_FAMILY,
+  readRecord,
+  recordKey,
+} from '../apply/raft-record'
+import type { RaftRecord } from '../apply/raft-record'
+import type { Replica, VersionBounds } from '../../model/replica'
+import type { RegionChange } from '../region-change'
+import type { ReplicaRecords, ReplicaChange } from '../replica-records'
+import { text } from '../../../words/text'
+import type { DecidedRestore } from './decide-restore'
+import { decideRestore, reserveForSnapshot } from './decide-restore'
+import { membersOf } from '../../model/peer'
+import { jobOfPeerChange, peersAfterChange, peersOf, samePeers } from './peers'
+import { damagedSnapshotStream, encodeSnapshot, exportedRange, readPreamble } from './snapshot-stream'
+import { markCovered } from '../../../base/coverage-points'
+
+export interface StateMachineOptions {
+  /** The store changes it in place, so it is read whenever entries are applied. */
+  readonly region: Replica
+  readonly store: MvccStore
+  readonly records: ReplicaRecords
+  readonly listener?: Pick<EngineListener, 'regionsChanged' | 'writing' | 'written'> | undefined
+  readonly probe?: TraceProbe | undefined
+  /** Measures {@link ApplyMoments}. */
+  readonly clock?: Pick<Clock, 'monotonicMs'> | undefined
+}
+
+/**
+ * The replicated data of a region (StoreStateMachine in dingo-store). Data, applied index and the records of all regions
+ * that an entry changes are written in one batch, so they agree after a crash.
+ */
+export class RegionStateMachine implements StateMachine<ApplyResult> {
+  readonly #region: Replica
+  readonly #store: MvccStore
+  readonly #records: ReplicaRecords
+  readonly #listener: Pick<EngineListener, 'regionsChanged' | 'writing' | 'written'>
+  readonly #probe: TraceProbe
+  readonly #clock: Pick<Clock, 'monotonicMs'> | undefined
+  readonly #recordKey: Uint8Array
+  /** Undefined for in-memory engines: flushing one writes everything, so a snapshot of the region is cheaper. */
+  readonly persist: (() => Promise<EntryId>) | undefined
+  #record: RaftRecord
+  /** Raised before the write that persists it. */
+  #safePoint: bigint
+  #isBeingReplaced = false
+  /** Stores with a part of the region's former range refuse earlier snapshots. */
+  #changedAt: number
+
+  private constructor(options: StateMachineOptions, record: RaftRecord) {
+    const { region, store, records, listener = {}, probe = noProbe, clock } = options
+    this.#region = region
+    this.#store = store
+    this.#records = records
+    this.#listener = listener
+    this.#probe = probe
+    this.#clock = clock
+    this.#recordKey = recordKey(region.id)
+    this.#record = record
+    this.#safePoint = record.safePoint
+    this.#changedAt = region.epoch.version > 1 ? record.applied.last.index : 0
+    this.persist = store.rawEngine.supports.survivesProcessDeath ? () => this.#flush() : undefined
+  }
+
+  /** @throws SandboxError of the raw engine */
+  static async open(options: StateMachineOptions): Promise<RegionStateMachine> {
+    const { region, store } = options
+    const { rawEngine } = store
+    const record = await readRecord(rawEngine, region.id)
+    if (!(await hasIncompleteIngest(rawEngine, region))) return new RegionStateMachine(options, record)
+    markCovered('a crash has interrupted the restore of a snapshot')
+    // Discard a partly restored snapshot. The Raft node restores it again or starts empty.
+    await store.replace(() => discardIncompleteIngests(rawEngine, region))
+    const machine = new RegionStateMachine(options, EMPTY_RECORD)
+    machine.#isBeingReplaced = true
+    return machine
+  }
+
+  get applied(): AppliedState {
+    return this.#record.applied
+  }
+
+  /** Whether there is no data to read because a snapshot is replacing it. */
+  get isBeingReplaced(): boolean {
+    return this.#isBeingReplaced
+  }
+
+  get snapshotsFrom(): number {
+    return this.#changedAt
+  }
+
+  get maxAppliedTs(): bigint {
+    return this.#record.maxAppliedTs
+  }
+
+  get safePoint(): bigint {
+    return this.#safePoint
+  }
+
+  get bounds(): VersionBounds {
+    return { ...this.#record, safePoint: this.#safePoint }
+  }
+
+  async apply({ entries, confState, changeContext }: ApplyBatch): Promise<readonly ApplyResult[]> {
+    const commands = entries.map(({ type, data }) =>
+      type === 'EntryNormal' && data.length > 0 ? decodeCommand(data) : undefined,
+    )
+    const first = commands.findIndex((command) => command?.change !== undefined)
+    if (first < 0) return this.#applyCommands(entries, commands, confState, changeContext)
+    // A change of regions is applied alone: earlier commands see the old epoch, later ones the new one.
+    const end = Math.max(first, 1)
+    const results = await (first === 0
+      ? this.#applyChange(entries[0] as Entry, commands[0] as RaftCommand, confState)
+      : this.#applyCommands(entries.slice(0, end), commands.slice(0, end), confState))
+    if (end === entries.length) return results
+    return [...results, ...(await this.apply({ entries: entries.slice(end), confState }))]
+  }
+
+  async #applyCommands(
+    entries: readonly Entry[],
+    commands: ReadonlyArray<RaftCommand | undefined>,
+    confState: ConfState,
+    changeContext?: Uint8Array,
+  ): Promise<readonly ApplyResult[]> {
+    const last = entries.at(-1)
+    if (last === undefined) return []
+    const moments = this.#beginMoments()
+    const terms = entries.map(({ term }) => term)
+    const { batch, results, bounds } = await applyCommands(
+      commands,
+      this.#region,
+      this.#store,
+      this.#record,
+      moments,
+      terms,
+    )
+    const record = { applied: { last: { index: last.index, term: last.term }, confState }, ...bounds }
+    // A membership change is alone in its batch. With a job, it counts even if the members stay: earlier jobs end with it.
+    const jobId = jobOfPeerChange(changeContext)
+    const changesPeers =
+      last.type !== 'EntryNormal' && (jobId > 0 || !samePeers(membersOf(this.#region), peersOf(confState)))
+    this.#listener.writing?.(this.#region.id)
+    if (changesPeers) await this.#changePeers(last, jobId, batch, record)
+    else await this.#write(entries, batch, record, moments)
+    this.#listener.written?.(this.#region.id, batch.operations)
+    return results
+  }
+
+  async #changePeers(entry: Entry, jobId: number, batch: RawWriteBatch, record: RaftRecord): Promise<void> {
+    const { confState } = record.applied
+    const [trace] = this.#tracesOf([entry])
+    const describe = () => ({
+      before: [jsonDatum('members', 'meta', this.#record.applied.confState)],
+      after: [jsonDatum('members', 'meta', confState)],
+      cause: text('causes.region.peersChanged'),
+    })
+    const members = peersAfterChange(this.#record.applied.confState, confState)
+    const change = await stage(trace, 'region.peersChanged', describe, () =>
+      decidePeerChange(this.#region, members, jobId),
+    )
+    await this.#writeChanges([change], batch, record, [entry])
+    this.#listener.regionsChanged?.({ kind: 'changed', regionId: change.id }, trace)
+  }
+
+  async #applyChange(entry: Entry, command: RaftCommand, confState: ConfState): Promise<readonly ApplyResult[]> {
+    const { index, term } = entry
+    const region = this.#region
+    const applied = { last: { index, term }, confState }
+    const context = { region, records: this.#records, bounds: this.#record, members: peersOf(confState), index }
+    const { change, epoch } = command
+    const decided = change && (await this.#decide(entry, change, () => decideChange(change, epoch, context)))
+    const batch = new RawWriteBatch()
+    if (decided === undefined || SandboxError.is(decided)) {
+      await this.#write([entry], batch, { ...this.#record, applied }, undefined)
+      markCovered('a region has changed before a split or merge reaches it')
+      return [decided === undefined ? { kind: 'nothing' } : { kind: 'refused', error: decided }]
+    }
+    const { changes, bounds, childId, deletedRange, event } = decided
+    if (childId !== undefined) {
+      const child = { ...this.#record, applied: EMPTY_RECORD.applied }
+      batch.put(recordKey(childId), encodeRaftRecord(childId, child), META_FAMILY)
+    }
+    if (deletedRange !== undefined) this.#deleteData(batch, deletedRange)
+    await this.#writeChanges(changes, batch, { ...bounds, applied }, [entry])
+    this.#safePoint = bounds.safePoint
+    this.#changedAt = index
+    this.#listener.regionsChanged?.(event, this.#tracesOf([entry])[0])
+    return [{ kind: 'applied', ts: 0n, keyStates: [] }]
+  }
+
+  /** As a stage, if the entry is traced. */
+  #decide(
+    entry: Entry,
+    change: RegionChange,
+    decide: () => DecidedChange | SandboxError,
+  ): DecidedChange | SandboxError | Promise<DecidedChange | SandboxError> {
+    const describe = () => ({ before: [regionData(this.#region)], cause: causeOfChange(change) })
+    return stage(this.#tracesOf([entry])[0], stageOfChange[change.kind], describe, decide, (decided) =>
+      SandboxError.is(decided) ? { error: decided } : { after: changesData(decided.changes) },
+    )
+  }
+
+  createSnapshot(): Promise<StateMachineSnapshot> {
+    const { applied, ...bounds } = this.#record
+    const { rawEngine } = this.#store
+    const { id: regionId, range, epoch, lastChangeJobId, frozen } = this.#region
+    const members = membersOf(this.#region)
+    const snapshot = rawEngine.snapshot()
+    const columnFamilies = dataFamilies(rawEngine, this.#region)
+    const preamble = { ...bounds, regionId, range, epoch, members, lastChangeJobId, frozen }
+    return Promise.resolve({
+      applied,
+      read: () =>
+        encodeSnapshot(preamble, rawEngine.exportRange({ range: encodeRange(range), columnFamilies, snapshot })),
+      close: () => snapshot.close(),
+    })
+  }
+
+  async acceptSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<boolean> {
+    const [preamble] = await readPreamble(bytes)
+    return reserveForSnapshot(preamble, this.#region, this.#records)
+  }
+
+  declineSnapshot(): void {
+    this.#records.release(this.#region.id)
+  }
+
+  async restoreSnapshot(applied: AppliedState, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const { index } = applied.last
+    const describe = () => ({ before: [regionData(this.#region)], cause: text('causes.snapshot.install') })
+    await stage(
+      this.#tracesWithin(index, index)[0],
+      'snapshot.install',
+      describe,
+      () => this.#restore(applied, bytes),
+      () => ({ after: [regionData(this.#region)] }),
+    )
+  }
+
+  async #restore(applied: AppliedState, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const [preamble, position] = await readPreamble(bytes)
+    const { regionId, maxAppliedTs, maxEndingTs, safePoint, frozen } = preamble
+    const record = { applied, maxAppliedTs, maxEndingTs, safePoint }
+    if (regionId !== this.#region.id) {
+      throw damagedSnapshotStream(`it has region ${String(regionId)}, not ${String(this.#region.id)}`)
+    }
+    // Nothing has changed since the freeze, and another region may have taken the data by now.
+    if (frozen !== undefined && this.applied.last.index >= frozen.logIndex) {
+      markCovered('a frozen replica already has the data of a snapshot')
+      await this.#writeBatch(new RawWriteBatch(), record)
+      return
+    }
+    // After a crash from here on, the empty record causes another restore.
+    this.#isBeingReplaced = true
+    this.#safePoint = safePoint
+    const decided = decideRestore(preamble, peersOf(applied.confState), this.#region, this.#records)
+    await this.#takeRange(decided)
+    const within = encodeRange(this.#region.range)
+    await this.#store.replace((rawEngine) => rawEngine.ingestRange(() => exportedRange(bytes, position), { within })) // @stage snapshot.install
+    await this.#writeChanges([decided.afterData], new RawWriteBatch(), record)
+    this.#isBeingReplaced = false
+    this.#changedAt = applied.last.index
+    this.#listener.regionsChanged?.(decided.event)
+  }
+
+  async #takeRange(decided: DecidedRestore): Promise<void> {
+    const deletions = new RawWriteBatch()
+    for (const range of decided.deletedRanges) this.#deleteData(deletions, range)
+    await this.#writeChanges(decided.beforeData, deletions, EMPTY_RECORD)
+    // The log begins with this snapshot already. If a power loss took back the range, another replica could get its keys first.
+    await this.#store.rawEngine.sync()
+  }
+
+  async #flush(): Promise<EntryId> {
+    const { last } = this.#record.applied
+    await this.#store.rawEngine.flush()
+    return last
+  }
+
+  #beginMoments(): ApplyMoments | undefined {
+    const applyBeganMs = this.#clock?.monotonicMs()
+    return applyBeganMs === undefined ? undefined : { applyBeganMs, storeWriteMs: 0, appliedMs: 0 }
+  }
+
+  #tracesOf(entries: readonly Entry[]): readonly Tracer[] {
+    const first = entries[0]?.index
+    return first === undefined ? [] : this.#tracesWithin(first, first + entries.length - 1)
+  }
+
+  #tracesWithin(first: number, last: number): readonly Tracer[] {
+    if (!this.#probe.isOn) return []
+    return this.#probe.entries(this.#region.id, first, last).map((entry) => ({
+      traceId: entry.traceId,
+      enter: (name, describe) => this.#probe.enterEntry(entry, name, describe),
+    }))
+  }
+
+  #deleteData(batch: RawWriteBatch, range: KeyRange): void {
+    for (const family of dataFamilies(this.#store.rawEngine, this.#region))
+      batch.deleteRange(encodeRange(range), family)
+  }
+
+  async #write(
+    entries: readonly Entry[],
+    batch: RawWriteBatch,
+    record: RaftRecord,
+    moments: ApplyMoments | undefined,
+  ): Promise<void> {
+    batch.put(this.#recordKey, encodeRaftRecord(this.#region.id, record), META_FAMILY)
+    this.#safePoint = record.safePoint
+    if (moments !== undefined) moments.storeWriteMs = this.#clock?.monotonicMs() ?? 0
+    const write = (cause: CallCause) => this.#store.write(batch, cause) // @stage rawEngine.write
+    const why = () => text('causes.engine.rawWrite', { entries: entries.length })
+    await stageOfRawWrite(this.#tracesOf(entries), batch, why, write)
+    this.#record = record
+    if (moments !== undefined) moments.appliedMs = this.#clock?.monotonicMs() ?? 0
+  }
+
+  /** @param entries none for a snapshot */
+  #writeChanges(
+    changes: readonly ReplicaChange[],
+    batch: RawWriteBatch,
+    record: RaftRecord,
+    entries: readonly Entry[] = [],
+  ): Promise<void> {
+    return this.#records.update(changes, async (records) => {
+      for (const { key, value } of records) batch.put(key, value, META_FAMILY)
+      await this.#writeBatch(batch, record, entries)
+      // Another region takes over as soon as all stores have reported it, so no power loss may take it back.
+      if (changes.some(({ state }) => state === 'MERGING')) await this.#store.rawEngine.sync()
+    })
+  }
+
+  async #writeBatch(batch: RawWriteBatch, record: RaftRecord, entries: readonly Entry[] = []): Promise<void> {
+    batch.put(this.#recordKey, encodeRaftRecord(this.#region.id, record), META_FAMILY)
+    await stageOfRawWrite(
+      this.#tracesOf(entries),
+      batch,
+      () => text('causes.engine.rawWriteRegions'),
+      () => this.#store.write(batch), // @stage rawEngine.write:rawWriteRegions
+    )
+    this.#record = record
+  }
+}

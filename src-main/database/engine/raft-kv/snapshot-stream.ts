@@ -1,0 +1,87 @@
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { noBytes, concatBytes } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { KeyRange } from '../../model/key-range'
+import type { SnapshotPreamble as PreambleMessage } from '../../rpc/generated/sandbox/storage_pb'
+import { SnapshotPreambleSchema } from '../../rpc/generated/sandbox/storage_pb'
+import type { Freeze, VersionBounds } from '../../model/replica'
+import { versionBoundsOf } from '../apply/raft-record'
+import { freezeOf } from '../../rpc/messages/freeze'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { epochOf, wireRangeOf } from '../../rpc/messages/region'
+import type { Epoch } from '../../model/epoch'
+import type { Members } from '../../model/peer'
+
+// Format of a region's snapshot: length of the preamble (4 bytes), preamble, exported range.
+
+const LENGTH_BYTES = 4
+const MAX_PREAMBLE_BYTES = 64 * 1024
+
+export interface SnapshotPreamble extends VersionBounds {
+  readonly regionId: number
+  /** Undefined in older snapshots. */
+  readonly range: KeyRange | undefined
+  readonly epoch: Epoch
+  /** With those that the last change removed; undefined in older snapshots. */
+  readonly members: Members | undefined
+  readonly lastChangeJobId: number
+  readonly frozen: Freeze | undefined
+}
+
+export async function* encodeSnapshot(
+  { range, epoch, ...fields }: SnapshotPreamble,
+  exported: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array, void, void> {
+  const preamble = messageOf(SnapshotPreambleSchema, { ...fields, ...epoch, ...(range && wireRangeOf(range)) })
+  const encoded = toBinary(SnapshotPreambleSchema, preamble)
+  const first = new Uint8Array(LENGTH_BYTES + encoded.length)
+  new DataView(first.buffer).setUint32(0, encoded.length)
+  first.set(encoded, LENGTH_BYTES)
+  yield first
+  yield* exported
+}
+
+/**
+ * @returns the preamble, and the position of the exported range
+ * @throws SandboxError RAFT_SNAPSHOT_DAMAGED, and errors of the source
+ */
+export async function readPreamble(snapshot: AsyncIterable<Uint8Array>): Promise<[SnapshotPreamble, number]> {
+  let start: Uint8Array = noBytes
+  for await (const piece of snapshot) {
+    start = concatBytes(start, piece)
+    if (start.length < LENGTH_BYTES) continue
+    const end = LENGTH_BYTES + new DataView(start.buffer).getUint32(0)
+    if (end > MAX_PREAMBLE_BYTES) throw damagedSnapshotStream('it has no valid preamble')
+    if (start.length < end) continue
+    const preamble = fromBinary(SnapshotPreambleSchema, start.subarray(LENGTH_BYTES, end))
+    return [readPreambleMessage(preamble), end]
+  }
+  throw damagedSnapshotStream('it ends within its preamble')
+}
+
+function readPreambleMessage(preamble: PreambleMessage): SnapshotPreamble {
+  const { regionId, startKey, endKey, members, lastChangeJobId, frozen } = preamble
+  return {
+    ...versionBoundsOf(preamble),
+    ...plainOf({ regionId, members, lastChangeJobId }),
+    range: endKey.length === 0 ? undefined : { start: startKey, end: endKey },
+    epoch: epochOf(preamble),
+    frozen: frozen && freezeOf(frozen),
+  }
+}
+
+/** @param position see {@link readPreamble} */
+export async function* exportedRange(snapshot: AsyncIterable<Uint8Array>, position: number) {
+  let left = position
+  for await (const piece of snapshot) {
+    if (piece.length > left) yield piece.subarray(left)
+    left = Math.max(0, left - piece.length)
+  }
+}
+
+export function damagedSnapshotStream(reason: string): SandboxError {
+  return new SandboxError('RAFT_SNAPSHOT_DAMAGED', text('dataErrors.stateDamaged', { reason }), {
+    advice: text('advice.rebuild'),
+  })
+}

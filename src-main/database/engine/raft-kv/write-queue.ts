@@ -1,0 +1,207 @@
+import { assert } from '../../../base/errors/assert'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Clock } from '../../../base/env'
+import type { ProposalResult } from '../../raft/node/outcome'
+import type { RaftNode } from '../../raft/node/raft-node'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { RequestTrace } from '../../tracing/trace-probe'
+import { stage, stageOfEntry } from '../../tracing/stage'
+import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
+import type { ApplyResult } from '../apply/apply-commands'
+import { encodeCommand } from '../command/encode-command'
+import type { EngineContext } from '../engine-context'
+import { givenUp, notLeader } from '../engine-errors'
+import { text } from '../../../words/text'
+import type { TimestampProvider } from '../engine'
+import type { WriteDatum, WriteMoments, WriteResult } from '../write-data'
+import { proposalError, toWriteResult, writeMomentsOf } from './proposal-outcome'
+import type { RegionLeadership } from './region-leadership'
+import type { RegionStateMachine } from './region-state-machine'
+import { markCovered } from '../../../base/coverage-points'
+
+export interface WriteQueueOptions {
+  readonly regionId: number
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  /** @throws SandboxError DINGODB_ERROR if it has ended */
+  readonly findNode: () => Pick<RaftNode<ApplyResult>, 'propose' | 'commitOf'>
+  readonly leadership: RegionLeadership
+  readonly timestamps: Pick<TimestampProvider, 'next'>
+  readonly machine: Pick<RegionStateMachine, 'maxAppliedTs'>
+  readonly failure: () => SandboxError | undefined
+  readonly leaderWaitMs: number
+}
+
+/** Has its timestamp, and is the next to be proposed. */
+interface Turn {
+  readonly ts: bigint
+  /** In which the timestamp is above those of all earlier writes. */
+  readonly term: number
+  /** Lets the next write begin. */
+  readonly end: () => void
+}
+
+interface WaitingWrite {
+  readonly begin: (turn: Turn) => void
+  readonly refuse: (reason: unknown) => void
+}
+
+/**
+ * Proposes writes in timestamp order, because a later log entry must be a newer version. While one write waits, later
+ * ones wait, too.
+ */
+export class WriteQueue {
+  readonly #options: WriteQueueOptions
+  #waiting: WaitingWrite[] = []
+  #isDraining = false
+  #lastTs = 0n
+  #refusal: (() => SandboxError) | undefined
+
+  constructor(options: WriteQueueOptions) {
+    this.#options = options
+    const { regionId, leadership } = options
+    // The first write may be paused at a breakpoint; the others must not wait for it in vain.
+    leadership.onLost(() => {
+      this.#refuseWaiting(notLeader(regionId, leadership.leader))
+    })
+  }
+
+  async write(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+    const { regionId, leadership, failure } = this.#options
+    const { epoch, trace, signal } = context
+    let turn: Turn | undefined
+    try {
+      const command = await stage(
+        trace,
+        'engine.asyncWrite',
+        () => ({
+          before: [jsonDatum('write data', 'write-data', { datums })],
+          cause: text('causes.engine.asyncWrite', { regionId }),
+        }),
+        async () => {
+          if (this.#refusal !== undefined) throw this.#refusal()
+          turn = await new Promise<Turn>((begin, refuse) => {
+            this.#waiting.push({ begin, refuse })
+            if (!this.#isDraining) void this.#drain()
+          })
+          if (signal?.aborted === true) throw givenUp(regionId)
+          return encodeCommand({ regionId, epoch, ts: turn.ts, datums }) // @stage engine.asyncWrite
+        },
+        (encoded) => ({ after: [commandDatum(encoded)] }),
+      )
+      return await this.proposeAndAnswer(
+        trace,
+        command,
+        () => {
+          // Another leader may have written newer versions meanwhile.
+          if (!leadership.isReady || leadership.term !== turn?.term) {
+            throw this.#refusal?.() ?? notLeader(regionId, leadership.leader)
+          }
+          turn.end()
+        },
+        (outcome, moments) => toWriteResult(regionId, outcome, failure(), moments),
+      )
+    } finally {
+      turn?.end()
+    }
+  }
+
+  /**
+   * Proposes a command, and answers the request when it is applied here.
+   *
+   * @param begin called right before, because the command may have been paused until then; throws to refuse it
+   */
+  async proposeAndAnswer<Answer>(
+    trace: RequestTrace | undefined,
+    command: Uint8Array,
+    begin: () => void,
+    answer: (outcome: ProposalResult<ApplyResult>, moments: WriteMoments | undefined) => Answer,
+  ): Promise<Answer> {
+    const { regionId, clock, findNode } = this.#options
+    let proposedMs = 0
+    const node = await stage(
+      trace,
+      'raftManager.route',
+      () => ({ before: [], cause: text('causes.engine.route', { regionId }) }),
+      findNode,
+    )
+    const outcome = await stageOfEntry(
+      trace,
+      regionId,
+      'raftNode.propose',
+      () => ({ before: [commandDatum(command)], cause: text('causes.raft.propose') }),
+      (appended) => {
+        begin()
+        proposedMs = clock.monotonicMs()
+        return node.propose(command, appended)
+      },
+    ).catch((thrown: unknown) => {
+      throw proposalError(regionId, thrown)
+    })
+    if (outcome.kind !== 'applied') return answer(outcome, undefined)
+    const moments = writeMomentsOf(outcome, proposedMs, node)
+    return stage(
+      trace,
+      'closure.run',
+      () => ({ before: [], cause: text('causes.closure.run') }),
+      () => answer(outcome, moments),
+    )
+  }
+
+  /** Refuses all waiting and future writes. Only the first call counts. */
+  end(refusal: () => SandboxError): void {
+    this.#refusal ??= refusal
+    this.#refuseWaiting(this.#refusal())
+  }
+
+  /** Never rejects. */
+  async #drain(): Promise<void> {
+    const { regionId, leadership, timestamps, leaderWaitMs, machine } = this.#options
+    this.#isDraining = true
+    for (let write = this.#waiting[0]; write !== undefined; write = this.#waiting[0]) {
+      try {
+        if (!leadership.isReady) {
+          const wait = await leadership.untilReady(leaderWaitMs)
+          if (wait === 'not-leader') throw notLeader(regionId, leadership.leader)
+          if (wait === 'timeout') throw notReady(regionId)
+        }
+        const { term } = leadership
+        const { maxAppliedTs } = machine
+        const floor = maxAppliedTs > this.#lastTs ? maxAppliedTs : this.#lastTs
+        const ts = await timestamps.next(floor)
+        // Another leader may have written above the timestamp.
+        if (!leadership.isReady || leadership.term !== term || this.#waiting[0] !== write) {
+          markCovered('the leader changes while a write waits for its timestamp')
+          continue
+        }
+        assert(ts > floor, 'timestamps grow', { regionId, ts, floor })
+        this.#lastTs = ts
+        this.#waiting.shift()
+        await new Promise<void>((end) => {
+          write.begin({ ts, term, end })
+        })
+      } catch (error) {
+        // Refuse all: they wait for the same thing, so their timeouts would add up.
+        this.#refuseWaiting(error)
+      }
+    }
+    this.#isDraining = false
+  }
+
+  #refuseWaiting(reason: unknown): void {
+    const refused = this.#waiting
+    this.#waiting = []
+    for (const { refuse } of refused) refuse(reason)
+  }
+}
+
+function commandDatum(command: Uint8Array) {
+  return bytesDatum('command', 'dingodb.pb.raft.RaftCmdRequest', command)
+}
+
+function notReady(regionId: number): SandboxError {
+  return dingoError(Errno.ERAFT_NOTLEADER, text('storeErrors.applying', { region: regionId }), {
+    advice: text('advice.soon'),
+    details: { regionId },
+  })
+}

@@ -1,0 +1,56 @@
+import { incarnationOf, nodeOfMember } from '../model/member-id'
+import type { RaftNodeStatus, RaftPeerStatus } from '../raft/node/raft-node-status'
+import type { Plain } from '../rpc/messages/plain'
+import { messageOf } from '../rpc/messages/plain'
+import type { BRaftStatus } from '../rpc/generated/dingodb/common_pb'
+import { BRaftStatusSchema, RaftNodeState } from '../rpc/generated/dingodb/common_pb'
+
+type RaftLocationOf = (nodeId: number) => { readonly host: string; readonly port: number } | undefined
+
+/** The id that means "no peer" in braft's notation. */
+const noPeer = '0.0.0.0:0:0'
+
+/** Host, Raft port and incarnation, as in braft. */
+function raftPeerName(memberId: number, locationOf: RaftLocationOf): string {
+  const location = memberId === 0 ? undefined : locationOf(nodeOfMember(memberId))
+  return location === undefined
+    ? noPeer
+    : `${location.host}:${String(location.port)}:${String(incarnationOf(memberId))}`
+}
+
+export const raftStatusMessage = (status: RaftNodeStatus, locationOf: RaftLocationOf): BRaftStatus =>
+  messageOf(BRaftStatusSchema, reportedRaftStatus(status, locationOf))
+
+/** A replica's status as others get it: with addresses as the names of peers, or ids where they are unknown. */
+export function reportedRaftStatus(status: RaftNodeStatus, locationOf: RaftLocationOf): Plain<BRaftStatus> {
+  return {
+    raftState: RaftNodeState[status.raftState],
+    peerId: raftPeerName(status.peerId, locationOf),
+    leaderPeerId: raftPeerName(status.leaderPeerId, locationOf),
+    readonly: status.readonly,
+    term: status.term,
+    committedIndex: status.committedIndex,
+    knownAppliedIndex: status.appliedIndex,
+    pendingIndex: status.pendingIndex,
+    pendingQueueSize: status.pendingQueueSize,
+    applyingIndex: status.applyingIndex,
+    firstIndex: status.firstIndex,
+    lastIndex: status.lastIndex,
+    diskIndex: status.savedIndex,
+    stableFollowers: followers(status.stableFollowers, locationOf),
+    unstableFollowers: followers(status.unstableFollowers, locationOf),
+  }
+}
+
+function followers(
+  statuses: ReadonlyMap<number, RaftPeerStatus>,
+  locationOf: RaftLocationOf,
+): Record<string, RaftPeerStatus> {
+  const named: Record<string, RaftPeerStatus> = {}
+  for (const [nodeId, status] of statuses) {
+    // Followers with unknown addresses need distinct names.
+    const name = locationOf(nodeOfMember(nodeId)) === undefined ? String(nodeId) : raftPeerName(nodeId, locationOf)
+    named[name] = status
+  }
+  return named
+}

@@ -1,0 +1,68 @@
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { Op } from '../../rpc/generated/dingodb/store_pb'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { MEM_ENGINE_MEBIBYTES } from '../../model/rows/table-description'
+import { text } from '../../../words/text'
+import type { TransactionRequest } from '../transactions/transaction-request'
+import type { EncodedVector } from '../vectors/vector-records'
+import type { WriteDatum } from '../write-data'
+
+/** Roughly what the objects of one entry cost in the heap. Without it, small rows would use many times the limit. */
+const BYTES_PER_ENTRY = 200
+
+/** Limits the memory of all regions of a MemEngine. Regions that write at the same time can exceed it by one batch each. */
+export class MemoryLimit {
+  readonly #rawEngine: RawEngine
+
+  constructor(rawEngine: RawEngine) {
+    this.#rawEngine = rawEngine
+  }
+
+  /** Returns how many bytes new rows may still use. Old versions count until they are removed. */
+  async freeBytes(): Promise<number> {
+    const { columnFamilies } = await this.#rawEngine.properties()
+    let free = MEM_ENGINE_MEBIBYTES * 1024 * 1024
+    for (const { storedBytes = 0, estimatedEntries = 0 } of columnFamilies) {
+      free -= storedBytes + estimatedEntries * BYTES_PER_ENTRY
+    }
+    return Math.max(0, free)
+  }
+}
+
+/** Estimates the memory for the rows that a write adds. Deletions count as 0, so that a full engine can be emptied. */
+export function bytesAddedByDatums(datums: readonly WriteDatum[]): number {
+  let bytes = 0
+  for (const datum of datums) {
+    if (datum.kind === 'vector-add') bytes += bytesOfVectors(datum.vectors)
+    else if (datum.kind === 'compare-and-set') bytes += bytesOf(datum.entries.filter(({ value }) => value.length > 0))
+    else if ('entries' in datum) bytes += bytesOf(datum.entries)
+  }
+  return bytes
+}
+
+/** Works like {@link bytesAddedByDatums}. Only a prewrite adds rows, so a transaction that has begun to commit can always finish. */
+export function bytesAddedByTransaction(request: TransactionRequest): number {
+  if (request.case !== 'prewrite') return 0
+  return bytesOf(request.value.mutations.filter(({ op }) => op === Op.Put || op === Op.PutIfAbsent))
+}
+
+const bytesOf = (entries: readonly KeyValue[]): number =>
+  entries.reduce((sum, { key, value }) => sum + key.length + value.length + BYTES_PER_ENTRY, 0)
+
+const bytesOfVectors = (vectors: readonly EncodedVector[]): number =>
+  vectors.reduce(
+    (sum, { vector, scalarData, tableData }) =>
+      sum + vector.length + scalarData.length + tableData.length + BYTES_PER_ENTRY,
+    0,
+  )
+
+/** Returns the error ESYSTEM_MEMORY_CAPACITY_FULL for a write that does not fit. */
+export const memoryFull = (regionId: number): SandboxError =>
+  dingoError(
+    Errno.ESYSTEM_MEMORY_CAPACITY_FULL,
+    text('storeErrors.memoryFull', { region: regionId, most: MEM_ENGINE_MEBIBYTES }),
+    { details: { regionId } },
+  )

@@ -1,0 +1,262 @@
+import { assert } from '../../../base/errors/assert'
+import type { TraceProbe, OpenStage, RequestTrace } from '../../tracing/trace-probe'
+import type { Tracer } from '../../tracing/stage'
+import { stage } from '../../tracing/stage'
+import { jsonDatum } from '../../tracing/stage-data'
+import { applyCommands } from '../apply/apply-commands'
+import type { ApplyResult } from '../apply/apply-commands'
+import type { RaftCommand } from '../command/decode-command'
+import { decodeCommand } from '../command/decode-command'
+import { encodeCommand } from '../command/encode-command'
+import type { EngineContext } from '../engine-context'
+import { givenUp, replicaNotFound, shortageOf, writesRefused } from '../engine-errors'
+import type { EngineListener } from '../engine-listener'
+import type { Collector } from '../mvcc/region-collector'
+import { RegionCollector } from '../mvcc/region-collector'
+import { encodeRange } from '../mvcc/version-codec'
+import type { MvccStore } from '../mvcc/mvcc-store'
+import type { CallCause } from '../../raw-engines/raw-engine'
+import { stageOfRawWrite } from '../raw-write-stages'
+import type { RaftRecord } from '../apply/raft-record'
+import type { Replica, VersionBounds } from '../../model/replica'
+import { encodeRaftRecord, META_FAMILY, readRecord, recordKey } from '../apply/raft-record'
+import { text } from '../../../words/text'
+import type { TimestampProvider } from '../engine'
+import { RegionTransactions } from '../transactions/region-transactions'
+import { TransactionCollector } from '../transactions/transaction-collector'
+import { isTransactional } from '../transactions/transaction-records'
+import type { WriteDatum, WriteResult } from '../write-data'
+import type { MemoryLimit } from './memory-limit'
+import { bytesAddedByDatums, bytesAddedByTransaction, memoryFull } from './memory-limit'
+
+type AppliedResult = Exclude<ApplyResult, { readonly kind: 'refused' | 'nothing' }>
+
+interface WaitingWrite {
+  readonly context: EngineContext
+  /** Get a timestamp; or the encoded command of a transaction, which has its own. */
+  readonly work: readonly WriteDatum[] | Uint8Array
+  readonly resolve: (result: AppliedResult) => void
+  readonly reject: (reason: unknown) => void
+}
+
+const passedStage: OpenStage = { held: undefined, leave: () => undefined }
+
+interface TimedWrite extends WaitingWrite {
+  readonly command: RaftCommand
+}
+
+export interface RegionWriterOptions {
+  readonly region: Replica
+  readonly store: MvccStore
+  readonly timestamps: TimestampProvider
+  readonly probe: TraceProbe
+  readonly listener?: Pick<EngineListener, 'writing' | 'written'> | undefined
+  /** Default: no limit. */
+  readonly limit?: MemoryLimit | undefined
+}
+
+/** Serializes the writes of a region without replicas, and combines those that arrive during another one. */
+export class RegionWriter {
+  readonly region: Replica
+  readonly collector: Collector
+  readonly transactions: RegionTransactions
+  readonly #store: MvccStore
+  readonly #timestamps: TimestampProvider
+  readonly #probe: TraceProbe
+  readonly #listener: RegionWriterOptions['listener']
+  readonly #limit: MemoryLimit | undefined
+  #record: RaftRecord
+  /** Raised before the write that stores it. */
+  #safePoint: bigint
+  #waiting: WaitingWrite[] = []
+  #running: Promise<void> | undefined
+  #isEnded = false
+
+  private constructor({ region, store, timestamps, probe, listener, limit }: RegionWriterOptions, record: RaftRecord) {
+    this.region = region
+    this.#store = store
+    this.#timestamps = timestamps
+    this.#probe = probe
+    this.#listener = listener
+    this.#limit = limit
+    this.#record = record
+    this.#safePoint = record.safePoint
+    this.transactions = new RegionTransactions({
+      timestamps,
+      term: () => Promise.resolve(0),
+      propose: async (context, command) => {
+        const result = await this.#run(context, command)
+        assert(result.kind === 'answered', 'a transaction has an answer')
+        return result.answer
+      },
+    })
+    const collected = { rawEngine: store.rawEngine, range: () => encodeRange(region.range) }
+    this.collector = isTransactional(region.range)
+      ? new TransactionCollector({
+          ...collected,
+          transactions: this.transactions,
+          appliedIndex: () => this.appliedIndex,
+        })
+      : new RegionCollector({
+          ...collected,
+          bounds: () => this.bounds,
+          write: (context, datums) => this.write(context, datums),
+        })
+  }
+
+  /** @throws SandboxError of the raw engine */
+  static async open(options: RegionWriterOptions): Promise<RegionWriter> {
+    return new RegionWriter(options, await readRecord(options.store.rawEngine, options.region.id))
+  }
+
+  get bounds(): VersionBounds {
+    return { ...this.#record, safePoint: this.#safePoint }
+  }
+
+  get appliedIndex(): number {
+    return this.#record.applied.last.index
+  }
+
+  /** See `RegionWrites.write`. */
+  async write(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+    const { trace } = context
+    const waiting = await stage(
+      trace,
+      'engine.asyncWrite',
+      () => ({
+        before: [jsonDatum('write data', 'write-data', { datums })],
+        cause: text('causes.engine.asyncWrite', { regionId: this.region.id }),
+      }),
+      () => ({ applied: this.#run(context, datums) }),
+    )
+    const applied = await waiting.applied
+    assert(applied.kind === 'applied', 'a write has a timestamp')
+    const { ts, keyStates } = applied
+    const result = { ts, keyStates }
+    const answer = () => ({ before: [jsonDatum('result', 'write-result', result)], cause: text('causes.closure.run') })
+    return stage(trace, 'closure.run', answer, () => result)
+  }
+
+  async #run(context: EngineContext, work: WaitingWrite['work']): Promise<AppliedResult> {
+    if (this.#isEnded) throw replicaNotFound(this.region.id)
+    return new Promise((resolve, reject) => {
+      this.#waiting.push({ context, work, resolve, reject }) // @stage engine.asyncWrite:rocks engine.asyncWrite:memory
+      this.#running ??= this.#writeWaiting()
+    })
+  }
+
+  /** Refuses new writes, and waits for the running one. */
+  async end(): Promise<void> {
+    this.#isEnded = true
+    this.#probe.endRegion(this.region.id)
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const { reject } of waiting) reject(replicaNotFound(this.region.id))
+    await this.#running
+  }
+
+  /** Never rejects: the callers get the errors. */
+  async #writeWaiting(): Promise<void> {
+    // Combines the writes of this event-loop turn.
+    await Promise.resolve()
+    while (this.#waiting.length > 0) {
+      const batch = this.#waiting
+      this.#waiting = []
+      try {
+        const timed = await this.#giveTimestamps(batch)
+        await this.#writeTogether(this.#limit === undefined ? timed : await this.#refuseBeyond(this.#limit, timed))
+      } catch (error) {
+        for (const { reject } of batch) reject(toWriteError(this.region.id, error))
+      }
+    }
+    this.#running = undefined
+  }
+
+  async #giveTimestamps(batch: readonly WaitingWrite[]): Promise<readonly TimedWrite[]> {
+    const timed: TimedWrite[] = []
+    let floor = this.#record.maxAppliedTs
+    for (const write of batch) {
+      if (write.context.signal?.aborted === true) {
+        write.reject(givenUp(this.region.id))
+        continue
+      }
+      const { work } = write
+      if (work instanceof Uint8Array) {
+        timed.push({ ...write, command: decodeCommand(work) })
+        continue
+      }
+      const given = this.#timestamps.next(floor)
+      const ts = typeof given === 'bigint' ? given : await given
+      floor = ts
+      const { epoch } = write.context
+      const command = decodeCommand(encodeCommand({ regionId: this.region.id, epoch, ts, datums: work }))
+      timed.push({ ...write, command })
+    }
+    return timed
+  }
+
+  /** Rejects the writes that do not fit, and returns the others. */
+  async #refuseBeyond(limit: MemoryLimit, writes: readonly TimedWrite[]): Promise<readonly TimedWrite[]> {
+    let freeBytes = await limit.freeBytes()
+    const fitting: TimedWrite[] = []
+    for (const write of writes) {
+      const bytes = addedBytes(write)
+      if (bytes > freeBytes) {
+        write.reject(memoryFull(this.region.id))
+        continue
+      }
+      freeBytes -= bytes
+      fitting.push(write)
+    }
+    return fitting
+  }
+
+  async #writeTogether(writes: readonly TimedWrite[]): Promise<void> {
+    if (writes.length === 0) return
+    const { rawEngine } = this.#store
+    const commands = writes.map(({ command }) => command)
+    const { batch, results, bounds } = await applyCommands(commands, this.region, this.#store, this.#record)
+    if (batch.length > 0) {
+      const { applied } = this.#record
+      const last = { index: applied.last.index + 1, term: 1 }
+      const record = { ...this.#record, ...bounds, applied: { ...applied, last } }
+      this.#safePoint = bounds.safePoint
+      batch.put(recordKey(this.region.id), encodeRaftRecord(this.region.id, record), META_FAMILY)
+      const write = (cause: CallCause) => this.#store.write(batch, { sync: rawEngine.supports.syncWrites, ...cause }) // @stage rawEngine.write:rawWriteAlone
+      const traces = writes.flatMap(({ context: { trace } }) => (trace === undefined ? [] : [this.#untilEnded(trace)]))
+      const cause = () => text('causes.engine.rawWriteAlone', { changes: writes.length })
+      this.#listener?.writing?.(this.region.id)
+      try {
+        await stageOfRawWrite(traces, batch, cause, write)
+      } catch (thrown) {
+        this.#listener?.written?.(this.region.id, [])
+        throw thrown
+      }
+      this.#record = record
+      this.#listener?.written?.(this.region.id, batch.operations)
+    }
+    for (const [position, { resolve, reject }] of writes.entries()) {
+      const result = results[position]
+      assert(result !== undefined && result.kind !== 'nothing', 'each command has a result')
+      if (result.kind === 'refused') reject(result.error)
+      else resolve(result) // @stage closure.run:rocks closure.run:memory
+    }
+  }
+
+  /** {@link end} waits for the current batch, so breakpoints no longer hold it then. */
+  #untilEnded(trace: RequestTrace): Tracer {
+    const { traceId } = trace
+    return { traceId, enter: (name, describe) => (this.#isEnded ? passedStage : trace.enter(name, describe)) }
+  }
+}
+
+function addedBytes({ work, command }: TimedWrite): number {
+  if (!(work instanceof Uint8Array)) return bytesAddedByDatums(work)
+  assert(command.transaction !== undefined, 'an encoded command belongs to a transaction')
+  return bytesAddedByTransaction(command.transaction.request)
+}
+
+function toWriteError(regionId: number, error: unknown): unknown {
+  const shortage = shortageOf(error)
+  return shortage === undefined ? error : writesRefused(regionId, shortage, error)
+}

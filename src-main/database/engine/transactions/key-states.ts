@@ -1,0 +1,259 @@
+import { create } from '@bufbuild/protobuf'
+import type { LockInfo, WriteInfo } from '../../rpc/generated/dingodb/store_pb'
+import { Op, WriteInfoSchema } from '../../rpc/generated/dingodb/store_pb'
+import type { RecordKey } from '../../rpc/generated/sandbox/transaction_pb'
+import type { KeyRange } from '../../model/key-range'
+import { rangeContains } from '../../model/key-range'
+import { encodeRange, encodeVersionKey } from '../mvcc/version-codec'
+import { nameOfKey } from '../mvcc/newest-timestamps'
+import type { RawReader } from '../../raw-engines/raw-engine'
+import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { readCommits } from './read-commits'
+import type { CommitRecord, WantedCommits } from './read-commits'
+import { decidesValue } from './read-rule'
+import { decodeLock, encodeLock, encodeWrite, lockKey, transactionFamilies } from './transaction-records'
+
+const { data: DATA, lock: LOCK, write: WRITE } = transactionFamilies
+const NO_RECORDS: readonly CommitRecord[] = []
+
+/** As in DingoDB. Longer values have an entry of their own. */
+export const MAX_SHORT_VALUE_BYTES = 256
+
+/** A key that a transaction asks about. */
+export interface WantedKey {
+  readonly key: Uint8Array
+  readonly startTs: bigint
+  /** Whether its current value is needed. */
+  readonly withValue?: boolean | undefined
+  /** Whether the transaction's own lock, if the key has it, is enough to decide. */
+  readonly ownLockDecides?: boolean | undefined
+}
+
+export interface KeyState {
+  readonly key: Uint8Array
+  readonly lock: LockInfo | undefined
+  /**
+   * Newest first: all since the transaction began, and the newest commit before. Without these if its own lock decides: it
+   * has not ended here then, and locking has checked for conflicts.
+   */
+  readonly records: readonly CommitRecord[]
+}
+
+interface StoredState extends KeyState {
+  lock: LockInfo | undefined
+  records: readonly CommitRecord[]
+  /** Long values, by start_ts: those that a request may ask for. */
+  values?: Map<bigint, Uint8Array>
+}
+
+/** Learns how requests change the newest committed rows, in order. */
+export interface CommitListener {
+  /** @param value undefined if the row is deleted */
+  committed(key: Uint8Array, value: Uint8Array | undefined): void
+  rangeDeleted(range: KeyRange): void
+}
+
+/**
+ * The stored states of the keys of several requests. Each request sees the changes of earlier ones. The changes are added to
+ * a batch.
+ */
+export class KeyStates {
+  readonly #states: ReadonlyMap<string, StoredState>
+  /** Requests mostly reuse their key arrays, and building a name costs more than looking it up. */
+  readonly #byArray = new Map<Uint8Array, StoredState>()
+  readonly #batch: RawWriteBatch
+  readonly #listener: CommitListener | undefined
+
+  private constructor(states: ReadonlyMap<string, StoredState>, batch: RawWriteBatch, listener?: CommitListener) {
+    this.#listener = listener
+    this.#states = states
+    for (const state of states.values()) this.#byArray.set(state.key, state)
+    this.#batch = batch
+  }
+
+  /**
+   * @param wanted all keys that the requests will ask about; duplicates are allowed
+   * @param listener costs a read of the long values of all locks
+   * @param isNew true for a key that is known to have no lock and no records
+   * @throws SandboxError ENGINE_CORRUPTION, and the errors of the engine
+   */
+  static async open(
+    reader: RawReader,
+    wanted: readonly WantedKey[],
+    batch: RawWriteBatch,
+    listener?: CommitListener,
+    isNew: (key: Uint8Array) => boolean = () => false,
+  ): Promise<KeyStates> {
+    const merged = new Map<string, WantedKey>()
+    for (const each of wanted) {
+      const name = nameOfKey(each.key)
+      const other = merged.get(name)
+      merged.set(name, other === undefined ? each : mergeWanted(other, each))
+    }
+    const states = new Map<string, StoredState>()
+    const unknown: Array<{ readonly name: string; readonly asked: WantedKey; readonly state: StoredState }> = []
+    const valued: StoredState[] = []
+    for (const [name, asked] of merged) {
+      const state = { key: asked.key, lock: undefined, records: NO_RECORDS }
+      states.set(name, state)
+      if (!isNew(asked.key)) unknown.push({ name, asked, state })
+      if (asked.withValue === true) valued.push(state)
+    }
+    const keys = unknown.map(({ asked }) => lockKey(asked.key))
+    const stored = keys.length === 0 ? [] : await reader.getMany(keys, { columnFamily: LOCK })
+    const undecided = new Map<string, WantedCommits>()
+    for (const [position, { name, asked, state }] of unknown.entries()) {
+      const { key, startTs, ownLockDecides } = asked
+      const lock = stored[position]
+      state.lock = lock && decodeLock(lock)
+      if (ownLockDecides === true && state.lock?.lockTs === startTs) continue
+      undecided.set(name, { key, isLast: decidesBefore(startTs) })
+    }
+    const commits = await readCommits(reader, undecided)
+    for (const { name, state } of unknown) state.records = commits.get(name) ?? NO_RECORDS
+    await readLongValues(reader, valued, listener === undefined ? valued : [...states.values()])
+    return new KeyStates(states, batch, listener)
+  }
+
+  /** The key must be among those of {@link open}. */
+  of(key: Uint8Array): KeyState {
+    return this.#of(key)
+  }
+
+  /** The newest committed value, for a key that was opened `withValue`. */
+  valueOf(key: Uint8Array): Uint8Array | undefined {
+    const state = this.#of(key)
+    return committedValue(state, newestCommit(state.records)?.info)
+  }
+
+  /**
+   * Adds a lock, or replaces the transaction's own one.
+   *
+   * @param value of a Put
+   */
+  lock(lock: LockInfo, value?: Uint8Array): void {
+    const { key, lockTs } = lock
+    const isShort = value !== undefined && value.length <= MAX_SHORT_VALUE_BYTES
+    const complete = isShort ? { ...lock, shortValue: value } : lock
+    if (value !== undefined && !isShort) this.putValue(key, lockTs, value)
+    this.#of(key).lock = complete
+    this.#batch.put(lockKey(key), encodeLock(complete), LOCK)
+  }
+
+  unlock(key: Uint8Array): void {
+    this.#of(key).lock = undefined
+    this.#batch.delete(lockKey(key), LOCK)
+  }
+
+  /** Makes the locked value visible, and removes the lock. */
+  commit(lock: LockInfo, commitTs: bigint): void {
+    const { key, lockTs: startTs, lockType: op, shortValue } = lock
+    this.record(key, commitTs, create(WriteInfoSchema, { startTs, op, shortValue }))
+    this.unlock(key)
+  }
+
+  /** Prevents that the transaction locks or commits the key later. Removes its lock and its value. */
+  rollBack(key: Uint8Array, startTs: bigint): void {
+    const { lock, records } = this.#of(key)
+    if (lock?.lockTs === startTs) {
+      if (lock.lockType === Op.Put && lock.shortValue.length === 0) {
+        this.#batch.delete(encodeVersionKey(key, startTs), DATA)
+      }
+      this.unlock(key)
+    }
+    // Another transaction may have committed at this timestamp. A late prewrite conflicts with that, too.
+    if (records.some(({ commitTs }) => commitTs === startTs)) return
+    this.record(key, startTs, create(WriteInfoSchema, { startTs, op: Op.Rollback }))
+  }
+
+  record(key: Uint8Array, commitTs: bigint, info: WriteInfo): void {
+    const state = this.#of(key)
+    const others = state.records.filter((record) => record.commitTs !== commitTs)
+    const position = others.findIndex((record) => record.commitTs < commitTs)
+    state.records = others.toSpliced(position < 0 ? others.length : position, 0, { commitTs, info })
+    this.#batch.put(encodeVersionKey(key, commitTs), encodeWrite(info), WRITE)
+    if (decidesValue(info)) this.#listener?.committed(key, committedValue(state, info))
+  }
+
+  putValue(key: Uint8Array, startTs: bigint, value: Uint8Array): void {
+    keepValue(this.#of(key), startTs, value)
+    this.#batch.put(encodeVersionKey(key, startTs), value, DATA)
+  }
+
+  /** Of all transactions, with their locks. */
+  deleteRange(range: KeyRange): void {
+    for (const state of this.#states.values()) {
+      if (!rangeContains(range, state.key)) continue
+      state.lock = undefined
+      state.records = []
+    }
+    for (const family of Object.values(transactionFamilies)) this.#batch.deleteRange(encodeRange(range), family)
+    this.#listener?.rangeDeleted(range)
+  }
+
+  /** For records that no read and no request needs. */
+  remove({ key, commitTs, valueStartTs }: RecordKey): void {
+    const state = this.#states.get(nameOfKey(key))
+    if (state !== undefined) state.records = state.records.filter((record) => record.commitTs !== commitTs)
+    this.#batch.delete(encodeVersionKey(key, commitTs), WRITE)
+    if (valueStartTs > 0n) this.#batch.delete(encodeVersionKey(key, valueStartTs), DATA)
+  }
+
+  #of(key: Uint8Array): StoredState {
+    const state = this.#byArray.get(key) ?? this.#states.get(nameOfKey(key))
+    if (state === undefined) throw new TypeError('A request changes a key that it has not named.')
+    return state
+  }
+}
+
+function mergeWanted(one: WantedKey, other: WantedKey): WantedKey {
+  return {
+    key: one.key,
+    startTs: one.startTs < other.startTs ? one.startTs : other.startTs,
+    withValue: one.withValue === true || other.withValue === true,
+    ownLockDecides: one.startTs === other.startTs && one.ownLockDecides === true && other.ownLockDecides === true,
+  }
+}
+
+const decidesBefore =
+  (startTs: bigint) =>
+  ({ commitTs, info }: CommitRecord): boolean =>
+    commitTs < startTs && decidesValue(info)
+
+function keepValue(state: StoredState, startTs: bigint, value: Uint8Array): void {
+  state.values ??= new Map()
+  state.values.set(startTs, value)
+}
+
+function committedValue({ values }: StoredState, info: WriteInfo | undefined): Uint8Array | undefined {
+  if (info?.op !== Op.Put) return undefined
+  return info.shortValue.length > 0 ? info.shortValue : values?.get(info.startTs)
+}
+
+/** Reads the value of the newest commit of some keys, and that of the lock of others, which a request of the batch may commit. */
+async function readLongValues(
+  reader: RawReader,
+  ofCommits: readonly StoredState[],
+  ofLocks: readonly StoredState[],
+): Promise<void> {
+  const wanted: Array<{ readonly state: StoredState; readonly startTs: bigint }> = []
+  for (const state of ofCommits) {
+    const newest = newestCommit(state.records)?.info
+    if (newest?.op === Op.Put && newest.shortValue.length === 0) wanted.push({ state, startTs: newest.startTs })
+  }
+  for (const state of ofLocks) {
+    const { lock } = state
+    if (lock?.lockType === Op.Put && lock.shortValue.length === 0) wanted.push({ state, startTs: lock.lockTs })
+  }
+  if (wanted.length === 0) return
+  const keys = wanted.map(({ state, startTs }) => encodeVersionKey(state.key, startTs))
+  const stored = await reader.getMany(keys, { columnFamily: DATA })
+  for (const [position, { state, startTs }] of wanted.entries()) {
+    const value = stored[position]
+    if (value !== undefined) keepValue(state, startTs, value)
+  }
+}
+
+/** Undefined if the key was never written. */
+export const newestCommit = (records: readonly CommitRecord[]): CommitRecord | undefined =>
+  records.find(({ info }) => decidesValue(info))

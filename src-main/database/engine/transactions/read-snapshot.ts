@@ -1,0 +1,31 @@
+import { versionsRemoved } from '../engine-errors'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { ReadScope } from './memory-locks'
+import { stage } from '../../tracing/stage'
+import type { RequestTrace } from '../../tracing/trace-probe'
+import { text } from '../../../words/text'
+import { TransactionReader } from './transaction-reader'
+
+/**
+ * Reads from one snapshot, and closes it.
+ *
+ * @param safePoint of the region; it rises before records are removed
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if records of the time may be missing
+ */
+export async function readSnapshot<Result>(
+  rawEngine: Pick<RawEngine, 'snapshot'>,
+  { startTs }: ReadScope,
+  safePoint: () => bigint,
+  read: (reader: TransactionReader) => Promise<Result>,
+  trace?: RequestTrace,
+): Promise<Result> {
+  const snapshot = rawEngine.snapshot()
+  try {
+    const removedUntil = safePoint()
+    if (startTs !== undefined && startTs < removedUntil) throw versionsRemoved(startTs, removedUntil)
+    const describe = () => ({ before: [], cause: text('causes.engine.getTransactional') })
+    return await stage(trace, 'rawEngine.get', describe, () => read(new TransactionReader(snapshot)))
+  } finally {
+    await snapshot.close()
+  }
+}

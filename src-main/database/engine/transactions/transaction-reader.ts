@@ -1,0 +1,249 @@
+import { decodeVersionKey, encodeRange, encodeVersionKey, isSameKey, versionTimestamp } from '../mvcc/version-codec'
+import { nameOfKey } from '../mvcc/newest-timestamps'
+import type { RawIterator, RawReader } from '../../raw-engines/raw-engine'
+import type { LockInfo, WriteInfo } from '../../rpc/generated/dingodb/store_pb'
+import { Op } from '../../rpc/generated/dingodb/store_pb'
+import { MEBIBYTE } from '../../../base/budget'
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { shortHex } from '../../../base/bytes/hex'
+import type { KeyRange } from '../../model/key-range'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { readCommits } from './read-commits'
+import type { CommitRecord } from './read-commits'
+import type { TransactionalRead } from './read-rule'
+import { decidesValue, isBlockedBy, newestVisibleTs } from './read-rule'
+import { decodeLock, decodeWrite, lockKey, transactionFamilies as families } from './transaction-records'
+
+/** Callers stop at the first lock, or when their answer is full. */
+const KEYS_AT_ONCE = 1000
+/** The size of the largest message. */
+const MOST_RECORD_MEBIBYTES = 64
+/** Small records count more, because each becomes several objects. */
+const BYTES_PER_RECORD = 100
+
+/** A row, or the lock that prevents reading it. */
+export type RowOrLock =
+  | { readonly lock: LockInfo }
+  /** Undefined if there is no row. */
+  | { readonly lock?: undefined; readonly value: Uint8Array | undefined }
+
+export interface ScannedRows {
+  readonly rows: readonly KeyValue[]
+  /** The lock at which the scan has stopped, if there is one. */
+  readonly lock: LockInfo | undefined
+  /** Whether there may be more keys after `endKey`. */
+  readonly hasMore: boolean
+  /** The last row that was read; undefined if there was none, as in DingoDB: its C++ client aborts otherwise. */
+  readonly endKey: Uint8Array | undefined
+}
+
+export interface ScannedLocks {
+  readonly locks: readonly LockInfo[]
+  readonly hasMore: boolean
+}
+
+/** Everything that is stored for some keys, in the order of each column family. */
+export interface TransactionRecords {
+  readonly values: ReadonlyArray<{ readonly key: Uint8Array; readonly startTs: bigint; readonly value: Uint8Array }>
+  readonly locks: readonly LockInfo[]
+  readonly writes: ReadonlyArray<{ readonly key: Uint8Array; readonly commitTs: bigint; readonly info: WriteInfo }>
+}
+
+/**
+ * Reads rows, locks and versions that transactions have written. The reader must be a snapshot: a lock and its commit
+ * change together.
+ *
+ * Every method throws SandboxError ENGINE_CORRUPTION for damaged records, and the errors of the engine.
+ */
+export class TransactionReader {
+  readonly #reader: RawReader
+
+  constructor(reader: RawReader) {
+    this.#reader = reader
+  }
+
+  async get(key: Uint8Array, read: TransactionalRead): Promise<RowOrLock> {
+    for await (const [, found] of this.getMany([key], read)) return found
+    return { value: undefined }
+  }
+
+  /** In the order of the keys. */
+  async *getMany(
+    keys: readonly Uint8Array[],
+    read: TransactionalRead,
+  ): AsyncGenerator<readonly [key: Uint8Array, found: RowOrLock], void, undefined> {
+    const newestTs = newestVisibleTs(read)
+    const isLast = ({ info }: CommitRecord) => decidesValue(info)
+    for (let from = 0; from < keys.length; from += KEYS_AT_ONCE) {
+      const some = keys.slice(from, from + KEYS_AT_ONCE)
+      const locks = await this.#reader.getMany(some.map(lockKey), { columnFamily: families.lock })
+      const wanted = new Map(some.map((key) => [nameOfKey(key), { key, newestTs, isLast }]))
+      const commits = await readCommits(this.#reader, wanted) // @stage rawEngine.get:getTransactional
+      for (const [position, key] of some.entries()) {
+        const stored = locks[position]
+        const lock = stored && decodeLock(stored)
+        const info = commits.get(nameOfKey(key))?.find(isLast)?.info
+        if (lock !== undefined && isBlockedBy(lock, read)) yield [key, { lock }]
+        else yield [key, { value: info && (await this.#valueOf(key, info)) }]
+      }
+    }
+  }
+
+  /**
+   * By key, until a limit, the first lock that blocks the read, or the end of the range.
+   *
+   * @param limits `rows`: of the result, `read`: in the range
+   * @param process returns undefined for rows that the result lacks
+   */
+  async scan(
+    range: KeyRange,
+    read: TransactionalRead,
+    limits: { readonly rows: number; readonly read: number; readonly bytes: number; readonly keysOnly: boolean },
+    process: (key: Uint8Array, value: Uint8Array) => KeyValue | undefined = (key, value) => ({ key, value }),
+  ): Promise<ScannedRows> {
+    const walk = new KeyWalk(this.#reader, encodeRange(range))
+    const newestTs = newestVisibleTs(read)
+    const rows: KeyValue[] = []
+    let endKey: Uint8Array | undefined
+    let bytes = 0
+    let readRows = 0
+    try {
+      for (let found = await walk.next(); found !== undefined; found = await walk.next()) {
+        const isFull = rows.length >= limits.rows || readRows >= limits.read || bytes >= limits.bytes
+        if (isFull) return { rows, lock: undefined, hasMore: true, endKey }
+        const { key, lock } = found
+        if (lock !== undefined && isBlockedBy(lock, read)) return { rows, lock, hasMore: true, endKey }
+        const info = found.writes.find(({ commitTs, info: each }) => commitTs <= newestTs && decidesValue(each))?.info
+        if (info === undefined || info.op === Op.Delete) continue
+        const value = limits.keysOnly ? noBytes : ((await this.#valueOf(key, info)) ?? noBytes)
+        const row = process(key, value)
+        if (row !== undefined) rows.push(row)
+        endKey = key
+        readRows += 1
+        // A coprocessor can return more than it reads.
+        bytes += key.length + Math.max(value.length, row?.value.length ?? 0)
+      }
+      return { rows, lock: undefined, hasMore: false, endKey }
+    } finally {
+      await walk.close()
+    }
+  }
+
+  /** By key, without transactions that began at or after `maxTs`. */
+  async locks(range: KeyRange, maxTs: bigint, limit: number): Promise<ScannedLocks> {
+    const locks: LockInfo[] = []
+    for await (const { value } of this.#reader.iterate({ columnFamily: families.lock, range: encodeRange(range) })) {
+      const lock = decodeLock(value)
+      if (lock.lockTs >= maxTs) continue
+      if (locks.length === limit) return { locks, hasMore: true }
+      locks.push(lock)
+    }
+    return { locks, hasMore: false }
+  }
+
+  /**
+   * Reads from one version of a key up to another of the same or a later key. Newer versions come first.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if the records would not fit into an answer
+   */
+  async records(
+    start: { readonly key: Uint8Array; readonly ts: bigint },
+    end: { readonly key: Uint8Array; readonly ts: bigint },
+  ): Promise<TransactionRecords> {
+    const range = { start: encodeVersionKey(start.key, start.ts), end: encodeVersionKey(end.key, end.ts) }
+    let bytes = 0
+    const read = async <Record>(columnFamily: string, decode: (entry: KeyValue) => Record): Promise<Record[]> => {
+      const records: Record[] = []
+      for await (const entry of this.#reader.iterate({ columnFamily, range })) {
+        bytes += entry.key.length + entry.value.length + BYTES_PER_RECORD
+        if (bytes > MOST_RECORD_MEBIBYTES * MEBIBYTE) {
+          throw new SandboxError(
+            'INVALID_ARGUMENT',
+            text('regionErrors.tooManyRecords', { size: MOST_RECORD_MEBIBYTES }),
+          )
+        }
+        records.push(decode(entry))
+      }
+      return records
+    }
+    return {
+      values: await read(families.data, ({ key, value }) => ({
+        key: decodeVersionKey(key),
+        startTs: versionTimestamp(key),
+        value,
+      })),
+      locks: await read(families.lock, ({ value }) => decodeLock(value)),
+      writes: await read(families.write, ({ key, value }) => ({
+        key: decodeVersionKey(key),
+        commitTs: versionTimestamp(key),
+        info: decodeWrite(value),
+      })),
+    }
+  }
+
+  async #valueOf(key: Uint8Array, { op, startTs, shortValue }: WriteInfo): Promise<Uint8Array | undefined> {
+    if (op === Op.Delete) return undefined
+    if (shortValue.length > 0) return shortValue
+    const value = await this.#reader.get(encodeVersionKey(key, startTs), { columnFamily: families.data })
+    if (value !== undefined) return value
+    throw new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: shortHex(key) }), {
+      details: { key: shortHex(key), startTs },
+    })
+  }
+}
+
+interface KeyRecords {
+  readonly key: Uint8Array
+  readonly lock: LockInfo | undefined
+  /** Newest first. */
+  readonly writes: ReadonlyArray<{ readonly commitTs: bigint; readonly info: WriteInfo }>
+}
+
+/** Reads the lock and the commits of each key, by key. */
+class KeyWalk {
+  readonly #locks: RawIterator
+  readonly #writes: RawIterator
+  /** Read, but not returned yet. */
+  #lock: KeyValue | undefined
+  #write: KeyValue | undefined
+  #isStarted = false
+
+  constructor(reader: RawReader, range: KeyRange) {
+    this.#locks = reader.iterate({ columnFamily: families.lock, range })
+    this.#writes = reader.iterate({ columnFamily: families.write, range })
+  }
+
+  async next(): Promise<KeyRecords | undefined> {
+    if (!this.#isStarted) {
+      this.#isStarted = true
+      this.#lock = await this.#locks.next()
+      this.#write = await this.#writes.next()
+    }
+    // Locks have the greatest timestamp, so the lock of a key comes before its commits.
+    const isLocked =
+      this.#lock !== undefined && (this.#write === undefined || compareBytes(this.#lock.key, this.#write.key) < 0)
+    const first = isLocked ? this.#lock : this.#write
+    if (first === undefined) return undefined
+    let lock: LockInfo | undefined
+    if (isLocked) {
+      lock = decodeLock(first.value)
+      this.#lock = await this.#locks.next()
+    }
+    const writes = []
+    for (
+      ;
+      this.#write !== undefined && isSameKey(this.#write.key, first.key);
+      this.#write = await this.#writes.next()
+    ) {
+      writes.push({ commitTs: versionTimestamp(this.#write.key), info: decodeWrite(this.#write.value) })
+    }
+    return { key: decodeVersionKey(first.key), lock, writes }
+  }
+
+  async close(): Promise<void> {
+    await this.#locks.close()
+    await this.#writes.close()
+  }
+}

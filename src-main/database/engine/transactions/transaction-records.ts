@@ -1,0 +1,98 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import { encodeVersionKey } from '../mvcc/version-codec'
+import type { LockInfo, WriteInfo } from '../../rpc/generated/dingodb/store_pb'
+import { LockInfoSchema, WriteInfoSchema } from '../../rpc/generated/dingodb/store_pb'
+import { pooledBytes } from '../../../base/bytes/bytes'
+import { shortHex } from '../../../base/bytes/hex'
+import type { KeyRange } from '../../model/key-range'
+import { bytesFieldSize, ProtobufWriter, varint64Size } from '../../../base/bytes/protobuf-writer'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { isTransactionalKey } from '../../model/keys/store-key'
+
+/**
+ * DingoDB's column families for transactions (mvcc/codec.cc, engine/txn_engine_helper.cc). Their keys end with a
+ * timestamp, so that the versions of a key are adjacent, newest first.
+ */
+export const transactionFamilies = {
+  /** Values that are too long for `write`, by start_ts. */
+  data: 'data',
+  /** At most one LockInfo for each key. */
+  lock: 'lock',
+  /** WriteInfo by commit_ts; rollbacks by start_ts. */
+  write: 'write',
+} as const
+
+/** Regions whose keys begin with `t` (SQL layer) or `x` (other clients) have transactions; the others have raw pairs. */
+export const isTransactional = (range: KeyRange): boolean => isTransactionalKey(range.start)
+
+/** Greater than any timestamp of a transaction. */
+export const MAX_TS = 2n ** 63n - 1n
+
+/** The stored key of a lock. */
+export const lockKey = (key: Uint8Array): Uint8Array => encodeVersionKey(key, MAX_TS)
+
+/** @throws SandboxError ENGINE_CORRUPTION */
+export const decodeLock = (stored: Uint8Array): LockInfo => decode(stored, () => fromBinary(LockInfoSchema, stored))
+
+/** Gives the same bytes as the generated code. */
+export function encodeLock(lock: LockInfo): Uint8Array {
+  const { primaryLock, key, lockTs, forUpdateTs, lockTtl, txnSize, lockType, shortValue, extraData, minCommitTs } = lock
+  return encodeFields(
+    [
+      primaryLock,
+      key,
+      lockTs,
+      forUpdateTs,
+      lockTtl,
+      txnSize,
+      BigInt(lockType),
+      shortValue,
+      extraData,
+      minCommitTs,
+      BigInt(lock.useAsyncCommit),
+    ],
+    lock.secondaries,
+  )
+}
+
+/** @throws SandboxError ENGINE_CORRUPTION */
+export const decodeWrite = (stored: Uint8Array): WriteInfo => decode(stored, () => fromBinary(WriteInfoSchema, stored))
+
+/** Gives the same bytes as the generated code. */
+export const encodeWrite = ({ startTs, op, shortValue }: WriteInfo): Uint8Array =>
+  encodeFields([startTs, BigInt(op), shortValue])
+
+/**
+ * Written by hand, because every replica encodes a record for every key; a test compares it with the generated code.
+ *
+ * @param fields with the numbers from 1 on; with the list, at most 15, so that each tag has one byte
+ * @param list the repeated field after them
+ */
+function encodeFields(fields: ReadonlyArray<bigint | Uint8Array>, list: readonly Uint8Array[] = []): Uint8Array {
+  let length = 0
+  for (const value of fields) {
+    if (typeof value !== 'bigint') length += value.length === 0 ? 0 : bytesFieldSize(value.length)
+    else if (value !== 0n) length += 1 + varint64Size(BigInt.asUintN(64, value))
+  }
+  for (const item of list) length += bytesFieldSize(item.length)
+  const writer = new ProtobufWriter(pooledBytes(length))
+  let field = 1
+  for (const value of fields) {
+    if (typeof value === 'bigint') writer.bigint(field, BigInt.asUintN(64, value))
+    else if (value.length > 0) writer.data(field, value)
+    field += 1
+  }
+  for (const item of list) writer.data(field, item)
+  return writer.bytes
+}
+
+function decode<Record>(stored: Uint8Array, read: () => Record): Record {
+  try {
+    return read()
+  } catch (thrown) {
+    throw new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: shortHex(stored) }), {
+      cause: thrown,
+    })
+  }
+}

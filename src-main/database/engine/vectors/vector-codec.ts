@@ -1,0 +1,54 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import type { Vector, VectorScalardata, VectorTableData, VectorWithId } from '../../rpc/generated/dingodb/common_pb'
+import {
+  ValueType,
+  VectorScalardataSchema,
+  VectorSchema,
+  VectorTableDataSchema,
+} from '../../rpc/generated/dingodb/common_pb'
+import { noBytes } from '../../../base/bytes/bytes'
+import { bytesFieldSize, numberFieldSize, ProtobufWriter } from '../../../base/bytes/protobuf-writer'
+import type { EncodedVector } from './vector-records'
+
+// Fields of Vector in common.proto.
+const DIMENSION_FIELD = 1
+const FLOAT_VALUES_FIELD = 3
+const FLOAT_BYTES = 4
+
+/** Encodes the parts of a vector. Leaves out the values that do not belong to its value type. */
+export function encodeVectorParts({ id, vector, scalarData, tableData }: VectorWithId): EncodedVector {
+  return {
+    id,
+    vector: vector === undefined ? noBytes : encodeValues(vector),
+    scalarData: scalarData === undefined ? noBytes : toBinary(VectorScalardataSchema, scalarData),
+    tableData: tableData === undefined ? noBytes : toBinary(VectorTableDataSchema, tableData),
+  }
+}
+
+/** Writes floats by hand, because the generated code allocates an array for each. */
+function encodeValues({ dimension, valueType, floatValues, binaryValues }: Vector): Uint8Array {
+  if (valueType !== ValueType.FLOAT) {
+    return toBinary(VectorSchema, create(VectorSchema, { dimension, valueType, binaryValues }))
+  }
+  const length = FLOAT_BYTES * floatValues.length
+  const size = numberFieldSize(floatValues.length, DIMENSION_FIELD) + bytesFieldSize(length, FLOAT_VALUES_FIELD)
+  const writer = new ProtobufWriter(new Uint8Array(size))
+  writer.number(DIMENSION_FIELD, floatValues.length)
+  writer.begin(FLOAT_VALUES_FIELD, length)
+  const view = new DataView(writer.bytes.buffer, writer.position)
+  for (const [position, value] of floatValues.entries()) view.setFloat32(FLOAT_BYTES * position, value, true)
+  return writer.bytes
+}
+
+/** Options for decoding what a client has stored. Each unknown field would be an object that no limit of an answer counts. */
+export const onlyKnownFields = { readUnknownFields: false }
+
+export const storedValuesOf = ({ vector }: EncodedVector): Vector => fromBinary(VectorSchema, vector)
+
+/** Empty if it was not read. */
+export const storedScalarsOf = ({ scalarData }: EncodedVector): VectorScalardata =>
+  fromBinary(VectorScalardataSchema, scalarData, onlyKnownFields)
+
+/** Empty if it was not read. */
+export const storedTableDataOf = ({ tableData }: EncodedVector): VectorTableData =>
+  fromBinary(VectorTableDataSchema, tableData, onlyKnownFields)

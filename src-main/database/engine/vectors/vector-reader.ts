@@ -1,0 +1,149 @@
+import type { CallCause, RawReader } from '../../raw-engines/raw-engine'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import { intersectRanges } from '../../model/key-range'
+import { vectorIdOf, vectorKeyIn } from '../../model/keys/vector-key'
+import { newestEntries } from '../mvcc/mvcc-store'
+import { NewestVersions } from '../mvcc/newest-versions'
+import {
+  decodeValue,
+  decodeVersionKey,
+  encodeRange,
+  isSameKey,
+  versionTimestamp,
+  visibleValue,
+} from '../mvcc/version-codec'
+import type { EncodedVector, VectorRegion } from './vector-records'
+import { vectorFamilies } from './vector-records'
+
+/** The parts to read besides the values of a vector. The others stay empty. */
+export interface VectorParts {
+  readonly scalarData?: boolean | undefined
+  readonly tableData?: boolean | undefined
+}
+
+export interface VectorScanOptions extends VectorParts {
+  /** The lowest id, from 0. Default: that of the region. */
+  readonly start?: bigint | undefined
+  /** Excluded. Default: the end of the region. */
+  readonly end?: bigint | undefined
+  /** From the highest id to the lowest. */
+  readonly reverse?: boolean | undefined
+}
+
+export interface VectorReaderOptions {
+  readonly region: VectorRegion
+  /** Undefined for the newest versions. */
+  readonly ts: bigint | undefined
+  /** Wall time for expiry. */
+  readonly nowMs: number
+  readonly cause?: CallCause | undefined
+}
+
+/** Reads the vectors of a region from one snapshot, like DingoDB's VectorReader. */
+export class VectorReader {
+  readonly #snapshot: RawReader
+  readonly #options: VectorReaderOptions
+
+  constructor(snapshot: RawReader, options: VectorReaderOptions) {
+    this.#snapshot = snapshot
+    this.#options = options
+  }
+
+  /** In the order of the ids; undefined for missing, deleted and expired ones. A repeated id is read once. */
+  async get(ids: readonly bigint[], parts: VectorParts = {}): Promise<ReadonlyArray<EncodedVector | undefined>> {
+    const { region, ts, cause } = this.#options
+    const keys = [...new Set(ids)].map((id) => vectorKeyIn(region, id))
+    const versions = (await newestEntries(this.#snapshot, keys, ts, cause)).filter((version) => version !== undefined)
+    const visible = versions.filter(({ value }) => this.#isVisible(value))
+    const found = new Map((await this.#withParts(visible, parts)).map((vector) => [vector.id, vector]))
+    return ids.map((id) => found.get(id))
+  }
+
+  /** Pages of the vectors that are neither deleted nor expired, in the order of their ids. No page is empty. */
+  async *scan(options: VectorScanOptions = {}): AsyncGenerator<readonly EncodedVector[], void> {
+    const { region } = this.#options
+    const whole = region.range
+    const { start, end, reverse = false } = options
+    const range = intersectRanges(whole, {
+      start: start === undefined ? whole.start : vectorKeyIn(region, start),
+      end: end === undefined ? whole.end : vectorKeyIn(region, end),
+    })
+    if (range === undefined) return
+    for await (const page of reverse ? this.#backwards(encodeRange(range)) : this.#forwards(encodeRange(range))) {
+      const visible = page.filter(({ value }) => this.#isVisible(value))
+      if (visible.length > 0) yield await this.#withParts(visible, options)
+    }
+  }
+
+  /** The number of vectors from the id `start` to before `end`. */
+  async count(ids: Pick<VectorScanOptions, 'start' | 'end'> = {}): Promise<number> {
+    let count = 0
+    for await (const page of this.scan(ids)) count += page.length
+    return count
+  }
+
+  /** The lowest or highest id; undefined if the region has no vectors. */
+  async borderId(border: 'lowest' | 'highest'): Promise<bigint | undefined> {
+    for await (const [first] of this.scan({ reverse: border === 'highest' })) return first?.id
+    return undefined
+  }
+
+  async *#forwards(range: KeyRange): AsyncGenerator<readonly KeyValue[], void> {
+    const walk = this.#snapshot.iterate({ range, ...this.#options.cause })
+    const versions = new NewestVersions(walk, this.#options.ts)
+    try {
+      for (let page = await versions.nextPage(); page.length > 0; page = await versions.nextPage()) {
+        yield page.filter((version) => versions.isNewest(version))
+      }
+    } finally {
+      await walk.close()
+    }
+  }
+
+  /** The versions of a key come oldest first, so the newest is only known when the next key begins. */
+  async *#backwards(range: KeyRange): AsyncGenerator<readonly KeyValue[], void> {
+    const { ts, cause } = this.#options
+    const walk = this.#snapshot.iterate({ range, reverse: true, ...cause })
+    let newest: KeyValue | undefined
+    try {
+      for (let page = await walk.nextPage(); page.length > 0; page = await walk.nextPage()) {
+        const complete: KeyValue[] = []
+        for (const version of page) {
+          if (ts !== undefined && versionTimestamp(version.key) > ts) continue
+          if (newest !== undefined && !isSameKey(newest.key, version.key)) complete.push(newest)
+          newest = version
+        }
+        yield complete
+      }
+      if (newest !== undefined) yield [newest]
+    } finally {
+      await walk.close()
+    }
+  }
+
+  #isVisible(stored: Uint8Array): boolean {
+    return visibleValue(stored, this.#options.nowMs) !== undefined
+  }
+
+  async #withParts(versions: readonly KeyValue[], parts: VectorParts): Promise<readonly EncodedVector[]> {
+    const keys = versions.map(({ key }) => key)
+    const read = (columnFamily: string) => this.#snapshot.getMany(keys, { columnFamily, ...this.#options.cause })
+    const scalars = parts.scalarData === true ? await read(vectorFamilies.scalar) : []
+    const tables = parts.tableData === true ? await read(vectorFamilies.table) : []
+    return versions.map(({ key, value }, position) => {
+      const { value: vector, expiresAtMs } = decodeValue(value)
+      return {
+        id: vectorIdOf(decodeVersionKey(key)),
+        vector,
+        scalarData: plainValue(scalars[position]),
+        tableData: plainValue(tables[position]),
+        expiresAtMs,
+      }
+    })
+  }
+}
+
+const plainValue = (stored: Uint8Array | undefined): Uint8Array =>
+  stored === undefined ? noBytes : decodeValue(stored).value

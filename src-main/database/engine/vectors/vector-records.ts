@@ -1,0 +1,138 @@
+import { BinaryReader } from '@bufbuild/protobuf/wire'
+import { defaultColumnFamily } from '../../raw-engines/column-family'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { Region } from '../../model/region'
+import { vectorKeyIn } from '../../model/keys/vector-key'
+import { messageEnd, readBytesPair } from '../command/read-fields'
+import { decodeVersionKey, encodeValue, encodeVersionKey, TOMBSTONE, versionTimestamp } from '../mvcc/version-codec'
+import { isTransactional } from '../transactions/transaction-records'
+
+/**
+ * DingoDB's column families for vectors (vector/codec.cc). Keys and values are versions, like those of raw pairs. A write
+ * gives all of them the same timestamp, so the stored key in `default` also finds the scalar and table data.
+ */
+export const vectorFamilies = {
+  /** VectorScalardata, even if it is empty. */
+  scalar: 'vector_scalar',
+  /** VectorTableData, even if it is empty. */
+  table: 'vector_table',
+  /** A ScalarValue for each field with `enable_speed_up`. The name of the field follows the key. */
+  speedUp: 'vector_scalar_key_speed_up',
+} as const
+
+/** The families that only regions with vectors use. */
+export const VECTOR_FAMILIES: readonly string[] = Object.values(vectorFamilies)
+
+/**
+ * In a region with transactions, each write of a vector replaces its only version. DingoDB does that for commits, but not for
+ * VectorAdd, whose version then hides all later commits.
+ */
+export const ONLY_VERSION_TS = 0n
+
+export type VectorRegion = Pick<Region, 'range' | 'partitionId' | 'vectorIndex'>
+
+/** A VectorWithId whose parts are encoded messages, as they are logged and stored. */
+export interface EncodedVector {
+  readonly id: bigint
+  /** A Vector. */
+  readonly vector: Uint8Array
+  /** A VectorScalardata. */
+  readonly scalarData: Uint8Array
+  /** A VectorTableData. */
+  readonly tableData: Uint8Array
+  /** Wall time. Only reads set it; a write has one time for all its vectors. */
+  readonly expiresAtMs?: number | undefined
+}
+
+/** A stored key, with its timestamp, in one column family. */
+export interface VectorRecordKey {
+  readonly columnFamily: string
+  readonly key: Uint8Array
+}
+
+export interface VectorRecord extends VectorRecordKey {
+  readonly value: Uint8Array
+}
+
+/** The records of one version of a vector; first that in `default`. @param expiresAtMs undefined for never */
+export function vectorRecords(
+  region: VectorRegion,
+  { id, vector, scalarData, tableData }: EncodedVector,
+  ts: bigint,
+  expiresAtMs?: number,
+): readonly VectorRecord[] {
+  const values = [vector, scalarData, tableData, ...scalarValues(scalarData, speedUpFields(region))]
+  return newRecordKeys(region, id, ts).map((place, position) => ({
+    ...place,
+    value: encodeValue(values[position] ?? noBytes, expiresAtMs),
+  }))
+}
+
+/** The records that delete a vector; first that in `default`. */
+export function vectorTombstones(region: VectorRegion, id: bigint, ts: bigint): readonly VectorRecord[] {
+  return newRecordKeys(region, id, ts).map((place) => ({ ...place, value: TOMBSTONE }))
+}
+
+/** The keys in the other families that were written with a version in `default`. None in a region without vectors. */
+export function companionKeys(region: VectorRegion, version: Uint8Array): readonly VectorRecordKey[] {
+  if (region.vectorIndex === undefined) return []
+  return recordKeys(region, decodeVersionKey(version), versionTimestamp(version)).slice(1)
+}
+
+function newRecordKeys(region: VectorRegion, id: bigint, ts: bigint): readonly VectorRecordKey[] {
+  return recordKeys(region, vectorKeyIn(region, id), isTransactional(region.range) ? ONLY_VERSION_TS : ts)
+}
+
+function recordKeys(region: VectorRegion, plainKey: Uint8Array, ts: bigint): readonly VectorRecordKey[] {
+  const key = encodeVersionKey(plainKey, ts)
+  return [
+    ...[defaultColumnFamily, vectorFamilies.scalar, vectorFamilies.table].map((columnFamily) => ({
+      columnFamily,
+      key,
+    })),
+    ...speedUpFields(region).map((name) => ({
+      columnFamily: vectorFamilies.speedUp,
+      key: encodeVersionKey(Buffer.concat([plainKey, Buffer.from(name)]), ts),
+    })),
+  ]
+}
+
+function speedUpFields({ vectorIndex }: VectorRegion): readonly string[] {
+  return (vectorIndex?.scalarSchema ?? []).filter(({ isSpedUp }) => isSpedUp).map(({ key }) => key)
+}
+
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
+
+/** The encoded ScalarValue of each name. */
+function scalarValues(scalarData: Uint8Array, names: readonly string[]): ReadonlyArray<Uint8Array | undefined> {
+  if (names.length === 0) return []
+  const values = new Map<string, Uint8Array>()
+  const reader = new BinaryReader(scalarData)
+  while (reader.pos < reader.len) {
+    const [field, wireType] = reader.tag()
+    if (field === 1) {
+      const { key, value } = readBytesPair(reader)
+      values.set(decoder.decode(key), value)
+    } else reader.skip(wireType, field)
+  }
+  return names.map((name) => values.get(name))
+}
+
+/** Reads a VectorWithId after its tag. Its parts are views of the reader's bytes. */
+export function readEncodedVector(reader: BinaryReader, end = messageEnd(reader)): EncodedVector {
+  const read = {
+    id: 0n,
+    vector: noBytes as Uint8Array,
+    scalarData: noBytes as Uint8Array,
+    tableData: noBytes as Uint8Array,
+  }
+  while (reader.pos < end) {
+    const [field, wireType] = reader.tag()
+    if (field === 1) read.id = BigInt(reader.int64())
+    else if (field === 2) read.vector = reader.bytes()
+    else if (field === 3) read.scalarData = reader.bytes()
+    else if (field === 4) read.tableData = reader.bytes()
+    else reader.skip(wireType, field)
+  }
+  return read
+}

@@ -1,0 +1,59 @@
+import { compareBytes, endOfPrefix, largerKey, noBytes, smallerKey } from '../../base/bytes/bytes'
+
+/** The keys from `start` (included) to `end` (excluded), in byte order. Empty unless `start` is less than `end`. */
+export interface KeyRange {
+  readonly start: Uint8Array
+  readonly end: Uint8Array
+}
+
+/** A range that may be open: without `start` it begins at the first key, without `end` it ends after the last. */
+export interface KeyBounds {
+  readonly start?: Uint8Array | undefined
+  readonly end?: Uint8Array | undefined
+}
+
+/** All keys that begin with `prefix`. */
+export function prefixRange(prefix: Uint8Array): KeyBounds {
+  return { start: prefix.length === 0 ? undefined : prefix, end: endOfPrefix(prefix) }
+}
+
+export const isSameRange = (one: KeyRange, other: KeyRange): boolean =>
+  compareBytes(one.start, other.start) === 0 && compareBytes(one.end, other.end) === 0
+
+export function isEmptyRange({ start, end }: KeyRange): boolean {
+  return compareBytes(start, end) >= 0
+}
+
+/** The range of a replica without keys, one that is joining or was merged. As in DingoDB, it ends before it starts. */
+export const PLACEHOLDER: KeyRange = { start: new Uint8Array(9).fill(0xff), end: noBytes }
+
+export const isPlaceholder = ({ start, end }: KeyRange): boolean => compareBytes(start, end) > 0
+
+export function rangeContains({ start, end }: KeyBounds, key: Uint8Array): boolean {
+  if (start !== undefined && compareBytes(key, start) < 0) return false
+  return end === undefined || compareBytes(key, end) < 0
+}
+
+/** Whether every key of `inner` is a key of `outer`. */
+export function rangeCovers(outer: KeyBounds, inner: KeyBounds): boolean {
+  if (outer.start !== undefined && (inner.start === undefined || compareBytes(inner.start, outer.start) < 0))
+    return false
+  return outer.end === undefined || (inner.end !== undefined && compareBytes(inner.end, outer.end) <= 0)
+}
+
+/** Whether two non-empty ranges share a key. */
+export function rangesOverlap(left: KeyBounds, right: KeyBounds): boolean {
+  return startsBeforeEnd(left, right) && startsBeforeEnd(right, left)
+}
+
+const startsBeforeEnd = ({ start }: KeyBounds, { end }: KeyBounds): boolean =>
+  start === undefined || end === undefined || compareBytes(start, end) < 0
+
+/** The keys that both ranges have; undefined if they share none. */
+export function intersectRanges(left: KeyRange, right: KeyRange): KeyRange | undefined {
+  const shared = { start: largerKey(left.start, right.start), end: smallerKey(left.end, right.end) }
+  return isEmptyRange(shared) ? undefined : shared
+}
+
+/** The maximum length of a key in bytes, with namespace and partition id. Stores refuse longer keys. */
+export const LONGEST_KEY = 58_239

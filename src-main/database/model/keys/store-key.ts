@@ -1,0 +1,53 @@
+import { beginningOf, textOfBytes } from '../../../base/strings/visible-text'
+
+// A key of the store has a namespace byte, a partition id (8 bytes, big-endian) and the user key.
+
+/** `r` for the SQL layer, `w` for other programs, `t` and `x` for the same in transactions. */
+const NAMESPACES: ReadonlySet<number> = new Set(['r', 'w', 't', 'x'].map((letter) => letter.charCodeAt(0)))
+export const PARTITION_AT = 1
+
+/** Whether only transactions read and write the key. */
+export const isTransactionalKey = (key: Uint8Array | undefined): boolean =>
+  key?.[0] === 't'.charCodeAt(0) || key?.[0] === 'x'.charCodeAt(0)
+
+/** Versions of the schema, and definitions of tables. The SQL layer finds only the first region of each. */
+const SQL_CATALOGUE: ReadonlySet<number | undefined> = new Set([0, 3])
+
+export const isOfSqlCatalogue = (key: Uint8Array): boolean =>
+  key[0] === 't'.charCodeAt(0) && SQL_CATALOGUE.has(partitionIdOf(key))
+
+/** Where the user's key begins in a key of a table: after namespace and partition id. */
+export const USER_KEY_AT = 9
+const MOST_BYTES = 64
+
+/** Undefined for keys of programs with another layout. */
+export function partitionIdOf(bytes: Uint8Array): number | undefined {
+  if (bytes.length < USER_KEY_AT || !NAMESPACES.has(bytes[0] ?? 0)) return undefined
+  const id = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigUint64(PARTITION_AT)
+  return id > BigInt(Number.MAX_SAFE_INTEGER) ? undefined : Number(id)
+}
+
+/** For messages, shortened: `r/60002/user-42`, as screens show keys without a known table. */
+export function storeKeyText(key: Uint8Array): string {
+  const shown = beginningOf(key, MOST_BYTES)
+  const partitionId = partitionIdOf(shown)
+  const path = partitionId === undefined ? '' : `${String.fromCharCode(shown[0] ?? 0)}/${String(partitionId)}`
+  const userKey = textOfBytes(path === '' ? shown : shown.subarray(USER_KEY_AT))
+  return [path, userKey].filter((part) => part !== '').join('/') + (shown.length < key.length ? '…' : '')
+}
+
+/** The row in the text of a key, which can have slashes of its own: `a/b` in `people/a/b` and in `r/60002/a/b`. */
+export const rowOfKeyText = (text: string): string => text.replace(/^(?:[rwtx]\/\d+|[^/]+)\//, '')
+
+/** The beginning of a key as {@link storeKeyText} writes it. */
+const KEY_PREFIX = /(?<![\w/.-])[rwtx]\/(\d+)\//g
+
+/** Returns whether a message has a key such as `r/1002/ada`. */
+export const mentionsStoreKeys = (words: string): boolean => words.search(KEY_PREFIX) >= 0
+
+/** Replaces `r/1002/ada` in a message by `people/ada`. The client and the stores do not know the names of tables. */
+export const withTableNames = (words: string, tableOf: (partitionId: number) => string | undefined): string =>
+  words.replace(KEY_PREFIX, (prefix, partitionId: string) => {
+    const table = tableOf(Number(partitionId))
+    return table === undefined ? prefix : `${table}/`
+  })

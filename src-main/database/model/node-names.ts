@@ -1,0 +1,81 @@
+import { roleOfStore, storeRoleNouns } from './store'
+import { shortNodeName } from './node-number'
+
+interface NamedStore {
+  readonly id: number
+  /** Its `StoreType`. */
+  readonly type?: string | undefined
+}
+
+/** A noun with one id or a list of them, in English or Chinese. An address such as `10.0.0.1` is not an id. */
+const MENTION =
+  /((?<![\w-])(?:[Ss]tore|[Nn]ode|[Cc]oordinator)s?|节点) (\d+(?:(?:, and |, | and |、| ?和 ?)\d+)*)(?![\w]|[.:-]\d)/g
+
+const chineseNouns = { store: 'Store', index: '索引节点', document: '文档节点' } as const
+
+/**
+ * Names the nodes of one cluster for users: `S1` and `C1` if this program runs them, and otherwise their ids. The ids alone do not
+ * show which applies, because DingoDB's scripts use the same ones.
+ */
+export class NodeNames {
+  readonly #isOwn: boolean
+  readonly #stores: readonly NamedStore[]
+
+  /** @param stores needed only to recognise the index and document nodes of DingoDB */
+  constructor(isOwn: boolean, stores: readonly NamedStore[] = []) {
+    this.#isOwn = isOwn
+    this.#stores = stores
+  }
+
+  /** Returns `S1` or `20001`, for tables and badges. */
+  readonly short = (nodeId: number): string => (this.#isOwn ? shortNodeName(nodeId) : String(nodeId))
+
+  /** Returns `S1`, `store 20001` or `index node 21001`, for English sentences. */
+  readonly phrase = (storeId: number): string => this.list([storeId])
+
+  /** Returns `S1 and S2`, `stores 20001 and 20002` or `index nodes 21001 and 21002`. */
+  readonly list = (storeIds: readonly number[]): string =>
+    this.inText(
+      `${storeIds.length === 1 ? 'store' : 'stores'} ${new Intl.ListFormat('en').format(storeIds.map(String))}`,
+    )
+
+  /**
+   * Replaces `store 20001` by the phrase for that node. Nodes and the client write their messages with ids, which scripts and logs
+   * need. Do not pass the user's keys or values.
+   */
+  readonly inText = (words: string): string =>
+    words.replace(MENTION, (mention, noun: string, ids: string) => {
+      if (!this.#isOwn) return `${this.#nounFor(noun, ids, /\p{Script=Han}/u.test(words))} ${ids}`
+      const named = ids.replace(/\d+/g, (id) => shortNodeName(Number(id)))
+      return /^\d/.test(named) ? mention : named
+    })
+
+  #nounFor(noun: string, ids: string, isChinese: boolean): string {
+    if (!/^store/i.test(noun)) return noun
+    const roles = new Set(
+      ids.match(/\d+/g)?.map((id) => roleOfStore(this.#stores.find((store) => store.id === Number(id)) ?? {})),
+    )
+    const [role = 'store'] = roles
+    if (role === 'store' && roles.size === 1) return noun
+    if (isChinese) return roles.size === 1 ? chineseNouns[role] : '节点'
+    const singular = roles.size === 1 ? storeRoleNouns[role] : 'node'
+    const renamed = noun.endsWith('s') ? `${singular}s` : singular
+    return noun.startsWith('S') ? renamed.charAt(0).toUpperCase() + renamed.slice(1) : renamed
+  }
+}
+
+/** Returns whether {@link NodeNames.inText} may change the text, so that callers can skip a needless call to the cluster. */
+export const mentionsNodes = (words: string): boolean => words.search(MENTION) >= 0
+
+/** The names of the nodes in a cluster that this program runs or simulates. */
+export const ownNodeNames = new NodeNames(true)
+
+/** Returns the names of the nodes in an overview. Without one, all nodes have their ids. */
+export function nodeNamesOf(
+  overview:
+    | { readonly hasOwnNodes?: boolean; readonly stores: ReadonlyArray<{ storeId: number; type?: string }> }
+    | undefined,
+): NodeNames {
+  const stores = overview?.stores.map(({ storeId, type }) => ({ id: storeId, type }))
+  return new NodeNames(overview !== undefined && overview.hasOwnNodes !== false, stores)
+}

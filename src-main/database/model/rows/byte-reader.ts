@@ -1,0 +1,115 @@
+import { decodeGroups, encodedLengthAt } from '../keys/memcomparable'
+import type { StoredValue } from './stored-value'
+import { decodeUtf8 } from './stored-value'
+import type { ValueKind } from './row-columns'
+import { widthOf } from './row-columns'
+
+/** For numbers whose bits were changed to keep the order. */
+const scratch = new DataView(new ArrayBuffer(8))
+
+/** Reads values one after the other. Every method throws RangeError if the bytes end too early. */
+export class ByteReader {
+  readonly bytes: Uint8Array
+  readonly end: number
+  at: number
+  readonly #view: DataView
+
+  constructor(bytes: Uint8Array, at = 0, end = bytes.length) {
+    this.bytes = bytes
+    this.at = at
+    this.end = end
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, end)
+  }
+
+  uint8(): number {
+    return this.#view.getUint8(this.#skip(1))
+  }
+
+  uint16(): number {
+    return this.#view.getUint16(this.#skip(2))
+  }
+
+  uint32(): number {
+    return this.#view.getUint32(this.#skip(4))
+  }
+
+  /** Reads `length` bytes as a view, without copying them. */
+  take(length: number): Uint8Array {
+    const start = this.#skip(length)
+    return this.bytes.subarray(start, this.at)
+  }
+
+  /** Moves past a value that {@link value} would read. */
+  skipValue(kind: ValueKind): void {
+    this.#skip(widthOf[kind] ?? this.uint32())
+  }
+
+  /** Moves past a value that {@link keyValue} would read. */
+  skipKeyValue(kind: ValueKind): void {
+    this.#skip(widthOf[kind] ?? encodedLengthAt(this.bytes, this.at))
+  }
+
+  /** As in a row's value. Undefined if the bytes do not fit the type. */
+  value(kind: ValueKind): StoredValue | undefined {
+    const width = widthOf[kind]
+    if (width === undefined) return fromBytes(this.take(this.uint32()), kind)
+    const at = this.#skip(width)
+    switch (kind) {
+      case 'boolean':
+        return this.#view.getUint8(at) !== 0
+      case 'int':
+        return this.#view.getInt32(at)
+      case 'float':
+        return this.#view.getFloat32(at)
+      case 'double':
+        return this.#view.getFloat64(at)
+      default:
+        return this.#view.getBigInt64(at)
+    }
+  }
+
+  /** As in a row's key, which keeps the order. Undefined if the bytes do not fit the type. */
+  keyValue(kind: ValueKind): StoredValue | undefined {
+    const width = widthOf[kind]
+    if (width === undefined) {
+      const plain = this.keyBytes()
+      return plain && fromBytes(plain, kind)
+    }
+    const at = this.#skip(width)
+    switch (kind) {
+      case 'boolean':
+        return this.#view.getUint8(at) !== 0
+      case 'int':
+        return this.#view.getInt32(at) ^ -0x80000000
+      case 'float': {
+        const bits = this.#view.getUint32(at)
+        scratch.setUint32(0, bits >= 0x80000000 ? bits ^ 0x80000000 : ~bits)
+        return scratch.getFloat32(0)
+      }
+      case 'double': {
+        const bits = this.#view.getBigUint64(at)
+        scratch.setBigUint64(0, bits >= HIGHEST_BIT ? bits ^ HIGHEST_BIT : ~bits)
+        return scratch.getFloat64(0)
+      }
+      default:
+        return BigInt.asIntN(64, this.#view.getBigUint64(at) ^ HIGHEST_BIT)
+    }
+  }
+
+  /** Bytes of any length in a key. Undefined if they are damaged. */
+  keyBytes(): Uint8Array | undefined {
+    return decodeGroups(this.take(encodedLengthAt(this.bytes, this.at)))
+  }
+
+  #skip(length: number): number {
+    const start = this.at
+    if (start + length > this.end) throw new RangeError('The bytes end too early.')
+    this.at = start + length
+    return start
+  }
+}
+
+export const HIGHEST_BIT = 1n << 63n
+
+const fromBytes = (bytes: Uint8Array, kind: ValueKind): StoredValue | undefined =>
+  kind === 'decimal' ? decodeUtf8(bytes) : bytes

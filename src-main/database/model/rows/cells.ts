@@ -1,0 +1,37 @@
+import { bytesToHex } from '../../../base/bytes/hex'
+
+/**
+ * `boolean`: BOOLEAN. `number`: INTEGER, FLOAT, DOUBLE. `bigint`: BIGINT. `string`: texts; DECIMAL with its digits
+ * unchanged; DATE `2024-08-15`; TIME `12:34:56`; TIMESTAMP `2024-08-15 12:34:56`. Bytes: BINARY, and the serialized Java
+ * objects of MAP.
+ */
+export type ScalarValue = boolean | number | bigint | string | Uint8Array
+
+export type RowValue = ScalarValue | readonly ScalarValue[] | null
+
+/**
+ * `unknown-type`: rows of DingoDB have no such type. `damaged`: the bytes do not fit the type. `after-unreadable`: follows
+ * such a column, so its position is unknown. `unknown-default`: the row is older than the column, whose default is an
+ * expression that only the SQL layer can evaluate.
+ */
+export type CellProblem = 'unknown-type' | 'damaged' | 'after-unreadable' | 'unknown-default'
+
+export interface UnreadableCell {
+  readonly problem: CellProblem
+  /** The bytes of the cell, as far as they are known. */
+  readonly bytes: Uint8Array
+}
+
+export type Cell = RowValue | UnreadableCell
+
+export const isUnreadable = (cell: Cell): cell is UnreadableCell =>
+  typeof cell === 'object' && cell !== null && 'problem' in cell
+
+/** As the program shows and exports it: `NULL`, `0xcafe`, `[1, 2]`. */
+export function cellText(cell: Cell): string {
+  if (cell === null) return 'NULL'
+  if (isUnreadable(cell)) return `0x${bytesToHex(cell.bytes)}`
+  if (cell instanceof Uint8Array) return `0x${bytesToHex(cell)}`
+  if (typeof cell === 'object') return `[${cell.map(cellText).join(', ')}]`
+  return Object.is(cell, -0) ? '-0' : String(cell)
+}

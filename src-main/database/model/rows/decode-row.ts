@@ -1,0 +1,289 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import { ByteReader } from './byte-reader'
+import type { Cell, ScalarValue } from './cells'
+import { decimalOfBytes } from './decimals'
+import type { CodecVersion, ColumnType, RowColumn, RowFormat } from './row-columns'
+import { hasLengthInKey, KEY_END_BYTES, widthOf } from './row-columns'
+import { shownValue, storedValue } from './stored-value'
+
+export interface DecodedRow {
+  readonly codecVersion: CodecVersion
+  /** Of the table when the row was written; undefined if the value is damaged. */
+  readonly schemaVersion: number | undefined
+  /** One cell for each column. */
+  readonly cells: readonly Cell[]
+  /** Bytes that belong to no column of the table. */
+  readonly unread: readonly UnreadBytes[]
+}
+
+export interface UnreadBytes {
+  readonly of: 'key' | 'value'
+  /** Inclusive. */
+  readonly start: number
+  /** Exclusive. */
+  readonly end: number
+}
+
+/** The last byte of a key. Undefined if it does not end like the key of a row. */
+export function codecVersionOf(key: Uint8Array): CodecVersion | undefined {
+  const end = key.length - KEY_END_BYTES
+  const version = key[key.length - 1]
+  if (end < 0 || (version !== 1 && version !== 2)) return undefined
+  return key[end] === 0 && key[end + 1] === 0 && key[end + 2] === 0 ? version : undefined
+}
+
+/**
+ * A column that cannot be read does not prevent reading the others, as far as their positions are known.
+ *
+ * @param key without namespace and partition id
+ * @returns undefined if the key does not end like the key of a row
+ */
+export function decodeRow(format: RowFormat, key: Uint8Array, value: Uint8Array): DecodedRow | undefined {
+  const codecVersion = codecVersionOf(key)
+  if (codecVersion === undefined) return undefined
+  const cells = new Array<Cell>(format.columns.length).fill(null)
+  const unread: UnreadBytes[] = []
+  decodeKey(format, codecVersion, key, cells, unread)
+  const schemaVersion = value.length < 4 ? undefined : new ByteReader(value).uint32()
+  if (codecVersion === 1) decodeInOrder(format, value, cells, unread)
+  else decodeByOffsets(format, value, cells, unread)
+  return { codecVersion, schemaVersion, cells, unread }
+}
+
+function decodeKey(
+  format: RowFormat,
+  codecVersion: CodecVersion,
+  key: Uint8Array,
+  cells: Cell[],
+  unread: UnreadBytes[],
+): void {
+  const reader = new ByteReader(key, 0, key.length - KEY_END_BYTES)
+  const isWhole = readInOrder(format, format.keyColumns, reader, cells, (index, type) =>
+    readKeyCell(format, reader, codecVersion, index, type),
+  )
+  const lengths = format.keyColumns.filter((index) => {
+    const type = format.types[index]
+    return type !== undefined && hasLengthInKey(type.kind, codecVersion)
+  })
+  // The lengths are redundant.
+  if (isWhole && reader.end - reader.at !== 4 * lengths.length) {
+    unread.push({ of: 'key', start: reader.at, end: reader.end })
+  }
+}
+
+function readKeyCell(
+  format: RowFormat,
+  reader: ByteReader,
+  codecVersion: CodecVersion,
+  index: number,
+  { kind, isList }: ColumnType,
+): Cell | undefined {
+  if (isList) throw new RangeError('Keys have no lists.')
+  const { nullable, precision = 0, scale = 0 } = format.columns[index] as RowColumn
+  const hasMarker = nullable || (codecVersion === 2 && kind === 'bytes')
+  if (hasMarker && reader.uint8() === 0) {
+    reader.take(widthOf[kind] ?? 0)
+    return null
+  }
+  if (format.isSkipped[index] === true) {
+    reader.skipKeyValue(kind)
+    return null
+  }
+  if (kind === 'decimal' && codecVersion === 2) {
+    const bytes = reader.keyBytes()
+    return bytes && decimalOfBytes(bytes, precision, scale)
+  }
+  const stored = reader.keyValue(kind)
+  return stored === undefined ? undefined : shownValue(stored, kind, format)
+}
+
+/** The values of the key columns, in the order of the key. Undefined if it does not end like the key of a row. */
+export function decodeRowKey(format: RowFormat, key: Uint8Array): readonly Cell[] | undefined {
+  const codecVersion = codecVersionOf(key)
+  if (codecVersion === undefined) return undefined
+  const cells: Cell[] = []
+  decodeKey(format, codecVersion, key, cells, [])
+  return format.keyColumns.map((index) => cells[index] ?? null)
+}
+
+/**
+ * The values of the first key columns, from a boundary between partitions.
+ *
+ * @returns undefined if the bytes do not end with a column
+ */
+export function decodeKeyPrefix(format: RowFormat, prefix: Uint8Array): readonly Cell[] | undefined {
+  for (const codecVersion of [2, 1] as const) {
+    const reader = new ByteReader(prefix)
+    const cells: Cell[] = []
+    for (const index of format.keyColumns) {
+      const type = format.types[index]
+      if (type === undefined || reader.at === prefix.length) break
+      const cell = withoutRangeError(() => readKeyCell(format, reader, codecVersion, index, type))
+      if (cell === undefined) break
+      cells.push(cell)
+    }
+    if (cells.length > 0 && reader.at === prefix.length) return cells
+  }
+  return undefined
+}
+
+/** Codec 1. A value that ends early is older than the remaining columns. */
+function decodeInOrder(format: RowFormat, value: Uint8Array, cells: Cell[], unread: UnreadBytes[]) {
+  const reader = new ByteReader(value, Math.min(4, value.length))
+  const isWhole = readInOrder(format, format.valueColumns, reader, cells, (index, type) => {
+    const column = format.columns[index] as RowColumn
+    if (reader.at === value.length) return defaultOf(format, column, type)
+    if (!column.nullable || reader.uint8() !== 0) return readValue(format, reader, index, type)
+    reader.take(type.isList ? 0 : (widthOf[type.kind] ?? 0))
+    return null
+  })
+  if (isWhole && reader.at < value.length) unread.push({ of: 'value', start: reader.at, end: value.length })
+}
+
+/**
+ * After a column without a known end, the others are unreadable.
+ *
+ * @param read throws RangeError if the column has no known end; returns undefined if only its content is damaged
+ * @returns whether all columns have a known end
+ */
+function readInOrder(
+  { types }: RowFormat,
+  indexes: readonly number[],
+  reader: ByteReader,
+  cells: Cell[],
+  read: (index: number, type: ColumnType) => Cell | undefined,
+): boolean {
+  let isLost = false
+  for (const index of indexes) {
+    const start = reader.at
+    const type = types[index]
+    if (isLost) {
+      cells[index] = { problem: 'after-unreadable', bytes: noBytes }
+    } else if (type === undefined) {
+      cells[index] = { problem: 'unknown-type', bytes: reader.bytes.subarray(start, reader.end) }
+      isLost = true
+    } else {
+      try {
+        const cell = read(index, type)
+        cells[index] = cell === undefined ? damaged(reader.bytes, start, reader.at) : cell
+      } catch (thrown) {
+        if (!(thrown instanceof RangeError)) throw thrown
+        cells[index] = damaged(reader.bytes, start, reader.end)
+        isLost = true
+      }
+    }
+  }
+  return !isLost
+}
+
+/** Codec 2 has a list of columns with their offsets. */
+function decodeByOffsets(format: RowFormat, value: Uint8Array, cells: Cell[], unread: UnreadBytes[]) {
+  const { columns, types, valueColumns } = format
+  let listed: readonly ListedColumn[]
+  try {
+    listed = readColumnList(value)
+  } catch (thrown) {
+    if (!(thrown instanceof RangeError)) throw thrown
+    for (const index of valueColumns) cells[index] = damaged(value, 0, 0)
+    unread.push({ of: 'value', start: 0, end: value.length })
+    return
+  }
+  const missing = new Set(valueColumns)
+  for (const { index, start, end } of listed) {
+    if (!missing.delete(index)) {
+      if (start < end) unread.push({ of: 'value', start, end })
+      continue
+    }
+    if (format.isSkipped[index] === true) continue
+    const type = types[index]
+    if (start === end) {
+      cells[index] = null
+    } else if (type === undefined) {
+      cells[index] = { problem: 'unknown-type', bytes: value.subarray(start, end) }
+    } else {
+      const reader = new ByteReader(value, start, end)
+      cells[index] = withoutRangeError(() => readValue(format, reader, index, type)) ?? damaged(value, start, end)
+      if (reader.at < end) unread.push({ of: 'value', start: reader.at, end })
+    }
+  }
+  for (const index of missing) cells[index] = defaultOf(format, columns[index] as RowColumn, types[index])
+}
+
+interface ListedColumn {
+  readonly index: number
+  readonly start: number
+  /** Equals `start` if the value is null. */
+  readonly end: number
+}
+
+const NULL_OFFSET = 0xffffffff
+
+function readColumnList(value: Uint8Array): readonly ListedColumn[] {
+  if (value.length === 4) return []
+  const reader = new ByteReader(value, 4)
+  const count = reader.uint16() + reader.uint16()
+  const indexesAt = reader.at
+  const dataAt = indexesAt + 6 * count
+  const listed: ListedColumn[] = []
+  // The data have the order of the list, so that each column ends where the next one begins.
+  let end = value.length
+  for (let place = count - 1; place >= 0; place -= 1) {
+    reader.at = indexesAt + 2 * place
+    const index = reader.uint16()
+    reader.at = indexesAt + 2 * count + 4 * place
+    const offset = reader.uint32()
+    const start = offset === NULL_OFFSET ? end : offset
+    if (start < dataAt || start > end) throw new RangeError('An offset is wrong.')
+    listed.push({ index, start, end })
+    end = start
+  }
+  return listed.reverse()
+}
+
+function readValue(
+  format: RowFormat,
+  reader: ByteReader,
+  index: number,
+  { kind, isList }: ColumnType,
+): Cell | undefined {
+  if (format.isSkipped[index] === true) {
+    for (let left = isList ? reader.uint32() : 1; left > 0; left -= 1) reader.skipValue(kind)
+    return null
+  }
+  const readOne = (): ScalarValue | undefined => {
+    const stored = reader.value(kind)
+    return stored === undefined ? undefined : shownValue(stored, kind, format)
+  }
+  if (!isList) return readOne()
+  const count = reader.uint32()
+  // Do not allocate memory for a damaged count.
+  if (count > reader.end - reader.at) throw new RangeError('The list is too long.')
+  const elements = Array.from({ length: count }, readOne)
+  return elements.includes(undefined) ? undefined : (elements as ScalarValue[])
+}
+
+function withoutRangeError<Result>(read: () => Result): Result | undefined {
+  try {
+    return read()
+  } catch (thrown) {
+    if (thrown instanceof RangeError) return undefined
+    throw thrown
+  }
+}
+
+const damaged = (bytes: Uint8Array, start: number, end: number): Cell => ({
+  problem: 'damaged',
+  bytes: bytes.subarray(start, end),
+})
+
+/** The catalogue has texts with quotes and without them. */
+function defaultOf(format: RowFormat, { defaultValue = '' }: RowColumn, type: ColumnType | undefined): Cell {
+  const text = defaultValue.trim()
+  if (text === '' || text.toUpperCase() === 'NULL') return null
+  const [, quoted] = /^'(.*)'$/s.exec(text) ?? []
+  const plain = quoted?.replaceAll("''", "'") ?? text
+  const typed = { ...format, hasStoredValues: false }
+  const stored = type === undefined || type.isList ? undefined : storedValue(plain, type.kind, typed)
+  const shown = stored === undefined || type === undefined ? undefined : shownValue(stored, type.kind, format)
+  return shown ?? { problem: 'unknown-default', bytes: noBytes }
+}

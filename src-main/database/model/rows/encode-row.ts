@@ -1,0 +1,337 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { encodeKey } from '../keys/memcomparable'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { HIGHEST_BIT } from './byte-reader'
+import type { Cell, ScalarValue } from './cells'
+import { isUnreadable } from './cells'
+import { bytesOfDecimal, decimalText } from './decimals'
+import type { LocalTimeProblem } from './moments'
+import { localTimeProblem } from './moments'
+import type { CodecVersion, RowColumn, RowFormat, ValueKind } from './row-columns'
+import { hasLengthInKey, widthOf } from './row-columns'
+import type { StoredValue } from './stored-value'
+import { storedValue } from './stored-value'
+import { isWellFormed } from '../../../base/strings/well-formed-text'
+
+export interface RowVersions {
+  readonly codecVersion: CodecVersion
+  /** The version of the table's definition. */
+  readonly schemaVersion: number
+}
+
+/**
+ * @param cells by column: values as `decodeRow` returns them, or their text
+ * @returns the key without namespace and partition id
+ * @throws SandboxError INVALID_ARGUMENT with the index of the column in `details.column` and its name in `details.name`
+ */
+export function encodeRow(format: RowFormat, cells: readonly Cell[], versions: RowVersions): KeyValue {
+  return { key: encodeRowKey(format, cells, versions.codecVersion), value: encodeRowValue(format, cells, versions) }
+}
+
+/** As {@link encodeRow}, for the value alone. */
+export function encodeRowValue(format: RowFormat, cells: readonly Cell[], versions: RowVersions): Uint8Array {
+  const value = sharedWriter.begin()
+  value.uint32(versions.schemaVersion)
+  if (versions.codecVersion === 1) {
+    for (const index of format.valueColumns) writeInOrder(value, format, index, cells)
+  } else {
+    writeByOffsets(value, format, cells)
+  }
+  return value.finish()
+}
+
+/** As {@link encodeRow}, for the key alone. */
+export function encodeRowKey(format: RowFormat, cells: readonly Cell[], codecVersion: CodecVersion): Uint8Array {
+  const key = sharedWriter.begin()
+  const lengths = format.keyColumns.map((index) => writeKeyColumn(key, format, index, cells, codecVersion))
+  for (const length of lengths.reverse()) if (length !== undefined) key.uint32LittleEndian(length)
+  key.uint32(codecVersion)
+  return key.finish()
+}
+
+/**
+ * The start of all keys whose first columns have these values, such as the boundary of a partition.
+ *
+ * @param values of the first key columns, in the order of the key
+ * @throws as {@link encodeRow}
+ */
+export function encodeKeyPrefix(format: RowFormat, values: readonly Cell[], codecVersion: CodecVersion): Uint8Array {
+  const key = sharedWriter.begin()
+  const cells: Cell[] = []
+  for (const [place, value] of values.entries()) {
+    const index = format.keyColumns[place]
+    if (index === undefined) break
+    cells[index] = value
+    writeKeyColumn(key, format, index, cells, codecVersion)
+  }
+  return key.finish()
+}
+
+/** @returns the encoded length if keys contain it */
+function writeKeyColumn(
+  key: ByteWriter,
+  format: RowFormat,
+  index: number,
+  cells: readonly Cell[],
+  codecVersion: CodecVersion,
+): number | undefined {
+  const column = format.columns[index] as RowColumn
+  const type = format.types[index]
+  if (type === undefined || type.isList) throw refused(index, column, unknownType(column))
+  const { kind } = type
+  const hasMarker = column.nullable || (codecVersion === 2 && kind === 'bytes')
+  const value = storedCell(format, index, cells)
+  if (hasMarker) key.uint8(value === null ? 0 : 1)
+  const width = widthOf[kind]
+  if (value === null) {
+    key.zeros(width ?? 0)
+    return hasLengthInKey(kind, codecVersion) ? 0 : undefined
+  }
+  if (width !== undefined) {
+    key.keyValue(value as StoredValue, kind)
+    return undefined
+  }
+  const encoded = encodeKey(bytesInKey(value as StoredValue, index, column, kind, codecVersion))
+  key.bytes(encoded)
+  return hasLengthInKey(kind, codecVersion) ? encoded.length : undefined
+}
+
+function bytesInKey(
+  value: StoredValue,
+  index: number,
+  column: RowColumn,
+  kind: ValueKind,
+  codecVersion: CodecVersion,
+): Uint8Array {
+  if (kind !== 'decimal' || codecVersion === 1) return bytesOf(value)
+  const { precision = 0, scale = 0 } = column
+  const bytes = precision === 0 ? undefined : bytesOfDecimal(String(value), precision, scale)
+  if (bytes !== undefined) return bytes
+  throw refused(index, column, text('data.form.needs.decimal'))
+}
+
+function writeInOrder(writer: ByteWriter, format: RowFormat, index: number, cells: readonly Cell[]): void {
+  const column = format.columns[index] as RowColumn
+  const type = format.types[index]
+  const value = cellToWrite(format, index, cells)
+  if (column.nullable) writer.uint8(value === null ? 0 : 1)
+  if (value === null) writer.zeros(type === undefined || type.isList ? 0 : (widthOf[type.kind] ?? 0))
+  else writer.cell(value, type?.kind ?? 'text')
+}
+
+const NULL_OFFSET = 0xffffffff
+
+function writeByOffsets(writer: ByteWriter, format: RowFormat, cells: readonly Cell[]): void {
+  const values = format.valueColumns.map((index) => cellToWrite(format, index, cells))
+  const nulls = values.filter((value) => value === null).length
+  writer.uint16(values.length - nulls)
+  writer.uint16(nulls)
+  for (const index of format.valueColumns) writer.uint16(index)
+  const offsetsAt = writer.length
+  writer.zeros(4 * values.length)
+  for (const [place, index] of format.valueColumns.entries()) {
+    const value = values[place] ?? null
+    writer.uint32At(offsetsAt + 4 * place, value === null ? NULL_OFFSET : writer.length)
+    if (value !== null) writer.cell(value, format.types[index]?.kind ?? 'text')
+  }
+}
+
+/** As {@link storedCell}, but an ordinary text stays a string: the writer encodes it without a copy. */
+function cellToWrite(format: RowFormat, index: number, cells: readonly Cell[]): ReturnType<typeof storedCell> {
+  const cell = cells[index]
+  const type = format.types[index]
+  const isOrdinaryText = type?.kind === 'text' && !type.isList && format.columns[index]?.sqlType !== 'CHAR'
+  return isOrdinaryText && typeof cell === 'string' && isWellFormed(cell) ? cell : storedCell(format, index, cells)
+}
+
+/** In the form in which it is stored. Equal values have the same form, so that their keys are equal. */
+export function storedCell(
+  format: RowFormat,
+  index: number,
+  cells: readonly Cell[],
+): StoredValue | readonly StoredValue[] | null {
+  const column = format.columns[index] as RowColumn
+  const type = format.types[index]
+  const cell = cells[index] ?? null
+  if (type === undefined) throw refused(index, column, unknownType(column))
+  if (cell === null) {
+    if (column.nullable) return null
+    throw refused(index, column, text('data.form.needs.value'))
+  }
+  if (isUnreadable(cell)) throw refused(index, column, needs(type))
+  const isList = typeof cell === 'object' && !(cell instanceof Uint8Array)
+  if (isList !== type.isList) throw refused(index, column, needs(type))
+  return isList ? cell.map((one) => storedScalar(format, index, type, one)) : storedScalar(format, index, type, cell)
+}
+
+type ColumnType = NonNullable<RowFormat['types'][number]>
+
+const needs = ({ isList, kind }: ColumnType): Text => text(`data.form.needs.${isList ? 'list' : kind}`)
+
+function storedScalar(format: RowFormat, index: number, type: ColumnType, value: ScalarValue): StoredValue {
+  const column = format.columns[index] as RowColumn
+  if (typeof value === 'string' && !isWellFormed(value)) throw refused(index, column, text('tableErrors.notWellFormed'))
+  const stored = storedValue(value, type.kind, format)
+  if (stored !== undefined) return format.hasStoredValues ? stored : uniform(stored, index, column, type.kind)
+  const problem = type.kind === 'timestamp' ? localTimeProblem(String(value).trim(), format.timeZone) : undefined
+  throw refused(index, column, problem === undefined ? needs(type) : otherTime(problem))
+}
+
+function uniform(value: StoredValue, index: number, column: RowColumn, kind: ValueKind): StoredValue {
+  if (kind === 'decimal') {
+    const digits = decimalText(String(value), column.precision, column.scale)
+    if (digits === undefined) throw refused(index, column, text('data.form.needs.decimal'))
+    return digits
+  }
+  // In SQL, blanks at the end of a CHAR do not count.
+  if (column.sqlType === 'CHAR') return withoutBlanks(value as Uint8Array)
+  // DingoDB writes negative zero in a key in a way that reads as NaN.
+  return value === 0 && column.keyPosition !== undefined ? 0 : value
+}
+
+function withoutBlanks(text: Uint8Array): Uint8Array {
+  let end = text.length
+  while (text[end - 1] === BLANK) end -= 1
+  return text.subarray(0, end)
+}
+
+const BLANK = 0x20
+
+const unknownType = ({ sqlType }: RowColumn): Text => text('data.form.needs.unknown', { type: sqlType })
+
+const otherTime = ({ kind, choices: [first = '', second = ''] }: LocalTimeProblem): Text =>
+  kind === 'skipped' ? text('data.form.needs.skippedTime') : text('data.form.needs.repeatedTime', { first, second })
+
+const refused = (index: number, { name }: RowColumn, advice: Text): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongValue', { column: name }), {
+    advice,
+    details: { column: index, name },
+  })
+
+const texts = new TextEncoder()
+
+const bytesOf = (value: StoredValue): Uint8Array => (value instanceof Uint8Array ? value : texts.encode(String(value)))
+
+const WRITER_BYTES = 4_096
+
+/** Big-endian, unless a name says otherwise. */
+class ByteWriter {
+  #bytes = new Uint8Array(WRITER_BYTES)
+  #view = new DataView(this.#bytes.buffer)
+  length = 0
+
+  /** Discards the written bytes, including those of a failed encoding. */
+  begin(): this {
+    this.length = 0
+    if (this.#bytes.length > WRITER_BYTES) this.#use(new Uint8Array(WRITER_BYTES))
+    return this
+  }
+
+  uint8(value: number): void {
+    const at = this.#next(1)
+    this.#view.setUint8(at, value)
+  }
+
+  uint16(value: number): void {
+    const at = this.#next(2)
+    this.#view.setUint16(at, value)
+  }
+
+  uint32(value: number): void {
+    const at = this.#next(4)
+    this.#view.setUint32(at, value)
+  }
+
+  uint32At(at: number, value: number): void {
+    this.#view.setUint32(at, value)
+  }
+
+  uint32LittleEndian(value: number): void {
+    const at = this.#next(4)
+    this.#view.setUint32(at, value, true)
+  }
+
+  zeros(count: number): void {
+    const at = this.#next(count)
+    this.#bytes.fill(0, at, this.length)
+  }
+
+  bytes(bytes: Uint8Array): void {
+    const at = this.#next(bytes.length)
+    this.#bytes.set(bytes, at)
+  }
+
+  cell(value: StoredValue | readonly StoredValue[], kind: ValueKind): void {
+    if (typeof value !== 'object' || value instanceof Uint8Array) {
+      this.value(value, kind)
+      return
+    }
+    this.uint32(value.length)
+    for (const element of value) this.value(element, kind)
+  }
+
+  /** Writes a column in the encoding of a row's value, not of its key. */
+  value(value: StoredValue, kind: ValueKind): void {
+    const width = widthOf[kind]
+    // A character takes up to 3 bytes.
+    if (width === undefined && typeof value === 'string' && this.length + 4 + 3 * value.length <= this.#bytes.length) {
+      const { written } = texts.encodeInto(value, this.#bytes.subarray(this.length + 4))
+      this.uint32(written)
+      this.length += written
+      return
+    }
+    if (width === undefined) {
+      const bytes = bytesOf(value)
+      this.uint32(bytes.length)
+      this.bytes(bytes)
+      return
+    }
+    const at = this.#next(width)
+    if (kind === 'boolean') this.#view.setUint8(at, value === true ? 1 : 0)
+    else if (kind === 'int') this.#view.setInt32(at, Number(value))
+    else if (kind === 'float') this.#view.setFloat32(at, Number(value))
+    else if (kind === 'double') this.#view.setFloat64(at, Number(value))
+    else this.#view.setBigInt64(at, BigInt(value as bigint | number))
+  }
+
+  /** As in a row's key, which keeps the order. Only for types of a fixed length. */
+  keyValue(value: StoredValue, kind: ValueKind): void {
+    const at = this.length
+    this.value(value, kind)
+    if (kind === 'boolean') return
+    const isNegativeFraction = (kind === 'float' || kind === 'double') && Number(value) < 0
+    if (widthOf[kind] === 4) {
+      const bits = this.#view.getUint32(at)
+      this.#view.setUint32(at, isNegativeFraction ? ~bits : bits ^ 0x80000000)
+    } else {
+      const bits = this.#view.getBigUint64(at)
+      this.#view.setBigUint64(at, isNegativeFraction ? ~bits : bits ^ HIGHEST_BIT)
+    }
+  }
+
+  finish(): Uint8Array {
+    return this.#bytes.slice(0, this.length)
+  }
+
+  /** @returns where the next `count` bytes begin */
+  #next(count: number): number {
+    const at = this.length
+    this.length += count
+    if (this.length > this.#bytes.length) {
+      const larger = new Uint8Array(Math.max(this.length, 2 * this.#bytes.length))
+      larger.set(this.#bytes)
+      this.#use(larger)
+    }
+    return at
+  }
+
+  #use(bytes: Uint8Array<ArrayBuffer>): void {
+    this.#bytes = bytes
+    this.#view = new DataView(bytes.buffer)
+  }
+}
+
+/** Allocating a buffer takes longer than encoding a row. No encoding begins within another one. */
+const sharedWriter = new ByteWriter()

@@ -1,0 +1,108 @@
+import { hexToBytes } from '../../../base/bytes/hex'
+import { shortFloat } from '../../../base/strings/short-float'
+import type { ScalarValue } from './cells'
+import { decimalText, isDecimal } from './decimals'
+import { dateText, parseDate, parseTime, parseTimestamp, timestampText, timeText } from './moments'
+import type { RowFormat, ValueKind } from './row-columns'
+
+/** A value in the form in which it is stored: moments as ms, texts as UTF-8, everything else as in {@link ScalarValue}. */
+export type StoredValue = ScalarValue
+
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+const encoder = new TextEncoder()
+
+/** Undefined if it is not UTF-8. */
+export function decodeUtf8(bytes: Uint8Array): string | undefined {
+  try {
+    return decoder.decode(bytes)
+  } catch {
+    return undefined
+  }
+}
+
+/** Undefined if the value is impossible for the type. */
+export function shownValue(
+  value: StoredValue,
+  kind: ValueKind,
+  { timeZone, hasStoredValues }: RowFormat,
+): ScalarValue | undefined {
+  if (hasStoredValues) return value
+  switch (kind) {
+    case 'text':
+      return decodeUtf8(value as Uint8Array)
+    case 'date':
+      return dateText(Number(value))
+    case 'time':
+      return timeText(Number(value))
+    case 'timestamp':
+      return timestampText(Number(value), timeZone)
+    case 'float':
+      return shortFloat(Number(value))
+    default:
+      return value
+  }
+}
+
+/** Accepts a value or its text. Undefined if the type does not have it. */
+export function storedValue(
+  value: ScalarValue,
+  kind: ValueKind,
+  { timeZone, hasStoredValues }: RowFormat,
+): StoredValue | undefined {
+  if (hasStoredValues) return value
+  switch (kind) {
+    case 'boolean':
+      return booleans.get(String(value).trim().toLowerCase())
+    case 'int': {
+      const whole = wholeNumber(value, 32)
+      return whole === undefined ? undefined : Number(whole)
+    }
+    case 'long':
+      return wholeNumber(value, 64)
+    case 'float':
+    case 'double': {
+      const text = String(value).trim()
+      if (notFinite.has(text)) return Number(text)
+      const number = typeof value === 'number' ? value : isDecimal(text) ? Number(text) : NaN
+      return Number.isFinite(kind === 'float' ? Math.fround(number) : number) ? number : undefined
+    }
+    case 'decimal': {
+      const text = String(value).trim()
+      return isDecimal(text) ? text : undefined
+    }
+    case 'text':
+      return typeof value === 'string' ? encoder.encode(value) : undefined
+    case 'bytes':
+      return typeof value === 'string' ? hexToBytes(value) : value instanceof Uint8Array ? value : undefined
+    case 'date':
+      return parseDate(String(value).trim())
+    case 'time':
+      return parseTime(String(value).trim())
+    case 'timestamp':
+      return parseTimestamp(String(value).trim(), timeZone)
+  }
+}
+
+const booleans: ReadonlyMap<string, boolean> = new Map([
+  ['true', true],
+  ['1', true],
+  ['false', false],
+  ['0', false],
+])
+
+/** Rows can have them, though SQL cannot write them. */
+const notFinite: ReadonlySet<string> = new Set(['NaN', 'Infinity', '-Infinity'])
+
+/** No longer number has 64 bits. */
+const MOST_DIGITS = 19
+
+function wholeNumber(value: ScalarValue, bits: number): bigint | undefined {
+  // It may have lost digits before.
+  if (typeof value === 'number' && !Number.isSafeInteger(value)) return undefined
+  const written = String(value).trim()
+  const isPlain = /^-?\d{1,19}$/.test(written)
+  const text = isPlain ? written : isDecimal(written) ? decimalText(written, MOST_DIGITS, 0) : undefined
+  if (text === undefined) return undefined
+  const whole = BigInt(text)
+  return BigInt.asIntN(bits, whole) === whole ? whole : undefined
+}

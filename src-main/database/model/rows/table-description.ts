@@ -1,0 +1,186 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { typeProblem } from './column-types'
+import { MOST_DIGITS } from './row-columns'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Messages } from '../../../words/messages'
+import { text } from '../../../words/text'
+
+/** The engines of regions: RaftKvEngine, RocksEngine and MemEngine. DingoDB's stores refuse `memory`. */
+export const storageEngineNames = ['raft', 'rocks', 'memory'] as const
+export type StorageEngineName = (typeof storageEngineNames)[number]
+
+/** The words that users may give for an engine. DingoDB's protocol calls RocksEngine STORE_ENG_MONO_STORE. */
+export const storageEngineWords = [...storageEngineNames, 'mono'] as const
+export type EngineWord = (typeof storageEngineWords)[number]
+
+/** Returns the engine that a word names. */
+export const engineOfWord = (word: EngineWord): StorageEngineName => (word === 'mono' ? 'rocks' : word)
+
+/** Returns the engines that a cluster serves. @param hasOwnNodes whether its nodes are those of this program */
+export const servedEngines = (hasOwnNodes: boolean): readonly StorageEngineName[] =>
+  hasOwnNodes ? storageEngineNames : ['raft', 'rocks']
+
+/** The memory that MemEngine may use on each store, for all its regions, in MiB. */
+export const MEM_ENGINE_MEBIBYTES = 64
+
+export interface ColumnDescription {
+  readonly name: string
+  /** As SQL writes it: `BIGINT`, `VARCHAR(40)`, `DECIMAL(10,2)`, `INTEGER ARRAY`. */
+  readonly sqlType: string
+  /** Default: true, except for key columns. */
+  readonly nullable?: boolean | undefined
+}
+
+/** A table to create, as the form, the command line and clients describe it. {@link checkTable} checks it. */
+export interface TableDescription {
+  readonly name: string
+  /** Default {@link DEFAULT_SCHEMA}. */
+  readonly schema?: string | undefined
+  /** Default: a key and a value of type VARCHAR. */
+  readonly columns?: readonly ColumnDescription[] | undefined
+  /** Names of columns, in the order of the key. Default: the first column. */
+  readonly keyColumns?: readonly string[] | undefined
+  /** The number of partitions, selected by the hash of a key; or the keys at which each partition but the first begins. Default 1. */
+  readonly partitions?: number | { readonly boundaries: readonly Uint8Array[] } | undefined
+  /** Replicas of each region. Default: 3, or the number of stores if there are fewer; 1 without Raft. */
+  readonly replicas?: number | undefined
+  /** Default `raft`. */
+  readonly engine?: StorageEngineName | undefined
+  /** The store of a table with one replica. Default: the coordinators choose, as those of DingoDB always do. */
+  readonly storeId?: number | undefined
+  /** The first byte of the keys: `r` for the SQL layer, `w` for other programs. Default `r`. */
+  readonly namespace?: 'r' | 'w' | 'x' | undefined
+  readonly comment?: string | undefined
+}
+
+/** The table property with {@link TableDescription.storeId}. The protocol has no field for it. */
+export const STORE_PROPERTY = 'dingo-sandbox.store'
+
+export const DEFAULT_SCHEMA = 'DINGO'
+/** DingoDB's limit for the partitions of a table. */
+export const MAX_PARTITIONS = 1_024
+export const MAX_REPLICAS = 9
+const MAX_NAME_LENGTH = 128
+/** White space, invisible characters, quotes, and the separators between names in written keys and tables. */
+const NOT_IN_A_NAME = /[\s\p{C}/\\.'"`]/u
+
+/** A problem of one field of a {@link TableDescription}. */
+export interface TableProblem {
+  /** The field: `name`, `columns.0.name`, `partitions.boundaries.1`. */
+  readonly path: string
+  /** Its text is in `newTable.problem`. */
+  readonly code: Exclude<keyof Messages['newTable']['problem'], `${string}Impossible`>
+  /** The parameters of the text, such as `{ stores: 3 }`. */
+  readonly parameters: Readonly<Record<string, string | number>>
+}
+
+export function tableProblem(
+  path: string,
+  code: TableProblem['code'],
+  parameters: TableProblem['parameters'] = {},
+): TableProblem {
+  return { path, code, parameters }
+}
+
+/** INVALID_ARGUMENT with the problems in its details. */
+export function invalidTable(name: string, problems: readonly TableProblem[]): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', text('tableErrors.notCreated', { table: name }), {
+    advice: problems.map(({ code, parameters }) => ({ id: `newTable.problem.${code}`, parameters }) as const),
+    details: { problems: problems.map(({ path, code, parameters }) => ({ path, code, parameters })) },
+  })
+}
+
+/** The columns with their defaults. */
+export function columnsOf({ columns }: TableDescription): readonly ColumnDescription[] {
+  return columns ?? defaultColumns
+}
+
+const defaultColumns: readonly ColumnDescription[] = [
+  { name: 'key', sqlType: 'VARCHAR' },
+  { name: 'value', sqlType: 'VARCHAR' },
+]
+
+/** The names of the key columns, in the order of the key. */
+export function keyColumnsOf(description: TableDescription): readonly string[] {
+  return (
+    description.keyColumns ??
+    columnsOf(description)
+      .map(({ name }) => name)
+      .slice(0, 1)
+  )
+}
+
+export function partitionCountOf({ partitions = 1 }: TableDescription): number {
+  return typeof partitions === 'number' ? partitions : partitions.boundaries.length + 1
+}
+
+/** All problems that can be found without the cluster, in the order of the fields. The coordinators check again. */
+export function checkTable(description: TableDescription): TableProblem[] {
+  return [
+    ...nameProblems(description),
+    ...columnProblems(description),
+    ...partitionProblems(description),
+    ...replicaProblems(description),
+  ]
+}
+
+function nameProblems({ name }: TableDescription): TableProblem[] {
+  if (name === '') return [tableProblem('name', 'nameEmpty')]
+  if (name.length <= MAX_NAME_LENGTH && !NOT_IN_A_NAME.test(name)) return []
+  return [tableProblem('name', 'nameInvalid', { longest: MAX_NAME_LENGTH })]
+}
+
+function columnProblems(description: TableDescription): TableProblem[] {
+  const columns = columnsOf(description)
+  if (columns.length === 0) return [tableProblem('columns', 'noColumns')]
+  const problems: TableProblem[] = []
+  const keyColumns = keyColumnsOf(description)
+  // As in SQL, rows name their columns in any case.
+  const names = new Set<string>()
+  for (const [index, { name, sqlType }] of columns.entries()) {
+    const path = `columns.${String(index)}`
+    if (name.trim() === '') problems.push(tableProblem(`${path}.name`, 'columnNameEmpty'))
+    else if (names.has(name.toLowerCase())) problems.push(tableProblem(`${path}.name`, 'columnNameTwice', { name }))
+    names.add(name.toLowerCase())
+    const code = typeProblem(sqlType, keyColumns.includes(name))
+    if (code) problems.push(tableProblem(`${path}.sqlType`, code, { name, type: sqlType.trim(), most: MOST_DIGITS }))
+  }
+  if (keyColumns.length === 0) problems.push(tableProblem('columns', 'noKeyColumn'))
+  for (const name of keyColumns) {
+    if (columns.some((column) => column.name === name)) continue
+    problems.push(tableProblem('keyColumns', 'keyColumnUnknown', { name }))
+  }
+  return problems
+}
+
+function partitionProblems(description: TableDescription): TableProblem[] {
+  const count = partitionCountOf(description)
+  const problems: TableProblem[] = []
+  if (!Number.isInteger(count) || count < 1 || count > MAX_PARTITIONS) {
+    problems.push(tableProblem('partitions', 'partitionsRange', { least: 1, most: MAX_PARTITIONS, count }))
+  }
+  const { partitions } = description
+  if (typeof partitions !== 'object') return problems
+  let before: Uint8Array | undefined
+  for (const [index, boundary] of partitions.boundaries.entries()) {
+    const path = `partitions.boundaries.${String(index)}`
+    if (boundary.length === 0) {
+      problems.push(tableProblem(path, 'boundaryEmpty'))
+      continue
+    }
+    if (before !== undefined && compareBytes(before, boundary) >= 0) {
+      problems.push(tableProblem(path, 'boundaryNotAscending', { boundary: bytesToHex(boundary) }))
+    }
+    before = boundary
+  }
+  return problems
+}
+
+function replicaProblems({ replicas, engine = 'raft' }: TableDescription): TableProblem[] {
+  if (replicas === undefined) return []
+  if (!Number.isInteger(replicas) || replicas < 1 || replicas > MAX_REPLICAS) {
+    return [tableProblem('replicas', 'replicasRange', { least: 1, most: MAX_REPLICAS })]
+  }
+  return engine !== 'raft' && replicas > 1 ? [tableProblem('replicas', 'replicasWithoutRaft')] : []
+}

@@ -1,0 +1,37 @@
+import type { Cell } from './cells'
+import { encodeKeyPrefix } from './encode-row'
+import type { RowColumn, RowFormat } from './row-columns'
+import { newTableCodec, parseSqlType, rowFormatOf } from './row-columns'
+import { TimeZone } from './time-zone'
+import type { TableDescription } from './table-description'
+import { columnsOf, keyColumnsOf } from './table-description'
+import { encodeExactly } from '../../../base/strings/well-formed-text'
+
+/** How a table that is created from the description stores its rows. Undefined for a key-value table. */
+export function describedRows(description: TableDescription): RowFormat | undefined {
+  if (description.columns === undefined) return undefined
+  const keyColumns = keyColumnsOf(description)
+  const columns = columnsOf(description).map(({ name, sqlType, nullable }): RowColumn => {
+    const place = keyColumns.indexOf(name)
+    return {
+      name,
+      ...parseSqlType(sqlType),
+      nullable: nullable ?? place < 0,
+      keyPosition: place < 0 ? undefined : place,
+      isHidden: false,
+      defaultValue: undefined,
+    }
+  })
+  return rowFormatOf(columns, new TimeZone('UTC'))
+}
+
+/**
+ * The boundary before the first row whose first key column has this value, for `partitions.boundaries`.
+ *
+ * @param value or its text; for a key-value table, a text that keys begin with
+ * @throws SandboxError INVALID_ARGUMENT if the column cannot have the value
+ */
+export function partitionBoundary(description: TableDescription, value: Cell): Uint8Array {
+  const rows = describedRows(description)
+  return rows === undefined ? encodeExactly(String(value)) : encodeKeyPrefix(rows, [value], newTableCodec(rows))
+}

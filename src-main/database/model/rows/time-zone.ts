@@ -1,0 +1,80 @@
+import { minOf } from '../../../base/collections'
+import { DAY_MS, dayOfDate } from './calendar'
+
+/** Java's time zones begin in 1900, in UTC. Before, it uses today's standard offset. */
+const HISTORY_START_MS = -2_208_988_800_000
+/** 15 January 2024. */
+const JANUARY_MS = 1_705_276_800_000
+
+/** The start of the last whole day that a `Date` can hold. */
+const LAST_DAY_MS = 8.64e15 - DAY_MS
+const MOST_DAYS = 10_000
+
+/** Offsets from UTC as Java has them, whose SQL layer writes timestamps. */
+export class TimeZone {
+  readonly name: string
+  readonly #format: Intl.DateTimeFormat | undefined
+  #standardMs: number | undefined
+  /** By days since 1970 in UTC, without those on which the clocks change. Formatting a time takes 10 µs. */
+  readonly #offsets = new Map<number, number>()
+
+  /** @param name an IANA name such as `Asia/Shanghai`, or `GMT+08:00` @throws RangeError for an unknown name */
+  constructor(name: string) {
+    this.name = name
+    const [, sign, hours, minutes] = /^(?:GMT|UTC)?([+-])(\d\d):(\d\d)$/.exec(name) ?? []
+    if (name === 'UTC' || sign !== undefined) {
+      this.#standardMs = (sign === '-' ? -60_000 : 60_000) * (60 * Number(hours ?? 0) + Number(minutes ?? 0))
+      return
+    }
+    this.#format = new Intl.DateTimeFormat('en-US', {
+      timeZone: name,
+      calendar: 'gregory',
+      numberingSystem: 'latn',
+      hourCycle: 'h23',
+      year: 'numeric',
+      month: 'numeric',
+      day: 'numeric',
+      hour: 'numeric',
+      minute: 'numeric',
+      second: 'numeric',
+    })
+  }
+
+  /** In ms, positive east of Greenwich. */
+  offsetAt(utcMs: number): number {
+    const format = this.#format
+    if (format === undefined || utcMs < HISTORY_START_MS) return this.#standardOffset()
+    const day = Math.floor(Math.min(utcMs, LAST_DAY_MS) / DAY_MS)
+    const known = this.#offsets.get(day)
+    if (known !== undefined) return known
+    const offset = offsetOf(format, day * DAY_MS)
+    if (offset !== offsetOf(format, (day + 1) * DAY_MS)) return offsetOf(format, utcMs)
+    if (this.#offsets.size >= MOST_DAYS) this.#offsets.clear()
+    this.#offsets.set(day, offset)
+    return offset
+  }
+
+  /** Possible offsets of a local time: none if the clocks skipped it, two if they repeated it, the earlier time first. */
+  offsetsOfLocal(localMs: number): readonly number[] {
+    const nearby = new Set([this.offsetAt(localMs - DAY_MS), this.offsetAt(localMs + DAY_MS)])
+    return [...nearby].filter((offset) => this.offsetAt(localMs - offset) === offset)
+  }
+
+  /** Daylight saving time adds to it. */
+  #standardOffset(): number {
+    const format = this.#format
+    if (format === undefined || this.#standardMs !== undefined) return this.#standardMs ?? 0
+    const offsets = Array.from({ length: 12 }, (_, month) => offsetOf(format, JANUARY_MS + month * 30 * DAY_MS))
+    this.#standardMs = minOf(offsets)
+    return this.#standardMs
+  }
+}
+
+function offsetOf(format: Intl.DateTimeFormat, utcMs: number): number {
+  // Such as `8/15/2024, 20:34:56`.
+  const [month = 1, day = 1, year = 0, hour = 0, minute = 0, second = 0] = (
+    format.format(utcMs).match(/\d+/g) ?? []
+  ).map(Number)
+  const localSeconds = dayOfDate({ year, month, day }, 'gregorian') * 86_400 + hour * 3600 + minute * 60 + second
+  return (localSeconds - Math.floor(utcMs / 1000)) * 1000
+}

@@ -1,0 +1,135 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Entry } from '../core/model/entry'
+import type { ErrorDetails } from '../../../base/errors/sandbox-error'
+import type { HardState } from '../core/log/storage'
+import type { LogPositions } from './log-positions'
+import { MAX_PAYLOAD_BYTES } from './log-record'
+import type { LogUpdate } from './raft-log-store'
+
+export function compacted(index: number, firstIndex: number): SandboxError {
+  return new SandboxError('RAFT_LOG_COMPACTED', text('dataErrors.compacted', { index, first: firstIndex }), {
+    details: { index, firstIndex },
+  })
+}
+
+export function outOfRange(index: number, lastIndex: number): SandboxError {
+  return new SandboxError('RAFT_LOG_OUT_OF_RANGE', text('dataErrors.noEntry', { index, last: lastIndex }), {
+    details: { index, lastIndex },
+  })
+}
+
+/** @throws SandboxError RAFT_LOG_COMPACTED, RAFT_LOG_OUT_OF_RANGE, INVALID_ARGUMENT */
+export function checkIndexRange(low: number, high: number, firstIndex: number, lastIndex: number): void {
+  if (low > high) {
+    const message = `Invalid range of entries: it starts at ${String(low)} and ends at ${String(high)}.`
+    throw new SandboxError('INVALID_ARGUMENT', message, { details: { low, high } })
+  }
+  if (low < firstIndex) throw compacted(low, firstIndex)
+  if (high > lastIndex + 1) throw outOfRange(high - 1, lastIndex)
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function checkSuffixCut(lastIndexToKeep: number, markIndex: number, commit: number): void {
+  if (Number.isSafeInteger(lastIndexToKeep) && lastIndexToKeep >= markIndex && lastIndexToKeep >= commit) return
+  const message = `Cannot delete the entries after ${String(lastIndexToKeep)}: entries up to ${String(Math.max(markIndex, commit))} are committed.`
+  throw new SandboxError('INVALID_ARGUMENT', message, { details: { lastIndexToKeep, markIndex, commit } })
+}
+
+/** @throws SandboxError INVALID_ARGUMENT, RAFT_LOG_OUT_OF_RANGE */
+export function checkPrefixCut(lastIndexToDrop: number, lastIndex: number): void {
+  if (!Number.isSafeInteger(lastIndexToDrop)) {
+    throw new SandboxError(
+      'INVALID_ARGUMENT',
+      `Cannot delete the entries up to ${String(lastIndexToDrop)}: an index must be a safe integer.`,
+    )
+  }
+  if (lastIndexToDrop > lastIndex) throw outOfRange(lastIndexToDrop, lastIndex)
+}
+
+/** The first entries that fit into `maxBytes`, but at least one. */
+export function limitBytes(entries: readonly Entry[], maxBytes: number): readonly Entry[] {
+  let bytes = 0
+  for (const [position, entry] of entries.entries()) {
+    bytes += entry.data.length
+    if (bytes > maxBytes && position > 0) return entries.slice(0, position)
+  }
+  return entries
+}
+
+const refuse = (sentence: string, details: ErrorDetails): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', `Invalid update of the Raft log: ${sentence}. Nothing was changed.`, {
+    details,
+  })
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function checkUpdate(
+  positions: Pick<LogPositions, 'mark' | 'lastIndex' | 'term'>,
+  current: HardState,
+  update: LogUpdate,
+): void {
+  const { reset, entries = [], hardState } = update
+  if (reset !== undefined) checkIdentifiers('the snapshot', reset.index, reset.term)
+  if (reset !== undefined && reset.index < current.commit) {
+    throw refuse('the snapshot ends before the commit index', { snapshotIndex: reset.index, commit: current.commit })
+  }
+  const mark = reset ?? positions.mark
+  const lastBefore = reset?.index ?? positions.lastIndex
+  const lastAfter = checkEntries(entries, mark.index, lastBefore, current.commit, (index) =>
+    index === mark.index ? mark.term : positions.term(index),
+  )
+  if (hardState !== undefined) checkHardState(current, hardState)
+  const { commit } = hardState ?? current
+  if (commit > lastAfter) throw refuse('the commit index is after the last entry', { commit, lastIndex: lastAfter })
+}
+
+function checkIdentifiers(what: string, index: number, term: number): void {
+  if (Number.isSafeInteger(index) && index >= 0 && Number.isSafeInteger(term) && term >= 0) return
+  throw refuse(`index and term of ${what} must be safe integers from 0`, { index, term })
+}
+
+/** @returns the last index after the update */
+function checkEntries(
+  entries: readonly Entry[],
+  markIndex: number,
+  lastIndex: number,
+  commit: number,
+  termBefore: (index: number) => number,
+): number {
+  const first = entries[0]
+  if (first === undefined) return lastIndex
+  checkIdentifiers('an entry', first.index, first.term)
+  if (first.index > lastIndex + 1) throw refuse('its entries leave a gap', { firstIndex: first.index, lastIndex })
+  if (first.index <= markIndex) throw refuse('a snapshot covers its entries', { firstIndex: first.index, markIndex })
+  if (first.index <= commit)
+    throw refuse('its entries would replace committed ones', { firstIndex: first.index, commit })
+  let previousTerm = termBefore(first.index - 1)
+  let expectedIndex = first.index
+  for (const { index, term, data } of entries) {
+    checkIdentifiers('an entry', index, term)
+    if (index !== expectedIndex) throw refuse('its entries are not consecutive', { index, expectedIndex })
+    if (term < previousTerm)
+      throw refuse('an entry has a lower term than the one before it', { index, term, previousTerm })
+    if (data.length > MAX_PAYLOAD_BYTES)
+      throw refuse('an entry is too long', { index, bytes: data.length, maxBytes: MAX_PAYLOAD_BYTES })
+    previousTerm = term
+    expectedIndex += 1
+  }
+  return expectedIndex - 1
+}
+
+function checkHardState(current: HardState, next: HardState): void {
+  checkIdentifiers('the hard state', next.commit, next.term)
+  if (!Number.isSafeInteger(next.vote) || next.vote < 0)
+    throw refuse('the vote must be a safe integer from 0', { vote: next.vote })
+  if (next.term < current.term) throw refuse('the term decreases', { term: next.term, currentTerm: current.term })
+  if (next.commit < current.commit)
+    throw refuse('the commit index decreases', { commit: next.commit, currentCommit: current.commit })
+  if (next.term === current.term && current.vote !== 0 && next.vote !== current.vote) {
+    throw refuse('the node has already voted in this term', {
+      term: next.term,
+      vote: next.vote,
+      currentVote: current.vote,
+    })
+  }
+}

@@ -1,0 +1,81 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { ErrorDetails } from '../../../base/errors/sandbox-error'
+import { decodeRecordHeader, recordBytes } from './log-record'
+import type { SegmentHeader } from './segment'
+
+/** The unit that a disk writes atomically. */
+const SECTOR_BYTES = 512
+
+/** For durable bytes that have changed. */
+export function damagedAt(path: string, offset: number, what: string, details: ErrorDetails = {}): SandboxError {
+  return new SandboxError('RAFT_LOG_DAMAGED', text('dataErrors.logDamaged', { path, offset, reason: what }), {
+    advice: text('advice.rebuild'),
+    details: { path, offset, ...details },
+  })
+}
+
+export type SegmentIdentity = Pick<SegmentHeader, 'sequence' | 'reusedBytes'>
+
+/**
+ * Whether the invalid bytes can be an interrupted write that was never acknowledged. They cannot if a later record says
+ * that they were durable, or if one is intact and no sector in between is empty: a crash leaves whole sectors
+ * unwritten, it does not change single bytes. In a reused file, unwritten sectors contain old data, so only the first
+ * rule applies.
+ *
+ * @param segment undefined if the first record is unreadable; then records of any segment count
+ */
+export function canBeTornTail(bytes: Uint8Array, offset: number, segment: SegmentIdentity | undefined): boolean {
+  let firstIntactBehind: number | undefined
+  // The record of a replica contains others, which were written together with it.
+  const own = decodeRecordHeader(bytes, offset, segment?.sequence)
+  const behind = own === undefined ? alignUp(offset + 1, 8) : offset + recordBytes(own.payloadLength)
+  for (let at = behind; at < bytes.length; at += 8) {
+    const header = decodeRecordHeader(bytes, at, segment?.sequence)
+    if (header === undefined) continue
+    if (header.durableOffset > offset) return false
+    firstIntactBehind ??= at
+  }
+  if (firstIntactBehind === undefined || (segment !== undefined && offset < segment.reusedBytes)) return true
+  return hasEmptySector(bytes, offset, firstIntactBehind)
+}
+
+/**
+ * @param end of the last valid record
+ * @returns the end of the interrupted write; `end` if there is none
+ */
+export function endOfTornTail(bytes: Uint8Array, end: number, { sequence, reusedBytes }: SegmentIdentity): number {
+  const dataEnd = Math.max(endOfRecords(bytes), end)
+  if (dataEnd > reusedBytes) return dataEnd
+  // In a reused file, only record headers distinguish it from old data.
+  let tornEnd = end
+  for (let at = end; at < dataEnd; at += 8) {
+    const header = decodeRecordHeader(bytes, at, sequence)
+    if (header !== undefined) tornEnd = Math.min(at + recordBytes(header.payloadLength), dataEnd)
+  }
+  return tornEnd
+}
+
+/** Without trailing zeros, rounded up to a record boundary. */
+function endOfRecords(bytes: Uint8Array): number {
+  let end = bytes.length
+  while (end > 0 && bytes[end - 1] === 0) end -= 1
+  return Math.min(alignUp(end, 8), bytes.length)
+}
+
+function hasEmptySector(bytes: Uint8Array, from: number, to: number): boolean {
+  for (let sector = from - (from % SECTOR_BYTES); sector < to; sector += SECTOR_BYTES) {
+    // This part of the sector belongs to an earlier record.
+    if (isZero(bytes, Math.max(sector, from), Math.min(sector + SECTOR_BYTES, bytes.length))) return true
+  }
+  return false
+}
+
+function isZero(bytes: Uint8Array, from: number, to: number): boolean {
+  for (let at = from; at < to; at += 1) if (bytes[at] !== 0) return false
+  return true
+}
+
+function alignUp(value: number, to: number): number {
+  return Math.ceil(value / to) * to
+}

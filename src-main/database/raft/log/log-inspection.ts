@@ -1,0 +1,136 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { Disk, DiskFile } from '../../../base/env'
+import { endOfTornTail } from './log-damage'
+import {
+  MAX_PAYLOAD_BYTES,
+  RECORD_HEADER_BYTES,
+  continuesChain,
+  decodeRecordHeader,
+  payloadHolds,
+  payloadOf,
+  recordBytes,
+  recordTypeName,
+} from './log-record'
+import type { RecordHeader } from './log-record'
+import type { SegmentHeader } from './segment'
+import { SEGMENT_HEADER_BYTES, decodeSegmentHeader, parseSegmentName } from './segment'
+
+export interface InspectedSegment {
+  readonly name: string
+  /** Includes preallocated zeros and old data after the records. */
+  readonly size: number
+}
+
+export interface InspectedRecord {
+  readonly offset: number
+  /** Includes header and padding. */
+  readonly length: number
+  /** Undefined if the bytes are not a record. */
+  readonly header: RecordHeader | undefined
+  readonly typeName: string
+  readonly payloadHolds: boolean
+  /** Undefined for the first record that was read. */
+  readonly continuesChain: boolean | undefined
+  readonly bytes: Uint8Array
+  readonly payload: Uint8Array
+}
+
+export interface InspectedRecords {
+  readonly records: readonly InspectedRecord[]
+  /** Undefined at the end of the segment. */
+  readonly nextOffset: number | undefined
+}
+
+/** @throws SandboxError DISK_* */
+export async function inspectSegments(disk: Disk, directory: string): Promise<readonly InspectedSegment[]> {
+  const segments: InspectedSegment[] = []
+  for (const { name } of await disk.list(directory)) {
+    const status = parseSegmentName(name) === undefined ? undefined : await disk.status(`${directory}/${name}`)
+    // The writer may remove a segment in between.
+    if (status !== undefined) segments.push({ name, size: status.size })
+  }
+  return segments
+}
+
+/**
+ * Can run next to the writer; the last record may then be incomplete. Unreadable bytes are returned as one item without
+ * a header.
+ *
+ * @throws SandboxError INVALID_ARGUMENT, DISK_*
+ */
+export async function inspectRecords(
+  disk: Disk,
+  directory: string,
+  segmentName: string,
+  fromOffset: number,
+  limit: number,
+): Promise<InspectedRecords> {
+  if (
+    parseSegmentName(segmentName) === undefined ||
+    !Number.isSafeInteger(fromOffset) ||
+    fromOffset < 0 ||
+    fromOffset % 8 !== 0
+  ) {
+    const message = `No record of ${segmentName} can start at offset ${String(fromOffset)}. Use a segment and an offset from an earlier inspection.`
+    throw new SandboxError('INVALID_ARGUMENT', message, { details: { segmentName, fromOffset } })
+  }
+  const file = await disk.open(`${directory}/${segmentName}`, { mode: 'open', readOnly: true })
+  try {
+    const size = await file.size()
+    const segment = await segmentOf(file)
+    const records: InspectedRecord[] = []
+    let offset = fromOffset
+    while (offset < size && records.length < limit) {
+      const head = await file.read(offset, RECORD_HEADER_BYTES)
+      const header = decodeRecordHeader(head, 0, offset === 0 ? 0 : segment?.sequence)
+      if (header === undefined && (await isBehindRecords(file, offset, segment)))
+        return { records, nextOffset: undefined }
+      const length =
+        header === undefined ? Math.min(size - offset, MAX_PAYLOAD_BYTES) : recordBytes(header.payloadLength)
+      const bytes = await file.read(offset, length)
+      records.push(describeRecord(offset, bytes, header, records.at(-1)))
+      offset += length
+    }
+    return { records, nextOffset: offset < size ? offset : undefined }
+  } finally {
+    await file.close()
+  }
+}
+
+/** Undefined if the first record is unreadable. */
+async function segmentOf(file: DiskFile): Promise<SegmentHeader | undefined> {
+  const start = await file.read(0, RECORD_HEADER_BYTES + SEGMENT_HEADER_BYTES)
+  const header = decodeRecordHeader(start, 0, 0)
+  return header === undefined ? undefined : decodeSegmentHeader(payloadOf(start, 0, header))
+}
+
+/** Whether only zeros or old data follow. */
+async function isBehindRecords(file: DiskFile, offset: number, segment: SegmentHeader | undefined): Promise<boolean> {
+  const { sequence = 0, reusedBytes = 0 } = segment ?? {}
+  const rest = await file.read(offset, (await file.size()) - offset)
+  return endOfTornTail(rest, 0, { sequence, reusedBytes: Math.max(0, reusedBytes - offset) }) === 0
+}
+
+function describeRecord(
+  offset: number,
+  bytes: Uint8Array,
+  header: RecordHeader | undefined,
+  before: InspectedRecord | undefined,
+): InspectedRecord {
+  if (header === undefined) {
+    const unreadable = { typeName: 'unreadable', payloadHolds: false, continuesChain: false, payload: noBytes }
+    return { offset, length: bytes.length, header, bytes, ...unreadable }
+  }
+  const previousChecksum = before?.header?.rollingChecksum
+  return {
+    offset,
+    length: recordBytes(header.payloadLength),
+    header,
+    typeName: recordTypeName(header.type),
+    payloadHolds: payloadHolds(bytes, 0, header),
+    continuesChain: previousChecksum === undefined ? undefined : continuesChain(bytes, 0, header, previousChecksum),
+    bytes,
+    payload: payloadOf(bytes, 0, header),
+  }
+}

@@ -1,0 +1,213 @@
+import { crc32c, crc32cJoiner } from '../../../base/bytes/crc32c'
+
+/*
+ * A record of a log segment, little-endian, aligned to 8 bytes:
+ *
+ *   0  u32  payload length in bytes
+ *   4  u8   record type
+ *   5  u8   format version
+ *   6  u16  magic
+ *   8  u64  term
+ *  16  u64  index
+ *  24  u64  durable offset: the segment was known to be durable up to here when the record was encoded
+ *  32  u32  identity: the number of the replica that it belongs to; 0 for none
+ *  36  u32  payload checksum: CRC-32C of the payload
+ *  40  u32  header checksum: CRC-32C of bytes 0..40, seeded with the segment's number (0 in its first record)
+ *  44  u32  rolling checksum: CRC-32C of bytes 0..40, seeded with the rolling checksum of the previous record
+ *  48       payload, then zeros up to a multiple of 8
+ *
+ * The rolling checksum detects missing and replaced records. It excludes the header checksum, because data followed by
+ * its own CRC always has the same CRC. The header checksum makes records after a damaged one readable: their durable
+ * offset shows whether the damaged bytes were durable (refuse the log) or not (cut them off). Seeding it with the
+ * segment's number invalidates old records in a reused file.
+ */
+
+/** Stored in files: never change the numbers. */
+export const RecordType = {
+  /** First record of a segment; see segment.ts. */
+  segmentHeader: 1,
+  /** The payload is the entry's data. */
+  entryNormal: 2,
+  entryConfChange: 3,
+  entryConfChangeV2: 4,
+  /** Term, vote and commit index: `term`, the payload (u64) and `index`. */
+  hardState: 5,
+  /** Deletes the entries after `index`. */
+  suffixCut: 6,
+  /** A snapshot covers the entries up to `index`, whose term is `term`. */
+  prefixCut: 7,
+  /** Last record of a segment that was closed properly. */
+  trailer: 8,
+  /** The complete state of a replica, which replaces its earlier records; see replica-record.ts. */
+  replica: 9,
+  /** The replica was removed from the store. */
+  removed: 10,
+  /** Segments before number `index` are obsolete. */
+  segmentsCut: 11,
+} as const
+
+export type RecordTypeNumber = (typeof RecordType)[keyof typeof RecordType]
+
+export function recordTypeName(type: number): string {
+  for (const [name, number] of Object.entries(RecordType)) if (number === type) return name
+  return `unknown(${String(type)})`
+}
+
+/** In bytes. */
+export const RECORD_HEADER_BYTES = 48
+/** Other versions are refused. */
+export const RECORD_FORMAT_VERSION = 3
+/** A larger length in a header means damage. */
+export const MAX_PAYLOAD_BYTES = 1 << 30
+
+const MAGIC = 0x4c52
+const IDENTITY_AT = 32
+const PAYLOAD_CHECKSUM_AT = 36
+const HEADER_CHECKSUM_AT = 40
+const ROLLING_CHECKSUM_AT = 44
+/** The header checksum covers the same bytes. */
+const joinRollingChecksum = crc32cJoiner(HEADER_CHECKSUM_AT)
+/** Segments that can be recognized: 2 TiB of full ones. */
+const MOST_SEQUENCES = 65_536
+/** Filled on demand, because only damaged logs need it. */
+const sequenceEffects = new Set<number>()
+const TWO_TO_32 = 0x1_0000_0000
+
+export interface RecordHeader {
+  readonly payloadLength: number
+  readonly type: number
+  readonly formatVersion: number
+  readonly term: number
+  readonly index: number
+  readonly durableOffset: number
+  readonly identity: number
+  readonly payloadChecksum: number
+  readonly rollingChecksum: number
+}
+
+export function recordBytes(payloadLength: number): number {
+  return RECORD_HEADER_BYTES + ((payloadLength + 7) & ~7)
+}
+
+/** @param value a safe integer from 0 */
+export function writeUint64(bytes: Uint8Array, at: number, value: number): void {
+  writeUint32(bytes, at, value >>> 0)
+  writeUint32(bytes, at + 4, Math.floor(value / TWO_TO_32))
+}
+
+/** Not exact above the safe integers. */
+export function readUint64(bytes: Uint8Array, at: number): number {
+  const low = readUint32(bytes, at)
+  const high = readUint32(bytes, at + 4)
+  // V8 stores the result of this multiplication as a double, even 0. Terms and indexes that are doubles slow down the Raft core.
+  return high === 0 ? low : low + high * TWO_TO_32
+}
+
+function writeUint32(bytes: Uint8Array, at: number, value: number): void {
+  bytes[at] = value
+  bytes[at + 1] = value >>> 8
+  bytes[at + 2] = value >>> 16
+  bytes[at + 3] = value >>> 24
+}
+
+function readUint32(bytes: Uint8Array, at: number): number {
+  const low = (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16)
+  return (low | ((bytes[at + 3] as number) << 24)) >>> 0
+}
+
+export interface RecordFields {
+  readonly type: RecordTypeNumber
+  readonly term: number
+  readonly index: number
+  readonly durableOffset: number
+  readonly identity: number
+  /** 0 for the first record, which contains the number. */
+  readonly sequence: number
+}
+
+/** @returns the rolling checksum for the next record */
+export function encodeRecord(
+  target: Uint8Array,
+  at: number,
+  fields: RecordFields,
+  payload: Uint8Array,
+  previousChecksum: number,
+): number {
+  writeUint32(target, at, payload.length)
+  target[at + 4] = fields.type
+  target[at + 5] = RECORD_FORMAT_VERSION
+  target[at + 6] = MAGIC & 0xff
+  target[at + 7] = MAGIC >>> 8
+  writeUint64(target, at + 8, fields.term)
+  writeUint64(target, at + 16, fields.index)
+  writeUint64(target, at + 24, fields.durableOffset)
+  writeUint32(target, at + IDENTITY_AT, fields.identity)
+  const payloadAt = at + RECORD_HEADER_BYTES
+  const payloadEnd = payloadAt + payload.length
+  target.set(payload, payloadAt)
+  for (let padding = payloadEnd; padding < at + recordBytes(payload.length); padding += 1) target[padding] = 0
+  // The copy is aligned.
+  writeUint32(target, at + PAYLOAD_CHECKSUM_AT, crc32c(target, 0, payloadAt, payloadEnd))
+  const headerChecksum = crc32c(target, fields.sequence >>> 0, at, at + HEADER_CHECKSUM_AT)
+  writeUint32(target, at + HEADER_CHECKSUM_AT, headerChecksum)
+  const rollingChecksum = joinRollingChecksum(previousChecksum, headerChecksum)
+  writeUint32(target, at + ROLLING_CHECKSUM_AT, rollingChecksum)
+  return rollingChecksum
+}
+
+/**
+ * Decodes the header of a record, without checking its payload or the chain of records.
+ *
+ * @param sequence see {@link RecordFields}; undefined accepts any segment
+ */
+export function decodeRecordHeader(
+  bytes: Uint8Array,
+  at: number,
+  sequence: number | undefined,
+): RecordHeader | undefined {
+  if (at + RECORD_HEADER_BYTES > bytes.length) return undefined
+  if (bytes[at + 6] !== (MAGIC & 0xff) || bytes[at + 7] !== MAGIC >>> 8) return undefined
+  const checksum = crc32c(bytes, (sequence ?? 0) >>> 0, at, at + HEADER_CHECKSUM_AT)
+  const difference = (readUint32(bytes, at + HEADER_CHECKSUM_AT) ^ checksum) >>> 0
+  if (sequence === undefined ? !effectsOfSequences().has(difference) : difference !== 0) return undefined
+  const payloadLength = readUint32(bytes, at)
+  const term = readUint64(bytes, at + 8)
+  const index = readUint64(bytes, at + 16)
+  if (payloadLength > MAX_PAYLOAD_BYTES || !Number.isSafeInteger(term) || !Number.isSafeInteger(index)) return undefined
+  return {
+    payloadLength,
+    type: bytes[at + 4] as number,
+    formatVersion: bytes[at + 5] as number,
+    term,
+    index,
+    durableOffset: readUint64(bytes, at + 24),
+    identity: readUint32(bytes, at + IDENTITY_AT),
+    payloadChecksum: readUint32(bytes, at + PAYLOAD_CHECKSUM_AT),
+    rollingChecksum: readUint32(bytes, at + ROLLING_CHECKSUM_AT),
+  }
+}
+
+export function payloadHolds(bytes: Uint8Array, at: number, header: RecordHeader): boolean {
+  if (at + recordBytes(header.payloadLength) > bytes.length) return false
+  const payloadAt = at + RECORD_HEADER_BYTES
+  return crc32c(bytes, 0, payloadAt, payloadAt + header.payloadLength) === header.payloadChecksum
+}
+
+/** Whether the record follows the one with this rolling checksum. */
+export function continuesChain(bytes: Uint8Array, at: number, header: RecordHeader, previousChecksum: number): boolean {
+  return joinRollingChecksum(previousChecksum, readUint32(bytes, at + HEADER_CHECKSUM_AT)) === header.rollingChecksum
+}
+
+/** The effect of each segment number on a header checksum. */
+function effectsOfSequences(): ReadonlySet<number> {
+  if (sequenceEffects.size === 0) {
+    for (let sequence = 0; sequence < MOST_SEQUENCES; sequence += 1) {
+      sequenceEffects.add(joinRollingChecksum(sequence, 0))
+    }
+  }
+  return sequenceEffects
+}
+
+export function payloadOf(bytes: Uint8Array, at: number, header: RecordHeader): Uint8Array {
+  return bytes.subarray(at + RECORD_HEADER_BYTES, at + RECORD_HEADER_BYTES + header.payloadLength)
+}

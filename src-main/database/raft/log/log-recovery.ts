@@ -1,0 +1,257 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { DirectoryEntry, Disk } from '../../../base/env'
+import { canBeTornTail, damagedAt, endOfTornTail } from './log-damage'
+import {
+  RECORD_FORMAT_VERSION,
+  RecordType,
+  continuesChain,
+  decodeRecordHeader,
+  payloadHolds,
+  payloadOf,
+  recordBytes,
+} from './log-record'
+import { LogReplay } from './replica-state'
+import type { Segment, SegmentHeader } from './segment'
+import { decodeSegmentHeader, SPARE_SEGMENT_NAME, damagedBytesName, parseSegmentName, segmentName } from './segment'
+import { newSegment } from './segment-encoder'
+import { markCovered } from '../../../base/coverage-points'
+
+export interface RecoveredLog {
+  readonly replay: LogReplay
+  /** By sequence. The last one can be continued. */
+  readonly segments: readonly Segment[]
+  /** Left behind by a crash. Not read, so they may be damaged. */
+  readonly obsolete: readonly Segment[]
+  /** The removed interrupted write, and the file with its bytes. */
+  readonly cut:
+    | { readonly segment: string; readonly offset: number; readonly bytes: number; readonly keptAs: string }
+    | undefined
+  /** Whether a record proves that the directory is durable. */
+  readonly hasDurableData: boolean
+}
+
+/**
+ * Removes an interrupted write at the end (and saves its bytes), finishes interrupted operations, and refuses all other
+ * damage.
+ *
+ * @throws SandboxError RAFT_LOG_DAMAGED naming file and offset, RAFT_LOG_VERSION, DISK_*
+ */
+export async function recoverLog(disk: Disk, directory: string): Promise<RecoveredLog> {
+  const recovery = new LogRecovery(disk, directory)
+  return await recovery.run()
+}
+
+class LogRecovery {
+  readonly #disk: Disk
+  readonly #directory: string
+  readonly #replay = new LogReplay()
+  readonly #segments: Segment[] = []
+  #cut: RecoveredLog['cut']
+  #hasDurableData = false
+
+  constructor(disk: Disk, directory: string) {
+    this.#disk = disk
+    this.#directory = directory
+  }
+
+  async run(): Promise<RecoveredLog> {
+    const found = await this.#findSegments()
+    // Segments are removed in order, but a crash can restore some of them.
+    const start = found.findLastIndex((sequence, position) => sequence - 1 !== found[position - 1])
+    const needed = found.slice(Math.max(0, start))
+    for (const sequence of needed) {
+      const name = segmentName(sequence)
+      const bytes = await this.#disk.readFile(this.#pathOf(name))
+      const isLast = sequence === needed.at(-1)
+      if (!isLast || !(await this.#removeUnfinished(name, bytes))) await this.#readSegment(sequence, bytes, isLast)
+    }
+    this.#checkComplete(needed[0])
+    return {
+      replay: this.#replay,
+      segments: this.#segments,
+      obsolete: found.slice(0, Math.max(0, start)).map((sequence) => newSegment(sequence)),
+      cut: this.#cut,
+      hasDurableData: this.#hasDurableData,
+    }
+  }
+
+  #checkComplete(first: number | undefined): void {
+    const { firstNeeded, incomplete } = this.#replay
+    if (first === undefined || (first <= firstNeeded && incomplete === undefined)) return
+    const missing = segmentName(first > firstNeeded ? firstNeeded : first - 1)
+    throw damagedAt(this.#pathOf(segmentName(first)), 0, `the segment ${missing} before it is missing`)
+  }
+
+  /** The numbers of the segments on disk, in ascending order. */
+  async #findSegments(): Promise<readonly number[]> {
+    const found = await listIfThere(this.#disk, this.#directory)
+    checkNoOldLogs(this.#directory, found)
+    const names = found.filter(({ kind }) => kind === 'file').map(({ name }) => name)
+    // Never acknowledged.
+    if (names.includes(SPARE_SEGMENT_NAME)) await this.#disk.remove(this.#pathOf(SPARE_SEGMENT_NAME))
+    return names.map(parseSegmentName).filter((sequence) => sequence !== undefined)
+  }
+
+  /** @returns whether the creation of the last segment was interrupted. The one before it is durable and can be continued */
+  async #removeUnfinished(name: string, bytes: Uint8Array): Promise<boolean> {
+    const path = this.#pathOf(name)
+    const header = decodeRecordHeader(bytes, 0, 0)
+    if (header !== undefined && payloadHolds(bytes, 0, header)) return false
+    if (!canBeTornTail(bytes, 0, undefined)) throw damagedAt(path, 0, 'its first record is unreadable')
+    await this.#keepAside(name, 0, bytes)
+    await this.#disk.remove(path)
+    await this.#disk.syncDirectory(this.#directory)
+    return true
+  }
+
+  async #readSegment(sequence: number, bytes: Uint8Array, isLast: boolean): Promise<void> {
+    const path = this.#pathOf(segmentName(sequence))
+    const found = this.#identify(path, bytes, sequence)
+    const before = this.#segments.at(-1)
+    if (before !== undefined && before.checksum !== found.previousChecksum) {
+      throw damagedAt(path, 0, `it does not continue ${before.name}`)
+    }
+    const { end, checksum, trailer, provenDurable } = this.#replayRecords(path, bytes, found)
+    this.#hasDurableData ||= provenDurable > 0
+    // An interrupted write may have replaced a part of the trailer.
+    const tail = trailer === undefined ? found : { ...found, reusedBytes: Number.POSITIVE_INFINITY }
+    if (end < bytes.length && !(isLast && canBeTornTail(bytes, trailer?.offset ?? end, tail))) {
+      throw damagedAt(path, end, 'there is no valid record')
+    }
+    if (trailer === undefined && !isLast) throw damagedAt(path, end, 'the segment ends without a closing record')
+    const sizes = { encodedBytes: end, writtenBytes: end, durableBytes: end, laidBytes: end }
+    const segment = { ...newSegment(sequence, found.reusedBytes), ...sizes, checksum }
+    this.#segments.push(segment)
+    if (!isLast) return
+    if (trailer?.offset === provenDurable && end === bytes.length) continueBefore(segment, trailer)
+    else await this.#reopen(segment, bytes, provenDurable)
+  }
+
+  #identify(path: string, bytes: Uint8Array, sequence: number): SegmentHeader {
+    const header = decodeRecordHeader(bytes, 0, 0)
+    if (header !== undefined) checkVersion(path, 0, header.formatVersion)
+    const isWhole = header !== undefined && payloadHolds(bytes, 0, header)
+    const segmentHeader = isWhole ? decodeSegmentHeader(payloadOf(bytes, 0, header)) : undefined
+    if (segmentHeader === undefined) throw damagedAt(path, 0, 'its first record is unreadable')
+    if (segmentHeader.sequence !== sequence)
+      throw damagedAt(path, 0, `it is the segment with number ${String(segmentHeader.sequence)}`)
+    return segmentHeader
+  }
+
+  #replayRecords(path: string, bytes: Uint8Array, { sequence, previousChecksum }: SegmentHeader) {
+    let at = 0
+    let checksum = previousChecksum
+    let trailer: Trailer | undefined
+    let provenDurable = 0
+    for (;;) {
+      const header = decodeRecordHeader(bytes, at, at === 0 ? 0 : sequence)
+      if (header === undefined || !payloadHolds(bytes, at, header) || !continuesChain(bytes, at, header, checksum)) {
+        return { end: at, checksum, trailer, provenDurable }
+      }
+      checkVersion(path, at, header.formatVersion)
+      const wrong = this.#replay.apply(header, payloadOf(bytes, at, header), sequence, at)
+      if (wrong !== undefined) throw damagedAt(path, at, wrong)
+      trailer = header.type === RecordType.trailer ? { offset: at, checksumBefore: checksum } : undefined
+      provenDurable = header.durableOffset
+      checksum = header.rollingChecksum
+      at += recordBytes(header.payloadLength)
+    }
+  }
+
+  /**
+   * Removes an interrupted write, and rewrites all data that no record proves to be durable. A sync is not enough:
+   * after a failed one, the system may still show data that it has dropped.
+   */
+  async #reopen(segment: Segment, bytes: Uint8Array, provenDurable: number): Promise<void> {
+    const end = segment.encodedBytes
+    const path = this.#pathOf(segment.name)
+    // Trailing zeros were preallocated, so there is nothing to save.
+    const torn = bytes.subarray(end, endOfTornTail(bytes, end, segment))
+    if (torn.length > 0) {
+      markCovered('a power loss has interrupted a write to the log')
+      const keptAs = await this.#keepAside(segment.name, end, torn)
+      this.#cut = { segment: segment.name, offset: end, bytes: torn.length, keptAs }
+    }
+    // Later records prove that the name is durable, too.
+    if (provenDurable === 0) await this.#disk.replaceFile(path, bytes.subarray(0, end))
+    const file = await this.#disk.open(path, { mode: 'open' })
+    try {
+      if (provenDurable > 0) {
+        // After a failed sync, the system may report a length that is not on disk.
+        await file.truncate(end)
+        await file.write(provenDurable, bytes.subarray(provenDurable, end))
+        await file.sync()
+        await this.#disk.syncDirectory(this.#directory)
+      }
+      segment.file = file
+    } catch (error) {
+      await file.close()
+      throw error
+    }
+  }
+
+  async #keepAside(name: string, offset: number, bytes: Uint8Array): Promise<string> {
+    const keptAs = damagedBytesName(name, offset)
+    try {
+      if (bytes.length > 0) await this.#disk.replaceFile(this.#pathOf(keptAs), bytes)
+    } catch (thrown) {
+      // They are only for inspection. After a write that failed on a full disk, the log must open without them.
+      if (!SandboxError.is(thrown, 'DISK_FULL')) throw thrown
+    }
+    return keptAs
+  }
+
+  #pathOf(name: string): string {
+    return `${this.#directory}/${name}`
+  }
+}
+
+/** Before version 1.0.0, each region had its log in a folder with its id. Without that log, a replica would forget votes and entries. */
+function checkNoOldLogs(directory: string, found: readonly DirectoryEntry[]): void {
+  const folder = found.find(({ kind, name }) => kind === 'directory' && /^\d+$/.test(name))
+  if (folder === undefined) return
+  const path = `${directory}/${folder.name}`
+  throw new SandboxError('RAFT_LOG_VERSION', text('dataErrors.oldLog', { directory: path }), {
+    advice: text('advice.sameProgramOrNew'),
+    details: { path },
+  })
+}
+
+function checkVersion(path: string, offset: number, formatVersion: number): void {
+  if (formatVersion === RECORD_FORMAT_VERSION) return
+  const versions = { file: path, version: formatVersion, known: RECORD_FORMAT_VERSION }
+  throw new SandboxError('RAFT_LOG_VERSION', text('dataErrors.otherFormat', versions), {
+    advice: text('advice.sameProgram'),
+    details: { path, offset, formatVersion },
+  })
+}
+
+/** Undefined unless a segment ends with one. */
+interface Trailer {
+  readonly offset: number
+  readonly checksumBefore: number
+}
+
+/**
+ * After a normal shutdown, nothing needs to be written until the next record. It overwrites the trailer, because no
+ * later record proves that the trailer is durable.
+ */
+function continueBefore(segment: Segment, { offset, checksumBefore }: Trailer): void {
+  segment.encodedBytes = offset
+  segment.writtenBytes = offset
+  segment.durableBytes = offset
+  segment.laidBytes = offset
+  // The file looks the same if the last sync of the shutdown has failed.
+  segment.mayBeLonger = true
+  segment.checksum = checksumBefore
+}
+
+async function listIfThere(disk: Disk, directory: string): Promise<readonly DirectoryEntry[]> {
+  try {
+    return await disk.list(directory)
+  } catch (error) {
+    if (SandboxError.is(error, 'DISK_NOT_FOUND')) return []
+    throw error
+  }
+}

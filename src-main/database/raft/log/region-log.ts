@@ -1,0 +1,323 @@
+import { assert } from '../../../base/errors/assert'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { markCovered } from '../../../base/coverage-points'
+import type { HardState } from '../core/log/storage'
+import type { Entry, EntryId } from '../core/model/entry'
+import { EntryCache } from './entry-cache'
+import {
+  checkPrefixCut,
+  checkIndexRange,
+  checkSuffixCut,
+  checkUpdate,
+  compacted,
+  limitBytes,
+  outOfRange,
+} from './log-checks'
+import type { LogPositions } from './log-positions'
+import type { EntryPlace, LogUpdate, RaftLogStore, SegmentShare } from './raft-log-store'
+import type { ReplicaState } from './replica-state'
+import type { Segment } from './segment'
+import type { SegmentEncoder } from './segment-encoder'
+import type { WantedEntries } from './segment-reader'
+
+/** The part of StoreLog that RegionLog uses. */
+export interface SharedLog {
+  readonly directory: string
+  readonly failure: SandboxError | undefined
+  /** For the region's next record. The next batch includes the region. */
+  encoderFor(log: RegionLog): SegmentEncoder
+  /** Writes the complete state of a replica, which replaces its earlier records. */
+  record(replica: ReplicaState, entries: readonly Entry[]): void
+  segment(sequence: number): Segment | undefined
+  /** Reads at least one entry. */
+  read(segment: Segment, wanted: WantedEntries): Promise<readonly Entry[]>
+  sync(onWritten?: () => void): Promise<void>
+  /** Reports the size of a cache that was just used. */
+  cached(log: RegionLog, bytes: number): void
+  closed(replica: ReplicaState, log: RegionLog): void
+}
+
+/** The log of one replica within the log of its store. */
+export class RegionLog implements RaftLogStore {
+  readonly #shared: SharedLog
+  readonly #replica: ReplicaState
+  readonly #positions: LogPositions
+  readonly #cache: EntryCache
+  #savedIndex: number
+  #releasedIndex: number
+  /** At the beginning of the batch that is being written. */
+  #lastIndexOfBatch = 0
+  /** The lowest last index since then: later entries were replaced, so the batch does not cover them. */
+  #lowestSinceBatch = Number.POSITIVE_INFINITY
+  #closing: Promise<void> | undefined
+
+  constructor(shared: SharedLog, replica: ReplicaState, cacheBytes: number, appliedIndex: number) {
+    this.#shared = shared
+    this.#replica = replica
+    this.#positions = replica.positions
+    this.#cache = new EntryCache(cacheBytes)
+    this.#savedIndex = this.lastIndex
+    this.#releasedIndex = appliedIndex
+  }
+
+  get mark(): EntryId {
+    return this.#positions.mark
+  }
+
+  get firstIndex(): number {
+    return this.#positions.mark.index + 1
+  }
+
+  get lastIndex(): number {
+    return this.#positions.lastIndex
+  }
+
+  get savedIndex(): number {
+    return this.#savedIndex
+  }
+
+  get hardState(): HardState {
+    return this.#replica.hardState
+  }
+
+  term(index: number): number {
+    if (index < this.mark.index) throw compacted(index, this.firstIndex)
+    if (index > this.lastIndex) throw outOfRange(index, this.lastIndex)
+    return this.#positions.term(index)
+  }
+
+  cachedEntries(low: number, high: number, maxBytes: number): readonly Entry[] | undefined {
+    checkIndexRange(low, high, this.firstIndex, this.lastIndex)
+    return low === high ? [] : this.#cache.read(low, high, maxBytes)
+  }
+
+  async readEntries(low: number, high: number, maxBytes: number): Promise<readonly Entry[]> {
+    const cached = this.cachedEntries(low, high, maxBytes)
+    if (cached !== undefined) return cached
+    this.#assertOpen()
+    markCovered('a leader reads old entries from its disk')
+    const cachedFrom = Math.min(this.#cache.firstIndex ?? high, high)
+    const stored: Entry[] = []
+    let missing = maxBytes
+    for (let index = low; index < cachedFrom && (missing > 0 || stored.length === 0);) {
+      const entries = await this.#readStored(index, cachedFrom, missing)
+      for (const entry of entries) {
+        stored.push(entry)
+        missing -= entry.data.length
+      }
+      index += entries.length
+    }
+    const rest =
+      stored.length === cachedFrom - low && cachedFrom < high ? this.#cache.read(cachedFrom, high, maxBytes) : undefined
+    return limitBytes([...stored, ...(rest ?? [])], maxBytes)
+  }
+
+  place(index: number): EntryPlace | undefined {
+    checkIndexRange(index, index + 1, this.firstIndex, this.lastIndex)
+    const { segment, offset, length } = this.#positions.position(index)
+    const name = this.#shared.segment(segment)?.name
+    return name === undefined ? undefined : { segment: name, offset, length }
+  }
+
+  segments(): readonly SegmentShare[] {
+    return this.#positions.segments().flatMap(({ segment, ...share }) => {
+      const name = this.#shared.segment(segment)?.name
+      return name === undefined ? [] : [{ name, ...share }]
+    })
+  }
+
+  startOfNewest(maxBytes: number, lastIndex: number): number {
+    checkIndexRange(lastIndex + 1, lastIndex + 1, this.firstIndex, this.lastIndex)
+    return this.#positions.startOfNewest(maxBytes, lastIndex)
+  }
+
+  append(update: LogUpdate): void {
+    this.#assertWritable()
+    const replica = this.#replica
+    checkUpdate(this.#positions, replica.hardState, update)
+    const { reset, entries = [], hardState = replica.hardState } = update
+    const before = replica.hardState
+    // Term and vote before the entries, the commit index after them: after a crash, every prefix must be a valid state.
+    const early: HardState = { term: hardState.term, vote: hardState.vote, commit: before.commit }
+    replica.hardState = early
+    if (reset !== undefined) this.#reset(reset)
+    else if (early.term !== before.term || early.vote !== before.vote) this.#encoder().hardState(replica.number, early)
+    for (const entry of entries) this.#appendEntry(entry)
+    if (hardState.commit !== early.commit) {
+      replica.hardState = { term: hardState.term, vote: hardState.vote, commit: hardState.commit }
+      this.#encoder().hardState(replica.number, replica.hardState)
+    }
+  }
+
+  cutSuffix(lastIndexToKeep: number): void {
+    this.#assertWritable()
+    checkSuffixCut(lastIndexToKeep, this.mark.index, this.hardState.commit)
+    if (lastIndexToKeep >= this.lastIndex) return
+    this.#forgetSuffix(lastIndexToKeep)
+    this.#encoder().suffixCut(this.#replica.number, lastIndexToKeep)
+  }
+
+  async cutPrefix(lastIndexToDrop: number): Promise<void> {
+    this.#assertWritable()
+    if (lastIndexToDrop <= this.mark.index) return
+    checkPrefixCut(lastIndexToDrop, this.lastIndex)
+    const mark = { index: lastIndexToDrop, term: this.#positions.term(lastIndexToDrop) }
+    this.#positions.cutPrefix(mark)
+    this.#cache.cutPrefix(lastIndexToDrop)
+    this.#encoder().prefixCut(this.#replica.number, mark)
+    await this.sync()
+  }
+
+  async sync(onWritten?: () => void): Promise<void> {
+    this.#assertOpen()
+    await this.#shared.sync(onWritten)
+  }
+
+  releaseUpTo(appliedIndex: number): void {
+    if (appliedIndex <= this.#releasedIndex) return
+    this.#releasedIndex = appliedIndex
+    this.#evict()
+  }
+
+  /** Frees the cached entries that are durable and applied. */
+  emptyCache(): void {
+    this.#cache.cutPrefix(Math.min(this.#savedIndex, this.#releasedIndex))
+  }
+
+  /** Makes all appended records durable. The files stay open for other regions. */
+  close(): Promise<void> {
+    this.#closing ??= this.#shared.sync().finally(() => {
+      this.#shared.closed(this.#replica, this)
+    })
+    return this.#closing
+  }
+
+  /** Caches the entries that are not released yet. */
+  async warmCache(): Promise<void> {
+    let low = Math.max(this.#releasedIndex + 1, this.firstIndex)
+    while (low <= this.lastIndex) {
+      const entries = await this.#readStored(low, this.lastIndex + 1, Number.POSITIVE_INFINITY)
+      for (const entry of entries) this.#cache.push(entry)
+      low += entries.length
+    }
+  }
+
+  /**
+   * Copies the replica's state and entries to the end of the store's log, so that it no longer needs earlier segments.
+   * Does nothing if entries were replaced meanwhile: call it again.
+   */
+  async copyToEnd(): Promise<void> {
+    const { replacements } = this.#replica
+    const read: Entry[] = []
+    // New entries arrive meanwhile, and leave the cache.
+    for (let next = this.firstIndex; next <= this.lastIndex;) {
+      for (const entry of await this.readEntries(next, this.lastIndex + 1, Infinity)) read.push(entry)
+      if (replacements !== this.#replica.replacements) return
+      next = Math.max(this.firstIndex, (read.at(-1)?.index ?? 0) + 1)
+    }
+    const entries = read.filter(({ index }) => index >= this.firstIndex)
+    assert(entries.length === this.lastIndex - this.mark.index, 'a copy has all entries', {
+      entries: entries.length,
+      lastIndex: this.lastIndex,
+    })
+    this.#shared.record(this.#replica, entries)
+  }
+
+  /** The next {@link batchDone} covers what was appended until now. */
+  batchBegins(): void {
+    this.#lastIndexOfBatch = this.lastIndex
+    this.#lowestSinceBatch = Number.POSITIVE_INFINITY
+  }
+
+  batchDone(): void {
+    this.#savedIndex = Math.max(Math.min(this.#lastIndexOfBatch, this.#lowestSinceBatch), this.mark.index)
+    assert(this.#savedIndex <= this.lastIndex, 'durable entries are in the log', {
+      savedIndex: this.#savedIndex,
+      lastIndex: this.lastIndex,
+    })
+    this.#evict()
+  }
+
+  /** Before its first record, writes the state of the replica. */
+  #encoder(): SegmentEncoder {
+    if (this.#replica.recordedIn === undefined) this.#shared.record(this.#replica, [])
+    return this.#shared.encoderFor(this)
+  }
+
+  #appendEntry(entry: Entry): void {
+    if (entry.index <= this.lastIndex) {
+      markCovered('a follower replaces entries of an earlier leader')
+      this.#forgetSuffix(entry.index - 1)
+    }
+    const encoder = this.#encoder()
+    const offset = encoder.entry(this.#replica.number, entry)
+    const { sequence, encodedBytes } = encoder.segment
+    this.#positions.push(entry.term, sequence, offset, encodedBytes - offset)
+    this.#cache.push(entry)
+  }
+
+  #forgetSuffix(lastIndexToKeep: number): void {
+    this.#positions.cutSuffix(lastIndexToKeep)
+    this.#cache.cutSuffix(lastIndexToKeep)
+    this.#replaced(lastIndexToKeep)
+  }
+
+  #reset(mark: EntryId): void {
+    this.#positions.reset(mark)
+    this.#cache.clear()
+    this.#replaced(mark.index)
+    this.#savedIndex = mark.index
+    this.#shared.record(this.#replica, [])
+    this.#shared.encoderFor(this)
+  }
+
+  #replaced(lastIndexToKeep: number): void {
+    this.#savedIndex = Math.min(this.#savedIndex, lastIndexToKeep)
+    this.#lowestSinceBatch = Math.min(this.#lowestSinceBatch, lastIndexToKeep)
+    this.#replica.replacements += 1
+  }
+
+  #evict(): void {
+    this.#cache.evict(Math.min(this.#savedIndex, this.#releasedIndex))
+    this.#shared.cached(this, this.#cache.bytes)
+  }
+
+  async #readStored(low: number, high: number, maxBytes: number): Promise<readonly Entry[]> {
+    for (;;) {
+      if (low < this.firstIndex) throw compacted(low, this.firstIndex)
+      // These entries were replaced.
+      if (low > this.lastIndex) throw outOfRange(low, this.lastIndex)
+      const { segment: sequence, offset, length } = this.#positions.position(low)
+      const segment = this.#shared.segment(sequence)
+      assert(segment !== undefined, 'every live entry has its segment', { index: low })
+      // Copied entries are not cached.
+      if (offset + length > segment.writtenBytes) {
+        await this.#shared.sync()
+        continue
+      }
+      try {
+        return await this.#shared.read(segment, {
+          ...{ low, high: Math.min(high, this.lastIndex + 1), maxBytes },
+          ...{ positions: this.#positions, identity: this.#replica.number },
+        })
+      } catch (error) {
+        // The segment may have been removed or reused during the read.
+        this.#assertOpen()
+        if (this.#shared.segment(sequence) === segment) throw error
+        markCovered('a file of the log disappears while it is read')
+      }
+    }
+  }
+
+  #assertOpen(): void {
+    if (this.#closing === undefined) return
+    const { directory } = this.#shared
+    throw new SandboxError('RAFT_LOG_CLOSED', text('dataErrors.logClosed', { directory }), { details: { directory } })
+  }
+
+  #assertWritable(): void {
+    this.#assertOpen()
+    if (this.#shared.failure !== undefined) throw this.#shared.failure
+  }
+}

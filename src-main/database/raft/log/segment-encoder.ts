@@ -1,0 +1,151 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import type { Entry, EntryId } from '../core/model/entry'
+import type { HardState } from '../core/log/storage'
+import { RECORD_HEADER_BYTES, RecordType, encodeRecord, recordBytes, writeUint64 } from './log-record'
+import type { RecordTypeNumber } from './log-record'
+import type { ReplicaHeader } from './replica-record'
+import { REPLICA_HEADER_BYTES, encodeReplicaHeader } from './replica-record'
+import type { Segment, SegmentPart } from './segment'
+import { encodeSegmentHeader, segmentName } from './segment'
+
+const entryRecordTypes = {
+  EntryNormal: RecordType.entryNormal,
+  EntryConfChange: RecordType.entryConfChange,
+  EntryConfChangeV2: RecordType.entryConfChangeV2,
+} as const
+
+/** The first size of the buffer, which grows as necessary. */
+const FIRST_BUFFER_BYTES = 4096
+/** Larger buffers are not reused. */
+const LARGEST_SPARE_BUFFER_BYTES = 4 * 1024 * 1024
+/** Identity of records that concern no single replica. */
+const NO_REPLICA = 0
+
+/** Encodes changes of a store's log as records, in memory only; {@link take} returns them. */
+export class SegmentEncoder {
+  #segment: Segment
+  #parts: SegmentPart[] = []
+  #spare: Uint8Array | undefined
+
+  constructor(segment: Segment) {
+    this.#segment = segment
+  }
+
+  get segment(): Segment {
+    return this.#segment
+  }
+
+  /** Since the last call, in the order it must be written. */
+  take(): SegmentPart[] {
+    const parts = this.#parts
+    this.#parts = []
+    return parts
+  }
+
+  recycle(buffer: Uint8Array): void {
+    if (buffer.length <= LARGEST_SPARE_BUFFER_BYTES) this.#spare = buffer
+  }
+
+  /** @returns the offset of the entry's record */
+  entry(replica: number, entry: Entry): number {
+    return this.#record(entryRecordTypes[entry.type], replica, entry.term, entry.index, entry.data)
+  }
+
+  hardState(replica: number, { term, vote, commit }: HardState): void {
+    const payload = new Uint8Array(8)
+    writeUint64(payload, 0, vote)
+    this.#record(RecordType.hardState, replica, term, commit, payload)
+  }
+
+  suffixCut(replica: number, lastIndexToKeep: number): void {
+    this.#record(RecordType.suffixCut, replica, 0, lastIndexToKeep, noBytes)
+  }
+
+  prefixCut(replica: number, mark: EntryId): void {
+    this.#record(RecordType.prefixCut, replica, mark.term, mark.index, noBytes)
+  }
+
+  /** The complete state of a replica, which replaces its earlier records. @returns the offset of each entry's record */
+  replica(replica: number, header: ReplicaHeader, entries: readonly Entry[]): readonly number[] {
+    const bytes = entries.reduce((sum, { data }) => sum + recordBytes(data.length), REPLICA_HEADER_BYTES)
+    const payload = new Uint8Array(bytes)
+    encodeReplicaHeader(header, payload)
+    const { sequence, durableBytes: durableOffset } = this.#segment
+    const offsets: number[] = []
+    let at = REPLICA_HEADER_BYTES
+    for (const { type, term, index, data } of entries) {
+      const fields = { type: entryRecordTypes[type], term, index, durableOffset, identity: replica, sequence }
+      // The same format as for other entries, so that they can be read in the same way.
+      encodeRecord(payload, at, fields, data, 0)
+      offsets.push(at)
+      at += recordBytes(data.length)
+    }
+    const offset = this.#record(RecordType.replica, replica, 0, 0, payload) + RECORD_HEADER_BYTES
+    return offsets.map((each) => offset + each)
+  }
+
+  removed(replica: number): void {
+    this.#record(RecordType.removed, replica, 0, 0, noBytes)
+  }
+
+  /** No replica needs the segments before this one. */
+  segmentsCut(sequence: number): void {
+    this.#record(RecordType.segmentsCut, NO_REPLICA, 0, sequence, noBytes)
+  }
+
+  /** Like any later record, it proves that earlier data was durable. */
+  trailer(): void {
+    this.#record(RecordType.trailer, NO_REPLICA, 0, 0, noBytes)
+  }
+
+  /** @param reusedBytes see SegmentHeader */
+  beginSegment(reusedBytes: number): void {
+    const before = this.#segment
+    this.trailer()
+    this.#part().isLast = true
+    this.#segment = newSegment(before.sequence + 1, reusedBytes)
+    this.header(before.checksum)
+  }
+
+  header(previousChecksum: number): void {
+    const { sequence, reusedBytes } = this.#segment
+    this.#segment.checksum = previousChecksum
+    const payload = encodeSegmentHeader({ sequence, previousChecksum, reusedBytes })
+    this.#record(RecordType.segmentHeader, NO_REPLICA, 0, sequence, payload)
+  }
+
+  #record(type: RecordTypeNumber, identity: number, term: number, index: number, payload: Uint8Array): number {
+    const segment = this.#segment
+    const length = recordBytes(payload.length)
+    const part = this.#part()
+    if (part.length + length > part.buffer.length) grow(part, length)
+    const sequence = segment.encodedBytes === 0 ? 0 : segment.sequence
+    const fields = { type, term, index, durableOffset: segment.durableBytes, identity, sequence }
+    segment.checksum = encodeRecord(part.buffer, part.length, fields, payload, segment.checksum) // @stage log.record
+    part.length += length
+    const offset = segment.encodedBytes
+    segment.encodedBytes += length
+    return offset
+  }
+
+  #part(): SegmentPart {
+    const last = this.#parts.at(-1)
+    if (last?.segment === this.#segment) return last
+    const buffer = this.#spare ?? new Uint8Array(FIRST_BUFFER_BYTES)
+    this.#spare = undefined
+    const part: SegmentPart = { segment: this.#segment, buffer, length: 0, isLast: false }
+    this.#parts.push(part)
+    return part
+  }
+}
+
+export function newSegment(sequence: number, reusedBytes = 0): Segment {
+  const sizes = { reusedBytes, encodedBytes: 0, writtenBytes: 0, durableBytes: 0, laidBytes: 0 }
+  return { sequence, name: segmentName(sequence), ...sizes, checksum: 0, file: undefined }
+}
+
+function grow(part: SegmentPart, atLeast: number): void {
+  const larger = new Uint8Array(Math.max(part.buffer.length * 2, part.length + atLeast))
+  larger.set(part.buffer.subarray(0, part.length))
+  part.buffer = larger
+}

@@ -1,0 +1,94 @@
+import type { Disk, DiskFile } from '../../../base/env'
+import type { Entry, EntryType } from '../core/model/entry'
+import { damagedAt } from './log-damage'
+import type { LogPositions } from './log-positions'
+import { RecordType, decodeRecordHeader, payloadHolds, payloadOf } from './log-record'
+import type { Segment } from './segment'
+
+const entryTypeByRecordType: Readonly<Record<number, EntryType | undefined>> = {
+  [RecordType.entryNormal]: 'EntryNormal',
+  [RecordType.entryConfChange]: 'EntryConfChange',
+  [RecordType.entryConfChangeV2]: 'EntryConfChangeV2',
+}
+
+/** Unless a single record is longer. */
+const READ_BYTES = 4 * 1024 * 1024
+/** Two entries are read together if the records of other regions between them are not longer than this. */
+const MOST_SKIPPED_BYTES = 64 * 1024
+
+export interface WantedEntries {
+  readonly low: number
+  readonly high: number
+  readonly maxBytes: number
+  readonly positions: LogPositions
+  /** Number of the replica. */
+  readonly identity: number
+}
+
+interface PlannedEntry {
+  readonly term: number
+  /** From the beginning of the read. */
+  readonly at: number
+}
+
+/** Returns at least one entry, with a single read. @throws SandboxError RAFT_LOG_DAMAGED, DISK_* */
+export async function readStoredEntries(
+  disk: Disk,
+  directory: string,
+  segment: Segment,
+  wanted: WantedEntries,
+): Promise<readonly Entry[]> {
+  const { offset, length, planned, isSparse } = planRead(segment, wanted)
+  const path = `${directory}/${segment.name}`
+  const bytes = await readBytes(disk, path, segment.file, offset, length)
+  return planned.map(({ term, at }, position) => {
+    const header = decodeRecordHeader(bytes, at, segment.sequence)
+    const index = wanted.low + position
+    const type = header === undefined ? undefined : entryTypeByRecordType[header.type]
+    const isExpected = header?.index === index && header.term === term && header.identity === wanted.identity
+    if (header === undefined || type === undefined || !isExpected || !payloadHolds(bytes, at, header)) {
+      throw damagedAt(path, offset + at, `entry ${String(index)} of term ${String(term)} is missing`, {
+        index,
+        term,
+      })
+    }
+    const data = payloadOf(bytes, at, header)
+    // Otherwise it would keep the records of other regions in memory.
+    return { term, index, type, data: isSparse ? data.slice() : data }
+  })
+}
+
+function planRead({ sequence, writtenBytes }: Segment, { low, high, maxBytes, positions }: WantedEntries) {
+  const { offset } = positions.position(low)
+  const planned: PlannedEntry[] = []
+  let length = 0
+  let entryBytes = 0
+  for (let index = low; index < high; index += 1) {
+    const position = positions.position(index)
+    const at = position.offset - offset
+    const isNear = position.segment === sequence && at >= length && at - length <= MOST_SKIPPED_BYTES
+    const isWritten = position.offset + position.length <= writtenBytes
+    const fits = entryBytes + position.length <= maxBytes && at + position.length <= READ_BYTES
+    if (planned.length > 0 && !(isNear && isWritten && fits)) break
+    planned.push({ term: position.term, at })
+    length = at + position.length
+    entryBytes += position.length
+  }
+  return { offset, length, planned, isSparse: length > 2 * entryBytes }
+}
+
+async function readBytes(
+  disk: Disk,
+  path: string,
+  open: DiskFile | undefined,
+  offset: number,
+  length: number,
+): Promise<Uint8Array> {
+  if (open !== undefined) return await open.read(offset, length)
+  const file = await disk.open(path, { mode: 'open', readOnly: true })
+  try {
+    return await file.read(offset, length)
+  } finally {
+    await file.close()
+  }
+}

@@ -1,0 +1,157 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { DiskFile, Disk } from '../../../base/env'
+import type { Segment } from './segment'
+import { SPARE_SEGMENT_NAME } from './segment'
+import { markCovered } from '../../../base/coverage-points'
+
+export const DEFAULT_SPACE_AHEAD_BYTES = 1024 * 1024
+/** Preallocation starts after 1/16 of the maximum, and only for batches up to that size. */
+const SMALL_PART = 16
+
+/** Shared by all logs; never changed. */
+let zeros = new Uint8Array(0)
+
+/**
+ * Preallocates zeros in the background. Writing into existing bytes needs no entry in the file system's journal, which
+ * halves the time of a small write. No record is written into a block of zeros until it is complete: see {@link clear}.
+ */
+export class SpaceAhead {
+  readonly #mostBytes: number
+  #isOff: boolean
+  #laying: Promise<void> | undefined
+  #failure: unknown
+
+  /** @param mostBytes 0 turns preallocation off */
+  constructor(mostBytes: number) {
+    this.#mostBytes = mostBytes
+    this.#isOff = mostBytes === 0
+  }
+
+  /** Waits until the next `length` bytes can be written. @throws as {@link check} */
+  async clear({ writtenBytes, laidBytes }: Segment, length: number): Promise<void> {
+    if (this.#laying !== undefined && writtenBytes + length > laidBytes) await this.#laying
+    this.check()
+  }
+
+  /** @throws the error of a failed sync of zeros: the system may have dropped records written at the same time */
+  check(): void {
+    if (this.#failure !== undefined) throw this.#failure
+  }
+
+  /** Call it after a batch of `length` bytes is durable. */
+  extend(segment: Segment, length: number): void {
+    const { file, writtenBytes } = segment
+    const smallBytes = this.#mostBytes / SMALL_PART
+    if (file === undefined || this.#laying !== undefined || this.#isOff) return
+    if (writtenBytes < smallBytes || length > smallBytes) return
+    const from = Math.max(segment.laidBytes, writtenBytes)
+    if (from - writtenBytes >= this.#mostBytes / 2) return
+    segment.laidBytes = from
+    this.#laying = this.#lay(segment, file, from, this.#mostBytes).finally(() => {
+      this.#laying = undefined
+    })
+  }
+
+  /** Removes unused zeros; durable after the next sync. @throws as {@link check}, DISK_* */
+  async cut(segment: Segment): Promise<void> {
+    await this.#laying
+    this.check()
+    const { file, writtenBytes, laidBytes } = segment
+    if (laidBytes <= writtenBytes && segment.mayBeLonger !== true) return
+    await file?.truncate(writtenBytes)
+    segment.laidBytes = writtenBytes
+  }
+
+  /** Preallocates a part of a segment with zeros. Errors are reported later, by {@link check}. */
+  async #lay(segment: Segment, file: DiskFile, from: number, length: number): Promise<void> {
+    try {
+      if (!(await this.#writeZeros(file, from, length))) return
+      await file.sync()
+      segment.laidBytes = from + length
+    } catch (error) {
+      // A sync covers the whole file, including the records.
+      this.#isOff = true
+      this.#failure = error
+    }
+  }
+
+  /** @returns whether there was enough space */
+  async #writeZeros(file: DiskFile, from: number, length: number): Promise<boolean> {
+    if (zeros.length < length) zeros = new Uint8Array(length)
+    try {
+      await file.write(from, zeros.subarray(0, length))
+      return true
+    } catch (error) {
+      if (!SandboxError.is(error, 'DISK_FULL')) throw error
+      this.#isOff = true
+      await file.truncate(from)
+      return false
+    }
+  }
+}
+
+/**
+ * Keeps one obsolete segment file for reuse: overwriting a file becomes durable faster than extending one. Checksums
+ * depend on the segment's number, so old records are not mistaken for new ones.
+ */
+export class SpareSegment {
+  readonly #disk: Disk
+  readonly #directory: string
+  readonly #leastBytes: number
+  #state: 'none' | 'free' | 'claimed' = 'none'
+  #bytes = 0
+
+  /** @param leastBytes shorter files are not kept */
+  constructor(disk: Disk, directory: string, leastBytes: number) {
+    this.#disk = disk
+    this.#directory = directory
+    this.#leastBytes = leastBytes
+  }
+
+  /** @returns the length of the reserved file; 0 if there is none */
+  claim(): number {
+    if (this.#state !== 'free') return 0
+    markCovered('a log uses an old file again')
+    this.#state = 'claimed'
+    return this.#bytes
+  }
+
+  /** Keeps or removes the file of an obsolete segment. */
+  async discard({ name, writtenBytes }: Segment): Promise<void> {
+    // The length of segments that were obsolete at the start is unknown.
+    if (this.#state !== 'none' || writtenBytes === 0 || writtenBytes < this.#leastBytes) {
+      await this.#disk.remove(this.#pathOf(name))
+      return
+    }
+    await this.#disk.rename(this.#pathOf(name), this.#path)
+    this.#bytes = writtenBytes
+    this.#state = 'free'
+  }
+
+  /** Keeps the spare name, which is durable. Otherwise a crash could restore the old name with new content. */
+  open(): Promise<DiskFile> {
+    return this.#disk.open(this.#path, { mode: 'open' })
+  }
+
+  /** Call it after the first record is durable. Returns the file, reopened by its new name. */
+  async become({ name }: Segment): Promise<DiskFile> {
+    await this.#disk.rename(this.#path, this.#pathOf(name))
+    this.#state = 'none'
+    return this.#disk.open(this.#pathOf(name), { mode: 'open' })
+  }
+
+  /** Removes the spare file, unless it is reserved. */
+  async remove(): Promise<void> {
+    if (this.#state !== 'free') return
+    this.#state = 'none'
+    await this.#disk.remove(this.#path)
+  }
+
+  get #path(): string {
+    return this.#pathOf(SPARE_SEGMENT_NAME)
+  }
+
+  #pathOf(name: string): string {
+    return `${this.#directory}/${name}`
+  }
+}

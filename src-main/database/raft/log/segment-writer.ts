@@ -1,0 +1,202 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Disk, DiskFile } from '../../../base/env'
+import type { SegmentEncoder } from './segment-encoder'
+import type { Segment, SegmentPart } from './segment'
+import { SpaceAhead } from './segment-space'
+import type { SpareSegment } from './segment-space'
+
+interface Waiter {
+  readonly onWritten: (() => void) | undefined
+  readonly resolve: () => void
+  readonly reject: (error: SandboxError) => void
+}
+
+export interface SegmentWriterOptions {
+  readonly disk: Disk
+  readonly directory: string
+  readonly encoder: SegmentEncoder
+  readonly spare: SpareSegment
+  /** See SpaceAhead; 0 for none. */
+  readonly spaceAheadBytes: number
+  /** Called before a batch is written. */
+  readonly beginBatch: () => BatchInProgress
+  readonly onFailure: (error: SandboxError) => void
+}
+
+export interface BatchInProgress {
+  done(): void
+  /** Removed once the batch is durable. */
+  readonly obsolete: readonly Segment[]
+  /** Called if segments cannot be removed yet, for example because another program reads them. */
+  notRemoved(segments: readonly Segment[]): void
+}
+
+/** Writes everything that is pending, syncs once and resolves all waiting callers (group commit). */
+export class SegmentWriter {
+  readonly #disk: Disk
+  readonly #directory: string
+  readonly #encoder: SegmentEncoder
+  readonly #beginBatch: () => BatchInProgress
+  readonly #onFailure: (error: SandboxError) => void
+  readonly #space: SpaceAhead
+  readonly #spare: SpareSegment
+  #waiters: Waiter[] = []
+  #running = false
+  #failure: SandboxError | undefined
+
+  constructor(options: SegmentWriterOptions) {
+    const { disk, directory, encoder, spare, spaceAheadBytes, beginBatch, onFailure } = options
+    this.#disk = disk
+    this.#directory = directory
+    this.#encoder = encoder
+    this.#space = new SpaceAhead(spaceAheadBytes)
+    this.#spare = spare
+    this.#beginBatch = beginBatch
+    this.#onFailure = onFailure
+  }
+
+  get failure(): SandboxError | undefined {
+    return this.#failure
+  }
+
+  /** Makes everything durable that has been encoded so far. */
+  sync(onWritten?: () => void): Promise<void> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure)
+    return new Promise((resolve, reject) => {
+      this.#waiters.push({ onWritten, resolve, reject })
+      if (!this.#running) void this.#run()
+    })
+  }
+
+  /** Removes unused preallocated space. @throws SandboxError RAFT_LOG_FAILED */
+  async end(): Promise<void> {
+    const { segment } = this.#encoder
+    if (this.#failure !== undefined || segment.file === undefined) return
+    try {
+      await this.#space.cut(segment)
+      await segment.file.sync()
+      await this.#spare.remove()
+    } catch (thrown) {
+      throw this.#fail(thrown, [])
+    }
+  }
+
+  /** Never rejects: the waiting callers get the errors. */
+  async #run(): Promise<void> {
+    this.#running = true
+    while (this.#waiters.length > 0) {
+      await this.#gather()
+      const waiters = this.#waiters
+      this.#waiters = []
+      try {
+        await this.#carry(waiters)
+        for (const waiter of waiters) waiter.resolve()
+      } catch (thrown) {
+        this.#fail(thrown, waiters)
+      }
+    }
+    this.#running = false
+  }
+
+  /** Callers resolved together call again one after another, and should share a sync. */
+  async #gather(): Promise<void> {
+    let before: number
+    do {
+      before = this.#waiters.length
+      await Promise.resolve()
+    } while (this.#waiters.length > before)
+  }
+
+  async #carry(waiters: readonly Waiter[]): Promise<void> {
+    const parts = this.#encoder.take()
+    // Unless a caller needs to know when the data is written.
+    const atOnce = waiters.every(({ onWritten }) => onWritten === undefined)
+    const batch = this.#beginBatch()
+    let isRenamed = false
+    for (const part of parts) isRenamed = await this.#write(part, atOnce)
+    for (const waiter of waiters) waiter.onWritten?.()
+    const last = parts.at(-1)
+    if (last !== undefined && !last.isLast && !atOnce) await makeDurable(last.segment)
+    if (isRenamed) await this.#disk.syncDirectory(this.#directory)
+    this.#space.check()
+    batch.done()
+    if (last !== undefined) this.#space.extend(last.segment, last.length)
+    // In order: after a crash, a gap shows which ones were removed.
+    for (const [place, segment] of batch.obsolete.entries()) {
+      try {
+        await this.#spare.discard(segment)
+      } catch (thrown) {
+        if (SandboxError.is(thrown, 'DISK_NOT_FOUND')) continue
+        batch.notRemoved(batch.obsolete.slice(place))
+        return
+      }
+    }
+  }
+
+  /** @returns whether a file got its name after the write */
+  async #write(part: SegmentPart, atOnce: boolean): Promise<boolean> {
+    const { segment, buffer, length, isLast } = part
+    const isNew = segment.writtenBytes === 0
+    const isReused = isNew && segment.reusedBytes > 0
+    const file = (segment.file ??= await this.#open(segment, isReused))
+    // A crash may have left a file with this name.
+    if (isNew && !isReused) await file.truncate(0)
+    const bytes = buffer.subarray(0, length)
+    await this.#space.clear(segment, length)
+    const durably = atOnce || isReused
+    const writing = durably ? file.writeDurably(segment.writtenBytes, bytes) : file.write(segment.writtenBytes, bytes)
+    // Recovery removes a file whose name became durable before its first record.
+    if (isNew && !isReused) await Promise.all([writing, this.#disk.syncDirectory(this.#directory)])
+    else await writing
+    this.#encoder.recycle(buffer)
+    segment.writtenBytes += length
+    if (durably) segment.durableBytes = segment.writtenBytes
+    if (isReused) {
+      segment.file = await this.#spare.become(segment)
+      await file.close()
+    }
+    if (!isLast) return isReused
+    // Otherwise a crash could lose only the earlier segment and leave a gap.
+    await this.#space.cut(segment)
+    await makeDurable(segment)
+    if (isReused) await this.#disk.syncDirectory(this.#directory)
+    // Readers open the file themselves from now on.
+    const closed = segment.file
+    segment.file = undefined
+    await closed.close()
+    return false
+  }
+
+  async #open(segment: Segment, isReused: boolean): Promise<DiskFile> {
+    if (!isReused) return this.#disk.open(`${this.#directory}/${segment.name}`, { mode: 'open-or-create' })
+    segment.laidBytes = segment.reusedBytes
+    // A crash must not restore the old name of the file with its new content.
+    await this.#disk.syncDirectory(this.#directory)
+    return this.#spare.open()
+  }
+
+  #fail(thrown: unknown, waiters: readonly Waiter[]): SandboxError {
+    const reason = SandboxError.from(thrown).words
+    const failure = new SandboxError(
+      'RAFT_LOG_FAILED',
+      text('dataErrors.logFailed', { directory: this.#directory, reason }),
+      {
+        advice: text('advice.restartNode'),
+        details: { directory: this.#directory },
+        cause: thrown,
+      },
+    )
+    this.#failure = failure
+    for (const waiter of [...waiters, ...this.#waiters]) waiter.reject(failure)
+    this.#waiters = []
+    this.#onFailure(failure)
+    return failure
+  }
+}
+
+async function makeDurable(segment: Segment): Promise<void> {
+  const { file, writtenBytes } = segment
+  await file?.sync()
+  segment.durableBytes = writtenBytes
+}

@@ -1,0 +1,365 @@
+import { LRUCache } from 'lru-cache'
+import { assert } from '../../../base/errors/assert'
+import { minOf } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { markCovered } from '../../../base/coverage-points'
+import type { Disk } from '../../../base/env'
+import { makeDurableDirectory } from '../../../base/env/durable-directory'
+import type { Entry } from '../core/model/entry'
+import { recoverLog } from './log-recovery'
+import type { RecoveredLog } from './log-recovery'
+import { MAX_PAYLOAD_BYTES, RECORD_HEADER_BYTES, recordBytes } from './log-record'
+import type { SharedLog } from './region-log'
+import { RegionLog } from './region-log'
+import { REPLICA_HEADER_BYTES } from './replica-record'
+import type { ReplicaState } from './replica-state'
+import { newReplica } from './replica-state'
+import type { Segment } from './segment'
+import { SegmentEncoder, newSegment } from './segment-encoder'
+import type { WantedEntries } from './segment-reader'
+import { readStoredEntries } from './segment-reader'
+import { SegmentWriter } from './segment-writer'
+import type { BatchInProgress } from './segment-writer'
+import { DEFAULT_SPACE_AHEAD_BYTES, SpareSegment } from './segment-space'
+
+export interface StoreLogOptions {
+  readonly disk: Disk
+  /** Used by this log only; created if missing. */
+  readonly directory: string
+  /** Default 32 MiB. */
+  readonly segmentBytes?: number | undefined
+  /** The size of each region's cache of entries. Default 4 MiB. */
+  readonly cacheBytes?: number | undefined
+  /** The size of all caches together. Default 16 MiB. */
+  readonly allCachesBytes?: number | undefined
+  /** If all regions together have more entries, {@link onOldEntries} is called. Default 64 MiB. */
+  readonly allEntriesBytes?: number | undefined
+  /** Asks a region to remove its entries up to this index. They are older than the last complete segment. */
+  readonly onOldEntries?: ((regionId: number, lastIndex: number) => void) | undefined
+  /** See SpaceAhead. Default 1 MiB; 0 for none. */
+  readonly spaceAheadBytes?: number | undefined
+  /** Replicas with more are not copied, because that would block the thread. Default 64 MiB. */
+  readonly longestCopyBytes?: number | undefined
+  /** Called after a failed write or sync. All regions must stop: see {@link StoreLog.failure}. */
+  readonly onFailure?: ((error: SandboxError) => void) | undefined
+  /** Called if old segments cannot be removed. Everything else still works. */
+  readonly onWarning?: ((error: SandboxError) => void) | undefined
+}
+
+const DEFAULT_SEGMENT_BYTES = 32 * 1024 * 1024
+/** Enough for followers that are a moment behind; others are served from disk. */
+const DEFAULT_CACHE_BYTES = 4 * 1024 * 1024
+const DEFAULT_ALL_CACHES_BYTES = 16 * 1024 * 1024
+/** A store reads the whole log when it starts. */
+const DEFAULT_ALL_ENTRIES_BYTES = 64 * 1024 * 1024
+const LONGEST_COPY_BYTES = 64 * 1024 * 1024
+/** Copies are synced once more bytes than this are waiting. */
+const MOST_COPIED_BYTES = 4 * 1024 * 1024
+
+/** A replica in a log that may be closed. */
+export type StoredReplica = Pick<ReplicaState, 'regionId' | 'hardState' | 'positions'>
+
+/**
+ * The Raft logs of all replicas on one node, in shared segment files; see docs/raft-log.md. Durable bytes never change.
+ * The caller must lock the directory.
+ */
+export class StoreLog implements SharedLog {
+  readonly directory: string
+  readonly recovered: RecoveredLog['cut']
+  readonly #options: StoreLogOptions
+  readonly #segmentBytes: number
+  /** By region. */
+  readonly #replicas = new Map<number, ReplicaState>()
+  #nextNumber: number
+  readonly #open = new Map<ReplicaState, RegionLog>()
+  /** The sizes of the regions' caches. The least recently used cache is emptied first. */
+  readonly #caches: LRUCache<RegionLog, number>
+  /** In order, including those not created yet. */
+  readonly #segments = new Map<number, Segment>()
+  readonly #encoder: SegmentEncoder
+  readonly #spare: SpareSegment
+  readonly #writer: SegmentWriter
+  /** The logs that have changed since the last batch began. */
+  #changed = new Set<RegionLog>()
+  /** To be removed after the next batch. */
+  #obsolete: readonly Segment[]
+  /** Retried when the next segments are removed. */
+  #undeleted: readonly Segment[] = []
+  #mayBeTooLong = true
+  #cleaning: Promise<void> | undefined
+  #closing: Promise<void> | undefined
+
+  private constructor(options: StoreLogOptions, { replay, segments, obsolete, cut }: RecoveredLog) {
+    const { disk, directory, spaceAheadBytes = DEFAULT_SPACE_AHEAD_BYTES, onFailure } = options
+    this.directory = directory
+    this.recovered = cut
+    this.#options = options
+    this.#segmentBytes = options.segmentBytes ?? DEFAULT_SEGMENT_BYTES
+    this.#caches = new LRUCache({
+      maxSize: options.allCachesBytes ?? DEFAULT_ALL_CACHES_BYTES,
+      sizeCalculation: (bytes) => bytes,
+      dispose: (_bytes, log, reason) => {
+        if (reason === 'evict') log.emptyCache()
+      },
+    })
+    for (const replica of replay.replicas.values()) this.#replicas.set(replica.regionId, replica)
+    this.#nextNumber = replay.nextNumber
+    this.#obsolete = obsolete
+    const last = segments.at(-1)
+    for (const segment of last === undefined ? [newSegment(1)] : segments) this.#segments.set(segment.sequence, segment)
+    this.#encoder = new SegmentEncoder([...this.#segments.values()].at(-1) as Segment)
+    if (last === undefined) this.#encoder.header(0)
+    this.#spare = new SpareSegment(disk, directory, this.#segmentBytes / 2)
+    const parts = { disk, directory, spaceAheadBytes, encoder: this.#encoder, spare: this.#spare }
+    this.#writer = new SegmentWriter({
+      ...parts,
+      beginBatch: () => this.#beginBatch(),
+      onFailure: (error) => onFailure?.(error),
+    })
+  }
+
+  /**
+   * A new log has no file before its first {@link sync}.
+   *
+   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
+   */
+  static async open(options: StoreLogOptions): Promise<StoreLog> {
+    const { disk, directory } = options
+    const recovered = await recoverLog(disk, directory)
+    if (!recovered.hasDurableData) await makeDurableDirectory(disk, directory)
+    return new StoreLog(options, recovered)
+  }
+
+  /** After a failed write or sync, the state on disk is unknown. All changes fail until the log is opened again. */
+  get failure(): SandboxError | undefined {
+    return this.#writer.failure
+  }
+
+  get replicas(): Iterable<StoredReplica> {
+    return this.#replicas.values()
+  }
+
+  /**
+   * Opens the log of a region, or creates it.
+   *
+   * @param appliedIndex later entries stay cached until {@link RegionLog.releaseUpTo}
+   * @throws SandboxError RAFT_LOG_DAMAGED, DISK_*
+   */
+  async openRegion(regionId: number, appliedIndex = Infinity): Promise<RegionLog> {
+    const replica = this.#replicaOf(regionId)
+    const log = new RegionLog(this, replica, this.#options.cacheBytes ?? DEFAULT_CACHE_BYTES, appliedIndex)
+    await log.warmCache()
+    // Not earlier: `copyToEnd` needs a complete cache.
+    this.#open.set(replica, log)
+    return log
+  }
+
+  /** Call it after closing the region's log. The removal is durable. @throws SandboxError RAFT_LOG_FAILED */
+  async remove(regionId: number): Promise<void> {
+    const replica = this.#replicas.get(regionId)
+    this.#replicas.delete(regionId)
+    if (replica?.recordedIn === undefined) return
+    this.#encoder.removed(replica.number)
+    await this.sync()
+  }
+
+  /** Also closes the logs of the regions. @throws SandboxError RAFT_LOG_FAILED */
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    try {
+      await Promise.all([...this.#open.values()].map((log) => log.close()))
+      await this.#cleaning
+      const { file, writtenBytes, encodedBytes } = this.#encoder.segment
+      // Nothing was written since the last normal shutdown, so its closing record is still valid.
+      if (file === undefined && writtenBytes > 0 && writtenBytes === encodedBytes) return
+      await this.sync()
+      // A later record distinguishes damage from an interrupted write.
+      this.#encoder.trailer()
+      await this.sync()
+      await this.#writer.end()
+    } finally {
+      for (const segment of this.#segments.values()) {
+        await segment.file?.close()
+        segment.file = undefined
+      }
+    }
+  }
+
+  sync(onWritten?: () => void): Promise<void> {
+    return this.#writer.sync(onWritten)
+  }
+
+  encoderFor(log: RegionLog): SegmentEncoder {
+    this.#changed.add(log)
+    return this.#withRoom()
+  }
+
+  record(replica: ReplicaState, entries: readonly Entry[]): void {
+    assert(replica.positions.length < MAX_PAYLOAD_BYTES, 'a log that is copied fits into a record')
+    // It may have been removed while its entries were read.
+    if (this.#replicas.get(replica.regionId) !== replica) return
+    const { positions, number } = replica
+    const encoder = this.#withRoom()
+    const { sequence } = encoder.segment
+    const offsets = encoder.replica(number, { ...replica, mark: positions.mark }, entries)
+    positions.reset(positions.mark)
+    for (const [place, { term, data }] of entries.entries())
+      positions.push(term, sequence, offsets[place] as number, recordBytes(data.length))
+    replica.recordedIn = sequence
+  }
+
+  segment(sequence: number): Segment | undefined {
+    return this.#segments.get(sequence)
+  }
+
+  read(segment: Segment, wanted: WantedEntries): Promise<readonly Entry[]> {
+    return readStoredEntries(this.#options.disk, this.directory, segment, wanted)
+  }
+
+  cached(log: RegionLog, bytes: number): void {
+    if (bytes === 0) this.#caches.delete(log)
+    else this.#caches.set(log, bytes)
+  }
+
+  closed(replica: ReplicaState, log: RegionLog): void {
+    this.#caches.delete(log)
+    if (this.#open.get(replica) === log) this.#open.delete(replica)
+  }
+
+  get #oldest(): number {
+    const [oldest] = this.#segments.keys()
+    return oldest as number
+  }
+
+  #replicaOf(regionId: number): ReplicaState {
+    let replica = this.#replicas.get(regionId)
+    if (replica === undefined) {
+      replica = newReplica(this.#nextNumber, regionId)
+      this.#nextNumber += 1
+      this.#replicas.set(regionId, replica)
+    }
+    return replica
+  }
+
+  #withRoom(): SegmentEncoder {
+    if (this.#encoder.segment.encodedBytes >= this.#segmentBytes) {
+      this.#encoder.beginSegment(this.#spare.claim())
+      const { segment } = this.#encoder
+      this.#segments.set(segment.sequence, segment)
+      this.#mayBeTooLong = true
+    }
+    return this.#encoder
+  }
+
+  #beginBatch(): BatchInProgress {
+    const changed = this.#changed
+    this.#changed = new Set()
+    for (const log of changed) log.batchBegins()
+    const obsolete = this.#obsolete
+    this.#obsolete = []
+    return {
+      obsolete,
+      notRemoved: (segments) => {
+        this.#undeleted = segments
+      },
+      done: () => {
+        for (const log of changed) log.batchDone()
+        if (this.#mayBeTooLong && this.#cleaning === undefined) {
+          this.#reportOldEntries()
+          this.#cleaning = this.#clean().finally(() => {
+            this.#mayBeTooLong = false
+            this.#cleaning = undefined
+          })
+        }
+      },
+    }
+  }
+
+  /** Each region limits only its own log, so hundreds of small regions would keep every write. */
+  #reportOldEntries(): void {
+    const { allEntriesBytes = DEFAULT_ALL_ENTRIES_BYTES, onOldEntries } = this.#options
+    let bytes = 0
+    for (const { positions } of this.#replicas.values()) bytes += positions.length
+    if (bytes <= allEntriesBytes) return
+    for (const { regionId, positions } of this.#replicas.values()) {
+      const lastIndex = positions.lastIndexBefore(this.#encoder.segment.sequence - 1)
+      if (lastIndex > positions.mark.index) onOldEntries?.(regionId, lastIndex)
+    }
+  }
+
+  /** Never rejects: if it fails, the log only stays long. */
+  async #clean(): Promise<void> {
+    try {
+      const { sequence: newest } = this.#encoder.segment
+      for (let oldest = this.#oldest; oldest < newest && this.#isTooLong(); oldest = this.#oldest) {
+        if (!(await this.#canCopyFrom(oldest))) return
+        await this.#remove(oldest)
+      }
+    } catch (thrown) {
+      if (this.#closing === undefined && this.failure === undefined)
+        this.#options.onWarning?.(SandboxError.from(thrown))
+    }
+  }
+
+  /** Whether more than half of the log is obsolete. */
+  #isTooLong(): boolean {
+    let bytes = 0
+    for (const { encodedBytes } of this.#segments.values()) bytes += encodedBytes
+    if (this.#closing !== undefined) return false
+    let needed = this.#segmentBytes
+    for (const { positions } of this.#replicas.values())
+      needed += RECORD_HEADER_BYTES + REPLICA_HEADER_BYTES + positions.length
+    return bytes > 2 * needed
+  }
+
+  /** Whether copies neither fill the disk, which would stop all replicas, nor take too long. Otherwise, later ones may. */
+  async #canCopyFrom(oldest: number): Promise<boolean> {
+    const { disk, longestCopyBytes = LONGEST_COPY_BYTES } = this.#options
+    const { freeBytes = Infinity } = (await disk.capacity(this.directory)) ?? {}
+    let bytes = this.#segmentBytes
+    for (const { recordedIn = Infinity, positions } of this.#replicas.values()) {
+      if (recordedIn > oldest) continue
+      if (positions.length > longestCopyBytes) return false
+      bytes += positions.length
+    }
+    return bytes < freeBytes
+  }
+
+  /** Copies the entries that are still needed to the end of the log, and then removes old segments. */
+  async #remove(oldest: number): Promise<void> {
+    for (const replica of this.#replicas.values()) {
+      const isThere = () => this.#replicas.get(replica.regionId) === replica
+      while (isThere() && replica.recordedIn !== undefined && replica.recordedIn <= oldest) await this.#copy(replica)
+    }
+    const { segment } = this.#encoder
+    const needed = [...this.#replicas.values()].map(({ recordedIn = Infinity }) => recordedIn)
+    const firstNeeded = minOf(needed, segment.sequence)
+    markCovered('old files of a log are removed')
+    this.#encoder.segmentsCut(firstNeeded)
+    const obsolete = [...this.#segments.values()].filter(({ sequence }) => sequence < firstNeeded)
+    for (const { sequence } of obsolete) this.#segments.delete(sequence)
+    this.#obsolete = [...this.#undeleted, ...this.#obsolete, ...obsolete]
+    this.#undeleted = []
+    await this.sync()
+  }
+
+  async #copy(replica: ReplicaState): Promise<void> {
+    const log = this.#open.get(replica) ?? new RegionLog(this, replica, 0, Infinity)
+    try {
+      await log.copyToEnd()
+    } catch (thrown) {
+      if (this.#closing !== undefined) throw thrown
+      // The region's log is being closed. After this sync, the next attempt reads its files directly.
+      if (SandboxError.is(thrown, 'RAFT_LOG_CLOSED')) await this.sync()
+      // Its entries were removed or replaced meanwhile, so the caller tries again.
+      else if (!SandboxError.is(thrown, 'RAFT_LOG_COMPACTED') && !SandboxError.is(thrown, 'RAFT_LOG_OUT_OF_RANGE'))
+        throw thrown
+    }
+    const { encodedBytes, writtenBytes } = this.#encoder.segment
+    if (encodedBytes - writtenBytes > MOST_COPIED_BYTES) await this.sync()
+  }
+}

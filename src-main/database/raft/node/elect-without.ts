@@ -1,0 +1,71 @@
+import { maxOf } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { Clock } from '../../../base/env'
+import type { NodeId } from '../core/model/node-id'
+import { quorumSize } from '../core/quorum'
+
+export interface VoterStatus {
+  readonly id: NodeId
+  readonly term: number
+  readonly isLeader: boolean
+  /** The last entry of its log, whether it is committed or not. */
+  readonly lastIndex: number
+  readonly committedIndex: number
+}
+
+/** The group of a voter that lost its disk and does not take part. */
+export interface GroupOfOthers {
+  readonly name: TextValue
+  /** The number of voters, including the one that lost its data. */
+  readonly voterCount: number
+  statuses(): Promise<readonly VoterStatus[]>
+  transferLeadership(to: NodeId): Promise<void>
+}
+
+/** For a new leader and its first commit. */
+const LEADER_TIMEOUT_MS = 5_000
+const POLL_INTERVAL_MS = 50
+
+export const canElectWithout = (voterCount: number): boolean => voterCount - 1 >= quorumSize(voterCount)
+
+/**
+ * Makes the other voters elect a new leader, so that a voter that lost its disk can be restored: see {@link DataLossGuard}.
+ *
+ * Any majority knows all leaders from before the loss, so a leader in a higher term is newer. But the lost voter may
+ * have voted for a candidate of an even later term that is silent now. Once the new leader commits an entry of its
+ * term, a majority will not elect that candidate.
+ *
+ * @returns the new leader's term
+ * @throws SandboxError CLUSTER_NOT_READY if there are too few voters or no commit in time, CANCELLED, and errors of
+ * the transfer
+ */
+export async function electWithout(group: GroupOfOthers, clock: Clock, signal: AbortSignal): Promise<number> {
+  const { name, voterCount } = group
+  const majority = quorumSize(voterCount)
+  const before = await group.statuses()
+  if (before.length < majority) {
+    const voters = { answered: before.length, majority }
+    throw new SandboxError('CLUSTER_NOT_READY', text('dataErrors.fewVoters', { name, ...voters }), { details: voters })
+  }
+  const term = maxOf(before.map((voter) => voter.term)) + 1
+  const next = before.find(({ isLeader }) => !isLeader)
+  if (next !== undefined) await group.transferLeadership(next.id)
+  const deadlineMs = clock.monotonicMs() + LEADER_TIMEOUT_MS
+  let leader: VoterStatus | undefined
+  for (;;) {
+    // Voters that did not answer before may have been leading then.
+    const leaders = (await group.statuses()).filter(
+      (voter) => voter.isLeader && voter.term >= term && before.some(({ id }) => id === voter.id),
+    )
+    const current = leaders.sort((one, other) => other.term - one.term)[0]
+    // A leader's last entry is always of its own term.
+    if (current !== undefined && current.term !== leader?.term) leader = current
+    if (leader !== undefined && current !== undefined && current.committedIndex >= leader.lastIndex) return leader.term
+    if (clock.monotonicMs() >= deadlineMs) {
+      throw new SandboxError('CLUSTER_NOT_READY', text('dataErrors.noNewLeader', { name, time: LEADER_TIMEOUT_MS }))
+    }
+    await clock.sleep(POLL_INTERVAL_MS, signal)
+  }
+}

@@ -1,0 +1,348 @@
+import { assert } from '../../../base/errors/assert'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { describeConfState } from '../core/describe'
+import type { ConfState } from '../core/model/conf-state'
+import type { EntryId } from '../core/model/entry'
+import type { Message } from '../core/model/message'
+import { draftMessage } from '../core/model/message'
+import type { NodeId } from '../core/model/node-id'
+import type { Snapshot } from '../core/model/snapshot'
+import type { RawNode } from '../core/raw-node'
+import type { SnapshotChunkMessage, SnapshotProgressMessage } from '../transport/peer-message'
+import { stage } from '../../tracing/stage'
+import type { Tracer } from '../../tracing/stage'
+import { jsonDatum } from '../../tracing/stage-data'
+import type { ApplyQueue } from './apply-queue'
+import { GROUP_START } from './node-recovery'
+import type { Outbox } from './outbox'
+import type { NodeContext } from './raft-node-options'
+import type { StoredSnapshot } from './snapshot/snapshot-file'
+import { isSnapshot, toCoreSnapshot } from './snapshot/snapshot-file'
+import { SnapshotReceiver } from './snapshot/snapshot-receiver'
+import { SnapshotSender } from './snapshot/snapshot-sender'
+import type { SnapshotStore } from './snapshot/snapshot-store'
+import { text } from '../../../words/text'
+import type { StateMachine, StateMachineSnapshot } from './state-machine'
+import { markCovered } from '../../../base/coverage-points'
+
+type SnapshotContext = Pick<
+  NodeContext<never>,
+  'regionId' | 'settings' | 'log' | 'inbox' | 'tracer' | 'observer' | 'onWarning' | 'fail'
+> & {
+  readonly stateMachine: Pick<StateMachine<unknown>, 'persist' | 'snapshotsFrom' | 'acceptSnapshot' | 'declineSnapshot'>
+}
+
+interface SnapshotParts {
+  readonly core: Pick<RawNode, 'id' | 'committedIndex' | 'appliedIndex'>
+  readonly applyQueue: Pick<ApplyQueue<unknown>, 'confState' | 'createSnapshot' | 'restore'>
+  readonly outbox: Pick<Outbox, 'send' | 'sendRaft'>
+}
+
+/** Log gaps kept after a snapshot that a member may be receiving, so that it does not need the next one at once. */
+const GAPS_AFTER_SNAPSHOT = 10
+
+/**
+ * Saves, sends, receives and installs the snapshots of one replica. Cuts the log after enough entries: up to the
+ * persisted state, or up to a new snapshot if the state machine cannot persist.
+ */
+export class GroupSnapshots {
+  readonly #context: SnapshotContext
+  readonly #parts: SnapshotParts
+  readonly #store: SnapshotStore
+  readonly #sender: SnapshotSender
+  readonly #receiver: SnapshotReceiver
+  /** The log is reset for it, but the state is not restored yet. */
+  #installing: Snapshot | undefined
+  /** The state machine keeps a place for it. */
+  #accepted: Snapshot | undefined
+  #isChecking = false
+  #saving: Promise<EntryId | undefined> | undefined
+  #persisting: Promise<void> | undefined
+  /** The index of the last snapshot or cut of the log, or of the last attempt. */
+  #compactedIndex: number
+  /** The store has asked to remove the entries up to this index. */
+  #unwantedIndex = 0
+
+  constructor(context: SnapshotContext, parts: SnapshotParts, store: SnapshotStore) {
+    this.#context = context
+    this.#parts = parts
+    this.#store = store
+    this.#compactedIndex = Math.max(store.newest?.last.index ?? 0, context.log.mark.index)
+    const { regionId, settings, inbox, onWarning: warn, observer } = context
+    const { core, outbox } = parts
+    const send = outbox.send.bind(outbox)
+    this.#sender = new SnapshotSender(store, settings, {
+      regionId,
+      send,
+      sendRaft: outbox.sendRaft.bind(outbox),
+      warn,
+      reportSnapshot: (to, arrived) => {
+        inbox.put([{ ...draftMessage('MsgSnapStatus', core.id), from: to, reject: !arrived }])
+      },
+    })
+    this.#receiver = new SnapshotReceiver(store, {
+      regionId,
+      send,
+      warn,
+      isKnown: ({ snapshot }) => snapshot.index <= core.committedIndex,
+      isInstalling: () => this.#installing !== undefined,
+      received: ({ last }) => observer?.snapshotReceived?.(last),
+    })
+  }
+
+  get #isStopped(): boolean {
+    return this.#context.inbox.isClosed
+  }
+
+  get isSending(): boolean {
+    return !this.#sender.isIdle
+  }
+
+  tick(): void {
+    if (!this.#sender.isIdle) this.#sender.tick()
+  }
+
+  send(message: Message): void {
+    this.#sender.begin(message)
+  }
+
+  take(from: NodeId, message: SnapshotChunkMessage | SnapshotProgressMessage): void {
+    if (message.kind === 'snapshot-chunk') this.#receiver.take(from, message)
+    else this.#sender.takeProgress(from, message)
+  }
+
+  /**
+   * Whether the file of a MsgSnap is here and can be restored, or is not needed. The next progress message informs the
+   * sender.
+   *
+   * @param retry called once the state machine has accepted the snapshot
+   */
+  mayStep({ snapshot }: Message, retry: () => void): boolean {
+    if (snapshot === null || snapshot.index <= this.#parts.core.committedIndex) return true
+    const { newest } = this.#store
+    if (this.#installing !== undefined || this.#store.isChanging || !isSnapshot(newest, snapshot)) return false
+    const { stateMachine } = this.#context
+    if (stateMachine.acceptSnapshot === undefined || isSame(this.#accepted, snapshot)) return true
+    if (!this.#isChecking) {
+      this.#isChecking = true
+      stateMachine.acceptSnapshot(this.#store.read(newest)).then(
+        (isAccepted) => {
+          this.#isChecking = false
+          if (!isAccepted || this.#isStopped) return
+          this.#accepted = snapshot
+          retry()
+        },
+        (thrown: unknown) => {
+          this.#isChecking = false
+          // The sender tries again.
+          this.#warn(thrown)
+        },
+      )
+    }
+    return false
+  }
+
+  /** Call it after the core has handled a MsgSnap. */
+  stepped(): void {
+    if (this.#accepted === undefined || this.#installing !== undefined) return
+    // The core did not need it.
+    this.#accepted = undefined
+    this.#context.stateMachine.declineSnapshot?.()
+  }
+
+  /** Until the snapshot is installed, no other may replace it. */
+  beginInstalling(snapshot: Snapshot): void {
+    this.#installing = snapshot
+  }
+
+  /** Restores the state from the received file. Call when the reset of the log is saved. */
+  async install(snapshot: Snapshot): Promise<void> {
+    const { index, term, confState } = snapshot
+    const stored = this.#store.newest
+    assert(isSnapshot(stored, snapshot), 'a snapshot stays while it is being installed', { index })
+    await this.#parts.applyQueue.restore({ last: { index, term }, confState }, this.#store.read(stored))
+    this.#installing = undefined
+    this.#accepted = undefined
+    this.#compactedIndex = Math.max(this.#compactedIndex, index)
+  }
+
+  /** Stops sending snapshots, which only a leader does. */
+  leadershipLost(): void {
+    this.#sender.stop()
+  }
+
+  async stop(): Promise<void> {
+    this.#sender.stop()
+    await Promise.all([this.#saving, this.#persisting, this.#receiver.stop()])
+  }
+
+  /** If none reaches the log and suits the current members, returns undefined and starts to save one. */
+  newestForMembers(): Snapshot | undefined {
+    const { newest } = this.#store
+    const serves =
+      newest !== undefined &&
+      newest.last.index >= Math.max(this.#context.log.mark.index, this.#context.stateMachine.snapshotsFrom ?? 0) &&
+      isSameMembership(newest.confState, this.#parts.applyQueue.confState)
+    if (serves) return toCoreSnapshot(newest)
+    void this.save(this.#context.tracer.membershipTrace)
+    return undefined
+  }
+
+  /** @param index the applied index */
+  cutLogIfDue(index: number): void {
+    if (!this.#isWithin(1, this.#compactedIndex, index)) this.#beginCut(index)
+  }
+
+  /** See RaftNode.cutLogUpTo. */
+  cutLogUpTo(index: number): void {
+    this.#unwantedIndex = index
+    if (this.#installing === undefined) this.#beginCut(this.#parts.core.appliedIndex)
+  }
+
+  #beginCut(index: number): void {
+    const { stateMachine } = this.#context
+    if (stateMachine.persist === undefined) void this.save()
+    // A running snapshot cuts the log itself, and must not end before the cut.
+    else if (this.#saving === undefined && this.#persisting === undefined) {
+      this.#compactedIndex = index
+      this.#persisting = this.#persistAndCut().finally(() => {
+        this.#persisting = undefined
+      })
+    }
+  }
+
+  /** Never rejects. Returns the newest snapshot's last entry; undefined if there is nothing to save, or it failed. */
+  save(trace?: Tracer): Promise<EntryId | undefined> {
+    this.#saving ??= this.#saveAsStage(trace).finally(() => {
+      this.#saving = undefined
+    })
+    return this.#saving
+  }
+
+  async #saveAsStage(trace: Tracer | undefined): Promise<EntryId | undefined> {
+    const describe = () => ({ before: [], cause: text('causes.snapshot.save') })
+    const outcome = (last: EntryId | undefined) => ({
+      after: last === undefined ? [] : [jsonDatum('last entry', 'meta', last)],
+    })
+    return stage(trace, 'snapshot.save', describe, () => this.#save(), outcome)
+  }
+
+  /** Never rejects. The log is still complete after a failure, so that is only a warning. */
+  async #persistAndCut(): Promise<void> {
+    const durable = await this.#persist()
+    if (durable === undefined || this.#isStopped) return
+    markCovered('a log is cut after its data was flushed')
+    const { newest } = this.#store
+    const isForMembers = newest !== undefined && this.#isWithin(GAPS_AFTER_SNAPSHOT, newest.last.index, durable.index)
+    await this.#cutLog(isForMembers ? Math.min(durable.index, newest.last.index) : durable.index)
+    // This also discards a damaged snapshot, which would cause a warning at each start.
+    if (!isForMembers && !this.#isStopped)
+      await this.#store.discardBefore(this.#context.log.mark.index).catch(this.#warn)
+  }
+
+  /** Call it while the group sleeps: all members have all entries, so the files only take space. */
+  discardUnneeded(): void {
+    const { newest, hasArriving } = this.#store
+    if (hasArriving) this.#store.discardArriving().catch(this.#warn)
+    const isBusy = this.#saving !== undefined || this.#persisting !== undefined
+    if (newest === undefined || isBusy || this.#context.stateMachine.persist === undefined) return
+    this.#persisting = this.#persistAndDiscard(newest.last.index).finally(() => {
+      this.#persisting = undefined
+    })
+  }
+
+  /** Never rejects. */
+  async #persistAndDiscard(index: number): Promise<void> {
+    const durable = await this.#persist()
+    // The group may have woken up.
+    const isUnneeded = this.#sender.isIdle && this.#accepted === undefined && this.#installing === undefined
+    if (durable === undefined || durable.index < index || !isUnneeded || this.#isStopped) return
+    await this.#store.discardBefore(index + 1).catch(this.#warn)
+  }
+
+  /** Whether the entries after `start` are few and small enough to stay in the log. */
+  #isWithin(gaps: number, start: number, last: number): boolean {
+    const { snapshotLogGap, snapshotLogBytes } = this.#context.settings
+    const { log } = this.#context
+    if (last - start >= snapshotLogGap * gaps) return false
+    // A snapshot may have replaced them meanwhile.
+    return last <= Math.max(start, log.mark.index) || log.startOfNewest(snapshotLogBytes * gaps, last) <= start
+  }
+
+  /** Never rejects. @returns undefined if it failed, or if the state machine cannot persist */
+  async #persist(): Promise<EntryId | undefined> {
+    try {
+      return await this.#context.stateMachine.persist?.()
+    } catch (error) {
+      this.#warn(error)
+      return undefined
+    }
+  }
+
+  async #save(): Promise<EntryId | undefined> {
+    // Let the core finish its current step.
+    await Promise.resolve()
+    if (this.#isStopped) return undefined
+    const state = await this.#parts.applyQueue.createSnapshot().catch((_stopped: unknown) => {
+      // The node has stopped, or the queue has reported the failure.
+      return undefined
+    })
+    if (state === undefined) return undefined
+    const stored = await this.#storeState(state) // @stage snapshot.save
+    if (stored === undefined || this.#isStopped) return undefined
+    const { index } = state.applied.last
+    if (stored.last.index === index) this.#context.observer?.snapshotSaved?.(stored.last)
+    // The log may have entries that changed other regions, too, whose data is not in the snapshot.
+    const { persist } = this.#context.stateMachine
+    if (persist !== undefined && (await this.#persist()) === undefined) return stored.last
+    // A received snapshot may be ahead of this node's log.
+    await this.#cutLog(Math.min(index, stored.last.index))
+    return stored.last
+  }
+
+  /** The log is still complete after a failure, so that is only a warning. */
+  async #storeState(state: StateMachineSnapshot): Promise<StoredSnapshot | undefined> {
+    const { mark } = this.#context.log
+    // A founder has the data of a new group, which cannot apply its first entry while most members still need a snapshot.
+    const isFounder =
+      state.applied.last.index === 0 && mark.index === GROUP_START.index && this.#installing === undefined
+    const applied = isFounder ? { last: mark, confState: this.#parts.applyQueue.confState } : state.applied
+    this.#compactedIndex = Math.max(this.#compactedIndex, applied.last.index)
+    try {
+      if (applied.last.index === 0) return undefined
+      const { newest } = this.#store
+      const isThere = newest?.last.index === applied.last.index && isSameMembership(newest.confState, applied.confState)
+      return isThere ? newest : await this.#store.save(applied, state.read(), () => this.#isStopped)
+    } catch (error) {
+      this.#warn(error)
+      return undefined
+    } finally {
+      await state.close().catch((error: unknown) => this.#context.onWarning(SandboxError.from(error)))
+    }
+  }
+
+  /** @param index up to which the state is durable */
+  async #cutLog(index: number): Promise<void> {
+    const { log } = this.#context
+    if (index <= log.mark.index) return
+    const { keepLogEntries, snapshotLogBytes } = this.#context.settings
+    const keptAfter = Math.max(index - keepLogEntries, log.startOfNewest(snapshotLogBytes, index), this.#unwantedIndex)
+    // The core needs entries until the whole apply order is applied.
+    const lastIndexToDrop = Math.min(keptAfter, index, this.#parts.core.appliedIndex)
+    if (lastIndexToDrop <= log.mark.index) return
+    await log.cutPrefix(lastIndexToDrop).catch(this.#context.fail)
+  }
+
+  /** After a stop, errors are only its consequence. */
+  readonly #warn = (thrown: unknown): void => {
+    if (!this.#isStopped) this.#context.onWarning(SandboxError.from(thrown))
+  }
+}
+
+function isSame(left: Snapshot | undefined, right: Snapshot): boolean {
+  return left?.index === right.index && left.term === right.term
+}
+
+function isSameMembership(left: ConfState, right: ConfState): boolean {
+  return describeConfState(left) === describeConfState(right)
+}

@@ -1,0 +1,50 @@
+import type { Clock } from '../../../base/env'
+import { TICKS_LOST_TO_ROUNDING } from '../core/protocol/lease'
+import { markCovered } from '../../../base/coverage-points'
+
+/** The unused part of a lease: clocks drift (by about 0.0001), and {@link LeaseClock} ignores small jumps. */
+const MARGIN = 0.1
+/** The clocks are read one after the other, one of them in whole ms. */
+const SMALLEST_JUMP_MS = 20
+
+/**
+ * Returns the length of a lease in ms; 0 if the election timeout is too short. Two ticks do not count: a promise may
+ * begin within one, and the last may come early.
+ */
+export function leaseLengthMs(electionTicks: number, tickMs: number): number {
+  return Math.max(0, Math.floor((electionTicks - TICKS_LOST_TO_ROUNDING) * tickMs * (1 - MARGIN)))
+}
+
+/**
+ * The clock for leases, which must not stop while process or machine sleep. Some monotonic clocks do, so it follows
+ * jumps of the wall clock, but never back. Setting the wall clock forward costs at most a lease.
+ *
+ * It misses sleep if both clocks stop (a migrated virtual machine) or the wall clock is set back meanwhile.
+ */
+export class LeaseClock {
+  readonly #clock: Pick<Clock, 'monotonicMs' | 'wallTimeMs'>
+  readonly #originMs: number
+  /** Last known difference of wall clock and monotonic clock. */
+  #leadMs: number
+  #skippedMs = 0
+
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'wallTimeMs'>) {
+    this.#clock = clock
+    this.#originMs = clock.monotonicMs()
+    this.#leadMs = clock.wallTimeMs() - this.#originMs
+  }
+
+  nowMs(): number {
+    const monotonicMs = this.#clock.monotonicMs()
+    const leadMs = this.#clock.wallTimeMs() - monotonicMs
+    const jumpMs = leadMs - this.#leadMs
+    if (Math.abs(jumpMs) >= SMALLEST_JUMP_MS) {
+      this.#leadMs = leadMs
+      if (jumpMs > 0) {
+        markCovered('a machine has slept, or its wall clock was set forward')
+        this.#skippedMs += jumpMs
+      }
+    }
+    return 1 + Math.floor(monotonicMs - this.#originMs + this.#skippedMs)
+  }
+}

@@ -1,0 +1,150 @@
+import type { LogGap, RaftStorage, HardState } from '../core/log/storage'
+import type { ConfState } from '../core/model/conf-state'
+import type { Entry } from '../core/model/entry'
+import { countWithinSize } from '../core/model/entry'
+import type { Snapshot } from '../core/model/snapshot'
+import type { RaftLogStore } from '../log/raft-log-store'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+
+/**
+ * Lets the core read the log from memory. For entries on disk it returns "compacted" and then no snapshot, so the core
+ * retries while {@link CatchUpReader} reads them. So slow followers get entries instead of a snapshot.
+ */
+export class LogStorage implements RaftStorage {
+  readonly #log: RaftLogStore
+  readonly #catchUp: CatchUpReader
+  readonly #confState: ConfState
+  readonly #newestSnapshot: () => Snapshot | undefined
+  #waitsForDisk = false
+
+  /**
+   * @param confState at the state machine's initial position
+   * @param newestSnapshot may start to save one
+   */
+  constructor(
+    log: RaftLogStore,
+    catchUp: CatchUpReader,
+    confState: ConfState,
+    newestSnapshot: () => Snapshot | undefined,
+  ) {
+    this.#log = log
+    this.#catchUp = catchUp
+    this.#confState = confState
+    this.#newestSnapshot = newestSnapshot
+  }
+
+  initialState(): { readonly hardState: HardState; readonly confState: ConfState } {
+    return { hardState: this.#log.hardState, confState: this.#confState }
+  }
+
+  firstIndex(): number {
+    return this.#log.firstIndex
+  }
+
+  lastIndex(): number {
+    return this.#log.lastIndex
+  }
+
+  term(index: number): number | LogGap {
+    if (index < this.#log.mark.index) return 'compacted'
+    if (index > this.#log.lastIndex) return 'unavailable'
+    return this.#log.term(index)
+  }
+
+  entries(low: number, high: number, maxBytes: number): readonly Entry[] | LogGap {
+    this.#waitsForDisk = false
+    if (low < this.#log.firstIndex) return 'compacted'
+    if (high > this.#log.lastIndex + 1) return 'unavailable'
+    const entries = this.#log.cachedEntries(low, high, maxBytes) ?? this.#catchUp.read(low, high, maxBytes)
+    if (entries === undefined) {
+      this.#waitsForDisk = true
+      return 'compacted'
+    }
+    // The log ignores the overhead per entry.
+    const count = countWithinSize(entries, 0, entries.length, maxBytes)
+    return count === entries.length ? entries : entries.slice(0, count)
+  }
+
+  snapshot(): Snapshot | undefined {
+    const waitsForDisk = this.#waitsForDisk
+    this.#waitsForDisk = false
+    return waitsForDisk ? undefined : this.#newestSnapshot()
+  }
+}
+
+/** Bytes per disk read. */
+const CHUNK_BYTES = 4 * 1024 * 1024
+/** Several followers may catch up at different positions. */
+const MAX_CHUNKS = 4
+
+/** Reads old entries for slow followers in the background, one chunk ahead, because the core cannot wait. */
+export class CatchUpReader {
+  readonly #log: RaftLogStore
+  readonly #onFailure: (error: unknown) => void
+  #chunks: Array<readonly Entry[]> = []
+  /** The first index of each chunk that is being read. */
+  readonly #reading = new Set<number>()
+  /** Changes with each `forget()`, to discard reads in flight. */
+  #generation = 0
+
+  constructor(log: RaftLogStore, onFailure: (error: unknown) => void) {
+    this.#log = log
+    this.#onFailure = onFailure
+  }
+
+  /** Possibly fewer entries than asked for. If none are cached, starts to read them and returns undefined. */
+  read(low: number, high: number, maxBytes = Infinity): readonly Entry[] | undefined {
+    const chunk = this.#chunks.find((entries) => firstIndexOf(entries) <= low && low <= lastIndexOf(entries))
+    if (chunk === undefined) {
+      this.#readAhead(low)
+      return undefined
+    }
+    const next = lastIndexOf(chunk) + 1
+    if (next <= high - 1) this.#readAhead(next)
+    const from = low - firstIndexOf(chunk)
+    const count = countWithinSize(chunk, from, chunk.length, maxBytes)
+    const entries = chunk.slice(from, Math.min(from + count, high - firstIndexOf(chunk)))
+    if (lastIndexOf(entries) === next - 1) this.#chunks = this.#chunks.filter((other) => other !== chunk)
+    return entries
+  }
+
+  forget(): void {
+    this.#chunks = []
+    this.#reading.clear()
+    this.#generation += 1
+  }
+
+  #readAhead(low: number): void {
+    const log = this.#log
+    const isKnown = this.#reading.has(low) || this.#chunks.some((entries) => firstIndexOf(entries) === low)
+    if (isKnown || this.#reading.size >= MAX_CHUNKS || low > log.lastIndex) return
+    if (log.cachedEntries(low, low + 1, 0) !== undefined) return
+    this.#reading.add(low)
+    void this.#readChunk(low)
+  }
+
+  async #readChunk(low: number): Promise<void> {
+    const generation = this.#generation
+    try {
+      const entries = await this.#log.readEntries(low, this.#log.lastIndex + 1, CHUNK_BYTES)
+      if (generation !== this.#generation) return
+      this.#reading.delete(low)
+      if (entries.length === 0) return
+      this.#chunks.push(entries)
+      if (this.#chunks.length > MAX_CHUNKS) this.#chunks.shift()
+    } catch (error) {
+      if (generation === this.#generation) this.#reading.delete(low)
+      // The entries are not needed any more.
+      if (SandboxError.is(error, 'RAFT_LOG_COMPACTED') || SandboxError.is(error, 'RAFT_LOG_CLOSED')) return
+      this.#onFailure(error)
+    }
+  }
+}
+
+function firstIndexOf(entries: readonly Entry[]): number {
+  return entries[0]?.index ?? 0
+}
+
+function lastIndexOf(entries: readonly Entry[]): number {
+  return entries.at(-1)?.index ?? 0
+}

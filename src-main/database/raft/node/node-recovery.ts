@@ -1,0 +1,137 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { ConfState } from '../core/model/conf-state'
+import { NO_MEMBERS } from '../core/model/conf-state'
+import type { EntryId } from '../core/model/entry'
+import { isEmptyHardState } from '../core/log/storage'
+import type { RaftLogStore } from '../log/raft-log-store'
+import type { SnapshotStore } from './snapshot/snapshot-store'
+import type { AppliedState, StateMachine } from './state-machine'
+import type { MessageType } from '../core/model/message'
+import { markCovered } from '../../../base/coverage-points'
+
+/** The log of founders starts after this entry, which never existed. So later members get a snapshot, with members. */
+export const GROUP_START: EntryId = { index: 1, term: 1 }
+
+export interface RecoverySources {
+  readonly regionId: number
+  readonly log: RaftLogStore
+  readonly snapshots: SnapshotStore
+  readonly stateMachine: StateMachine<unknown>
+  readonly initialMembers?: ConfState | undefined
+  readonly lostBeforeTerm?: number | undefined
+}
+
+/**
+ * Makes log and state machine consistent after a restart, or creates the group on a new founding member.
+ *
+ * @throws SandboxError RAFT_SNAPSHOT_MISSING, RAFT_SNAPSHOT_DAMAGED, RAFT_STATE_AHEAD_OF_LOG, INVALID_ARGUMENT, and
+ * errors of log, snapshots and state machine
+ */
+export async function recoverNode(sources: RecoverySources): Promise<AppliedState> {
+  const { log, stateMachine, initialMembers, lostBeforeTerm = 0 } = sources
+  if (log.hardState.term < lostBeforeTerm) {
+    markCovered('a member that lost its disk begins in a later term')
+    // Leaders from before the loss rely on forgotten acknowledgements. In a higher term this member ignores them.
+    log.append({ hardState: { term: lostBeforeTerm, vote: 0, commit: log.hardState.commit } })
+    await log.sync()
+  }
+  if (hasNeverRun(sources)) {
+    if (initialMembers !== undefined) {
+      log.append({ reset: GROUP_START, hardState: { term: GROUP_START.term, vote: 0, commit: GROUP_START.index } })
+    }
+    await log.sync()
+    if (initialMembers === undefined) return { last: log.mark, confState: NO_MEMBERS }
+  }
+  const isUnused = stateMachine.applied.last.index === 0 && log.mark.index === GROUP_START.index
+  // A member that did not know the group may have lost the state of its first snapshot.
+  if (isUnused && (initialMembers !== undefined || sources.snapshots.newest === undefined)) return founded(sources)
+  if (stateMachine.applied.last.index < log.mark.index) await restoreFromSnapshot(sources)
+  checkAgainstLog(sources)
+  return stateMachine.applied
+}
+
+export function hasNeverRun({ log, stateMachine }: Pick<RecoverySources, 'log' | 'stateMachine'>): boolean {
+  return log.lastIndex === 0 && isEmptyHardState(log.hardState) && stateMachine.applied.last.index === 0
+}
+
+/** Nothing is applied, but the log still has all entries. */
+function founded({ regionId, initialMembers }: RecoverySources): AppliedState {
+  if (initialMembers !== undefined) return { last: GROUP_START, confState: initialMembers }
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    `The Raft node of region ${String(regionId)} has not applied any entry yet. Open it with its initial members again.`,
+    { details: { regionId } },
+  )
+}
+
+/** A crash interrupted installing a snapshot, or the state machine lost data. */
+async function restoreFromSnapshot({ regionId, log, snapshots, stateMachine }: RecoverySources): Promise<void> {
+  const snapshot = snapshots.newest
+  markCovered('a restart restores the data from a snapshot')
+  if (snapshot === undefined && snapshots.damage !== undefined) throw snapshots.damage
+  if (snapshot === undefined || snapshot.last.index < log.mark.index) {
+    const gap = { mark: log.mark.index, applied: stateMachine.applied.last.index }
+    throw new SandboxError('RAFT_SNAPSHOT_MISSING', text('dataErrors.snapshotMissing', { region: regionId, ...gap }), {
+      advice: text('advice.rebuild'),
+      details: { regionId, ...gap },
+    })
+  }
+  const { last, confState } = snapshot
+  if (!holds(log, last)) {
+    // The snapshot is newer than the log. Reset the log first: after a crash in between, the state is restored again.
+    const { term, vote } = log.hardState
+    const hardState = last.term > term ? { term: last.term, vote: 0 } : { term, vote }
+    log.append({ reset: last, hardState: { ...hardState, commit: last.index } })
+    await log.sync()
+  }
+  await stateMachine.restoreSnapshot({ last, confState }, snapshots.read(snapshot))
+}
+
+function checkAgainstLog({ regionId, log, stateMachine }: RecoverySources): void {
+  const { last } = stateMachine.applied
+  if (holds(log, last)) return
+  const { index, term } = last
+  const { lastIndex } = log
+  throw new SandboxError(
+    'RAFT_STATE_AHEAD_OF_LOG',
+    text('dataErrors.aheadOfLog', { region: regionId, index, term, last: lastIndex }),
+    { advice: text('advice.rebuild'), details: { regionId, index, term, lastIndex } },
+  )
+}
+
+function holds(log: RaftLogStore, { index, term }: EntryId): boolean {
+  return index >= log.mark.index && index <= log.lastIndex && log.term(index) === term
+}
+
+const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set<MessageType>(['MsgVote', 'MsgPreVote', 'MsgTimeoutNow'])
+
+/**
+ * Keeps a voter that lost its disk out of elections. It has forgotten its votes and acknowledgements, so it could help
+ * elect a leader that lacks committed entries.
+ *
+ * It may vote again once its log has an entry of a leader elected without it: that leader has all committed entries.
+ */
+export class DataLossGuard {
+  readonly #log: Pick<RaftLogStore, 'term' | 'lastIndex'>
+  #lostBeforeTerm: number | undefined
+
+  /** @param lostBeforeTerm leaders of this and later terms were elected after the loss, without this member */
+  constructor(log: Pick<RaftLogStore, 'term' | 'lastIndex'>, lostBeforeTerm: number | undefined) {
+    this.#log = log
+    this.#lostBeforeTerm = lostBeforeTerm
+  }
+
+  get lasts(): boolean {
+    if (this.#lostBeforeTerm === undefined) return false
+    if (this.#log.term(this.#log.lastIndex) < this.#lostBeforeTerm) return true
+    this.#lostBeforeTerm = undefined
+    return false
+  }
+
+  ignores(type: MessageType): boolean {
+    const isIgnored = this.#lostBeforeTerm !== undefined && ELECTION_MESSAGES.has(type) && this.lasts
+    if (isIgnored) markCovered('a member that lost its disk ignores an election')
+    return isIgnored
+  }
+}

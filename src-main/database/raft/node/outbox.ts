@@ -1,0 +1,132 @@
+import type { Clock, Timer } from '../../../base/env'
+import type { Message } from '../core/model/message'
+import { draftMessage } from '../core/model/message'
+import type { NodeId } from '../core/model/node-id'
+import type { SendHeartbeat } from '../core/protocol/replication'
+import type { RawNode } from '../core/raw-node'
+import { memberIdOf, nodeOfMember } from '../../model/member-id'
+import type { PeerMessage } from '../transport/peer-message'
+import type { NodeContext } from './raft-node-options'
+import { PeerContacts } from './raft-node-status'
+
+type OutboxContext = Omit<NodeContext<never>, 'stateMachine'>
+
+/** Sends the messages of one group to its other members. */
+export class Outbox {
+  readonly contacts = new PeerContacts()
+  readonly #context: OutboxContext
+  readonly #notices: CommitNotices
+  readonly #addHeartbeat: SendHeartbeat | undefined
+
+  constructor(context: OutboxContext) {
+    const { regionId, env, heartbeats, transport, incarnation = 0 } = context
+    const from = memberIdOf(transport.nodeId, incarnation)
+    this.#context = context
+    this.#notices = new CommitNotices(env.clock, this.#sendNow)
+    this.#addHeartbeat =
+      heartbeats &&
+      ((to, term, commit, leaseTime, maySleep) => {
+        this.contacts.sent(to, env.clock.wallTimeMs())
+        heartbeats.add(from, to, regionId, term, commit, leaseTime, maySleep)
+      })
+  }
+
+  /** Combines heartbeats of all groups. Undefined if each must be a message, for instance to be visible. */
+  get sendHeartbeat(): SendHeartbeat | undefined {
+    const { tracer, observer } = this.#context
+    return tracer.isOn || observer?.sent !== undefined ? undefined : this.#addHeartbeat
+  }
+
+  /** May delay a message that carries only a commit index: see {@link CommitNotices}. */
+  sendRaft(message: Message): void {
+    const { tracer, regionId } = this.#context
+    if (tracer.isOn || (message.type === 'MsgSnap' && tracer.membershipTrace !== undefined)) {
+      tracer.send({ kind: 'raft', regionId, message }, (traced) => {
+        this.send(message.to, traced)
+      })
+    } else if (!this.#notices.keeps(message)) this.#sendNow(message)
+  }
+
+  send(to: NodeId, message: PeerMessage): void {
+    const { env, inbox, observer, transport } = this.#context
+    if (inbox.isClosed) return
+    this.contacts.sent(to, env.clock.wallTimeMs())
+    observer?.sent?.(to, message)
+    transport.send(nodeOfMember(to), message)
+  }
+
+  /** Drops the pending notices of commit indexes, which only a leader sends. */
+  leadershipLost(): void {
+    this.#notices.clear()
+  }
+
+  /** Wakes the sleeping members: while this member's node is alive, they would not notice that it has ended. */
+  stop(core: RawNode): void {
+    this.#notices.clear()
+    const { regionId, heartbeats } = this.#context
+    for (const [to, { isAsleep }] of core.memberProgress()) {
+      if (!isAsleep) continue
+      // A follower ignores its content.
+      const message = { ...draftMessage('MsgHeartbeatResp', to), from: core.id, term: core.term }
+      heartbeats?.wake(nodeOfMember(to), { kind: 'raft', regionId, message })
+    }
+  }
+
+  readonly #sendNow = (message: Message): void => {
+    this.send(message.to, { kind: 'raft', regionId: this.#context.regionId, message })
+  }
+}
+
+/** About the time of a few syncs. */
+const MAX_WAIT_MS = 5
+
+/**
+ * Delays messages that carry only a new commit index, because the next entries usually carry it along. Followers apply
+ * slightly later, which delays no client. braft sends the index with the next entries or heartbeat, too.
+ */
+export class CommitNotices {
+  readonly #clock: Pick<Clock, 'setTimer'>
+  readonly #send: (message: Message) => void
+  readonly #delayed = new Map<NodeId, Message>()
+  /** The highest commit index that each follower was sent, in any message. */
+  readonly #sentCommit = new Map<NodeId, number>()
+  #timer: Timer | undefined
+
+  constructor(clock: Pick<Clock, 'setTimer'>, send: (message: Message) => void) {
+    this.#clock = clock
+    this.#send = send
+  }
+
+  /** @returns whether the message is delayed; a later one may replace it */
+  keeps(message: Message): boolean {
+    const { type, to, commit } = message
+    if (type !== 'MsgApp') return false
+    const isNewCommit = commit > (this.#sentCommit.get(to) ?? 0)
+    // Otherwise the message probes the follower's log position.
+    if (message.entries.length > 0 || !isNewCommit) {
+      this.#delayed.delete(to)
+      if (isNewCommit) this.#sentCommit.set(to, commit)
+      return false
+    }
+    this.#delayed.set(to, message)
+    this.#timer ??= this.#clock.setTimer(MAX_WAIT_MS, this.#sendDelayed)
+    return true
+  }
+
+  clear(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+    this.#delayed.clear()
+    this.#sentCommit.clear()
+  }
+
+  readonly #sendDelayed = (): void => {
+    this.#timer = undefined
+    const due = [...this.#delayed.values()]
+    this.#delayed.clear()
+    for (const message of due) {
+      this.#sentCommit.set(message.to, message.commit)
+      this.#send(message)
+    }
+  }
+}

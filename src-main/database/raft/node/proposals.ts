@@ -1,0 +1,207 @@
+import { assert } from '../../../base/errors/assert'
+import type { ConfState } from '../core/model/conf-state'
+import type { Entry, EntryId } from '../core/model/entry'
+import type { NodeId } from '../core/model/node-id'
+import type { ProposalOutcome, RawNode } from '../core/raw-node'
+import type { ProposalResult, Refused, Unknown } from './outcome'
+import { notLeading } from './outcome'
+import type { RaftNodeObserver } from './raft-node-options'
+
+const coreFailed: Unknown = {
+  kind: 'unknown',
+  message:
+    'The Raft core failed while it handled the command. Read the key elsewhere to find out whether it was written.',
+  leader: 0,
+}
+
+interface WaitingCommand<Result> {
+  readonly data: Uint8Array
+  readonly onAppended: ((entry: EntryId) => void) | undefined
+  readonly answer: (result: ProposalResult<Result>) => void
+}
+
+export interface ProposalLimits {
+  readonly maxBatchEntries: number
+  readonly maxBatchBytes: number
+  readonly maxWaitingBytes: number
+}
+
+interface InFlight<Result> {
+  readonly term: number
+  readonly answer: (result: ProposalResult<Result>) => void
+}
+
+interface InFlightMembershipChange extends InFlight<ConfState> {
+  readonly index: number
+}
+
+/** The unanswered proposals of one node. Code that removes one must answer it, so each is answered exactly once. */
+export class Proposals<Result> {
+  readonly #limits: ProposalLimits
+  readonly #observer: Pick<RaftNodeObserver<Result>, 'proposed'> | undefined
+  #waiting: Array<WaitingCommand<Result>> = []
+  #waitingBytes = 0
+  readonly #inFlight = new Map<number, InFlight<Result>>()
+  #membership: InFlightMembershipChange | undefined
+
+  constructor(limits: ProposalLimits, observer: Pick<RaftNodeObserver<Result>, 'proposed'> | undefined) {
+    this.#limits = limits
+    this.#observer = observer
+  }
+
+  get count(): number {
+    return this.#waiting.length + this.#inFlight.size + (this.#membership === undefined ? 0 : 1)
+  }
+
+  /** An empty queue accepts commands of any length. */
+  hasRoomFor(bytes: number): boolean {
+    return this.#waiting.length === 0 || this.#waitingBytes + bytes <= this.#limits.maxWaitingBytes
+  }
+
+  add(data: Uint8Array, onAppended?: WaitingCommand<Result>['onAppended']): Promise<ProposalResult<Result>> {
+    return new Promise((answer) => {
+      this.#waiting.push({ data, onAppended, answer })
+      this.#waitingBytes += data.length
+    })
+  }
+
+  /**
+   * Hands the next batch of waiting commands to the core. After a refusal it tries the next one, because the core then has
+   * no work that would lead the loop back here.
+   */
+  proposeBatch(core: RawNode): void {
+    while (this.#waiting.length > 0) {
+      const batch = this.#waiting.splice(0, batchLength(this.#waiting, this.#limits))
+      for (const { data } of batch) this.#waitingBytes -= data.length
+      let outcome
+      try {
+        outcome = core.proposeAll(batch.map(({ data }) => data))
+      } catch (error) {
+        for (const { answer } of batch) answer(coreFailed)
+        throw error
+      }
+      if (outcome.kind === 'appended') {
+        this.#awaitEntries(batch, { index: outcome.firstIndex, term: outcome.term })
+        return
+      }
+      const refusal = refusalOfProposal(outcome, core.leader)
+      for (const { answer } of batch) answer(refusal)
+    }
+  }
+
+  #awaitEntries(batch: ReadonlyArray<WaitingCommand<Result>>, first: EntryId): void {
+    const { term } = first
+    for (const [position, { onAppended, answer }] of batch.entries()) {
+      const index = first.index + position
+      onAppended?.({ index, term })
+      // Another leader's entry replaced this one.
+      this.#inFlight.get(index)?.answer(replaced())
+      this.#inFlight.set(index, { term, answer })
+    }
+    this.#observer?.proposed?.(first, batch.length)
+  }
+
+  recordMembershipChange({ index, term }: EntryId): Promise<ProposalResult<ConfState>> {
+    this.#membership?.answer(replaced())
+    return new Promise((answer) => {
+      this.#membership = { index, term, answer }
+    })
+  }
+
+  answerApplied(entries: readonly Entry[], results: readonly Result[]): void {
+    if (this.#inFlight.size === 0) return
+    for (const [position, entry] of entries.entries()) {
+      const { index, term } = entry
+      const proposal = this.#inFlight.get(index)
+      if (proposal === undefined) continue
+      this.#inFlight.delete(index)
+      assert(position in results, 'there is a result for every entry', { index })
+      const result = results[position] as Result
+      proposal.answer(proposal.term === term ? { kind: 'applied', index, term, result } : replaced()) // @stage closure.run
+    }
+  }
+
+  answerMembershipChange({ index, term }: Entry, confState: ConfState): void {
+    const change = this.#membership
+    if (change?.index !== index) return
+    this.#membership = undefined
+    change.answer(change.term === term ? { kind: 'applied', index, term, result: confState } : replaced())
+  }
+
+  /** Refuses waiting commands. Uncommitted entries become unknown; committed ones will still be applied here. */
+  leadershipLost(committedIndex: number, refusal: Refused): void {
+    this.#refuseWaiting(refusal)
+    this.#abandon(committedIndex + 1, Infinity, {
+      kind: 'unknown',
+      message:
+        'This node lost leadership before the entry was committed; the next leader may still commit it. Read the data to check.',
+      leader: refusal.leader,
+    })
+  }
+
+  /** Reports entries as unknown because a snapshot replaced them. */
+  skipped(firstIndex: number, lastIndex: number, leader: NodeId): void {
+    const message = 'A snapshot replaced the entry, so its result is unknown. Read the data to check.'
+    this.#abandon(firstIndex, lastIndex, { kind: 'unknown', message, leader })
+  }
+
+  end(refusal: Refused): void {
+    this.#refuseWaiting(refusal)
+    const message = 'This Raft node stopped before the result was known. Read from another member to check.'
+    this.#abandon(0, Infinity, { kind: 'unknown', message, leader: refusal.leader })
+  }
+
+  #abandon(firstIndex: number, lastIndex: number, unknown: Unknown): void {
+    for (const [index, proposal] of this.#inFlight) {
+      if (index < firstIndex || index > lastIndex) continue
+      this.#inFlight.delete(index)
+      proposal.answer(unknown)
+    }
+    const change = this.#membership
+    if (change === undefined || change.index < firstIndex || change.index > lastIndex) return
+    this.#membership = undefined
+    change.answer(unknown)
+  }
+
+  #refuseWaiting(refusal: Refused): void {
+    const waiting = this.#waiting
+    this.#waiting = []
+    this.#waitingBytes = 0
+    for (const { answer } of waiting) answer(refusal)
+  }
+}
+
+/** How many of the waiting commands fit into a batch; at least one. */
+function batchLength(waiting: ReadonlyArray<{ readonly data: Uint8Array }>, limits: ProposalLimits): number {
+  let bytes = 0
+  let count = 0
+  for (const { data } of waiting) {
+    bytes += data.length
+    if (count > 0 && (count >= limits.maxBatchEntries || bytes > limits.maxBatchBytes)) break
+    count += 1
+  }
+  return count
+}
+
+/** The answer to a proposal that the core has not appended. It ignores only membership changes. */
+export function refusalOfProposal(outcome: Exclude<ProposalOutcome, { kind: 'appended' }>, leader: NodeId): Refused {
+  if (outcome.kind === 'refused') return { kind: 'refused', ...outcome.refusal }
+  if (outcome.kind === 'forwarded') return notLeading(outcome.leader)
+  return {
+    kind: 'refused',
+    code: 'MEMBERSHIP_CHANGE_REFUSED',
+    message:
+      'The membership change was refused: another change is in progress, it changes nothing, or it would remove the last voter.',
+    leader,
+  }
+}
+
+/** The replaced entry can never be committed. */
+function replaced(): Refused {
+  return {
+    kind: 'refused',
+    code: 'NO_LEADER',
+    message: 'A new leader replaced this entry, so it was not applied. Try again.',
+    leader: 0,
+  }
+}

@@ -1,0 +1,84 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { joinPath } from '../../../base/env'
+import { inspectRecords } from '../log/log-inspection'
+import type { StoreLogOptions } from '../log/store-log'
+import { StoreLog } from '../log/store-log'
+import { GROUP_START } from './node-recovery'
+import type { ReadRecord } from './replication-tracer'
+
+/** The files of all Raft nodes of a store: their common log in `raft`, and `snapshot/<region id>`. */
+export class RaftFiles {
+  readonly logDirectory: string
+  readonly #snapshots: string
+  readonly #options: Omit<StoreLogOptions, 'directory'>
+  /** Undefined until a region needs it. */
+  #log: Promise<StoreLog> | undefined
+
+  constructor(directory: string, options: Omit<StoreLogOptions, 'directory'>) {
+    this.logDirectory = joinPath(directory, 'raft')
+    this.#snapshots = joinPath(directory, 'snapshot')
+    this.#options = options
+  }
+
+  snapshotDirectory(regionId: number): string {
+    return joinPath(this.#snapshots, String(regionId))
+  }
+
+  /** Opens the log once, and again after a failed write. */
+  async openLog(): Promise<StoreLog> {
+    const before = this.#log
+    const log = await before?.catch(() => undefined)
+    if (log !== undefined && log.failure === undefined) return log
+    // Otherwise, another call has opened it meanwhile.
+    if (this.#log === before) this.#log = this.#readLog(log)
+    return this.#log as Promise<StoreLog>
+  }
+
+  async #readLog(failed: StoreLog | undefined): Promise<StoreLog> {
+    if (failed !== undefined) await closeFailed(failed)
+    return StoreLog.open({ ...this.#options, directory: this.logDirectory })
+  }
+
+  readonly readRecord: ReadRecord = async ({ segment, offset }) => {
+    try {
+      const { records } = await inspectRecords(this.#options.disk, this.logDirectory, segment, offset, 1)
+      return records[0]?.bytes
+    } catch (error) {
+      // The segment was removed meanwhile.
+      if (SandboxError.is(error, 'DISK_NOT_FOUND')) return undefined
+      throw error
+    }
+  }
+
+  /** The regions that have files, but whose member has neither voted nor got entries. */
+  async unusedRegions(): Promise<ReadonlySet<number>> {
+    const { disk } = this.#options
+    const folders = (await disk.status(this.#snapshots)) === undefined ? [] : await disk.list(this.#snapshots)
+    const found = new Set(folders.map(({ name }) => Number(name)))
+    for (const { regionId, hardState, positions } of (await this.openLog()).replicas) {
+      const isUsed = hardState.term > GROUP_START.term || positions.lastIndex > GROUP_START.index
+      if (isUsed) found.delete(regionId)
+      else found.add(regionId)
+    }
+    return found
+  }
+
+  /** Durable: after a power loss, deleted files must not reappear. */
+  async remove(regionId: number): Promise<void> {
+    const { disk } = this.#options
+    await (await this.openLog()).remove(regionId)
+    const path = this.snapshotDirectory(regionId)
+    if ((await disk.status(path)) === undefined) return
+    await disk.remove(path)
+    await disk.syncDirectory(this.#snapshots)
+  }
+
+  /** If the log could not be opened or written, its replicas have already reported the error. */
+  async close(): Promise<void> {
+    const log = await this.#log?.catch(() => undefined)
+    if (log !== undefined) await (log.failure === undefined ? log.close() : closeFailed(log))
+  }
+}
+
+/** Its replicas have already reported the error. */
+const closeFailed = (log: StoreLog): Promise<void> => log.close().catch(() => undefined)

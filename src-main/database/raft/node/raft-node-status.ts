@@ -1,0 +1,187 @@
+import type { NodeId } from '../core/model/node-id'
+import type { MemberStatus, RaftStatus } from '../core/status'
+import { nodeOfMember } from '../../model/member-id'
+
+/** State of a node, named as in DingoDB's common.proto. */
+export type RaftNodeState =
+  | 'STATE_LEADER'
+  | 'STATE_TRANSFERRING'
+  | 'STATE_CANDIDATE'
+  | 'STATE_FOLLOWER'
+  | 'STATE_ERROR'
+  | 'STATE_UNINITIALIZED'
+  | 'STATE_SHUTTING'
+  | 'STATE_SHUTDOWN'
+
+/** The leader's view of a follower, RaftPeerStatus in common.proto. */
+export interface RaftPeerStatus {
+  /** Whether it responded within the last election timeout. */
+  readonly valid: boolean
+  readonly installingSnapshot: boolean
+  readonly nextIndex: number
+  /** Wall time in ms; 0 if never. */
+  readonly lastRpcSendTimestamp: number
+  readonly flyingAppendEntriesSize: number
+  readonly readonlyIndex: number
+  /** Election timeouts without a response. */
+  readonly consecutiveErrorTimes: number
+}
+
+/** Status of a node, BRaftStatus in common.proto. */
+export interface RaftNodeStatus {
+  readonly raftState: RaftNodeState
+  readonly peerId: NodeId
+  /** 0 if unknown. */
+  readonly leaderPeerId: NodeId
+  readonly readonly: boolean
+  readonly term: number
+  readonly committedIndex: number
+  readonly appliedIndex: number
+  /** First uncommitted index; 0 if none. */
+  readonly pendingIndex: number
+  /** Unanswered proposals. */
+  readonly pendingQueueSize: number
+  /** Last index passed to the state machine. */
+  readonly applyingIndex: number
+  readonly firstIndex: number
+  readonly lastIndex: number
+  /** The last entry on this node's disk, `disk_index` in BRaftStatus. */
+  readonly savedIndex: number
+  /** Followers that replicate normally; empty unless this node leads. */
+  readonly stableFollowers: ReadonlyMap<NodeId, RaftPeerStatus>
+  /** Followers that are probed, receive a snapshot or do not respond. */
+  readonly unstableFollowers: ReadonlyMap<NodeId, RaftPeerStatus>
+}
+
+export type Lifecycle = 'running' | 'stopping' | 'stopped' | 'failed'
+
+export interface StatusSources {
+  readonly lifecycle: Lifecycle
+  readonly core: RaftStatus
+  readonly electionTicks: number
+  readonly pendingProposals: number
+  readonly applyingIndex: number
+  readonly savedIndex: number
+  readonly contacts: PeerContacts
+}
+
+/** Converts a node's status to DingoDB's BRaftStatus. */
+export function toRaftNodeStatus(sources: StatusSources): RaftNodeStatus {
+  const { core } = sources
+  const { log } = core
+  const leads = core.role === 'StateLeader'
+  const stable = new Map<NodeId, RaftPeerStatus>()
+  const unstable = new Map<NodeId, RaftPeerStatus>()
+  for (const member of core.members) {
+    if (member.id === core.id) continue
+    const peer = toPeerStatus(member, sources)
+    const isStable = member.state === 'StateReplicate' && peer.valid
+    ;(isStable ? stable : unstable).set(member.id, peer)
+  }
+  return {
+    raftState: toRaftState(sources.lifecycle, core),
+    peerId: core.id,
+    leaderPeerId: core.leader,
+    // This program has no command for braft's read-only mode.
+    readonly: false,
+    term: core.term,
+    committedIndex: log.committedIndex,
+    appliedIndex: log.appliedIndex,
+    pendingIndex: leads && log.lastIndex > log.committedIndex ? log.committedIndex + 1 : 0,
+    pendingQueueSize: sources.pendingProposals,
+    applyingIndex: sources.applyingIndex,
+    firstIndex: log.firstIndex,
+    lastIndex: log.lastIndex,
+    savedIndex: sources.savedIndex,
+    stableFollowers: stable,
+    unstableFollowers: unstable,
+  }
+}
+
+function toRaftState(lifecycle: Lifecycle, core: RaftStatus): RaftNodeState {
+  switch (lifecycle) {
+    case 'stopping':
+      return 'STATE_SHUTTING'
+    case 'stopped':
+      return 'STATE_SHUTDOWN'
+    case 'failed':
+      return 'STATE_ERROR'
+    case 'running':
+      return toRoleState(core)
+  }
+}
+
+function toRoleState({ role, leadTransferee, configuration }: RaftStatus): RaftNodeState {
+  switch (role) {
+    case 'StateLeader':
+      return leadTransferee === 0 ? 'STATE_LEADER' : 'STATE_TRANSFERRING'
+    case 'StateCandidate':
+    case 'StatePreCandidate':
+      return 'STATE_CANDIDATE'
+    case 'StateFollower':
+      // The node does not know its group yet.
+      return configuration.voters.incoming.length === 0 ? 'STATE_UNINITIALIZED' : 'STATE_FOLLOWER'
+  }
+}
+
+function toPeerStatus(member: MemberStatus, { contacts, electionTicks }: StatusSources): RaftPeerStatus {
+  const silentTimeouts = Math.floor(contacts.silentTicks(member.id) / electionTicks)
+  return {
+    valid: silentTimeouts === 0,
+    installingSnapshot: member.state === 'StateSnapshot',
+    nextIndex: member.next,
+    lastRpcSendTimestamp: contacts.sentAtMs(member.id),
+    flyingAppendEntriesSize: member.inflightBytes,
+    readonlyIndex: 0,
+    consecutiveErrorTimes: silentTimeouts,
+  }
+}
+
+export interface PeerContact {
+  /** Wall time in ms; 0 if never. */
+  sentAtMs: number
+  receivedAtTick: number
+}
+
+/** When a node last exchanged messages with the nodes of other members. */
+export class PeerContacts {
+  readonly #contacts = new Map<NodeId, PeerContact>()
+  #tick = 0
+
+  tick(): void {
+    this.#tick += 1
+  }
+
+  sent(to: NodeId, wallTimeMs: number): void {
+    this.#of(to).sentAtMs = wallTimeMs
+  }
+
+  received(from: NodeId): void {
+    this.#of(from).receivedAtTick = this.#tick
+  }
+
+  /** Restarts the silence of all peers for a new leader: followers send no messages to each other. */
+  restart(): void {
+    for (const contact of this.#contacts.values()) contact.receivedAtTick = this.#tick
+  }
+
+  sentAtMs(id: NodeId): number {
+    return this.#contacts.get(nodeOfMember(id))?.sentAtMs ?? 0
+  }
+
+  /** Ticks since the last message; 0 if none is expected. */
+  silentTicks(id: NodeId): number {
+    const contact = this.#contacts.get(nodeOfMember(id))
+    return contact === undefined ? 0 : this.#tick - contact.receivedAtTick
+  }
+
+  #of(id: NodeId): PeerContact {
+    const nodeId = nodeOfMember(id)
+    let contact = this.#contacts.get(nodeId)
+    if (contact === undefined) {
+      contact = { sentAtMs: 0, receivedAtTick: this.#tick }
+      this.#contacts.set(nodeId, contact)
+    }
+    return contact
+  }
+}

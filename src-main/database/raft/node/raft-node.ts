@@ -1,0 +1,446 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { RaftError } from '../core/errors'
+import type { ConfChange } from '../core/model/conf-change'
+import type { ConfState } from '../core/model/conf-state'
+import type { EntryId } from '../core/model/entry'
+import type { NodeId } from '../core/model/node-id'
+import { grantsLeases } from '../core/protocol/lease'
+import type { RaftStatus } from '../core/status'
+import type { RequestTrace } from '../../tracing/trace-probe'
+import { MAX_PAYLOAD_BYTES } from '../log/log-record'
+import type { LogReader } from '../log/raft-log-store'
+import type { PeerMessage } from '../transport/peer-message'
+import { noProbe } from '../../tracing/trace-probe'
+import type { Message } from '../core/model/message'
+import type { RawNode } from '../core/raw-node'
+import { Inbox } from './inbox'
+import type { NodeParts } from './node-parts'
+import { createNodeParts } from './node-parts'
+import { hasNeverRun, recoverNode } from './node-recovery'
+import type { ProposalResult, ReadResult, Refused, TransferResult } from './outcome'
+import { toNodeError, nodeStopped, notLeading } from './outcome'
+import { refusalOfProposal } from './proposals'
+import { RaftLoop } from './raft-loop'
+import type { CommitMoment } from './recent-commits'
+import type { NodeContext, RaftNodeOptions } from './raft-node-options'
+import { resolveSettings } from './raft-node-options'
+import type { Lifecycle, RaftNodeStatus } from './raft-node-status'
+import { toRaftNodeStatus } from './raft-node-status'
+import { ReplicationTracer } from './replication-tracer'
+import { SnapshotStore } from './snapshot/snapshot-store'
+import type { AppliedState } from './state-machine'
+
+/**
+ * One member of a Raft group. Answers each request exactly once. The first error of log, state machine or core stops
+ * it; it must then be opened again.
+ *
+ * Messages and ticks change the core at once, while commands and reads wait. {@link RaftLoop} then does the work.
+ */
+export class RaftNode<Result> {
+  readonly regionId: number
+  readonly #context: NodeContext<Result>
+  readonly #parts: NodeParts<Result>
+  readonly #core: RawNode
+  readonly #loop: RaftLoop<Result>
+  #heartbeats = 0
+  #lifecycle: Lifecycle = 'running'
+  #closing: Promise<void> | undefined
+
+  private constructor(options: RaftNodeOptions<Result>, store: SnapshotStore, applied: AppliedState) {
+    const { regionId, env, transport, ticks } = options
+    this.regionId = regionId
+    this.#context = {
+      ...options,
+      settings: resolveSettings(options.settings),
+      tracer: options.tracer ?? new ReplicationTracer(noProbe, regionId, transport.nodeId, env.clock),
+      inbox: new Inbox(() => this.#loop.run()),
+      tickSoon: () => ticks.wake(this),
+      fail: (thrown) => this.fail(thrown),
+    }
+    this.#parts = createNodeParts(this.#context, store, applied)
+    this.#core = this.#parts.core
+    this.#loop = new RaftLoop(this.#context, this.#parts)
+    this.#context.inbox.runSoon()
+  }
+
+  /**
+   * Starts a stored member, or creates the group on a new founding member. The node owns the log, also if opening
+   * fails.
+   *
+   * @throws SandboxError RAFT_SNAPSHOT_MISSING, RAFT_SNAPSHOT_DAMAGED, RAFT_STATE_AHEAD_OF_LOG,
+   * RAFT_INVARIANT_VIOLATED, INVALID_ARGUMENT, and errors of log, state machine and disk
+   */
+  static async open<Result>(options: RaftNodeOptions<Result>): Promise<RaftNode<Result>> {
+    const { regionId, env, log, stateMachine, snapshotDirectory } = options
+    try {
+      const snapshots = await SnapshotStore.open({ disk: env.disk, directory: snapshotDirectory, regionId })
+      if (snapshots.damage !== undefined) options.onWarning(snapshots.damage)
+      // Check before recovery, which writes to the log. A new member cannot have promised a lease.
+      const mayOweLease = (options.settings?.mayOweLease ?? true) && !hasNeverRun({ log, stateMachine })
+      const applied = await recoverNode({ ...options, snapshots })
+      log.releaseUpTo(applied.last.index)
+      options.observer?.started?.(applied)
+      const settings = { ...options.settings, mayOweLease }
+      return new RaftNode({ ...options, settings }, snapshots, applied)
+    } catch (error) {
+      await log.close().catch((_consequence: unknown) => {
+        // The error that stopped opening matters more.
+      })
+      throw toNodeError(error, regionId)
+    }
+  }
+
+  get id(): NodeId {
+    return this.#core.id
+  }
+
+  /** The current leader, 0 if unknown. */
+  get leader(): NodeId {
+    return this.#core.leader
+  }
+
+  /** A newer leader may exist, so reads need {@link readBarrier}. */
+  get isLeader(): boolean {
+    return this.#lifecycle === 'running' && this.#core.isLeader
+  }
+
+  get hasFailed(): boolean {
+    return this.#lifecycle === 'failed'
+  }
+
+  get term(): number {
+    return this.#core.term
+  }
+
+  get applied(): EntryId {
+    return this.#parts.applyQueue.applied
+  }
+
+  /** The members as of the last entry passed to the state machine. */
+  get confState(): ConfState {
+    return this.#parts.applyQueue.confState
+  }
+
+  /** Number of heartbeats that this member has received from its leaders. */
+  get heartbeats(): number {
+    return this.#heartbeats
+  }
+
+  /** See {@link RawNode.isAsleep}. */
+  get isAsleep(): boolean {
+    return this.#lifecycle === 'running' && this.#core.isAsleep
+  }
+
+  get sendsHeartbeats(): boolean {
+    return this.isLeader && !this.isAsleep
+  }
+
+  /** Call if {@link isAsleep}; see {@link MemberTime.doubt}. */
+  doubt(nodeId: NodeId, hasRestarted: boolean): void {
+    this.#parts.time.doubt(nodeId, hasRestarted)
+  }
+
+  /** Ends sleep, so that the group exchanges heartbeats for a while. */
+  wake(): void {
+    if (this.isAsleep) this.#parts.time.wake()
+  }
+
+  /** Processes the ticks up to the schedule's present one. Never throws. */
+  tick(): void {
+    this.#parts.requests.transfer.tick(this.leader)
+    if (this.isAsleep) this.#parts.snapshots.discardUnneeded()
+    else this.#parts.time.catchUp()
+  }
+
+  /** Earlier ticks do not count for this node. */
+  ticksBegin(): void {
+    this.#parts.time.begin()
+  }
+
+  /** See {@link MemberTime.ticksUntilUrgent}. */
+  get ticksUntilUrgent(): number {
+    return this.#parts.time.ticksUntilUrgent
+  }
+
+  /** Handles a message of another member. Never throws. */
+  receive(from: NodeId, message: PeerMessage): void {
+    if (this.#lifecycle !== 'running') return
+    const { tracer, observer, catchUpTicks } = this.#context
+    this.#parts.outbox.contacts.received(from)
+    observer?.received?.(from, message)
+    if (message.kind !== 'raft') {
+      if (message.kind !== 'heartbeats') this.#parts.snapshots.take(from, message)
+    } else if (message.followed === undefined && !tracer.isOn) this.#step(from, message.message)
+    else {
+      tracer.receive(from, message, () => {
+        // A breakpoint may have delayed the message.
+        catchUpTicks?.()
+        this.#step(from, message.message)
+      })
+    }
+  }
+
+  /** When and through whom this leader committed a recent entry; undefined if that is unknown. */
+  commitOf(index: number): CommitMoment | undefined {
+    return this.#parts.commits.of(index)
+  }
+
+  #step(from: NodeId, message: Message): void {
+    const { inbox, observer, onChange } = this.#context
+    const { core, time, dataLoss, snapshots } = this.#parts
+    time.wake()
+    if (inbox.isClosed || dataLoss.ignores(message.type)) return
+    if (message.type === 'MsgSnap' && !snapshots.mayStep(message, () => this.#step(from, message))) return
+    try {
+      // A leader may use its lease for another member's read.
+      if (message.type === 'MsgReadIndex') time.updateLeaseTime()
+      const refusal = core.step(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
+      this.#parts.commits.stepped(message, core)
+      if (message.type === 'MsgHeartbeat' && message.from === core.leader) this.#heartbeats++
+      if (refusal !== undefined) observer?.refused?.(from, { kind: 'raft', regionId: this.regionId, message }, refusal)
+      if (message.type === 'MsgSnap') {
+        // At once, because the state machine must not get the entries that the snapshot replaces.
+        this.#loop.run()
+        snapshots.stepped()
+      } else if (core.hasReady()) inbox.runSoon()
+      // For instance, a follower has confirmed entries that are already committed.
+      else onChange?.()
+    } catch (error) {
+      this.fail(error)
+    }
+  }
+
+  /** Returns the lease time for the response; undefined, without any effect, if {@link receive} must handle it. */
+  acceptHeartbeat(
+    from: NodeId,
+    term: number,
+    commit: number,
+    leaseTime: number,
+    maySleep: boolean,
+  ): number | undefined {
+    if (!this.#acceptsHeartbeats() || !this.#core.acceptHeartbeat(from, term, commit, maySleep)) return undefined
+    this.#parts.outbox.contacts.received(from)
+    this.#heartbeats++
+    this.#context.onChange?.()
+    return grantsLeases(this.#context.settings) ? leaseTime : 0
+  }
+
+  /** Returns false, without any effect, if {@link receive} must handle the response. */
+  acceptHeartbeatAnswer(from: NodeId, term: number, leaseTime: number, isAsleep: boolean): boolean {
+    // A repeated answer.
+    if (isAsleep && this.isAsleep) return true
+    if (!this.#acceptsHeartbeats()) return false
+    if (!this.#core.acceptHeartbeatAnswer(from, term, leaseTime, isAsleep)) return false
+    this.#parts.outbox.contacts.received(from)
+    return true
+  }
+
+  /** Traced and observed heartbeats must be messages. */
+  #acceptsHeartbeats(): boolean {
+    if (this.#lifecycle !== 'running') return false
+    this.#parts.time.wake()
+    return !this.#context.tracer.isOn && this.#context.observer?.received === undefined
+  }
+
+  /**
+   * Proposes a command; only the leader accepts it.
+   *
+   * @param data must not change afterwards
+   * @param onAppended called when the command has a log entry
+   * @throws SandboxError INVALID_ARGUMENT if the command is too long for the log or the transport
+   */
+  async propose(data: Uint8Array, onAppended?: (entry: EntryId) => void): Promise<ProposalResult<Result>> {
+    const maxBytes = Math.min(MAX_PAYLOAD_BYTES, this.#context.transport.maxCommandBytes ?? MAX_PAYLOAD_BYTES)
+    if (data.length > maxBytes) {
+      throw new SandboxError(
+        'INVALID_ARGUMENT',
+        text('dataErrors.longCommand', { bytes: data.length, most: maxBytes }),
+        {
+          details: { regionId: this.regionId },
+        },
+      )
+    }
+    const refusal = this.#refusal()
+    if (refusal !== undefined) return refusal
+    if (!this.#parts.requests.proposals.hasRoomFor(data.length)) {
+      const message = 'Too many commands are waiting. Try again soon.'
+      return { kind: 'refused', code: 'UNCOMMITTED_LIMIT', message, leader: this.leader }
+    }
+    const answer = this.#parts.requests.proposals.add(data, onAppended) // @stage raftNode.propose
+    this.#loop.gather()
+    return answer
+  }
+
+  /**
+   * Resolves when the state machine has everything that was acknowledged before. The caller must then read at once.
+   *
+   * @param proof `quorum` ignores a valid lease
+   */
+  async readBarrier(proof: 'as-configured' | 'quorum' = 'as-configured'): Promise<ReadResult> {
+    const refusal = this.#refusal()
+    if (refusal !== undefined) return refusal
+    const { reads } = this.#parts.requests
+    const index = proof === 'quorum' ? undefined : this.#parts.time.leasedReadIndex()
+    if (index === undefined) {
+      const answer = reads.add()
+      this.#loop.gather()
+      return answer
+    }
+    return index <= this.applied.index ? { kind: 'readable', index, proof: 'lease' } : reads.addLeased(index)
+  }
+
+  /**
+   * Proposes a membership change. Answered when it applies on this node; a joint change is then in its joint phase.
+   *
+   * @param onAppended called when the change has a log entry
+   * @throws SandboxError INVALID_ARGUMENT for an invalid member id, type or transition
+   */
+  async proposeMembershipChange(
+    change: ConfChange,
+    onAppended?: (entry: EntryId) => void,
+  ): Promise<ProposalResult<ConfState>> {
+    const refusal = this.#refusal()
+    if (refusal !== undefined) return refusal
+    this.#parts.time.wake()
+    let outcome
+    try {
+      outcome = this.#core.proposeConfChange(change)
+    } catch (error) {
+      if (error instanceof RaftError && error.code === 'INVALID_ARGUMENT') {
+        throw SandboxError.from(error, 'INVALID_ARGUMENT')
+      }
+      this.fail(error)
+      return nodeStopped(this.leader)
+    }
+    this.#context.inbox.runSoon()
+    if (outcome.kind !== 'appended') return refusalOfProposal(outcome, this.leader)
+    const entry = { index: outcome.lastIndex, term: outcome.term }
+    onAppended?.(entry)
+    return this.#parts.requests.proposals.recordMembershipChange(entry)
+  }
+
+  /**
+   * Transfers leadership to a voter. Proposals are refused meanwhile, for at most one election timeout.
+   *
+   * @param onBegin called with the entry that will begin the new leader's term
+   */
+  async transferLeadership(target: NodeId, onBegin?: (entry: EntryId) => void): Promise<TransferResult> {
+    const refusal = this.#refusal()
+    if (refusal !== undefined) return refusal
+    if (target === this.id) return { kind: 'transferred', leader: target }
+    if (!this.confState.voters.includes(target)) {
+      const message = `Node ${String(target)} cannot lead, because it is not a voter of the group.`
+      return { kind: 'refused', code: 'NOT_A_MEMBER', message, leader: this.id }
+    }
+    onBegin?.({ index: this.coreStatus().log.lastIndex + 1, term: this.term + 1 })
+    const answer = this.#parts.requests.transfer.begin(target, this.#context.settings.electionTicks, this.id)
+    this.#changeCore(() => this.#core.transferLeader(target)) // @stage raft.handOver
+    return answer
+  }
+
+  /** Traces the snapshots for new members and the end of joint configurations from now on; undefined ends that. */
+  traceMembership(trace: RequestTrace | undefined): void {
+    this.#context.tracer.membershipTrace = trace
+  }
+
+  /** Starts an election without waiting for the election timeout, unless this member must stay out of elections. */
+  campaign(): void {
+    if (!this.#parts.dataLoss.lasts) this.#changeCore(() => this.#core.campaign())
+  }
+
+  #changeCore(change: () => void): void {
+    this.#parts.time.wake()
+    if (this.#lifecycle !== 'running') return
+    try {
+      change()
+      this.#context.inbox.runSoon()
+    } catch (error) {
+      this.fail(error)
+    }
+  }
+
+  /**
+   * Saves a snapshot and cuts the log.
+   *
+   * @returns the last entry in the newest snapshot; undefined if there was nothing to save, or it failed with a
+   * warning
+   * @throws SandboxError RAFT_NODE_STOPPED
+   */
+  async saveSnapshot(): Promise<EntryId | undefined> {
+    if (this.#lifecycle === 'running') return this.#parts.snapshots.save()
+    throw new SandboxError('RAFT_NODE_STOPPED', text('dataErrors.stopped'), { details: { regionId: this.regionId } })
+  }
+
+  /** Removes the applied entries up to this index in the background, even if the log is short. */
+  cutLogUpTo(index: number): void {
+    if (this.#lifecycle === 'running') this.#parts.snapshots.cutLogUpTo(index)
+  }
+
+  status(): RaftNodeStatus {
+    return toRaftNodeStatus({
+      core: this.coreStatus(),
+      lifecycle: this.#lifecycle,
+      electionTicks: this.#context.settings.electionTicks,
+      pendingProposals: this.#parts.requests.proposals.count,
+      applyingIndex: this.#parts.applyQueue.applyingIndex,
+      savedIndex: this.#context.log.savedIndex,
+      contacts: this.#parts.outbox.contacts,
+    })
+  }
+
+  get log(): LogReader {
+    return this.#context.log
+  }
+
+  /** Like {@link coreStatus}, but it does not process overdue ticks, so reading it has no effect. */
+  get lastStatus(): RaftStatus {
+    return this.#core.status()
+  }
+
+  coreStatus(): RaftStatus {
+    this.#parts.time.catchUp()
+    return this.#core.status()
+  }
+
+  /** Answers all requests and closes the files. Can be called twice. @throws SandboxError of the log */
+  stop(): Promise<void> {
+    if (this.#lifecycle === 'running') {
+      this.#lifecycle = 'stopping'
+      this.#closing = this.#close().finally(() => {
+        this.#lifecycle = 'stopped'
+      })
+    }
+    return this.#closing ?? Promise.resolve()
+  }
+
+  #refusal(): Refused | undefined {
+    if (this.#lifecycle !== 'running') return nodeStopped(this.leader)
+    return this.#core.isLeader ? undefined : notLeading(this.leader)
+  }
+
+  /** Stops the node with this error, unless it has stopped already. */
+  fail(thrown: unknown): void {
+    if (this.#lifecycle !== 'running') return
+    this.#lifecycle = 'failed'
+    const error = toNodeError(thrown, this.regionId)
+    this.#closing = this.#close().catch((_consequence: unknown) => {
+      // The original failure is reported.
+    })
+    this.#context.observer?.failed?.(error)
+    this.#context.onFailure(error)
+  }
+
+  async #close(): Promise<void> {
+    const { inbox, tracer, log } = this.#context
+    const { core, requests, outbox, applyQueue, snapshots, catchUpReader } = this.#parts
+    inbox.close()
+    requests.end(nodeStopped(this.leader))
+    outbox.stop(core)
+    // Paused stages would block the shutdown.
+    tracer.end()
+    catchUpReader.forget()
+    await Promise.all([snapshots.stop(), applyQueue.stop()])
+    await log.close()
+  }
+}

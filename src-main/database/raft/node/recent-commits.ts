@@ -1,0 +1,50 @@
+import type { Clock } from '../../../base/env'
+import type { Message } from '../core/model/message'
+import type { NodeId } from '../core/model/node-id'
+import type { RawNode } from '../core/raw-node'
+
+/** The moment from which a leader could apply some entries: a majority had saved them, and so had its own disk. */
+export interface CommitMoment {
+  readonly firstIndex: number
+  readonly lastIndex: number
+  /** Monotonic. */
+  readonly atMs: number
+  /** The member whose acknowledgement came last of those that were needed. */
+  readonly completedBy: NodeId
+  /** That member is the leader itself. */
+  readonly isOwnDisk: boolean
+}
+
+/** A write asks as soon as it is applied, so few commits follow its own. */
+const KEPT = 32
+
+/** Remembers which member a leader's last commits waited for. It costs one clock read per commit, not per entry. */
+export class RecentCommits {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #moments: CommitMoment[] = []
+  #savedIndex = 0
+  #readyIndex = 0
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** Call it after the core has stepped a message. */
+  stepped({ type, from, index, reject }: Message, core: RawNode): void {
+    if (type !== 'MsgAppResp' || reject || !core.isLeader) return
+    const isOwnDisk = from === core.id
+    if (isOwnDisk) this.#savedIndex = index
+    // The followers can be a majority by themselves, but the leader applies only what it has saved.
+    const lastIndex = Math.min(core.committedIndex, this.#savedIndex)
+    if (lastIndex <= this.#readyIndex) return
+    const atMs = this.#clock.monotonicMs()
+    this.#moments.push({ firstIndex: this.#readyIndex + 1, lastIndex, atMs, completedBy: from, isOwnDisk })
+    if (this.#moments.length > KEPT) this.#moments.shift()
+    this.#readyIndex = lastIndex
+  }
+
+  /** Undefined if it is forgotten, or if this node has not committed the entry as leader. */
+  of(index: number): CommitMoment | undefined {
+    return this.#moments.findLast(({ firstIndex, lastIndex }) => firstIndex <= index && index <= lastIndex)
+  }
+}

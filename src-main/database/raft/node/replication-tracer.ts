@@ -1,0 +1,284 @@
+import type { TraceProbe, OpenStage, RequestTrace, StageDescription, StageOutcome } from '../../tracing/trace-probe'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { TracedEntry } from '../../tracing/traced-entries'
+import type { MessageAction, MessageFate } from '../../tracing/breakpoint'
+import type { StageDatum } from '../../tracing/stage-event'
+import { bytesDatum } from '../../tracing/stage-data'
+import type { OperationName, StageName } from '../../tracing/common/stages'
+import type { Entry } from '../core/model/entry'
+import type { Message } from '../core/model/message'
+import type { NodeId } from '../core/model/node-id'
+import type { EntryPlace, LogReader } from '../log/raft-log-store'
+import { nodeOfMember } from '../../model/member-id'
+import type { TracedEntryMark, RaftPeerMessage } from '../transport/peer-message'
+import type { Clock } from '../../../base/env'
+import { text } from '../../../words/text'
+
+/** Reads a log record; undefined if it no longer exists. */
+export type ReadRecord = (place: EntryPlace) => Promise<Uint8Array | undefined>
+
+export interface EntriesTrace {
+  enter(stage: StageName, describe: (entry: TracedEntry) => StageDescription): OpenEntryStages
+}
+
+/** One stage per traced entry of a batch. */
+export interface OpenEntryStages {
+  /** The strictest action for all entries: if one is dropped, all are. Undefined if none is paused. */
+  readonly held: Promise<MessageAction> | undefined
+  leave(outcome?: (entry: TracedEntry) => StageOutcome | Promise<StageOutcome>): void
+}
+
+const fates: Readonly<Record<MessageAction['kind'], MessageFate | undefined>> = {
+  deliver: undefined,
+  duplicate: 'duplicated',
+  delay: 'delayed',
+  drop: 'dropped',
+}
+
+/** Traces the replication of one group. Check {@link isOn} first: it is almost always false. */
+export class ReplicationTracer {
+  readonly #probe: TraceProbe
+  readonly #regionId: number
+  readonly #nodeId: NodeId
+  readonly #clock: Clock
+  readonly #readRecord: ReadRecord
+  /** The acknowledgements of entries up to this index have a stage already. */
+  #acknowledgedIndex = 0
+  #messages = 0
+  /** The operation that changes the members. */
+  membershipTrace: RequestTrace | undefined
+
+  constructor(
+    probe: TraceProbe,
+    regionId: number,
+    nodeId: NodeId,
+    clock: Clock,
+    readRecord: ReadRecord = () => Promise.resolve(undefined),
+  ) {
+    this.#probe = probe
+    this.#clock = clock
+    this.#regionId = regionId
+    this.#nodeId = nodeId
+    this.#readRecord = readRecord
+  }
+
+  get isOn(): boolean {
+    return this.#probe.isOn
+  }
+
+  /** Breakpoints can delay, drop or repeat a message: Raft tolerates that. So `deliver` may run later, never or twice. */
+  receive(from: NodeId, { message, followed, messageId }: RaftPeerMessage, deliver: () => void): void {
+    if (followed === undefined) {
+      this.#pass(this.#enterMessage('raft.receive', message, from), deliver)
+      return
+    }
+    const entries = followed.map((mark) => this.#toEntry(mark))
+    this.#probe.follow(entries)
+    // A truncated log acknowledges the same indexes again.
+    this.#acknowledgedIndex = Math.min(this.#acknowledgedIndex, (entries[0]?.index ?? 0) - 1)
+    const describe = () => ({
+      ...describeMessage(message, from, receiveCause(message, from)),
+      ...(messageId !== undefined && { messageId }),
+    })
+    this.#pass(this.#enter(entries, 'raft.receive', describe), deliver)
+  }
+
+  /** Like {@link receive}, for outgoing messages. `send` gets the message with marks for its traced entries. */
+  send(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): void {
+    const { message } = outgoing
+    const to = nodeOfMember(message.to)
+    const traced = this.#tracedIn(message)
+    if (traced.length === 0) {
+      this.#pass(this.#enterAck(message, to) ?? this.#enterMessage('raft.send', message, to), () => send(outgoing))
+      return
+    }
+    this.#messages += 1
+    const messageId = `${String(this.#nodeId)}-${String(this.#regionId)}-${String(this.#messages)}`
+    const describe = () => ({ ...describeMessage(message, to, sendCause(message, to)), messageId })
+    const marked = { ...outgoing, followed: traced.map(toMark), messageId }
+    this.#pass(this.#enter(traced, 'raft.send', describe), () => send(marked))
+  }
+
+  #pass(stage: OpenStage | undefined, deliver: () => void): void {
+    if (stage?.held === undefined) {
+      deliver()
+      stage?.leave()
+      return
+    }
+    void stage.held.then((action) => {
+      if (action.kind === 'delay') this.#clock.setTimer(action.delayMs, deliver)
+      else if (action.kind !== 'drop') deliver()
+      if (action.kind === 'duplicate') deliver()
+      stage.leave(() => ({ fate: fates[action.kind] }))
+    })
+  }
+
+  /** The traced entries that a message carries or represents. */
+  #tracedIn({ type, term, entries, snapshot }: Message): readonly TracedEntry[] {
+    const regionId = this.#regionId
+    const first = entries[0]?.index
+    if (type === 'MsgApp' && first !== undefined)
+      return this.#probe.entries(regionId, first, first + entries.length - 1)
+    if (type === 'MsgTimeoutNow') {
+      // A transfer of leadership ends with the first entry of the next term.
+      return this.#probe.entries(regionId, 0, Infinity).filter((entry) => entry.term === term + 1)
+    }
+    if (type !== 'MsgSnap' || snapshot === null || this.membershipTrace === undefined) return []
+    // Its last entry represents the snapshot.
+    this.membershipTrace.follows({ regionId, index: snapshot.index, term: snapshot.term })
+    return this.#probe.entries(regionId, snapshot.index, snapshot.index)
+  }
+
+  /** Undefined unless the message is the first to acknowledge a traced entry. */
+  #enterAck(message: Message, to: NodeId): OpenStage | undefined {
+    const { type, reject, index } = message
+    if (type !== 'MsgAppResp' || reject || index <= this.#acknowledgedIndex) return undefined
+    const acknowledged = this.#entriesWithin(this.#acknowledgedIndex + 1, index)
+    this.#acknowledgedIndex = index
+    return acknowledged?.enter('raft.ack', () => describeMessage(message, to, text('causes.raft.ack', { to, index })))
+  }
+
+  /** For a message without traced entries. Undefined unless a debugger wants to see its type. */
+  #enterMessage(stage: 'raft.send' | 'raft.receive', message: Message, peer: NodeId): OpenStage | undefined {
+    const { type } = message
+    if (!this.#probe.isOn || !this.#probe.wantsMessage(type)) return undefined
+    const describe = () => describeMessage(message, peer, text('causes.raft.message', { type, peer }))
+    return this.#probe.enterMessage(this.#regionId, stage, describe)
+  }
+
+  /** Undefined if none of the entries is traced. */
+  entriesOf(entries: readonly Entry[]): EntriesTrace | undefined {
+    const first = entries[0]?.index
+    return first === undefined ? undefined : this.#entriesWithin(first, first + entries.length - 1)
+  }
+
+  /** Undefined if no entry with `first <= index <= last` is traced. */
+  #entriesWithin(first: number, last: number): EntriesTrace | undefined {
+    if (!this.#probe.isOn) return undefined
+    const traced = this.#probe.entries(this.#regionId, first, last)
+    if (traced.length === 0) return undefined
+    return { enter: (stage, describe) => this.#enter(traced, stage, describe) }
+  }
+
+  /** The core adds the entry that leaves a joint configuration by itself. It belongs to the change of members. */
+  appending(entries: readonly Entry[]): void {
+    const trace = this.membershipTrace
+    if (trace === undefined) return
+    for (const { type, term, index, data } of entries) {
+      if (type !== 'EntryConfChangeV2' || data.length > 0) continue
+      trace.follows({ regionId: this.#regionId, term, index })
+      const leaving = trace.enter('raft.leaveJoint', () => ({
+        before: entryData(entries, index),
+        cause: text('causes.raft.leaveJoint'),
+      }))
+      void Promise.resolve(leaving.held).then(() => {
+        leaving.leave()
+      })
+    }
+  }
+
+  /** Traces the commit of the entries from `first` to `last`. @returns a promise if a breakpoint pauses it */
+  committing(first: number, last: number, term: number): Promise<void> | undefined {
+    const committing = this.#entriesWithin(first, last)?.enter('raftNode.commit', ({ index }) => ({
+      before: [],
+      cause: text('causes.raft.commit', { index, term }),
+    }))
+    if (committing?.held !== undefined) return committing.held.then(() => committing.leave())
+    committing?.leave()
+    return undefined
+  }
+
+  /** Empty if the record is not durable. */
+  async readRecord(index: number, log: LogReader): Promise<readonly StageDatum[]> {
+    const isThere = index >= log.firstIndex && index <= log.savedIndex
+    const place = isThere ? log.place(index) : undefined
+    const bytes = place === undefined ? undefined : await this.#readRecord(place)
+    return place === undefined || bytes === undefined ? [] : [recordDatum(place, bytes)]
+  }
+
+  end(): void {
+    this.#probe.endRegion(this.#regionId)
+  }
+
+  applied(index: number): void {
+    this.#probe.applied(this.#regionId, index)
+  }
+
+  #enter(
+    traced: readonly TracedEntry[],
+    stage: StageName,
+    describe: (entry: TracedEntry) => StageDescription,
+  ): OpenEntryStages {
+    const stages = traced.map((entry) => this.#probe.enterEntry(entry, stage, () => describe(entry)))
+    return {
+      held: strictestAction(stages),
+      leave: (outcome) => {
+        for (const [position, entry] of traced.entries()) stages[position]?.leave(outcome && (() => outcome(entry)))
+      },
+    }
+  }
+
+  #toEntry({ index, term, traceId, operation, key }: TracedEntryMark): TracedEntry {
+    return { regionId: this.#regionId, index, term, traceId, operation: operation as OperationName, key }
+  }
+}
+
+function toMark({ index, term, traceId, operation, key }: TracedEntry): TracedEntryMark {
+  return { index, term, traceId, operation, key }
+}
+
+const severity: Readonly<Record<MessageAction['kind'], number>> = { deliver: 0, duplicate: 1, delay: 2, drop: 3 }
+
+function strictestAction(stages: readonly OpenStage[]): Promise<MessageAction> | undefined {
+  const pauses = stages.flatMap(({ held }) => (held === undefined ? [] : [held]))
+  if (pauses.length === 0) return undefined
+  return Promise.all(pauses).then((actions) =>
+    actions.reduce((worst, action) => (severity[action.kind] > severity[worst.kind] ? action : worst)),
+  )
+}
+
+function describeMessage(message: Message, peerId: NodeId, cause: StageDescription['cause']): StageDescription {
+  return { before: messageData(message), cause, peerId, messageType: message.type }
+}
+
+function sendCause({ type }: Message, to: NodeId) {
+  if (type === 'MsgTimeoutNow') return text('causes.raft.askToLead', { to })
+  return type === 'MsgSnap' ? text('causes.raft.sendSnapshot', { to }) : text('causes.raft.send', { to })
+}
+
+function receiveCause({ type, logTerm, index }: Message, from: NodeId) {
+  if (type === 'MsgTimeoutNow') return text('causes.raft.campaign', { from })
+  return type === 'MsgSnap'
+    ? text('causes.raft.receiveSnapshot', { from })
+    : text('causes.raft.receive', { logTerm, index })
+}
+
+function commandDatum(data: Uint8Array): StageDatum {
+  return bytesDatum('command', 'dingodb.pb.raft.RaftCmdRequest', data)
+}
+
+function recordDatum(place: EntryPlace, bytes: Uint8Array): StageDatum {
+  return { ...bytesDatum('record', 'log-record', bytes), json: JSON.stringify(place) }
+}
+
+function messageData(message: Message): readonly StageDatum[] {
+  const { type, from, to, term, logTerm, index, commit, reject, entries } = message
+  const shown = { type, from, to, term, logTerm, index, commit, reject, entries: entries.map(describeEntry) }
+  const json = JSON.stringify(shown)
+  return [
+    { name: type, type: 'raft-message', bytes: noBytes, length: 0, json },
+    ...entries.slice(0, 1).map(({ data }) => commandDatum(data)),
+  ]
+}
+
+function describeEntry({ index, term, type, data }: Entry) {
+  return { index, term, type, bytes: data.length }
+}
+
+export function entryData(entries: readonly Entry[], index: number): readonly StageDatum[] {
+  const entry = entries.find((each) => each.index === index)
+  if (entry === undefined) return []
+  const json = JSON.stringify(describeEntry(entry))
+  const data = entry.type === 'EntryNormal' ? commandDatum(entry.data) : bytesDatum('change', 'bytes', entry.data)
+  return [{ name: 'entry', type: 'raft-entry', bytes: noBytes, length: 0, json }, data]
+}

@@ -1,0 +1,241 @@
+import { compareBytes } from '../../../../base/bytes/bytes'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { ConfState } from '../../core/model/conf-state'
+import type { EntryId } from '../../core/model/entry'
+import { crc32c } from '../../../../base/bytes/crc32c'
+import type { Snapshot } from '../../core/model/snapshot'
+import type { SnapshotTransferId } from '../../transport/peer-message'
+import type { DiskFile } from '../../../../base/env'
+import type { AppliedState } from '../state-machine'
+
+export interface SnapshotHeader {
+  readonly regionId: number
+  readonly last: EntryId
+  readonly confState: ConfState
+  readonly totalBytes: number
+  /** Checksum of the last chunk, which covers all others; 0 without chunks. */
+  readonly contentChecksum: number
+}
+
+/** "DSNP" as the first four bytes. */
+const MAGIC = 0x504e5344
+const VERSION = 1
+const FIXED_BYTES = 52
+const CHECKSUM_BYTES = 4
+const MAX_HEADER_BYTES = 64 * 1024
+
+export const HEADER_START_BYTES = 12
+/** Length and checksum, both u32. */
+export const CHUNK_HEADER_BYTES = 8
+/** Bytes of state in every chunk but the last. */
+export const CHUNK_BYTES = 64 * 1024
+
+/**
+ * Encodes a header, little-endian: magic, version, header length (u32 each); region, index, term, file length (u64
+ * each); content checksum, auto-leave flag (u32 each); four lists of members (count as u32, ids as u64); checksum of
+ * all that (u32).
+ */
+export function encodeSnapshotHeader(header: SnapshotHeader): Uint8Array {
+  const lists = memberLists(header.confState)
+  const length = headerBytesFor(header.confState)
+  const bytes = new Uint8Array(length)
+  const view = new DataView(bytes.buffer)
+  view.setUint32(0, MAGIC, true)
+  view.setUint32(4, VERSION, true)
+  view.setUint32(8, length, true)
+  view.setBigUint64(12, BigInt(header.regionId), true)
+  view.setBigUint64(20, BigInt(header.last.index), true)
+  view.setBigUint64(28, BigInt(header.last.term), true)
+  view.setBigUint64(36, BigInt(header.totalBytes), true)
+  view.setUint32(44, header.contentChecksum, true)
+  view.setUint32(48, header.confState.autoLeave ? 1 : 0, true)
+  let position = FIXED_BYTES
+  for (const ids of lists) {
+    view.setUint32(position, ids.length, true)
+    position += 4
+    for (const id of ids) {
+      view.setBigUint64(position, BigInt(id), true)
+      position += 8
+    }
+  }
+  view.setUint32(position, crc32c(bytes, 0, 0, position), true)
+  return bytes
+}
+
+export function headerBytesFor(confState: ConfState): number {
+  const memberBytes = memberLists(confState).reduce((bytes, ids) => bytes + 4 + 8 * ids.length, 0)
+  return FIXED_BYTES + memberBytes + CHECKSUM_BYTES
+}
+
+/** Returns a header's checksum. It covers the content checksum, so it distinguishes snapshots of the same entry. */
+export function checksumOf(header: Uint8Array): number {
+  return new DataView(header.buffer, header.byteOffset).getUint32(header.length - CHECKSUM_BYTES, true)
+}
+
+/** @param start at least {@link HEADER_START_BYTES}. @throws as {@link decodeSnapshotHeader} */
+export function headerLength(start: Uint8Array, path: string): number {
+  const view = new DataView(start.buffer, start.byteOffset, start.byteLength)
+  if (view.getUint32(0, true) !== MAGIC) throw damagedSnapshotFile(path, 'it does not start with the magic number')
+  const version = view.getUint32(4, true)
+  if (version !== VERSION) {
+    throw new SandboxError(
+      'RAFT_SNAPSHOT_VERSION',
+      text('dataErrors.otherFormat', { file: path, version, known: VERSION }),
+      { advice: text('advice.sameProgram'), details: { path, version } },
+    )
+  }
+  const length = view.getUint32(8, true)
+  if (length < FIXED_BYTES + CHECKSUM_BYTES || length > MAX_HEADER_BYTES) {
+    throw damagedSnapshotFile(path, 'its header length is invalid')
+  }
+  return length
+}
+
+/** @throws SandboxError RAFT_SNAPSHOT_DAMAGED, RAFT_SNAPSHOT_VERSION */
+export function decodeSnapshotHeader(bytes: Uint8Array, path: string): SnapshotHeader {
+  const length = headerLength(bytes, path)
+  const end = length - CHECKSUM_BYTES
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  if (bytes.length < length || view.getUint32(end, true) !== crc32c(bytes, 0, 0, end)) {
+    throw damagedSnapshotFile(path, 'the checksum of its header is wrong')
+  }
+  const number = (position: number) => Number(view.getBigUint64(position, true))
+  let position = FIXED_BYTES
+  const list = (): readonly number[] => {
+    const count = view.getUint32(position, true)
+    const ids = Array.from({ length: count }, (_, at) => number(position + 4 + 8 * at))
+    position += 4 + 8 * count
+    return ids
+  }
+  return {
+    regionId: number(12),
+    last: { index: number(20), term: number(28) },
+    totalBytes: number(36),
+    contentChecksum: view.getUint32(44, true),
+    confState: {
+      voters: list(),
+      votersOutgoing: list(),
+      learners: list(),
+      learnersNext: list(),
+      autoLeave: view.getUint32(48, true) === 1,
+    },
+  }
+}
+
+export function damagedSnapshotFile(path: string, reason: string): SandboxError {
+  return new SandboxError('RAFT_SNAPSHOT_DAMAGED', text('dataErrors.snapshotDamaged', { path, reason }), {
+    advice: text('advice.rebuild'),
+    details: { path },
+  })
+}
+
+function memberLists(confState: ConfState): ReadonlyArray<readonly number[]> {
+  return [confState.voters, confState.votersOutgoing, confState.learners, confState.learnersNext]
+}
+
+export interface StoredSnapshot {
+  readonly last: EntryId
+  readonly confState: ConfState
+  readonly path: string
+  readonly totalBytes: number
+  /** Distinguishes snapshots of the same entry. */
+  readonly checksum: number
+}
+
+const REFERENCE_BYTES = 12
+
+/** Converts a snapshot for the core, whose data is only a reference to the file. */
+export function toCoreSnapshot(stored: StoredSnapshot): Snapshot {
+  const data = new Uint8Array(REFERENCE_BYTES)
+  const view = new DataView(data.buffer)
+  view.setBigUint64(0, BigInt(stored.totalBytes), true)
+  view.setUint32(8, stored.checksum, true)
+  return { ...stored.last, confState: stored.confState, data }
+}
+
+export function isSnapshot(stored: StoredSnapshot | undefined, snapshot: Snapshot): stored is StoredSnapshot {
+  if (stored?.last.index !== snapshot.index || stored.last.term !== snapshot.term) return false
+  return compareBytes(toCoreSnapshot(stored).data, snapshot.data) === 0
+}
+
+export function transferIdOf(stored: StoredSnapshot): SnapshotTransferId {
+  return { snapshot: stored.last, checksum: stored.checksum }
+}
+
+export function isSameTransfer(left: SnapshotTransferId, right: SnapshotTransferId): boolean {
+  return (
+    left.checksum === right.checksum &&
+    left.snapshot.index === right.snapshot.index &&
+    left.snapshot.term === right.snapshot.term
+  )
+}
+
+/**
+ * Writes and syncs a snapshot. The header comes last: it contains length and checksum.
+ *
+ * @param isCancelled checked before each chunk
+ * @returns undefined if cancelled; the file is then unusable
+ */
+export async function writeSnapshot(
+  file: DiskFile,
+  regionId: number,
+  applied: AppliedState,
+  state: AsyncIterable<Uint8Array>,
+  isCancelled: () => boolean,
+): Promise<{ readonly header: SnapshotHeader; readonly encoded: Uint8Array } | undefined> {
+  const chunks = new ChunkWriter(file, headerBytesFor(applied.confState))
+  for await (const bytes of state) {
+    if (isCancelled()) return undefined
+    await chunks.write(bytes)
+  }
+  await chunks.flush()
+  if (isCancelled()) return undefined
+  const header: SnapshotHeader = {
+    regionId,
+    last: applied.last,
+    confState: applied.confState,
+    totalBytes: chunks.position,
+    contentChecksum: chunks.checksum,
+  }
+  const encoded = encodeSnapshotHeader(header)
+  await file.write(0, encoded)
+  await file.sync()
+  return { header, encoded }
+}
+
+class ChunkWriter {
+  readonly #file: DiskFile
+  /** Holds one chunk with its header. It is written in one call, and then reused. */
+  readonly #buffer = new Uint8Array(CHUNK_HEADER_BYTES + CHUNK_BYTES)
+  #filled = 0
+  position: number
+  checksum = 0
+
+  constructor(file: DiskFile, position: number) {
+    this.#file = file
+    this.position = position
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    for (let from = 0; from < bytes.length;) {
+      const count = Math.min(bytes.length - from, CHUNK_BYTES - this.#filled)
+      this.#buffer.set(bytes.subarray(from, from + count), CHUNK_HEADER_BYTES + this.#filled)
+      this.#filled += count
+      from += count
+      if (this.#filled === CHUNK_BYTES) await this.flush()
+    }
+  }
+
+  async flush(): Promise<void> {
+    if (this.#filled === 0) return
+    const end = CHUNK_HEADER_BYTES + this.#filled
+    this.checksum = crc32c(this.#buffer, this.checksum, CHUNK_HEADER_BYTES, end)
+    const view = new DataView(this.#buffer.buffer)
+    view.setUint32(0, this.#filled, true)
+    view.setUint32(4, this.checksum, true)
+    await this.#file.write(this.position, this.#buffer.subarray(0, end))
+    this.position += end
+    this.#filled = 0
+  }
+}

@@ -1,0 +1,150 @@
+import type { Disk, DiskFile } from '../../../../base/env'
+import { concatBytes, noBytes } from '../../../../base/bytes/bytes'
+import { crc32c } from '../../../../base/bytes/crc32c'
+import type { SnapshotHeader, StoredSnapshot } from './snapshot-file'
+import {
+  CHUNK_BYTES,
+  CHUNK_HEADER_BYTES,
+  HEADER_START_BYTES,
+  checksumOf,
+  damagedSnapshotFile,
+  decodeSnapshotHeader,
+  headerLength,
+} from './snapshot-file'
+
+/** Checks a snapshot in pieces of any length. Can continue after the last complete chunk. */
+export class SnapshotVerifier {
+  readonly #path: string
+  #header: SnapshotHeader | undefined
+  #headerChecksum = 0
+  /** The beginning of a header or chunk. */
+  #partial: Uint8Array = noBytes
+  #checkedBytes = 0
+  #checksum = 0
+
+  /** @param path for error messages */
+  constructor(path: string) {
+    this.#path = path
+  }
+
+  /** Undefined until it is complete. */
+  get header(): SnapshotHeader | undefined {
+    return this.#header
+  }
+
+  /** 0 until the header is complete. */
+  get headerChecksum(): number {
+    return this.#headerChecksum
+  }
+
+  get receivedBytes(): number {
+    return this.#checkedBytes + this.#partial.length
+  }
+
+  /** End of the last complete, valid chunk; 0 until the header is complete. */
+  get checkedBytes(): number {
+    return this.#checkedBytes
+  }
+
+  get isComplete(): boolean {
+    return this.#checkedBytes === this.#header?.totalBytes
+  }
+
+  /** @throws SandboxError RAFT_SNAPSHOT_DAMAGED, RAFT_SNAPSHOT_VERSION; call {@link rewind} to continue */
+  take(bytes: Uint8Array): void {
+    let rest = this.#partial.length === 0 ? bytes : concatBytes(this.#partial, bytes)
+    while (rest.length > 0) {
+      const length = this.#header === undefined ? this.#checkHeader(rest) : this.#checkChunk(rest, this.#header)
+      if (length === 0) break
+      this.#checkedBytes += length
+      rest = rest.subarray(length)
+    }
+    this.#partial = rest.slice()
+  }
+
+  /** Goes back to {@link checkedBytes}. */
+  rewind(): void {
+    this.#partial = noBytes
+  }
+
+  /** @returns its length; 0 if it is incomplete */
+  #checkHeader(bytes: Uint8Array): number {
+    if (bytes.length < HEADER_START_BYTES) return 0
+    const length = headerLength(bytes, this.#path)
+    if (bytes.length < length) return 0
+    const encoded = bytes.subarray(0, length)
+    const header = decodeSnapshotHeader(encoded, this.#path)
+    this.#checkEnd(header, length, 0)
+    this.#header = header
+    this.#headerChecksum = checksumOf(encoded)
+    return length
+  }
+
+  /** @returns its length; 0 if it is incomplete */
+  #checkChunk(bytes: Uint8Array, header: SnapshotHeader): number {
+    const start = this.#checkedBytes
+    if (start === header.totalBytes) throw damagedSnapshotFile(this.#path, 'it has data after its end')
+    if (bytes.length < CHUNK_HEADER_BYTES) return 0
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+    const length = CHUNK_HEADER_BYTES + view.getUint32(0, true)
+    if (length !== Math.min(CHUNK_HEADER_BYTES + CHUNK_BYTES, header.totalBytes - start)) {
+      throw damagedSnapshotFile(this.#path, `the chunk at byte ${String(start)} has an invalid length`)
+    }
+    if (bytes.length < length) return 0
+    const checksum = crc32c(bytes, this.#checksum, CHUNK_HEADER_BYTES, length)
+    if (checksum !== view.getUint32(4, true)) {
+      throw damagedSnapshotFile(this.#path, `the checksum of the chunk at byte ${String(start)} is wrong`)
+    }
+    this.#checkEnd(header, start + length, checksum)
+    this.#checksum = checksum
+    return length
+  }
+
+  #checkEnd(header: SnapshotHeader, end: number, checksum: number): void {
+    if (end === header.totalBytes && checksum !== header.contentChecksum) {
+      throw damagedSnapshotFile(this.#path, 'its content does not match its header')
+    }
+  }
+}
+
+/** Reads the header. @throws SandboxError RAFT_SNAPSHOT_DAMAGED, RAFT_SNAPSHOT_VERSION, DISK_* */
+export async function describeSnapshot(disk: Disk, path: string, regionId: number): Promise<StoredSnapshot> {
+  const file = await disk.open(path, { mode: 'open', readOnly: true })
+  try {
+    const encoded = await readHeader(file)
+    const { last, confState, totalBytes, regionId: owner } = decodeSnapshotHeader(encoded, path)
+    if (owner !== regionId)
+      throw damagedSnapshotFile(path, `it belongs to region ${String(owner)}, not ${String(regionId)}`)
+    if ((await file.size()) !== totalBytes) throw damagedSnapshotFile(path, 'its length does not match its header')
+    return { last, confState, totalBytes, path, checksum: checksumOf(encoded) }
+  } finally {
+    await file.close()
+  }
+}
+
+/** Reads the state and checks each chunk. @throws as {@link describeSnapshot} */
+export async function* readState(disk: Disk, { path, checksum }: StoredSnapshot): AsyncGenerator<Uint8Array> {
+  const file = await disk.open(path, { mode: 'open', readOnly: true })
+  try {
+    const verifier = new SnapshotVerifier(path)
+    verifier.take(await readHeader(file))
+    if (verifier.headerChecksum !== checksum) throw damagedSnapshotFile(path, 'it was replaced by another file')
+    while (!verifier.isComplete) {
+      const position = verifier.checkedBytes
+      const chunk = await file.read(position, CHUNK_HEADER_BYTES + CHUNK_BYTES)
+      verifier.take(chunk)
+      if (verifier.checkedBytes === position) {
+        throw damagedSnapshotFile(path, `the chunk at byte ${String(position)} is incomplete`)
+      }
+      yield chunk.subarray(CHUNK_HEADER_BYTES)
+    }
+  } finally {
+    await file.close()
+  }
+}
+
+async function readHeader(file: DiskFile): Promise<Uint8Array> {
+  const start = await file.read(0, HEADER_START_BYTES)
+  if (start.length < HEADER_START_BYTES) throw damagedSnapshotFile(file.path, 'it is shorter than a header')
+  return file.read(0, headerLength(start, file.path))
+}

@@ -1,0 +1,161 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { DiskFile } from '../../../../base/env'
+import type { NodeId } from '../../core/model/node-id'
+import type { PeerMessage, SnapshotChunkMessage, SnapshotTransferId } from '../../transport/peer-message'
+import type { StoredSnapshot } from './snapshot-file'
+import { damagedSnapshotFile, isSameTransfer, transferIdOf } from './snapshot-file'
+import { SnapshotVerifier } from './snapshot-reader'
+import type { SnapshotStore } from './snapshot-store'
+
+export interface SnapshotReceiverHost {
+  readonly regionId: number
+  send(to: NodeId, message: PeerMessage): void
+  /** Whether the node has everything in the snapshot. */
+  isKnown(transfer: SnapshotTransferId): boolean
+  isInstalling(): boolean
+  received(snapshot: StoredSnapshot): void
+  warn(error: SandboxError): void
+}
+
+interface Arrival {
+  readonly transfer: SnapshotTransferId
+  readonly file: DiskFile
+  readonly verifier: SnapshotVerifier
+}
+
+/** The most chunks that wait to be written, which is more than any sender's window. */
+const MAX_WAITING = 256
+const RESUME_READ_BYTES = 256 * 1024
+
+/** Receives one snapshot at a time. After an interruption it continues with the valid chunks on disk. */
+export class SnapshotReceiver {
+  readonly #store: SnapshotStore
+  readonly #host: SnapshotReceiverHost
+  #waiting: Array<{ readonly from: NodeId; readonly chunk: SnapshotChunkMessage }> = []
+  #arrival: Arrival | undefined
+  #running: Promise<void> | undefined
+  #isStopped = false
+
+  constructor(store: SnapshotStore, host: SnapshotReceiverHost) {
+    this.#store = store
+    this.#host = host
+  }
+
+  take(from: NodeId, chunk: SnapshotChunkMessage): void {
+    if (this.#isStopped || this.#waiting.length >= MAX_WAITING) return
+    this.#waiting.push({ from, chunk })
+    this.#running ??= this.#run()
+  }
+
+  /** Stops receiving. The chunks that have arrived stay on disk. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    this.#waiting = []
+    await this.#running
+    await this.#closeArrival()
+  }
+
+  /** Never rejects. */
+  async #run(): Promise<void> {
+    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
+      const { from, chunk } = next
+      try {
+        const receivedBytes = await this.#receiveChunk(chunk)
+        this.#answer(from, chunk, receivedBytes ?? 0, receivedBytes === undefined)
+      } catch (error) {
+        // The leader will retry.
+        this.#host.warn(SandboxError.from(error))
+        this.#answer(from, chunk, 0, true)
+        await this.#closeArrival()
+      }
+    }
+    this.#running = undefined
+  }
+
+  /** @returns received bytes, or undefined if the snapshot cannot be accepted now */
+  async #receiveChunk(chunk: SnapshotChunkMessage): Promise<number | undefined> {
+    const { transfer, totalBytes } = chunk
+    if (this.#isHere(transfer)) return totalBytes
+    if (this.#host.isInstalling()) return undefined
+    const arrival = await this.#arrivalOf(transfer)
+    const { verifier, file } = arrival
+    if (chunk.bytes.length > 0 && chunk.offset === verifier.receivedBytes) {
+      if (!this.#check(arrival, chunk)) await file.truncate(verifier.receivedBytes)
+      else await file.write(chunk.offset, chunk.bytes)
+    }
+    if (!verifier.isComplete) return verifier.receivedBytes
+    await file.sync()
+    await this.#closeArrival()
+    // An installation may have begun meanwhile; the sender retries.
+    if (this.#host.isInstalling()) return undefined
+    this.#host.received(await this.#store.keepArrived(transfer))
+    return totalBytes
+  }
+
+  #isHere(transfer: SnapshotTransferId): boolean {
+    const { newest } = this.#store
+    if (newest !== undefined && isSameTransfer(transferIdOf(newest), transfer)) return true
+    return this.#host.isKnown(transfer)
+  }
+
+  /** Goes back to the last valid chunk if this one is damaged. */
+  #check({ verifier, transfer, file }: Arrival, chunk: SnapshotChunkMessage): boolean {
+    try {
+      verifier.take(chunk.bytes)
+    } catch (error) {
+      verifier.rewind()
+      this.#host.warn(SandboxError.from(error))
+      return false
+    }
+    const { header, headerChecksum } = verifier
+    if (header === undefined || (headerChecksum === transfer.checksum && header.regionId === chunk.regionId))
+      return true
+    throw damagedSnapshotFile(file.path, 'it is not the announced snapshot')
+  }
+
+  async #arrivalOf(transfer: SnapshotTransferId): Promise<Arrival> {
+    const current = this.#arrival
+    if (current !== undefined && isSameTransfer(current.transfer, transfer)) return current
+    await this.#closeArrival()
+    const file = await this.#store.openArriving(transfer)
+    const arrival = { transfer, file, verifier: new SnapshotVerifier(file.path) }
+    this.#arrival = arrival
+    await this.#resume(arrival)
+    return arrival
+  }
+
+  /** Cuts off what a crash damaged. */
+  async #resume({ file, verifier }: Arrival): Promise<void> {
+    const size = await file.size()
+    try {
+      while (verifier.receivedBytes < size) {
+        const position = verifier.receivedBytes
+        const bytes = await file.read(position, RESUME_READ_BYTES)
+        // After a failed sync, only bytes written again are covered by the next one.
+        await file.write(position, bytes)
+        verifier.take(bytes)
+      }
+    } catch (error) {
+      if (!SandboxError.is(error, 'RAFT_SNAPSHOT_DAMAGED') && !SandboxError.is(error, 'RAFT_SNAPSHOT_VERSION'))
+        throw error
+    }
+    verifier.rewind()
+    if (verifier.receivedBytes < size) await file.truncate(verifier.receivedBytes)
+  }
+
+  async #closeArrival(): Promise<void> {
+    const arrival = this.#arrival
+    this.#arrival = undefined
+    try {
+      await arrival?.file.close()
+    } catch (error) {
+      this.#host.warn(SandboxError.from(error))
+    }
+  }
+
+  #answer(to: NodeId, { transfer }: SnapshotChunkMessage, receivedBytes: number, refused: boolean): void {
+    if (this.#isStopped) return
+    const { regionId } = this.#host
+    this.#host.send(to, { kind: 'snapshot-progress', regionId, transfer, receivedBytes, refused })
+  }
+}

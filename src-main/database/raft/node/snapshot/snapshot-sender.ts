@@ -1,0 +1,248 @@
+import { noBytes } from '../../../../base/bytes/bytes'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { DiskFile } from '../../../../base/env'
+import type { Message } from '../../core/model/message'
+import type { NodeId } from '../../core/model/node-id'
+import { nodeOfMember } from '../../../model/member-id'
+import type { PeerMessage, SnapshotProgressMessage } from '../../transport/peer-message'
+import type { RaftSettings } from '../raft-node-options'
+import type { SnapshotStore } from './snapshot-store'
+import type { StoredSnapshot } from './snapshot-file'
+import { isSameTransfer, isSnapshot, transferIdOf } from './snapshot-file'
+import { markCovered } from '../../../../base/coverage-points'
+
+interface SnapshotSenderHost {
+  readonly regionId: number
+  send(to: NodeId, message: PeerMessage): void
+  /** Sends a message of the core. */
+  sendRaft(message: Message): void
+  reportSnapshot(to: NodeId, arrived: boolean): void
+  warn(error: SandboxError): void
+}
+
+interface Sending {
+  to: NodeId
+  readonly snapshot: StoredSnapshot
+  /** The core's MsgSnap, sent after the file. */
+  message: Message
+  file: DiskFile | undefined
+  acknowledged: number
+  /** A lower number than this is a setback. */
+  mostAcknowledged: number
+  setbacks: number
+  /** -1 until the receiver reports its position. */
+  next: number
+  silentTicks: number
+  /** How often chunks were sent again since the last progress. */
+  resends: number
+  /**
+   * Whether the last chunk arrived before the receiver was asked again. Otherwise only one chunk is sent at a time: on a
+   * slow line, more would be sent again and again.
+   */
+  isSteady: boolean
+  isFilling: boolean
+  isOver: boolean
+}
+
+/** Heartbeat intervals after which a silent receiver is asked again. */
+const RESEND_HEARTBEATS = 2
+/** A transfer is given up after this many resends without progress. */
+const MAX_RESENDS = 10
+/** After more setbacks, check the local file for damage. */
+const MAX_SETBACKS = 3
+
+/** Sends the file in chunks, from the receiver's position on, then the core's MsgSnap to install it. */
+export class SnapshotSender {
+  readonly #store: SnapshotStore
+  readonly #settings: RaftSettings
+  readonly #host: SnapshotSenderHost
+  /** The running transfer to each node. */
+  readonly #sendings = new Map<NodeId, Sending>()
+
+  constructor(store: SnapshotStore, settings: RaftSettings, host: SnapshotSenderHost) {
+    this.#store = store
+    this.#settings = settings
+    this.#host = host
+  }
+
+  get isIdle(): boolean {
+    return this.#sendings.size === 0
+  }
+
+  begin(message: Message): void {
+    const { to, snapshot } = message
+    const running = this.#sendings.get(nodeOfMember(to))
+    if (running !== undefined && snapshot !== null && isSnapshot(running.snapshot, snapshot)) {
+      running.message = message
+      running.to = to
+      return
+    }
+    if (running !== undefined) this.#close(running)
+    const stored = this.#store.newest
+    if (snapshot === null || !isSnapshot(stored, snapshot)) {
+      // The core will ask again.
+      this.#host.reportSnapshot(to, false)
+      return
+    }
+    const sending: Sending = {
+      to,
+      snapshot: stored,
+      message,
+      file: undefined,
+      acknowledged: 0,
+      mostAcknowledged: 0,
+      setbacks: 0,
+      next: -1,
+      silentTicks: 0,
+      resends: 0,
+      isSteady: false,
+      isFilling: false,
+      isOver: false,
+    }
+    this.#sendings.set(nodeOfMember(to), sending)
+    void this.#open(sending)
+  }
+
+  takeProgress(from: NodeId, progress: SnapshotProgressMessage): void {
+    const sending = this.#sendings.get(from)
+    if (sending === undefined || !isSameTransfer(transferIdOf(sending.snapshot), progress.transfer)) return
+    if (progress.refused) {
+      this.#end(sending, false)
+      return
+    }
+    const { receivedBytes } = progress
+    sending.silentTicks = 0
+    if (receivedBytes === sending.snapshot.totalBytes) {
+      this.#host.sendRaft(sending.message)
+      this.#end(sending, true)
+      return
+    }
+    if (receivedBytes > sending.mostAcknowledged) {
+      sending.mostAcknowledged = receivedBytes
+      sending.isSteady = sending.resends === 0
+      sending.resends = 0
+    }
+    const isSetback = receivedBytes < sending.acknowledged
+    if (isSetback) {
+      markCovered('the receiver of a snapshot has lost a part of it')
+      sending.setbacks += 1
+    }
+    sending.acknowledged = receivedBytes
+    if (sending.setbacks > MAX_SETBACKS) {
+      void this.#giveUp(sending, true)
+      return
+    }
+    if (isSetback || sending.next < receivedBytes) sending.next = receivedBytes
+    void this.#fill(sending)
+  }
+
+  tick(): void {
+    for (const sending of this.#sendings.values()) {
+      sending.silentTicks += 1
+      if (sending.silentTicks < this.#settings.heartbeatTicks * RESEND_HEARTBEATS) continue
+      sending.silentTicks = 0
+      markCovered('a receiver of a snapshot is silent')
+      sending.resends += 1
+      if (sending.resends > MAX_RESENDS) void this.#giveUp(sending, sending.setbacks > 0)
+      else this.#ask(sending)
+    }
+  }
+
+  stop(): void {
+    for (const sending of [...this.#sendings.values()]) this.#close(sending)
+  }
+
+  async #open(sending: Sending): Promise<void> {
+    await this.#guard(sending, async () => {
+      const file = await this.#store.openFile(sending.snapshot)
+      if (sending.isOver) {
+        await file.close()
+        return
+      }
+      sending.file = file
+      this.#ask(sending)
+    })
+  }
+
+  /** The response triggers the next chunks, so lost ones are sent again. */
+  #ask(sending: Sending): void {
+    sending.next = -1
+    this.#sendChunk(sending, 0, noBytes)
+  }
+
+  async #fill(sending: Sending): Promise<void> {
+    if (sending.isFilling) return
+    sending.isFilling = true
+    await this.#guard(sending, async () => {
+      try {
+        await this.#sendWindow(sending)
+      } finally {
+        sending.isFilling = false
+      }
+    })
+  }
+
+  async #sendWindow(sending: Sending): Promise<void> {
+    for (;;) {
+      const { file, next } = sending
+      const { snapshotChunkBytes, snapshotWindowBytes } = this.#settings
+      const windowBytes = sending.isSteady ? snapshotWindowBytes : snapshotChunkBytes
+      const end = Math.min(sending.snapshot.totalBytes, sending.acknowledged + windowBytes)
+      if (sending.isOver || file === undefined || next < 0 || next >= end) return
+      const bytes = await file.read(next, Math.min(snapshotChunkBytes, end - next))
+      // The receiver may have reported another position meanwhile.
+      if (sending.isOver || sending.next !== next) continue
+      if (bytes.length === 0) {
+        await this.#giveUp(sending, true)
+        return
+      }
+      sending.next = next + bytes.length
+      this.#sendChunk(sending, next, bytes)
+    }
+  }
+
+  #sendChunk(sending: Sending, offset: number, bytes: Uint8Array): void {
+    const { snapshot, to } = sending
+    this.#host.send(to, {
+      kind: 'snapshot-chunk',
+      regionId: this.#host.regionId,
+      transfer: transferIdOf(snapshot),
+      totalBytes: snapshot.totalBytes,
+      offset,
+      bytes,
+    })
+  }
+
+  async #giveUp(sending: Sending, suspectsFile: boolean): Promise<void> {
+    this.#end(sending, false)
+    if (!suspectsFile) return
+    await this.#guard(sending, async () => {
+      const damage = await this.#store.findDamage(sending.snapshot)
+      if (damage !== undefined) this.#host.warn(damage)
+    })
+  }
+
+  /** A disk error ends only this transfer. */
+  async #guard(sending: Sending, work: () => Promise<void>): Promise<void> {
+    try {
+      await work()
+    } catch (error) {
+      if (!sending.isOver) this.#end(sending, false)
+      this.#host.warn(SandboxError.from(error))
+    }
+  }
+
+  #end(sending: Sending, arrived: boolean): void {
+    if (sending.isOver) return
+    this.#close(sending)
+    this.#host.reportSnapshot(sending.to, arrived)
+  }
+
+  #close(sending: Sending): void {
+    sending.isOver = true
+    this.#sendings.delete(nodeOfMember(sending.to))
+    sending.file?.close().catch((error: unknown) => {
+      this.#host.warn(SandboxError.from(error))
+    })
+  }
+}

@@ -1,0 +1,224 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { Disk, DiskFile } from '../../../../base/env'
+import { joinPath, makeDurableDirectory } from '../../../../base/env'
+import type { EntryId } from '../../core/model/entry'
+import type { SnapshotTransferId } from '../../transport/peer-message'
+import type { AppliedState } from '../state-machine'
+import type { StoredSnapshot } from './snapshot-file'
+import { checksumOf, writeSnapshot } from './snapshot-file'
+import { describeSnapshot, readState } from './snapshot-reader'
+
+export interface SnapshotStoreOptions {
+  readonly disk: Disk
+  /** Created with the first snapshot. */
+  readonly directory: string
+  readonly regionId: number
+}
+
+const SAVING_NAME = 'saving'
+const STORED_NAME = /^snapshot_(\d{20})_(\d+)$/
+const ARRIVING = 'receiving_'
+
+/**
+ * The snapshot files of one replica: `snapshot_<index>_<term>`, `saving`, and `receiving_<index>_<term>_<checksum>`. A
+ * file gets its final name only when it is complete and durable.
+ */
+export class SnapshotStore {
+  readonly #disk: Disk
+  readonly #directory: string
+  readonly #regionId: number
+  #newest: StoredSnapshot | undefined
+  #hasArriving = false
+  #damage: SandboxError | undefined
+  #isDirectoryDurable = false
+  /** The last change that was begun. The next one waits for it. */
+  #lastChange: Promise<unknown> = Promise.resolve()
+  #changesInFlight = 0
+
+  private constructor(options: SnapshotStoreOptions) {
+    this.#disk = options.disk
+    this.#directory = options.directory
+    this.#regionId = options.regionId
+  }
+
+  /** Finds the newest snapshot and deletes leftovers of a crash. @throws SandboxError DISK_* */
+  static async open(options: SnapshotStoreOptions): Promise<SnapshotStore> {
+    const store = new SnapshotStore(options)
+    if ((await options.disk.status(options.directory)) !== undefined) await store.#recover()
+    return store
+  }
+
+  /** Undefined if there is none or it is damaged. */
+  get newest(): StoredSnapshot | undefined {
+    return this.#newest
+  }
+
+  get isChanging(): boolean {
+    return this.#changesInFlight > 0
+  }
+
+  get damage(): SandboxError | undefined {
+    return this.#damage
+  }
+
+  /**
+   * Saves a snapshot. Returns the newest one, which may have arrived meanwhile.
+   *
+   * @param isCancelled checked repeatedly; if true, nothing is saved
+   * @throws SandboxError DISK_*, and errors of `state`
+   */
+  async save(
+    applied: AppliedState,
+    state: AsyncIterable<Uint8Array>,
+    isCancelled: () => boolean,
+  ): Promise<StoredSnapshot | undefined> {
+    await this.#makeDirectory()
+    const path = this.#pathOf(SAVING_NAME)
+    const file = await this.#disk.open(path, { mode: 'open-or-create' })
+    let written
+    try {
+      await file.truncate(0)
+      written = await writeSnapshot(file, this.#regionId, applied, state, isCancelled)
+    } finally {
+      await file.close()
+    }
+    if (written === undefined) return undefined
+    const { last, confState, totalBytes } = written.header
+    const checksum = checksumOf(written.encoded)
+    return this.#changeNames(async () => {
+      if (this.#newest !== undefined && this.#newest.last.index > last.index) return this.#newest
+      return this.#makeNewest(path, { last, confState, totalBytes, checksum, path: this.#pathOf(storedName(last)) })
+    })
+  }
+
+  /** Also deletes a damaged snapshot. @throws SandboxError DISK_* */
+  discardBefore(index: number): Promise<void> {
+    return this.#changeNames(async () => {
+      const isUseless = this.#newest === undefined ? this.#damage !== undefined : this.#newest.last.index < index
+      if (!isUseless) return
+      this.#newest = undefined
+      this.#damage = undefined
+      await this.#removeWhere((name) => STORED_NAME.test(name))
+    })
+  }
+
+  /** Whether there is a snapshot that has arrived in part. */
+  get hasArriving(): boolean {
+    return this.#hasArriving
+  }
+
+  /** If the member does not need the snapshot any more. @throws SandboxError DISK_* */
+  async discardArriving(): Promise<void> {
+    this.#hasArriving = false
+    await this.#removeWhere((name) => name.startsWith(ARRIVING))
+  }
+
+  /** Each iteration reads and checks the file again. @throws SandboxError RAFT_SNAPSHOT_*, DISK_* */
+  read(snapshot: StoredSnapshot): AsyncIterable<Uint8Array> {
+    return { [Symbol.asyncIterator]: () => readState(this.#disk, snapshot) }
+  }
+
+  /** The file stays readable if a newer snapshot replaces it. @throws SandboxError DISK_* */
+  openFile(snapshot: StoredSnapshot): Promise<DiskFile> {
+    return this.#disk.open(snapshot.path, { mode: 'open', readOnly: true })
+  }
+
+  /** Checks a whole snapshot, and no longer offers it if it is damaged. @throws SandboxError DISK_* */
+  async findDamage(snapshot: StoredSnapshot): Promise<SandboxError | undefined> {
+    try {
+      const state = readState(this.#disk, snapshot)
+      while ((await state.next()).done !== true);
+      return undefined
+    } catch (error) {
+      if (!SandboxError.is(error, 'RAFT_SNAPSHOT_DAMAGED')) throw error
+      if (this.#newest === snapshot) {
+        this.#newest = undefined
+        this.#damage = error
+      }
+      return error
+    }
+  }
+
+  /** Opens the file of a snapshot being received and deletes those of others. @throws SandboxError DISK_* */
+  async openArriving(transfer: SnapshotTransferId): Promise<DiskFile> {
+    await this.#makeDirectory()
+    const name = arrivingName(transfer)
+    await this.#removeWhere((other) => other.startsWith(ARRIVING) && other !== name)
+    this.#hasArriving = true
+    return this.#disk.open(this.#pathOf(name), { mode: 'open-or-create' })
+  }
+
+  /** The file must be complete, checked, durable and closed. @throws SandboxError RAFT_SNAPSHOT_*, DISK_* */
+  keepArrived(transfer: SnapshotTransferId): Promise<StoredSnapshot> {
+    return this.#changeNames(async () => {
+      const from = this.#pathOf(arrivingName(transfer))
+      const arrived = await describeSnapshot(this.#disk, from, this.#regionId)
+      const stored = await this.#makeNewest(from, { ...arrived, path: this.#pathOf(storedName(arrived.last)) })
+      this.#hasArriving = false
+      return stored
+    })
+  }
+
+  async #makeNewest(from: string, snapshot: StoredSnapshot): Promise<StoredSnapshot> {
+    await this.#disk.rename(from, snapshot.path)
+    await this.#disk.syncDirectory(this.#directory)
+    this.#newest = snapshot
+    this.#damage = undefined
+    await this.#removeWhere((name) => STORED_NAME.test(name) && this.#pathOf(name) !== snapshot.path)
+    return snapshot
+  }
+
+  async #recover(): Promise<void> {
+    const names = (await this.#disk.list(this.#directory)).map(({ name }) => name)
+    // The leader may continue to send it.
+    this.#hasArriving = names.some((name) => name.startsWith(ARRIVING))
+    // Indexes are zero-padded.
+    const newest = names.filter((name) => STORED_NAME.test(name)).at(-1)
+    if (newest !== undefined) {
+      // The process may have been killed before the directory was synced.
+      await this.#disk.syncDirectory(this.#directory)
+      try {
+        this.#newest = await describeSnapshot(this.#disk, this.#pathOf(newest), this.#regionId)
+      } catch (error) {
+        if (!SandboxError.is(error, 'RAFT_SNAPSHOT_DAMAGED') && !SandboxError.is(error, 'RAFT_SNAPSHOT_VERSION'))
+          throw error
+        this.#damage = error
+      }
+    }
+    await this.#removeWhere((name) => name === SAVING_NAME || (STORED_NAME.test(name) && name !== newest))
+  }
+
+  async #removeWhere(condition: (name: string) => boolean): Promise<void> {
+    for (const { name } of await this.#disk.list(this.#directory)) {
+      if (condition(name)) await this.#disk.remove(this.#pathOf(name))
+    }
+  }
+
+  async #makeDirectory(): Promise<void> {
+    if (this.#isDirectoryDurable) return
+    await makeDurableDirectory(this.#disk, this.#directory)
+    this.#isDirectoryDurable = true
+  }
+
+  #changeNames<T>(change: () => Promise<T>): Promise<T> {
+    this.#changesInFlight += 1
+    const result = this.#lastChange.then(change).finally(() => {
+      this.#changesInFlight -= 1
+    })
+    // The next change runs even if this one fails.
+    this.#lastChange = result.catch(() => undefined)
+    return result
+  }
+
+  #pathOf(name: string): string {
+    return joinPath(this.#directory, name)
+  }
+}
+
+function storedName({ index, term }: EntryId): string {
+  return `snapshot_${String(index).padStart(20, '0')}_${String(term)}`
+}
+
+function arrivingName({ snapshot, checksum }: SnapshotTransferId): string {
+  return `${ARRIVING}${String(snapshot.index)}_${String(snapshot.term)}_${checksum.toString(16).padStart(8, '0')}`
+}

@@ -1,0 +1,170 @@
+import type { Clock, Timer } from '../../../base/env'
+import { markCovered } from '../../../base/coverage-points'
+
+export interface TickerGroups {
+  /** See {@link RawNode.tick} for the number. */
+  tick(tickNumber: number): void
+  /** Skips ticks while this node could not read messages. */
+  drop(count: number): void
+  /** At least 1. Read right after a tick. */
+  ticksUntilUrgent(): number
+}
+
+/**
+ * Ticks all groups with one timer. It only fires for heartbeats and urgent ticks; groups catch up on the others.
+ *
+ * If it fires late by more than a tick, the event loop is busy, and messages wait, too. Until it is on time again,
+ * each firing counts as one tick. Otherwise followers would campaign against healthy leaders.
+ */
+export class Ticker {
+  readonly #clock: Clock
+  readonly #tickMs: number
+  readonly #heartbeatTicks: number
+  readonly #groups: TickerGroups
+  #tickNumber = 0
+  /** The monotonic time of the next tick. */
+  #dueMs: number
+  #wakeUpTick = 0
+  #timer: Timer | undefined
+  #isBusy = false
+
+  constructor(clock: Clock, tickMs: number, heartbeatTicks: number, groups: TickerGroups) {
+    this.#clock = clock
+    this.#tickMs = tickMs
+    this.#heartbeatTicks = heartbeatTicks
+    this.#groups = groups
+    this.#dueMs = clock.monotonicMs() + tickMs
+    this.#schedule()
+  }
+
+  /** Call before handling anything that arrived. */
+  catchUp(): void {
+    if (this.#wakeUpTick - this.#tickNumber <= 1) return
+    const nowMs = this.#clock.monotonicMs()
+    // The timer's own tick shows whether it is late.
+    while (this.#tickNumber < this.#wakeUpTick - 1 && this.#dueMs <= nowMs) {
+      if (this.#isBusy) this.#drop(1)
+      else this.#tick()
+    }
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+  }
+
+  #schedule(): void {
+    const untilHeartbeat = this.#heartbeatTicks - (this.#tickNumber % this.#heartbeatTicks)
+    const ticks = untilHeartbeat === 1 ? 1 : Math.min(untilHeartbeat, this.#groups.ticksUntilUrgent())
+    this.#wakeUpTick = this.#tickNumber + ticks
+    const wakesAtMs = this.#dueMs + (ticks - 1) * this.#tickMs
+    this.#timer = this.#clock.setTimer(Math.max(0, wakesAtMs - this.#clock.monotonicMs()), () => {
+      this.#isBusy = this.#clock.monotonicMs() - wakesAtMs > this.#tickMs
+      if (this.#isBusy) {
+        markCovered('a node was stopped for a while')
+        this.#drop(this.#wakeUpTick - 1 - this.#tickNumber)
+      }
+      while (this.#tickNumber < this.#wakeUpTick) this.#tick()
+      // A suspended process could not hear from a leader, so missed ticks do not count.
+      const nowMs = this.#clock.monotonicMs()
+      if (this.#dueMs <= nowMs) this.#dueMs = nowMs + this.#tickMs
+      this.#schedule()
+    })
+  }
+
+  #drop(count: number): void {
+    this.#tickNumber += count
+    this.#dueMs += count * this.#tickMs
+    if (count > 0) this.#groups.drop(count)
+  }
+
+  #tick(): void {
+    this.#tickNumber += 1
+    this.#dueMs += this.#tickMs
+    this.#groups.tick(this.#tickNumber)
+  }
+}
+
+export interface TickedNode {
+  /** Processes all ticks up to the schedule's present one. */
+  tick(): void
+  /** At least 1. Read right after a tick. */
+  readonly ticksUntilUrgent: number
+  readonly sendsHeartbeats: boolean
+}
+
+/**
+ * Ticks each node only when something may be due. Nodes catch up on skipped ticks before anything else, so their
+ * behaviour is the same. An idle node costs one comparison per tick, and a sleeping one nothing.
+ */
+export class TickSchedule {
+  readonly #heartbeatTicks: number
+  readonly #nodes = new Set<TickedNode>()
+  /** Without the nodes for which nothing is due. */
+  readonly #dueAtTick = new Map<TickedNode, number>()
+  #tickNumber = 0
+  #droppedTicks = 0
+
+  /** @param heartbeatTicks leaders send heartbeats at its multiples */
+  constructor(heartbeatTicks: number) {
+    this.#heartbeatTicks = heartbeatTicks
+  }
+
+  get tickNumber(): number {
+    return this.#tickNumber
+  }
+
+  /** Ticks that nodes must not count. */
+  get droppedTicks(): number {
+    return this.#droppedTicks
+  }
+
+  /** All ticks but the dropped ones. */
+  get countedTicks(): number {
+    return this.#tickNumber - this.#droppedTicks
+  }
+
+  /** Whether leaders have sent heartbeats at this tick. */
+  get isHeartbeatDue(): boolean {
+    return this.#tickNumber % this.#heartbeatTicks === 0
+  }
+
+  drop(count: number): void {
+    this.#tickNumber += count
+    this.#droppedTicks += count
+  }
+
+  add(node: TickedNode): void {
+    this.#nodes.add(node)
+    this.wake(node)
+  }
+
+  remove(node: TickedNode): void {
+    this.#nodes.delete(node)
+    this.#dueAtTick.delete(node)
+  }
+
+  /** Ticks the node at the next tick, because its `ticksUntilUrgent` may have changed. */
+  wake(node: TickedNode): void {
+    if (this.#nodes.has(node)) this.#dueAtTick.set(node, 0)
+  }
+
+  tick(tickNumber: number): void {
+    this.#tickNumber = tickNumber
+    const untilHeartbeat = this.#heartbeatTicks - (tickNumber % this.#heartbeatTicks)
+    for (const [node, dueAtTick] of this.#dueAtTick) {
+      if (dueAtTick > tickNumber) continue
+      node.tick()
+      const ticks = Math.min(node.sendsHeartbeats ? untilHeartbeat : Infinity, node.ticksUntilUrgent)
+      if (ticks === Infinity) this.#dueAtTick.delete(node)
+      else this.#dueAtTick.set(node, tickNumber + ticks)
+    }
+  }
+
+  /** At least 1; Infinity if nothing is due. */
+  get ticksUntilDue(): number {
+    let due = Infinity
+    for (const dueAtTick of this.#dueAtTick.values()) due = Math.min(due, dueAtTick)
+    return Math.max(1, due - this.#tickNumber)
+  }
+}

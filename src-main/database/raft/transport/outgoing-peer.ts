@@ -1,0 +1,222 @@
+import { backOffMs } from '../../../base/back-off'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Clock, Random, Timer } from '../../../base/env'
+import type { ByteStream } from '../../rpc/byte-stream'
+import type { DirectedLink } from '../../rpc/directed-link'
+import type { PeerMessage } from './peer-message'
+import { LinkFilter } from './link-filter'
+import type { PeerHello } from './peer-encoder'
+import { encodedSize, encodeFrame } from './peer-encoder'
+import { PeerOutbox } from './peer-outbox'
+import type { TransportCounters } from './transport-counters'
+
+const MIN_BACKOFF_MS = 50
+const MAX_BACKOFF_MS = 1_000
+/** The operating system alone would wait for minutes if a machine drops all packets. */
+const CONNECT_WITHIN_MS = 3_000
+
+export interface OutgoingPeerOptions {
+  readonly hello: PeerHello
+  readonly link: DirectedLink
+  readonly clock: Clock
+  readonly random: Random
+  readonly counters: TransportCounters
+  readonly maxQueueBytes: number
+  readonly maxFrameBytes: number
+  readonly maxMessageBytes: number
+  /** Undefined if the address is unknown. */
+  open(): ByteStream | undefined
+  onWarning(error: SandboxError): void
+}
+
+/**
+ * Messages of the same event-loop turn, or sent while a frame is being written, share a frame. While the peer is
+ * unreachable, messages are dropped, and the next one after the back-off reconnects.
+ */
+export class OutgoingPeer {
+  readonly #options: OutgoingPeerOptions
+  readonly #outbox: PeerOutbox
+  readonly #gate: LinkFilter<PeerMessage>
+  readonly #unwatch: () => void
+  #stream: ByteStream | undefined
+  #isWelcome = false
+  #isFlushDue = false
+  /** The number of messages that the stream is writing. */
+  #beingWritten = 0
+  #failures = 0
+  #pause: Timer | undefined
+  #connecting: Timer | undefined
+  #isClosed = false
+
+  constructor(options: OutgoingPeerOptions) {
+    this.#options = options
+    this.#outbox = new PeerOutbox(options.maxQueueBytes)
+    const { link, clock, counters } = options
+    this.#gate = new LinkFilter(
+      link,
+      clock,
+      (message) => {
+        this.#enqueue(message)
+      },
+      () => {
+        counters.drop('link-cut')
+      },
+    )
+    this.#unwatch = link.watch(() => {
+      counters.drop('link-cut', this.#outbox.clear())
+    })
+  }
+
+  /** Whether the peer has accepted the stream. */
+  get isConnected(): boolean {
+    return this.#isWelcome
+  }
+
+  send(message: PeerMessage): void {
+    if (!this.#isClosed) this.#gate.offer(message)
+  }
+
+  /** The peer is reachable: ends the back-off. */
+  peerCalled(): void {
+    this.#failures = 0
+    this.#pause?.cancel()
+    this.#pause = undefined
+  }
+
+  close(): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#unwatch()
+    this.#pause?.cancel()
+    this.#connecting?.cancel()
+    this.#outbox.clear()
+    const stream = this.#stream
+    this.#stream = undefined
+    stream?.close(new SandboxError('CANCELLED', 'The transport is closed.'))
+  }
+
+  #enqueue(message: PeerMessage): void {
+    const { counters, maxMessageBytes, onWarning, hello } = this.#options
+    if (this.#isClosed) return
+    if (this.#pause !== undefined) {
+      counters.drop('unreachable')
+      return
+    }
+    const bytes = encodedSize(message)
+    if (bytes > maxMessageBytes) {
+      counters.drop('too-large')
+      const sentence = `A message of ${String(bytes)} bytes of region ${String(message.regionId)} to node ${String(hello.toNodeId)} exceeds the limit of ${String(maxMessageBytes)} bytes: use smaller entries or snapshot chunks.`
+      onWarning(
+        new SandboxError('NETWORK_MESSAGE_TOO_LARGE', sentence, {
+          details: { regionId: message.regionId, to: hello.toNodeId, bytes, maxMessageBytes },
+        }),
+      )
+      return
+    }
+    counters.drop('queue-full', this.#outbox.push(message, bytes))
+    if (this.#isFlushDue || this.#beingWritten > 0) return
+    this.#isFlushDue = true
+    this.#options.clock.atEndOfTurn(this.#flush)
+  }
+
+  readonly #flush = (): void => {
+    this.#isFlushDue = false
+    if (this.#isClosed || this.#beingWritten > 0 || this.#outbox.count === 0) return
+    const isFirst = this.#stream === undefined
+    const stream = this.#stream ?? this.#connect()
+    if (stream === undefined) return
+    const { counters, hello, maxFrameBytes } = this.#options
+    const messages = this.#outbox.take(maxFrameBytes)
+    const frame = this.#encode(isFirst ? hello : undefined, messages)
+    if (frame === undefined) {
+      this.#flush()
+      return
+    }
+    counters.sentFrames += 1
+    counters.sentBytes += frame.length
+    this.#beingWritten = messages.length
+    stream.write(frame, () => {
+      // Until then, the stream only buffers the frame.
+      if (this.#stream !== stream || !this.#isWelcome) return
+      this.#beingWritten = 0
+      this.#flush()
+    })
+  }
+
+  /** Undefined if a message cannot be encoded. */
+  #encode(hello: PeerHello | undefined, messages: readonly PeerMessage[]): Uint8Array | undefined {
+    const { counters, onWarning } = this.#options
+    try {
+      const frame = encodeFrame(hello, messages)
+      counters.sentMessages += messages.length
+      return frame
+    } catch (thrown) {
+      const [single, ...others] = messages
+      if (single === undefined || (others.length === 0 && hello === undefined)) {
+        counters.drop('not-encodable', messages.length)
+        onWarning(SandboxError.from(thrown))
+        return undefined
+      }
+      const fit = messages.filter((message) => this.#isEncodable(message))
+      return this.#encode(hello, fit)
+    }
+  }
+
+  #isEncodable(message: PeerMessage): boolean {
+    try {
+      encodeFrame(undefined, [message])
+      return true
+    } catch (thrown) {
+      this.#options.counters.drop('not-encodable')
+      this.#options.onWarning(SandboxError.from(thrown))
+      return false
+    }
+  }
+
+  #connect(): ByteStream | undefined {
+    const { clock, counters, hello, open } = this.#options
+    const stream = open()
+    if (stream === undefined) {
+      counters.drop('unknown-peer', this.#outbox.clear())
+      return undefined
+    }
+    counters.connects += 1
+    this.#stream = stream
+    this.#connecting = clock.setTimer(CONNECT_WITHIN_MS, () => {
+      const node = `Node ${String(hello.toNodeId)}`
+      this.#lost(new SandboxError('RPC_UNAVAILABLE', text('clusterErrors.noAnswer', { node, time: CONNECT_WITHIN_MS })))
+    })
+    stream.listen({
+      frame: () => {
+        if (this.#stream !== stream) return
+        this.#connecting?.cancel()
+        this.#isWelcome = true
+        this.#failures = 0
+        this.#beingWritten = 0
+        this.#flush()
+      },
+      ended: (error) => {
+        if (this.#stream === stream) this.#lost(error)
+      },
+    })
+    return stream
+  }
+
+  #lost(error: SandboxError | undefined): void {
+    const { clock, counters, onWarning, random } = this.#options
+    this.#connecting?.cancel()
+    const stream = this.#stream
+    this.#stream = undefined
+    stream?.close()
+    this.#isWelcome = false
+    this.#failures += 1
+    counters.drop('connection-lost', this.#outbox.clear() + this.#beingWritten)
+    this.#beingWritten = 0
+    if (error?.code === 'RPC_FAILED') onWarning(error)
+    const pauseMs = backOffMs(this.#failures, MIN_BACKOFF_MS, MAX_BACKOFF_MS, random)
+    this.#pause = clock.setTimer(pauseMs, () => {
+      this.#pause = undefined
+    })
+  }
+}

@@ -1,0 +1,72 @@
+import type { PauseGate } from '../../../base/env/time/pause-gate'
+import type { NodeId } from '../core/model/node-id'
+import type { PeerMessage, PeerMessageHandler } from './peer-message'
+import type { RaftTransport } from './raft-transport'
+
+/** About as much as the socket buffers of a stopped process. */
+const MOST_WAITING_MESSAGES = 10_000
+const MOST_WAITING_BYTES = 32 * 1024 * 1024
+
+/** Queues messages in both directions during a pause, and drops incoming ones above the limit. */
+export class PausableTransport implements RaftTransport {
+  readonly #transport: RaftTransport
+  readonly #gate: PauseGate
+  #isClosed = false
+  #waitingMessages = 0
+  #waitingBytes = 0
+
+  constructor(transport: RaftTransport, gate: PauseGate) {
+    this.#transport = transport
+    this.#gate = gate
+  }
+
+  get nodeId(): NodeId {
+    return this.#transport.nodeId
+  }
+
+  get maxCommandBytes(): number | undefined {
+    return this.#transport.maxCommandBytes
+  }
+
+  send(to: NodeId, message: PeerMessage): void {
+    if (!this.#gate.isClosed) this.#transport.send(to, message)
+    else {
+      this.#gate.pass(() => {
+        this.#transport.send(to, message)
+      })
+    }
+  }
+
+  listen(handler: PeerMessageHandler): void {
+    this.#transport.listen((from, message) => {
+      if (!this.#gate.isClosed) handler(from, message)
+      else this.#enqueueIncoming(from, message, handler)
+    })
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.#transport.close()
+  }
+
+  #enqueueIncoming(from: NodeId, message: PeerMessage, handler: PeerMessageHandler): void {
+    const bytes = payloadBytes(message)
+    if (this.#waitingMessages >= MOST_WAITING_MESSAGES || this.#waitingBytes + bytes > MOST_WAITING_BYTES) return
+    this.#waitingMessages += 1
+    this.#waitingBytes += bytes
+    this.#gate.pass(() => {
+      this.#waitingMessages -= 1
+      this.#waitingBytes -= bytes
+      if (!this.#isClosed) handler(from, message)
+    })
+  }
+}
+
+function payloadBytes(message: PeerMessage): number {
+  if (message.kind === 'snapshot-chunk') return message.bytes.length
+  if (message.kind === 'snapshot-progress') return 0
+  if (message.kind === 'heartbeats') return message.beats.length * Float64Array.BYTES_PER_ELEMENT
+  let bytes = 0
+  for (const { data } of message.message.entries) bytes += data.length
+  return bytes
+}

@@ -1,0 +1,142 @@
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Clock, Random } from '../../../base/env'
+import type { ByteStream } from '../../rpc/byte-stream'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../../rpc/errors/call-errors'
+import { PeerService } from '../../rpc/generated/sandbox/peer_pb'
+import { NodeLinks } from '../../rpc/links'
+import type { RpcTransport } from '../../rpc/rpc-transport'
+import type { ServiceRegistry } from '../../rpc/service-registry'
+import type { NodeId } from '../core/model/node-id'
+import type { PeerMessage, PeerMessageHandler } from './peer-message'
+import type { RaftTransport } from './raft-transport'
+import { IncomingPeer } from './incoming-peer'
+import { OutgoingPeer } from './outgoing-peer'
+import { TransportCounters } from './transport-counters'
+
+/** For everything besides the command of an entry. */
+const MAX_FRAME_OVERHEAD_BYTES = 1024
+/** Unless a single message is longer. */
+const MAX_FRAME_BYTES = 1024 * 1024
+
+export interface StreamRaftTransportOptions {
+  readonly nodeId: NodeId
+  /** Streams from nodes of another cluster are refused. */
+  readonly clusterId: number
+  readonly env: { readonly clock: Clock; readonly random: Random }
+  /** `host:port` of the Raft port; undefined if unknown. Called for each connection. */
+  addressOf(nodeId: NodeId): string | undefined
+  /** Default: no faults. */
+  readonly links?: NodeLinks
+  /** In both directions. Default 64 MiB. */
+  readonly maxMessageBytes?: number
+  /** Per peer. Default 32 MiB. */
+  readonly maxQueueBytes?: number
+  /** For refused nodes and too large messages. */
+  onWarning?(error: SandboxError): void
+  readonly openStream: RpcTransport['openStream']
+}
+
+/** One stream per ordered pair of nodes carries the messages of all Raft groups (proto/sandbox/peer.proto). */
+export class StreamRaftTransport implements RaftTransport {
+  readonly nodeId: NodeId
+  readonly counters = new TransportCounters()
+  readonly #options: StreamRaftTransportOptions
+  readonly #links: NodeLinks
+  readonly #maxMessageBytes: number
+  readonly #outgoing = new Map<NodeId, OutgoingPeer>()
+  readonly #incoming = new Set<IncomingPeer>()
+  #handler: PeerMessageHandler | undefined
+  #isClosed = false
+
+  constructor(options: StreamRaftTransportOptions) {
+    this.nodeId = options.nodeId
+    this.#options = options
+    this.#links = options.links ?? new NodeLinks(options.env.clock)
+    this.#maxMessageBytes = options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES
+  }
+
+  /** Call it before the server of the Raft port starts. */
+  registerServices(registry: ServiceRegistry): void {
+    registry.addStream(PeerService.method.exchange, (stream) => {
+      this.#accept(stream)
+    })
+  }
+
+  get maxCommandBytes(): number {
+    return Math.max(0, this.#maxMessageBytes - MAX_FRAME_OVERHEAD_BYTES)
+  }
+
+  send(to: NodeId, message: PeerMessage): void {
+    if (this.#isClosed) return
+    let peer = this.#outgoing.get(to)
+    if (peer === undefined) {
+      peer = this.#createOutgoing(to)
+      this.#outgoing.set(to, peer)
+    }
+    peer.send(message)
+  }
+
+  listen(handler: PeerMessageHandler): void {
+    this.#handler = handler
+  }
+
+  /** Whether the node has accepted our stream. */
+  isConnected(to: NodeId): boolean {
+    return this.#outgoing.get(to)?.isConnected ?? false
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true
+    this.#handler = undefined
+    for (const peer of this.#outgoing.values()) peer.close()
+    for (const peer of [...this.#incoming]) peer.close()
+    return Promise.resolve()
+  }
+
+  #createOutgoing(to: NodeId): OutgoingPeer {
+    const { nodeId, clusterId, env, addressOf, maxQueueBytes, openStream } = this.#options
+    // For the hello in the first frame.
+    const maxMessageBytes = this.#maxMessageBytes - 64
+    return new OutgoingPeer({
+      hello: { clusterId, fromNodeId: nodeId, toNodeId: to },
+      link: this.#links.link(to, 'outgoing'),
+      clock: env.clock,
+      random: env.random,
+      counters: this.counters,
+      maxQueueBytes: maxQueueBytes ?? 32 * 1024 * 1024,
+      maxFrameBytes: Math.min(MAX_FRAME_BYTES, maxMessageBytes),
+      maxMessageBytes,
+      open: () => {
+        const address = addressOf(to)
+        if (address === undefined) return undefined
+        return openStream(address, PeerService.method.exchange, this.#maxMessageBytes)
+      },
+      onWarning: (error) => this.#options.onWarning?.(error),
+    })
+  }
+
+  #accept(stream: ByteStream): void {
+    const peer = new IncomingPeer(stream, {
+      clusterId: this.#options.clusterId,
+      nodeId: this.nodeId,
+      clock: this.#options.env.clock,
+      links: this.#links,
+      counters: this.counters,
+      accepted: (accepted, from) => {
+        // The node has reconnected.
+        for (const other of [...this.#incoming]) if (other !== accepted && other.from === from) other.close()
+        this.#outgoing.get(from)?.peerCalled()
+      },
+      deliver: (from, message) => {
+        if (this.#handler === undefined) this.counters.drop('not-listening')
+        else this.#handler(from, message)
+      },
+      ended: (ended) => {
+        this.#incoming.delete(ended)
+      },
+      onWarning: (error) => this.#options.onWarning?.(error),
+    })
+    this.#incoming.add(peer)
+    if (this.#isClosed) peer.close()
+  }
+}

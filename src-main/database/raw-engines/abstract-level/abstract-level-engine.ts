@@ -1,0 +1,148 @@
+import { concatBytes, copyBytes, noBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { ScanRequest, StorageEngine } from '../module/storage-engine'
+import type { RawWriteOperation } from '../raw-write-batch'
+
+/** Text in a database that stores only text, otherwise bytes. */
+type Stored = Uint8Array | string
+type LevelOptions = Readonly<Record<string, unknown>>
+interface LevelSnapshot {
+  close(): Promise<void>
+}
+
+/** A database of any package that implements abstract-level 1, 2 or 3. */
+export interface AbstractLevelDatabase {
+  readonly supports: {
+    /** Has `view` unless the database stores only text. */
+    readonly encodings: Readonly<Record<string, boolean | undefined>>
+    readonly permanence?: boolean
+    /** A read sees one state. */
+    readonly snapshots?: boolean
+    /** Exists since version 3 of abstract-level. */
+    readonly explicitSnapshots?: boolean
+  }
+  open(): Promise<void>
+  close(): Promise<void>
+  /** For a missing key, version 1 of abstract-level throws LEVEL_NOT_FOUND. */
+  get(key: Stored, options: LevelOptions): Promise<Stored | undefined>
+  getMany?(keys: readonly Stored[], options: LevelOptions): Promise<ReadonlyArray<Stored | undefined>>
+  batch(operations: readonly LevelOptions[], options: LevelOptions): Promise<void>
+  iterator(options: LevelOptions): {
+    nextv(size: number): Promise<ReadonlyArray<readonly [Stored, Stored | undefined]>>
+    close(): Promise<void>
+  }
+  snapshot?(): LevelSnapshot
+  // Of classic-level and its relatives.
+  compactRange?(start: Stored, end: Stored, options: LevelOptions): Promise<void>
+  approximateSize?(start: Stored, end: Stored, options: LevelOptions): Promise<number>
+}
+
+const PAGE_BYTES = 256 * 1024
+/** Before and after the keys of all column families, which begin with a letter or `_`. */
+const beforeAllData = Uint8Array.of(0)
+const afterAllData = Uint8Array.of(0xff)
+
+/** The stored key is the column family's name, a zero byte and the key. */
+export async function openAbstractLevel(database: AbstractLevelDatabase): Promise<StorageEngine> {
+  await database.open()
+  const { supports } = database
+  const storesText = supports.encodings['view'] !== true
+  const encoding = storesText ? 'utf8' : 'view'
+  const encodings = { keyEncoding: encoding, valueEncoding: encoding }
+  // Hex keeps the order of the bytes. Copies, because a database may keep passed arrays and return its own.
+  const toStored = (bytes: Uint8Array): Stored => (storesText ? Buffer.from(bytes).toString('hex') : copyBytes(bytes))
+  const toBytes = (stored: Stored): Uint8Array =>
+    copyBytes(typeof stored === 'string' ? Buffer.from(stored, 'hex') : stored)
+
+  const prefixes = new Map<string, Uint8Array>()
+  const prefixOf = (columnFamily: string): Uint8Array => {
+    let prefix = prefixes.get(columnFamily)
+    if (prefix === undefined) prefixes.set(columnFamily, (prefix = new TextEncoder().encode(`${columnFamily}\0`)))
+    return prefix
+  }
+  const storedKey = (columnFamily: string, key: Uint8Array) => toStored(concatBytes(prefixOf(columnFamily), key))
+  const storedRange = (columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined) => ({
+    gte: storedKey(columnFamily, start ?? noBytes),
+    lt: end === undefined ? toStored(new TextEncoder().encode(`${columnFamily}\x01`)) : storedKey(columnFamily, end),
+  })
+
+  const readsAt = (snapshot: LevelSnapshot | undefined): Pick<StorageEngine, 'get' | 'getMany' | 'scan'> => {
+    const options = snapshot === undefined ? encodings : { ...encodings, snapshot }
+    return {
+      async get(columnFamily, key) {
+        try {
+          const value = await database.get(storedKey(columnFamily, key), options)
+          return value === undefined ? undefined : toBytes(value)
+        } catch (thrown) {
+          if ((thrown as { readonly code?: unknown }).code === 'LEVEL_NOT_FOUND') return undefined
+          throw thrown
+        }
+      },
+      ...(database.getMany !== undefined &&
+        supports.snapshots === true && {
+          async getMany(columnFamily, keys) {
+            const stored = keys.map((key) => storedKey(columnFamily, key))
+            const values = (await database.getMany?.(stored, options)) ?? []
+            return values.map((value) => (value === undefined ? undefined : toBytes(value)))
+          },
+        }),
+      async scan({ columnFamily, start, end, reverse, keysOnly, limit }: ScanRequest): Promise<readonly KeyValue[]> {
+        const range = storedRange(columnFamily, start, end)
+        const more = { reverse, limit, values: !keysOnly, highWaterMarkBytes: PAGE_BYTES }
+        const iterator = database.iterator({ ...options, ...range, ...more })
+        try {
+          const prefixBytes = prefixOf(columnFamily).length
+          return (await iterator.nextv(limit)).map(([key, value]) => ({
+            key: toBytes(key).slice(prefixBytes),
+            value: keysOnly || value === undefined ? noBytes : toBytes(value),
+          }))
+        } finally {
+          await iterator.close()
+        }
+      },
+    }
+  }
+
+  const stored = (operation: RawWriteOperation): LevelOptions => {
+    if (operation.kind === 'delete-range') throw new Error('A range was not resolved into its keys.')
+    const key = storedKey(operation.columnFamily, operation.key)
+    return operation.kind === 'put' ? { type: 'put', key, value: toStored(operation.value) } : { type: 'del', key }
+  }
+  const flush = async () => {
+    // LevelDB syncs only its newest log. Any compaction first writes the older ones to a table.
+    await database.compactRange?.(toStored(afterAllData), toStored(afterAllData), encodings)
+    // An empty batch would do nothing.
+    const marker = { type: 'put', key: toStored(beforeAllData), value: toStored(noBytes) }
+    await database.batch([marker], { ...encodings, sync: true })
+  }
+  const { snapshot, compactRange, approximateSize } = database
+  return {
+    ...readsAt(undefined),
+    async write(batch, { sync }) {
+      if (batch.length > 0) await database.batch(batch.map(stored), { ...encodings, sync })
+      else if (sync) await flush()
+    },
+    flush,
+    ...(supports.explicitSnapshots === true &&
+      snapshot !== undefined && {
+        snapshot() {
+          const taken = snapshot.call(database)
+          return { ...readsAt(taken), close: () => taken.close() }
+        },
+      }),
+    ...(compactRange !== undefined && {
+      async compact(columnFamily, start, end) {
+        const { gte, lt } = storedRange(columnFamily, start, end)
+        await compactRange.call(database, gte, lt, encodings)
+      },
+    }),
+    ...(approximateSize !== undefined && {
+      async approximateSize(columnFamily, start, end) {
+        const { gte, lt } = storedRange(columnFamily, start, end)
+        return approximateSize.call(database, gte, lt, encodings)
+      },
+    }),
+    close: () => database.close(),
+    capabilities: supports.permanence === false ? { persistent: false } : {},
+  }
+}

@@ -1,0 +1,72 @@
+import type { Clock } from '../../../base/env'
+import { crc32c } from '../../../base/bytes/crc32c'
+import { defaultColumnFamily } from '../column-family'
+import type { EngineOperation } from '../operations/operation'
+import { bytesLiteral, formatOperation, formatOperations } from '../operations/operation-text'
+import type { RawWriteOperation } from '../raw-write-batch'
+import type { EngineCall, WatchedEngine } from './watched-engine'
+
+/** In bytes. Of longer ones, only the length and a checksum are recorded. */
+const LONGEST_RECORDED_VALUE = 4096
+/** In bytes. Of longer ones, only the length is recorded. */
+const LONGEST_RECORDED_ANSWER = 100
+
+export interface CallTextOptions {
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly engine: Pick<WatchedEngine, 'name' | 'columnFamilies'>
+  /** Such as `store-1`. */
+  readonly nodeName: string
+  /** Records only their lengths and checksums. */
+  readonly hidesValues: boolean
+}
+
+/** Calls as text that `dingo-sandbox engine replay` reads: {@link CallText.head}, and then a line for each call. */
+export class CallText {
+  readonly head: string
+  readonly #startedMs: number
+  readonly #hidesValues: boolean
+
+  constructor({ clock, engine, nodeName, hidesValues }: CallTextOptions) {
+    const columnFamilies = engine.columnFamilies.filter((name) => name !== defaultColumnFamily)
+    this.head = formatOperations({ columnFamilies, operations: [] }, [
+      `calls of ${nodeName} to its raw engine, ${engine.name}`,
+    ])
+    this.#startedMs = clock.monotonicMs()
+    this.#hidesValues = hidesValues
+  }
+
+  /** The line of a call in a recording, without a line break. */
+  line({ operation, beganMs, endedMs, result }: EngineCall): string {
+    const startMs = String(Math.round(beganMs - this.#startedMs))
+    const tookUs = String(Math.round((endedMs - beganMs) * 1000))
+    const answer = this.answer(result)
+    return `${formatOperation(this.#recorded(operation))}  # at ${startMs} ms, ${tookUs} us${answer === '' ? '' : `: ${answer}`}`
+  }
+
+  /** One line, in words; empty if the call returned nothing. */
+  answer(result: EngineCall['result']): string {
+    if (result === undefined) return ''
+    if (typeof result === 'number') return `${String(result)} ${result === 1 ? 'entry' : 'entries'}`
+    if (result instanceof Error) return result.message.replaceAll('\n', ' ')
+    return result.map((value) => this.#value(value)).join(' ')
+  }
+
+  #value(value: Uint8Array | undefined): string {
+    if (value === undefined) return 'nothing'
+    return this.#hidesValues || value.length > LONGEST_RECORDED_ANSWER
+      ? `${String(value.length)} bytes`
+      : bytesLiteral(value)
+  }
+
+  #recorded(operation: EngineOperation): EngineOperation {
+    if (operation.kind !== 'write') return operation
+    const longest = this.#hidesValues ? 0 : LONGEST_RECORDED_VALUE
+    return { ...operation, changes: operation.changes.map((change) => withoutValue(change, longest)) }
+  }
+}
+
+/** Another value of the same length, which depends on the original: a replay writes as much, and the file stays small. */
+const withoutValue = (change: RawWriteOperation, longest: number): RawWriteOperation =>
+  change.kind === 'put' && change.value.length > longest
+    ? { ...change, value: new Uint8Array(change.value.length).fill(crc32c(change.value)) }
+    : change

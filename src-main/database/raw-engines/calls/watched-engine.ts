@@ -1,0 +1,263 @@
+import type { Clock } from '../../../base/env'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { Emitter } from '../../../base/emitter'
+import { defaultColumnFamily } from '../column-family'
+import type { ReadPoint, EngineOperation } from '../operations/operation'
+import type {
+  CallCause,
+  CloseOptions,
+  IterateOptions,
+  RawEngine,
+  RawEngineSupport,
+  RawIterator,
+  RawReader,
+  RawSnapshot,
+  ReadOptions,
+  WriteOptions,
+} from '../raw-engine'
+import type { RawWriteBatch } from '../raw-write-batch'
+
+/** A call that has ended. */
+export interface EngineCall extends CallCause {
+  readonly operation: EngineOperation
+  /** Monotonic time, from the clock's `monotonicMs`. */
+  readonly beganMs: number
+  readonly endedMs: number
+  /** The values of a get, the number of entries of a scan, or why the call failed. */
+  readonly result: ReadonlyArray<Uint8Array | undefined> | number | Error | undefined
+}
+
+/** Reports calls while there are listeners, and always those of traced requests. */
+class CallReporter {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #calls = new Emitter<EngineCall>()
+  readonly onCall = this.#calls.event
+  readonly #tracedCalls = new Emitter<EngineCall>()
+  readonly onTracedCall = this.#tracedCalls.event
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  reports({ traceIds }: CallCause = {}): boolean {
+    return this.#calls.hasListeners || traceIds !== undefined
+  }
+
+  nowMs(): number {
+    return this.#clock.monotonicMs()
+  }
+
+  report(
+    operation: EngineOperation,
+    beganMs: number,
+    result?: EngineCall['result'],
+    { traceIds }: CallCause = {},
+  ): void {
+    const call = { operation, beganMs, endedMs: this.nowMs(), result, traceIds }
+    this.#calls.fire(call)
+    if (traceIds !== undefined) this.#tracedCalls.fire(call)
+  }
+
+  async run<Result>(
+    operation: EngineOperation,
+    call: () => Promise<Result>,
+    resultOf: (result: Result) => EngineCall['result'] = () => undefined,
+    cause?: CallCause,
+  ): Promise<Result> {
+    const beganMs = this.nowMs()
+    try {
+      const result = await call()
+      this.report(operation, beganMs, resultOf(result), cause)
+      return result
+    } catch (thrown) {
+      this.report(operation, beganMs, thrown instanceof Error ? thrown : new Error(String(thrown)), cause)
+      throw thrown
+    }
+  }
+}
+
+abstract class WatchedReader implements RawReader {
+  protected readonly reporter: CallReporter
+  readonly #reader: RawReader
+  readonly #at: ReadPoint
+
+  constructor(reader: RawReader, reporter: CallReporter, at: ReadPoint) {
+    this.#reader = reader
+    this.reporter = reporter
+    this.#at = at
+  }
+
+  get(key: Uint8Array, options?: ReadOptions): Promise<Uint8Array | undefined> {
+    const call = () => this.#reader.get(key, options)
+    return this.reporter.reports(options)
+      ? this.reporter.run(this.#get([key], options), call, (value) => [value], options)
+      : call()
+  }
+
+  getMany(keys: readonly Uint8Array[], options?: ReadOptions): Promise<ReadonlyArray<Uint8Array | undefined>> {
+    const call = () => this.#reader.getMany(keys, options)
+    return this.reporter.reports(options)
+      ? this.reporter.run(this.#get(keys, options), call, (values) => values, options)
+      : call()
+  }
+
+  iterate(options: IterateOptions = {}): RawIterator {
+    const iterator = this.#reader.iterate(options)
+    if (!this.reporter.reports(options)) return iterator
+    const { columnFamily = defaultColumnFamily, range = {}, reverse = false, limit = Infinity } = options
+    const operation = { kind: 'scan', at: this.#at, columnFamily, range, reverse, limit } as const
+    return new WatchedIterator(iterator, this.reporter, operation, options)
+  }
+
+  #get(keys: readonly Uint8Array[], { columnFamily = defaultColumnFamily }: ReadOptions = {}): EngineOperation {
+    return { kind: 'get', at: this.#at, columnFamily, keys }
+  }
+}
+
+/** Reports each call of an engine. */
+export class WatchedEngine extends WatchedReader implements RawEngine {
+  readonly name: string
+  readonly supports: RawEngineSupport
+  readonly columnFamilies: readonly string[]
+  readonly onError: RawEngine['onError']
+  readonly exportRange: RawEngine['exportRange']
+  readonly ingestRange: RawEngine['ingestRange']
+  readonly incompleteIngests: RawEngine['incompleteIngests']
+  readonly discardIncompleteIngest: RawEngine['discardIncompleteIngest']
+  readonly approximateSize: RawEngine['approximateSize']
+  readonly checkBackgroundWork: RawEngine['checkBackgroundWork']
+  readonly properties: RawEngine['properties']
+  readonly inspect: RawEngine['inspect']
+  readonly findPlace: RawEngine['findPlace']
+  readonly close: (options?: CloseOptions) => Promise<void>
+  /** Calls back with each call when it has ended. Without a listener, calls are only passed on. @returns unsubscribes */
+  readonly onCall: (listener: (call: EngineCall) => void) => () => void
+  /** Only those that traced requests need. */
+  readonly onTracedCall: WatchedEngine['onCall']
+  readonly #engine: RawEngine
+  readonly #snapshots = new WeakMap<RawSnapshot, RawSnapshot>()
+  #lastSnapshot = 0
+
+  constructor(engine: RawEngine, clock: Pick<Clock, 'monotonicMs'>) {
+    super(engine, new CallReporter(clock), 'now')
+    this.#engine = engine
+    this.onCall = this.reporter.onCall
+    this.onTracedCall = this.reporter.onTracedCall
+    this.name = engine.name
+    this.supports = engine.supports
+    this.columnFamilies = engine.columnFamilies
+    this.onError = engine.onError
+    this.ingestRange = (...given) => engine.ingestRange(...given)
+    this.incompleteIngests = () => engine.incompleteIngests()
+    this.discardIncompleteIngest = (ingest) => engine.discardIncompleteIngest(ingest)
+    this.approximateSize = (...given) => engine.approximateSize(...given)
+    this.checkBackgroundWork = () => engine.checkBackgroundWork()
+    this.properties = () => engine.properties()
+    this.inspect = () => engine.inspect()
+    this.findPlace = (...given) => engine.findPlace(...given)
+    this.close = (options) => engine.close(options)
+    // The engine accepts only its own snapshots.
+    this.exportRange = ({ snapshot, ...selection } = {}) =>
+      engine.exportRange({ ...selection, snapshot: snapshot && (this.#snapshots.get(snapshot) ?? snapshot) })
+  }
+
+  write(batch: RawWriteBatch, options: WriteOptions = {}): Promise<void> {
+    const call = () => this.#engine.write(batch, options)
+    if (!this.reporter.reports(options)) return call()
+    const operation = { kind: 'write', changes: [...batch.operations], sync: options.sync ?? false } as const
+    return this.reporter.run(operation, call, undefined, options)
+  }
+
+  snapshot(): RawSnapshot {
+    const snapshot = this.#engine.snapshot()
+    if (!this.reporter.reports()) return snapshot
+    this.#lastSnapshot += 1
+    this.reporter.report({ kind: 'snapshot', snapshot: this.#lastSnapshot }, this.reporter.nowMs())
+    const watched = new WatchedSnapshot(snapshot, this.reporter, this.#lastSnapshot)
+    this.#snapshots.set(watched, snapshot)
+    return watched
+  }
+
+  /** Engines of users only have one of the two. */
+  sync(): Promise<void> {
+    return this.reporter.run({ kind: 'flush' }, () => this.#engine.sync())
+  }
+
+  flush(): Promise<void> {
+    return this.reporter.run({ kind: 'flush' }, () => this.#engine.flush())
+  }
+
+  compact(options?: Parameters<RawEngine['compact']>[0]): Promise<void> {
+    return this.reporter.run({ kind: 'compact' }, () => this.#engine.compact(options))
+  }
+}
+
+class WatchedSnapshot extends WatchedReader implements RawSnapshot {
+  readonly #snapshot: RawSnapshot
+  readonly #number: number
+
+  constructor(snapshot: RawSnapshot, reporter: CallReporter, number: number) {
+    super(snapshot, reporter, number)
+    this.#snapshot = snapshot
+    this.#number = number
+  }
+
+  close(): Promise<void> {
+    return this.reporter.run({ kind: 'release', snapshot: this.#number }, () => this.#snapshot.close())
+  }
+}
+
+/** An iterator that is reported as one call when it ends. */
+class WatchedIterator implements RawIterator {
+  readonly #iterator: RawIterator
+  readonly #reporter: CallReporter
+  readonly #operation: EngineOperation
+  readonly #cause: CallCause
+  readonly #beganMs: number
+  #entries = 0
+  #isReported = false
+
+  constructor(iterator: RawIterator, reporter: CallReporter, operation: EngineOperation, cause: CallCause) {
+    this.#iterator = iterator
+    this.#reporter = reporter
+    this.#operation = operation
+    this.#cause = cause
+    this.#beganMs = reporter.nowMs()
+  }
+
+  async next(): Promise<KeyValue | undefined> {
+    const entry = await this.#iterator.next()
+    if (entry === undefined) this.#report()
+    else this.#entries += 1
+    return entry
+  }
+
+  async nextPage(): Promise<readonly KeyValue[]> {
+    const page = await this.#iterator.nextPage()
+    if (page.length === 0) this.#report()
+    this.#entries += page.length
+    return page
+  }
+
+  seek(key: Uint8Array): void {
+    this.#iterator.seek(key)
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<KeyValue, void, undefined> {
+    try {
+      for (let page = await this.nextPage(); page.length > 0; page = await this.nextPage()) yield* page
+    } finally {
+      await this.close()
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#report()
+    await this.#iterator.close()
+  }
+
+  #report(): void {
+    if (!this.#isReported) this.#reporter.report(this.#operation, this.#beganMs, this.#entries, this.#cause)
+    this.#isReported = true
+  }
+}

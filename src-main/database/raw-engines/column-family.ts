@@ -1,0 +1,42 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { rawEngineLimits } from './limits'
+import { text } from '../../words/text'
+
+export const defaultColumnFamily = 'default'
+
+/** For the engines' own records. */
+export const systemColumnFamily = '__engine'
+
+const namePattern = /^[A-Za-z][A-Za-z0-9_.-]{0,62}$/
+
+/** 1 to 63 letters, digits, `_`, `.` and `-`, starting with a letter. */
+export function isColumnFamilyName(name: string): boolean {
+  return namePattern.test(name)
+}
+
+/**
+ * Includes `default` and the system family.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for an invalid name or too many families
+ */
+export function familiesToOpen(declared: readonly string[]): string[] {
+  for (const name of declared) {
+    if (isColumnFamilyName(name)) continue
+    throw new SandboxError('INVALID_ARGUMENT', text('engines.wrongFamily', { family: name }), {
+      details: { columnFamily: name },
+    })
+  }
+  const families = [...new Set([defaultColumnFamily, systemColumnFamily, ...declared])]
+  const { maxColumnFamilies: limit } = rawEngineLimits
+  if (families.length - 1 > limit) {
+    const tooMany = text('engines.manyFamilies', { limit, count: families.length - 1 })
+    throw new SandboxError('INVALID_ARGUMENT', tooMany, { details: { maxColumnFamilies: limit } })
+  }
+  return families
+}
+
+/** `default`, then the others by name, without the system family. */
+export function visibleFamilies(families: Iterable<string>): string[] {
+  const others = [...families].filter((name) => name !== defaultColumnFamily && name !== systemColumnFamily)
+  return [defaultColumnFamily, ...others.sort()]
+}

@@ -1,0 +1,139 @@
+import { copyBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { RawIterator } from '../raw-engine'
+import type { RawCursor } from './raw-driver'
+import { text } from '../../../words/text'
+
+const noEntries: readonly KeyValue[] = []
+/** Only a single entry may exceed it. */
+const MAX_PAGE_BYTES = 4 * 1024 * 1024
+
+export interface Handle {
+  close(): Promise<void>
+}
+
+/** An engine or snapshot, which closes its handles before itself. */
+export interface HandleOwner {
+  readonly handles: Set<Handle>
+  /** @throws SandboxError ENGINE_CLOSED, ENGINE_HANDLE_CLOSED */
+  assertUsable(): void
+  /** Passes an error of the driver to the listeners of the engine. */
+  reportError(error: SandboxError): void
+}
+
+/** Protects a driver's cursor: one call at a time, none after close, and no close during a call. */
+export class ManagedIterator implements RawIterator {
+  readonly #owner: HandleOwner
+  readonly #cursor: RawCursor
+  #page = noEntries
+  #position = 0
+  #reading: Promise<readonly KeyValue[]> | undefined
+  /** After a failed read, the iteration must not look complete. */
+  #failure: SandboxError | undefined
+  #ended = false
+  #closed = false
+  #releasing: Promise<void> | undefined
+
+  constructor(owner: HandleOwner, cursor: RawCursor) {
+    this.#owner = owner
+    this.#cursor = cursor
+    owner.handles.add(this)
+  }
+
+  async next(): Promise<KeyValue | undefined> {
+    this.#assertUsable()
+    if (this.#position >= this.#page.length) {
+      this.#page = await this.#read()
+      this.#position = 0
+    }
+    return this.#page[this.#position++]
+  }
+
+  async nextPage(): Promise<readonly KeyValue[]> {
+    this.#assertUsable()
+    const page = this.#position >= this.#page.length ? await this.#read() : this.#page.slice(this.#position)
+    this.#page = noEntries
+    this.#position = 0
+    if (page.length < 2 || bytesOf(page) <= MAX_PAGE_BYTES) return page
+    // Only the last entry can be large.
+    this.#page = page.slice(-1)
+    return page.slice(0, -1)
+  }
+
+  seek(key: Uint8Array): void {
+    this.#assertUsable()
+    this.#page = noEntries
+    this.#position = 0
+    if (!this.#ended) this.#cursor.seek(copyBytes(key))
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<KeyValue, void, undefined> {
+    try {
+      for (;;) {
+        const page = await this.nextPage()
+        if (page.length === 0) return
+        yield* page
+      }
+    } finally {
+      await this.close()
+    }
+  }
+
+  close(): Promise<void> {
+    this.#closed = true
+    return this.#release()
+  }
+
+  #assertUsable(): void {
+    // A closed engine is the more useful error.
+    this.#owner.assertUsable()
+    if (this.#closed) throw new SandboxError('ENGINE_HANDLE_CLOSED', text('engines.closedIterator'))
+    if (this.#failure !== undefined) throw this.#failure
+    if (this.#reading === undefined) return
+    throw new SandboxError('INVALID_ARGUMENT', text('engines.busyIterator'))
+  }
+
+  async #read(): Promise<readonly KeyValue[]> {
+    if (this.#ended) return noEntries
+    let page: readonly KeyValue[]
+    try {
+      this.#reading = this.#cursor.readPage()
+      page = await this.#reading
+    } catch (thrown) {
+      this.#failure = SandboxError.from(thrown, 'ENGINE_IO')
+      this.#owner.reportError(this.#failure)
+      throw this.#failure
+    } finally {
+      this.#reading = undefined
+    }
+    this.#assertUsable()
+    if (page.length === 0) {
+      // So callers need not close it.
+      this.#ended = true
+      await this.#release()
+    }
+    return page
+  }
+
+  #release(): Promise<void> {
+    this.#releasing ??= this.#closeCursor()
+    return this.#releasing
+  }
+
+  async #closeCursor(): Promise<void> {
+    try {
+      // The caller of the read gets its error.
+      await this.#reading?.catch(() => noEntries)
+      await this.#cursor.close()
+    } finally {
+      this.#owner.handles.delete(this)
+    }
+  }
+}
+
+function bytesOf(page: readonly KeyValue[]): number {
+  let bytes = 0
+  for (const { key, value } of page) bytes += key.length + value.length
+  return bytes
+}

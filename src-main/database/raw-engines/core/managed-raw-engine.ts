@@ -1,0 +1,246 @@
+import { pushAll } from '../../../base/collections'
+import type { KeyBounds } from '../../model/key-range'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { Emitter } from '../../../base/emitter'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { visibleFamilies } from '../column-family'
+import { checkKey, checkRange, checkValue, copyRange, rawEngineLimits } from '../limits'
+import type { RawEngineLimits } from '../limits'
+import type { RangeSelection, RangeSource, IncompleteIngest, IngestOptions, IngestResult } from '../range-transfer'
+import type {
+  CloseOptions,
+  RawEngine,
+  RawEngineSupport,
+  RawIterator,
+  RawSnapshot,
+  ReadOptions,
+  WriteOptions,
+} from '../raw-engine'
+import type { KeyPosition, RawEngineProperties, RocksInspection } from '../raw-engine-properties'
+import type { RawWriteBatch, RawWriteOperation } from '../raw-write-batch'
+import { RangeIngester } from '../range-stream/range-ingester'
+import { encodeRangeStream } from '../range-stream/format'
+import type { RangeStreamHeader } from '../range-stream/format'
+import { ManagedReader, ManagedSnapshot } from './managed-reader'
+import type { RawDriver } from './raw-driver'
+import { text } from '../../../words/text'
+
+/**
+ * Turns a driver into a raw engine. Contains what engines share: input checks, refusing calls after close, waiting for
+ * running calls, export and ingest.
+ */
+export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implements RawEngine {
+  readonly name: string
+  readonly supports: RawEngineSupport
+  readonly columnFamilies: readonly string[]
+  readonly #errors = new Emitter<SandboxError>()
+  readonly onError = this.#errors.event
+  readonly #ingester: RangeIngester
+  #closing: Promise<void> | undefined
+
+  /** @param atomicBytes larger ranges are ingested in steps; default `atomicIngestBytes` */
+  constructor(name: string, supports: RawEngineSupport, driver: RawDriver<TSnapshot>, atomicBytes?: number) {
+    super(driver, supports.limits, undefined)
+    this.name = name
+    this.supports = supports
+    this.columnFamilies = visibleFamilies(driver.columnFamilies)
+    this.#ingester = new RangeIngester({
+      ...{ limits: supports.limits, atomicBytes },
+      checkFamily: (family) => this.checkFamily(family),
+      write: (operations) => this.run(() => driver.write(operations, false)),
+      readAll: (family, range) => this.run(() => readAll(driver, family, range)),
+    })
+  }
+
+  snapshot(): RawSnapshot {
+    this.assertUsable()
+    return new ManagedSnapshot(this, this.driver, this.limits)
+  }
+
+  async write(batch: RawWriteBatch, { sync = false }: WriteOptions = {}): Promise<void> {
+    this.assertUsable()
+    if (sync && !this.supports.syncWrites) throw this.#notSupported('syncWrites', 'flushInstead')
+    let checked: string | undefined
+    for (const operation of batch.operations) {
+      // The batch has checked its operations against the limits of all engines.
+      if (this.limits !== rawEngineLimits) checkOperation(operation, this.limits)
+      if (operation.columnFamily !== checked) checked = this.checkFamily(operation.columnFamily)
+    }
+    if (batch.length > 0) await this.run(() => this.driver.write(batch.operations, sync))
+    else if (sync) await this.sync()
+  }
+
+  async sync(): Promise<void> {
+    await this.run(() => this.driver.sync?.() ?? this.driver.flush())
+  }
+
+  async flush(): Promise<void> {
+    await this.run(() => this.driver.flush())
+  }
+
+  async compact({ range = {}, columnFamily }: { readonly range?: KeyBounds | undefined } & ReadOptions = {}) {
+    const { family, start, end } = this.#checkedRange(range, columnFamily)
+    await this.run(() => this.driver.compact(family, start, end))
+  }
+
+  async approximateSize(range: KeyBounds, { columnFamily }: ReadOptions = {}): Promise<number> {
+    const { family, start, end } = this.#checkedRange(range, columnFamily)
+    return this.run(() => this.driver.approximateSize(family, start, end))
+  }
+
+  exportRange(
+    selection: RangeSelection & { readonly snapshot?: RawSnapshot | undefined } = {},
+  ): AsyncIterable<Uint8Array> {
+    this.assertUsable()
+    const range = copyRange(selection.range ?? {})
+    checkRange(range, this.limits)
+    const columnFamilies = [...new Set(selection.columnFamilies ?? this.columnFamilies)]
+    for (const family of columnFamilies) this.checkFamily(family)
+    const given = selection.snapshot
+    if (given !== undefined && !(given instanceof ManagedSnapshot && given.engine === this)) {
+      throw new SandboxError('INVALID_ARGUMENT', text('engines.foreignSnapshot'))
+    }
+    return this.#export({ range, columnFamilies }, given)
+  }
+
+  async ingestRange(source: RangeSource, options: IngestOptions = {}): Promise<IngestResult> {
+    this.assertUsable()
+    if (options.within !== undefined) checkRange(options.within, this.limits)
+    return this.#ingester.ingest(source, options)
+  }
+
+  async incompleteIngests(): Promise<readonly IncompleteIngest[]> {
+    this.assertUsable()
+    return this.#ingester.incomplete()
+  }
+
+  async discardIncompleteIngest(ingest: IncompleteIngest): Promise<void> {
+    this.assertUsable()
+    await this.#ingester.discard(ingest)
+  }
+
+  async checkBackgroundWork(): Promise<void> {
+    await this.run(async () => this.driver.checkBackgroundWork?.())
+  }
+
+  async properties(): Promise<RawEngineProperties> {
+    const operationsUnderWay = this.callsInFlight
+    const { columnFamilies, diskBytes, native } = await this.run(() => this.driver.properties())
+    const snapshots = [...this.handles].filter((handle) => handle instanceof ManagedSnapshot)
+    const iteratorsOfSnapshots = snapshots.reduce((sum, snapshot) => sum + snapshot.handles.size, 0)
+    const directory = this.driver.directory
+    return {
+      engine: this.name,
+      ...(directory !== undefined && { directory }),
+      columnFamilies: columnFamilies.filter(({ name }) => this.columnFamilies.includes(name)),
+      ...(diskBytes !== undefined && { diskBytes }),
+      openSnapshots: snapshots.length,
+      openIterators: this.handles.size - snapshots.length + iteratorsOfSnapshots,
+      operationsUnderWay,
+      native,
+    }
+  }
+
+  async inspect(): Promise<RocksInspection> {
+    return this.run(async () => {
+      const inspection = await this.driver.inspect?.()
+      if (inspection === undefined) throw this.#notSupported('inspection', 'propertiesInstead')
+      return inspection
+    })
+  }
+
+  async findPlace(key: Uint8Array, options?: ReadOptions): Promise<KeyPosition | undefined> {
+    this.assertUsable()
+    const family = this.checkFamily(options?.columnFamily)
+    checkKey(key, 'key', this.limits)
+    if (!this.supports.inspection) throw this.#notSupported('inspection', 'readInstead')
+    return this.run(async () => this.driver.findPlace?.(family, key))
+  }
+
+  close(options: CloseOptions = {}): Promise<void> {
+    this.#closing ??= this.#close(options.flush ?? true)
+    return this.#closing
+  }
+
+  assertUsable(): void {
+    if (this.#closing === undefined) return
+    const { name } = this
+    const { directory } = this.driver
+    if (directory === undefined) throw new SandboxError('ENGINE_CLOSED', text('engines.closed', { name }))
+    throw new SandboxError('ENGINE_CLOSED', text('engines.closedIn', { name, path: directory }), {
+      details: { directory },
+    })
+  }
+
+  reportError(error: SandboxError): void {
+    this.#errors.fire(error)
+  }
+
+  #checkedRange(range: KeyBounds, columnFamily: string | undefined): KeyBounds & { readonly family: string } {
+    this.assertUsable()
+    const family = this.checkFamily(columnFamily)
+    checkRange(range, this.limits)
+    return { family, ...copyRange(range) }
+  }
+
+  /** Without a snapshot, takes one with the first chunk. */
+  async *#export(selection: RangeStreamHeader, given: RawSnapshot | undefined): AsyncGenerator<Uint8Array, void> {
+    const snapshot = given ?? this.snapshot()
+    const { range } = selection
+    try {
+      yield* encodeRangeStream(selection, (columnFamily) => pagesOf(snapshot.iterate({ columnFamily, range })))
+    } finally {
+      if (given === undefined) await snapshot.close()
+    }
+  }
+
+  #notSupported(
+    what: 'syncWrites' | 'inspection',
+    instead: 'flushInstead' | 'propertiesInstead' | 'readInstead',
+  ): SandboxError {
+    const parts = { what: text(`engines.${what}`), instead: text(`engines.${instead}`) }
+    return new SandboxError('ENGINE_NOT_SUPPORTED', text('engines.notSupported', { name: this.name, ...parts }))
+  }
+
+  /** Runs all steps even after an error, so that the directory is unlocked. */
+  async #close(flush: boolean): Promise<void> {
+    let failure: unknown
+    const steps = [() => this.closeReads(), ...(flush ? [() => this.driver.flush()] : []), () => this.driver.close()]
+    for (const step of steps) {
+      await step().catch((thrown: unknown) => {
+        failure ??= thrown
+      })
+    }
+    if (failure !== undefined) throw SandboxError.from(failure, 'ENGINE_IO')
+  }
+}
+
+function checkOperation(operation: RawWriteOperation, limits: RawEngineLimits): void {
+  if (operation.kind === 'delete-range') {
+    checkRange(operation.range, limits)
+    return
+  }
+  checkKey(operation.key, 'key', limits)
+  if (operation.kind === 'put') checkValue(operation.value, limits)
+}
+
+async function* pagesOf(iterator: RawIterator): AsyncGenerator<readonly KeyValue[], void> {
+  try {
+    for (let page = await iterator.nextPage(); page.length > 0; page = await iterator.nextPage()) yield page
+  } finally {
+    await iterator.close()
+  }
+}
+
+/** Reads a whole range of any column family, even of the system family. */
+async function readAll<T>(driver: RawDriver<T>, columnFamily: string, { start, end }: KeyBounds): Promise<KeyValue[]> {
+  const options = { reverse: false, limit: Infinity, keysOnly: false, skipLargeValues: false, snapshot: undefined }
+  const cursor = driver.openCursor({ columnFamily, start, end, ...options })
+  const entries: KeyValue[] = []
+  try {
+    for (let page = await cursor.readPage(); page.length > 0; page = await cursor.readPage()) pushAll(entries, page)
+  } finally {
+    await cursor.close()
+  }
+  return entries
+}

@@ -1,0 +1,135 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { defaultColumnFamily, systemColumnFamily, visibleFamilies } from '../column-family'
+import type { IterateOptions, RawIterator, RawReader, RawSnapshot, ReadOptions } from '../raw-engine'
+import { checkKey, checkLimit, checkRange, copyRange } from '../limits'
+import type { RawEngineLimits } from '../limits'
+import { ManagedIterator } from './managed-iterator'
+import type { Handle, HandleOwner } from './managed-iterator'
+import type { RawCursor, RawDriver } from './raw-driver'
+import { text } from '../../../words/text'
+
+const noKeys: ReadonlyArray<Uint8Array | undefined> = []
+const emptyCursor: RawCursor = { readPage: async () => [], seek: () => undefined, close: async () => undefined }
+
+/** The reads of engines and snapshots. Neither is released during a call. */
+export abstract class ManagedReader<TSnapshot> implements RawReader, HandleOwner {
+  readonly handles = new Set<Handle>()
+  protected readonly driver: RawDriver<TSnapshot>
+  protected readonly limits: RawEngineLimits
+  readonly #at: TSnapshot | undefined
+  #callsInFlight = 0
+  #idle: (() => void) | undefined
+
+  constructor(driver: RawDriver<TSnapshot>, limits: RawEngineLimits, at: TSnapshot | undefined) {
+    this.driver = driver
+    this.limits = limits
+    this.#at = at
+  }
+
+  /** @throws SandboxError ENGINE_CLOSED, ENGINE_HANDLE_CLOSED */
+  abstract assertUsable(): void
+
+  abstract reportError(error: SandboxError): void
+
+  async get(key: Uint8Array, options?: ReadOptions): Promise<Uint8Array | undefined> {
+    this.assertUsable()
+    const family = this.checkFamily(options?.columnFamily)
+    checkKey(key, 'key', this.limits)
+    return this.run(() => this.driver.get(family, key, this.#at))
+  }
+
+  async getMany(keys: readonly Uint8Array[], options?: ReadOptions): Promise<ReadonlyArray<Uint8Array | undefined>> {
+    this.assertUsable()
+    const family = this.checkFamily(options?.columnFamily)
+    for (const key of keys) checkKey(key, 'key', this.limits)
+    return keys.length === 0 ? noKeys : this.run(() => this.driver.getMany(family, keys, this.#at))
+  }
+
+  iterate(options: IterateOptions = {}): RawIterator {
+    this.assertUsable()
+    const { range = {}, reverse = false, limit = Infinity, keysOnly = false, skipLargeValues = false } = options
+    const columnFamily = this.checkFamily(options.columnFamily)
+    checkRange(range, this.limits)
+    checkLimit(limit)
+    if (limit === 0) return new ManagedIterator(this, emptyCursor)
+    // Libraries read the bounds during the whole iteration.
+    const { start, end } = copyRange(range)
+    const request = { columnFamily, start, end, reverse, limit, keysOnly, skipLargeValues, snapshot: this.#at }
+    return new ManagedIterator(this, this.driver.openCursor(request))
+  }
+
+  /** @returns the family, `default` if it is undefined */
+  protected checkFamily(name: string = defaultColumnFamily): string {
+    const { columnFamilies } = this.driver
+    if (name !== systemColumnFamily && columnFamilies.includes(name)) return name
+    const known = visibleFamilies(columnFamilies)
+    throw new SandboxError(
+      'ENGINE_UNKNOWN_COLUMN_FAMILY',
+      text('engines.unknownFamily', { family: name, known: known.join(', ') }),
+      { details: { columnFamily: name, known } },
+    )
+  }
+
+  protected get callsInFlight(): number {
+    return this.#callsInFlight
+  }
+
+  protected async run<T>(call: () => Promise<T>): Promise<T> {
+    this.assertUsable()
+    this.#callsInFlight += 1
+    try {
+      return await call()
+    } catch (thrown) {
+      this.reportError(SandboxError.from(thrown, 'ENGINE_IO'))
+      throw thrown
+    } finally {
+      this.#callsInFlight -= 1
+      if (this.#callsInFlight === 0) this.#idle?.()
+    }
+  }
+
+  /** Closes iterators and snapshots, and waits for running calls. Throws the first error afterwards. */
+  protected async closeReads(): Promise<void> {
+    const outcomes = await Promise.allSettled([...this.handles].map((handle) => handle.close()))
+    if (this.#callsInFlight > 0) await new Promise<void>((resolve) => (this.#idle = resolve))
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  }
+}
+
+export class ManagedSnapshot<TSnapshot> extends ManagedReader<TSnapshot> implements RawSnapshot {
+  readonly engine: HandleOwner
+  readonly #native: TSnapshot
+  #closing: Promise<void> | undefined
+
+  constructor(engine: HandleOwner, driver: RawDriver<TSnapshot>, limits: RawEngineLimits) {
+    const native = driver.createSnapshot()
+    super(driver, limits, native)
+    this.engine = engine
+    this.#native = native
+    engine.handles.add(this)
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  assertUsable(): void {
+    this.engine.assertUsable()
+    if (this.#closing === undefined) return
+    throw new SandboxError('ENGINE_HANDLE_CLOSED', text('engines.closedSnapshot'))
+  }
+
+  reportError(error: SandboxError): void {
+    this.engine.reportError(error)
+  }
+
+  async #close(): Promise<void> {
+    try {
+      await this.closeReads()
+    } finally {
+      await this.driver.releaseSnapshot(this.#native)
+      this.engine.handles.delete(this)
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { Disk } from '../../../base/env'
+import type { ColumnFamilyProperties, KeyPosition, RocksInspection } from '../raw-engine-properties'
+import type { RawWriteOperation } from '../raw-write-batch'
+
+/** The bounds do not change during the iteration. */
+export interface CursorRequest<TSnapshot> {
+  readonly columnFamily: string
+  readonly start: Uint8Array | undefined
+  readonly end: Uint8Array | undefined
+  readonly reverse: boolean
+  /** At least 1, or Infinity. */
+  readonly limit: number
+  readonly keysOnly: boolean
+  readonly skipLargeValues: boolean
+  /** Undefined for the current state. */
+  readonly snapshot: TSnapshot | undefined
+}
+
+export interface RawCursor {
+  /** Empty at the end. All but the last have at most 4 MiB in total. Never called during another call. */
+  readPage(): Promise<readonly KeyValue[]>
+  /** See `RawIterator.seek`. */
+  seek(key: Uint8Array): void
+  close(): Promise<void>
+}
+
+/** See {@link import('../raw-engine-properties').RawEngineProperties}. */
+export interface DriverProperties {
+  readonly columnFamilies: readonly ColumnFamilyProperties[]
+  readonly diskBytes?: number
+  readonly native: Readonly<Record<string, string>>
+}
+
+/**
+ * The part of a raw engine that depends on the storage library. {@link import('./managed-raw-engine').ManagedRawEngine}
+ * adds the rest: a driver gets only valid input and no calls after close. Errors must be SandboxErrors.
+ */
+export interface RawDriver<TSnapshot> {
+  /** Includes the system family. */
+  readonly columnFamilies: readonly string[]
+  readonly directory: string | undefined
+
+  get(columnFamily: string, key: Uint8Array, snapshot: TSnapshot | undefined): Promise<Uint8Array | undefined>
+  /** Reads all keys from the same state. */
+  getMany(
+    columnFamily: string,
+    keys: readonly Uint8Array[],
+    snapshot: TSnapshot | undefined,
+  ): Promise<ReadonlyArray<Uint8Array | undefined>>
+  openCursor(request: CursorRequest<TSnapshot>): RawCursor
+  createSnapshot(): TSnapshot
+  releaseSnapshot(snapshot: TSnapshot): Promise<void>
+
+  /** At least one operation. `sync` is true only if the engine supports it. */
+  write(operations: readonly RawWriteOperation[], sync: boolean): Promise<void>
+  flush(): Promise<void>
+  /** Makes all writes durable. Without it, `flush` is called. */
+  sync?(): Promise<void>
+  compact(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void>
+  approximateSize(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
+  /** Only for libraries that work in the background. See `RawEngine.checkBackgroundWork`. */
+  checkBackgroundWork?(): Promise<void>
+  properties(): Promise<DriverProperties>
+  /** Only with `supports.inspection`. */
+  inspect?(): Promise<RocksInspection>
+  /** Only with `supports.inspection`. */
+  findPlace?(columnFamily: string, key: Uint8Array): Promise<KeyPosition | undefined>
+  close(): Promise<void>
+}
+
+/**
+ * Converts a Buffer of a binding in place, because the `slice` of a Buffer shares memory. A new view would take three
+ * times as long.
+ */
+export function plainBytes(buffer: Uint8Array): Uint8Array {
+  return Object.setPrototypeOf(buffer, Uint8Array.prototype) as Uint8Array
+}
+
+/** The size of all files in a directory, at any depth. Files that disappear meanwhile are ignored. */
+export async function directoryBytes(disk: Disk, directory: string): Promise<number> {
+  let bytes = 0
+  for (const { name, kind } of await disk.list(directory)) {
+    const path = `${directory}/${name}`
+    bytes += kind === 'directory' ? await directoryBytes(disk, path) : ((await disk.status(path))?.size ?? 0)
+  }
+  return bytes
+}

@@ -1,0 +1,46 @@
+import type { KeyBounds } from '../../model/key-range'
+import { rangeContains } from '../../model/key-range'
+import type { RawWriteOperation } from '../raw-write-batch'
+import type { SharedExclusiveLock } from './shared-exclusive-lock'
+
+/** Reads the stored keys of a range, in pages. */
+type ReadKeys = (columnFamily: string, range: KeyBounds) => AsyncIterable<readonly Uint8Array[]>
+
+/**
+ * For engines without a delete range: deletes each key instead. No other write may happen in between.
+ *
+ * @param writes taken by all writes of the engine
+ */
+export async function writeWithoutRanges(
+  operations: readonly RawWriteOperation[],
+  writes: SharedExclusiveLock,
+  keysIn: ReadKeys,
+  write: (operations: readonly RawWriteOperation[]) => Promise<void>,
+): Promise<void> {
+  if (operations.some(({ kind }) => kind === 'delete-range')) {
+    await writes.exclusive(async () => write(await resolveDeleteRanges(operations, keysIn)))
+  } else await writes.shared(() => write(operations))
+}
+
+/** Also deletes keys that were put earlier in the batch. */
+async function resolveDeleteRanges(
+  operations: readonly RawWriteOperation[],
+  keysIn: ReadKeys,
+): Promise<readonly RawWriteOperation[]> {
+  const resolved: RawWriteOperation[] = []
+  for (const [index, operation] of operations.entries()) {
+    if (operation.kind !== 'delete-range') {
+      resolved.push(operation)
+      continue
+    }
+    const { columnFamily, range } = operation
+    for await (const keys of keysIn(columnFamily, range)) {
+      for (const key of keys) resolved.push({ kind: 'delete', columnFamily, key })
+    }
+    for (const earlier of operations.slice(0, index)) {
+      if (earlier.kind !== 'put' || earlier.columnFamily !== columnFamily) continue
+      if (rangeContains(range, earlier.key)) resolved.push({ kind: 'delete', columnFamily, key: earlier.key })
+    }
+  }
+  return resolved
+}

@@ -1,0 +1,73 @@
+import type { ClassicLevel } from 'classic-level'
+import { maxOf } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+
+// LevelDB has no column families, so the first byte of each key is the number of its family, 1 to 254. Byte 0 is used for
+// the catalog, 255 never.
+//
+//   0 "version"       -> format version u8
+//   0 "family/" name  -> number u8
+
+export type ByteLevel = ClassicLevel<Uint8Array, Uint8Array>
+
+/** Makes classic-level use bytes; its default is text. */
+export const byteEncodings = { keyEncoding: 'view', valueEncoding: 'view' } as const
+
+const formatVersion = 1
+const lastFamilyNumber = 254
+const versionKey = catalogKey('version')
+const familyPrefix = catalogKey('family/')
+const familiesEnd = catalogKey('family0')
+
+/**
+ * @returns the numbers of all families, including others in the directory
+ * @throws SandboxError ENGINE_OPEN_FAILED for a foreign database or another version
+ */
+export async function openCatalog(database: ByteLevel, wanted: readonly string[]): Promise<Map<string, number>> {
+  await checkVersion(database)
+  const families = new Map<string, number>()
+  for await (const [key, value] of database.iterator({ gte: familyPrefix, lt: familiesEnd })) {
+    families.set(new TextDecoder().decode(key.subarray(familyPrefix.length)), value[0] as number)
+  }
+  const missing = wanted.filter((name) => !families.has(name))
+  let number = maxOf(families.values(), 0)
+  const puts = missing.map((name) => {
+    number += 1
+    families.set(name, number)
+    return { type: 'put' as const, key: catalogKey(`family/${name}`), value: new Uint8Array([number]) }
+  })
+  if (number > lastFamilyNumber) {
+    const tooMany = text('engines.manyFamilies', { limit: lastFamilyNumber, count: number })
+    throw new SandboxError('ENGINE_OPEN_FAILED', tooMany, { details: { directory: database.location } })
+  }
+  if (puts.length > 0) await database.batch(puts, { sync: true })
+  return families
+}
+
+async function checkVersion(database: ByteLevel): Promise<void> {
+  const found = await database.get(versionKey)
+  if (found !== undefined && found[0] === formatVersion) return
+  const directory = database.location
+  if (found !== undefined) {
+    const versions = { file: directory, version: String(found[0]), known: formatVersion }
+    throw new SandboxError('ENGINE_OPEN_FAILED', text('dataErrors.otherFormat', versions), {
+      advice: text('advice.sameProgram'),
+      details: { directory },
+    })
+  }
+  const [foreignKey] = await database.keys({ limit: 1 }).all()
+  if (foreignKey !== undefined) {
+    const notOpened = { name: 'LevelDB', path: directory, reason: text('engines.foreignData') }
+    throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.notOpened', notOpened), { details: { directory } })
+  }
+  await writeVersion(database)
+}
+
+export async function writeVersion(database: ByteLevel): Promise<void> {
+  await database.put(versionKey, new Uint8Array([formatVersion]), { sync: true })
+}
+
+function catalogKey(name: string): Uint8Array {
+  return new Uint8Array([0, ...new TextEncoder().encode(name)])
+}

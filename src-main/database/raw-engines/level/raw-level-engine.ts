@@ -1,0 +1,65 @@
+import type { Snapshot } from 'classic-level'
+import type { Disk } from '../../../base/env'
+import { makeDurableDirectory } from '../../../base/env/durable-directory'
+import { familiesToOpen } from '../column-family'
+import { ManagedRawEngine } from '../core/managed-raw-engine'
+import { rawEngineLimits } from '../limits'
+import { loadBinding } from '../load-binding'
+import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
+import { byteEncodings, openCatalog } from './level-catalog'
+import type { ByteLevel } from './level-catalog'
+import { LevelDriver } from './level-driver'
+import { fromLevelOpen } from '../native-errors'
+
+export interface RawLevelEngineOptions extends RawEngineOptions {
+  /** For making and syncing the directory and for the sizes of its files; LevelDB itself always uses the machine's own disk. */
+  readonly disk: Disk
+  /** Size at which the memtable is flushed. Default 4 MiB. */
+  readonly writeBufferBytes?: number | undefined
+  /** Open table files, at least 74. Default 1,000. */
+  readonly maxOpenFiles?: number | undefined
+}
+
+const support: RawEngineSupport = {
+  persistent: true,
+  survivesProcessDeath: true,
+  syncWrites: true,
+  nativeColumnFamilies: false,
+  nativeDeleteRange: false,
+  inspection: false,
+  limits: rawEngineLimits,
+}
+
+/** A delete range reads and deletes each key. */
+export class RawLevelEngine extends ManagedRawEngine<Snapshot> {
+  private constructor(driver: LevelDriver) {
+    super('LevelDB', support, driver)
+  }
+
+  /** @throws SandboxError ENGINE_NOT_AVAILABLE, ENGINE_LOCKED, ENGINE_OPEN_FAILED, INVALID_ARGUMENT, DISK_IO */
+  static async open(options: RawLevelEngineOptions): Promise<RawLevelEngine> {
+    const { directory, disk, writeBufferBytes, maxOpenFiles = 1000 } = options
+    const families = familiesToOpen(options.columnFamilies ?? [])
+    const { ClassicLevel } = await loadBinding('classic-level', () => import('classic-level'))
+    await makeDurableDirectory(disk, directory)
+    const database: ByteLevel = new ClassicLevel(directory, {
+      ...byteEncodings,
+      maxOpenFiles,
+      ...(writeBufferBytes !== undefined && { writeBufferSize: writeBufferBytes }),
+    })
+    try {
+      await database.open()
+    } catch (thrown) {
+      throw fromLevelOpen(thrown, directory)
+    }
+    try {
+      // LevelDB renames CURRENT and deletes the old manifest without syncing the directory (google/leveldb#189, #195): a power loss
+      // could bring the old CURRENT back, and the database would not open.
+      await disk.syncDirectory(directory)
+      return new RawLevelEngine(new LevelDriver(database, await openCatalog(database, families), disk))
+    } catch (thrown) {
+      await database.close()
+      throw fromLevelOpen(thrown, directory)
+    }
+  }
+}

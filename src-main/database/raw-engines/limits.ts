@@ -1,0 +1,78 @@
+import type { KeyBounds } from '../model/key-range'
+import { shortHex } from '../../base/bytes/hex'
+import { compareBytes, copyBytes } from '../../base/bytes/bytes'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+
+/** The limits of all raw engines. An engine with lower limits declares them in `RawEngineSupport.limits`. */
+export const rawEngineLimits = {
+  maxKeyBytes: 64 * 1024,
+  maxValueBytes: 64 * 1024 * 1024,
+  /** Includes `default`. */
+  maxColumnFamilies: 128,
+} as const
+
+/** The longest keys and values that one engine accepts, in bytes; at most those of {@link rawEngineLimits}. */
+export interface RawEngineLimits {
+  readonly maxKeyBytes: number
+  readonly maxValueBytes: number
+}
+
+export const leastLimits = (left: RawEngineLimits, right: RawEngineLimits): RawEngineLimits => ({
+  maxKeyBytes: Math.min(left.maxKeyBytes, right.maxKeyBytes),
+  maxValueBytes: Math.min(left.maxValueBytes, right.maxValueBytes),
+})
+
+/** Values from this size on are read one at a time. */
+export const LARGE_VALUE_BYTES = 32 * 1024
+
+// Shared by all raw engines. Bindings may crash the process on invalid values.
+
+/** The things whose length is checked, by the names of their texts in `engines`. */
+type Checked = 'key' | 'value' | 'rangeStart' | 'rangeEnd'
+
+/** @throws SandboxError ENGINE_INVALID_KEY if empty or too long, INVALID_ARGUMENT if not bytes */
+export function checkKey(
+  key: Uint8Array,
+  what: Checked = 'key',
+  { maxKeyBytes }: RawEngineLimits = rawEngineLimits,
+): void {
+  if (!(key instanceof Uint8Array)) throw notBytes(what, key)
+  if (key.length > 0 && key.length <= maxKeyBytes) return
+  const name = text(`engines.${what}`)
+  if (key.length === 0) throw new SandboxError('ENGINE_INVALID_KEY', text('engines.emptyKey', { what: name }))
+  const tooLong = text('engines.longKey', { what: name, count: key.length, limit: maxKeyBytes })
+  throw new SandboxError('ENGINE_INVALID_KEY', tooLong, { details: { bytes: key.length, maxKeyBytes } })
+}
+
+/** @throws SandboxError ENGINE_INVALID_VALUE if too long, INVALID_ARGUMENT if not bytes */
+export function checkValue(value: Uint8Array, { maxValueBytes }: RawEngineLimits = rawEngineLimits): void {
+  if (!(value instanceof Uint8Array)) throw notBytes('value', value)
+  if (value.length <= maxValueBytes) return
+  const tooLong = text('engines.longValue', { count: value.length, limit: maxValueBytes })
+  throw new SandboxError('ENGINE_INVALID_VALUE', tooLong, { details: { bytes: value.length, maxValueBytes } })
+}
+
+/** @throws SandboxError ENGINE_INVALID_RANGE if the end is before the start, ENGINE_INVALID_KEY, INVALID_ARGUMENT */
+export function checkRange(range: KeyBounds, limits: RawEngineLimits = rawEngineLimits): void {
+  if (range.start !== undefined) checkKey(range.start, 'rangeStart', limits)
+  if (range.end !== undefined) checkKey(range.end, 'rangeEnd', limits)
+  if (range.start === undefined || range.end === undefined || compareBytes(range.start, range.end) <= 0) return
+  const details = { start: shortHex(range.start), end: shortHex(range.end) }
+  throw new SandboxError('ENGINE_INVALID_RANGE', text('engines.wrongRange', details), { details })
+}
+
+/** @throws SandboxError INVALID_ARGUMENT unless it is a whole number from 0, or Infinity */
+export function checkLimit(limit: number): void {
+  if (limit === Infinity || (Number.isSafeInteger(limit) && limit >= 0)) return
+  throw new SandboxError('INVALID_ARGUMENT', text('engines.wrongLimit', { limit }))
+}
+
+export function copyRange(range: KeyBounds): KeyBounds {
+  return { start: range.start && copyBytes(range.start), end: range.end && copyBytes(range.end) }
+}
+
+function notBytes(what: Checked, given: unknown): SandboxError {
+  const type = given === null ? 'null' : typeof given
+  return new SandboxError('INVALID_ARGUMENT', text('engines.notBytes', { what: text(`engines.${what}`), given: type }))
+}

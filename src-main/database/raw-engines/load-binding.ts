@@ -1,0 +1,47 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Text } from '../../words/text'
+import { text } from '../../words/text'
+
+/** The Debian package that provides each library that may be missing. */
+const debianPackages: Readonly<Record<string, string>> = { 'libatomic.so.1': 'libatomic1' }
+
+/**
+ * Loads a native package on demand, so that the program also starts without it.
+ *
+ * @throws SandboxError ENGINE_NOT_AVAILABLE
+ */
+export async function loadBinding<T>(packageName: string, load: () => Promise<T>): Promise<T> {
+  try {
+    return await load()
+  } catch (cause) {
+    const words = messagesOf(cause).join(': ')
+    const { why, advice } = explain(packageName, words)
+    throw new SandboxError('ENGINE_NOT_AVAILABLE', why, { advice, details: { package: packageName, words }, cause })
+  }
+}
+
+function explain(name: string, words: string): { readonly why: Text; readonly advice: Text } {
+  const library = /(lib[\w.+-]+\.so[\d.]*): cannot open shared object file/.exec(words)?.[1]
+  if (library !== undefined) {
+    const debianPackage = debianPackages[library]
+    const why = text('error.engineNotAvailable.missingLibrary', { library, package: name })
+    if (debianPackage === undefined) return { why, advice: text('error.engineNotAvailable.installLibrary') }
+    return { why, advice: text('error.engineNotAvailable.installDebianPackage', { debianPackage }) }
+  }
+  const advice = text('error.engineNotAvailable.installPackages')
+  if (/Cannot find (?:addon|module|package)|No native build was found/.test(words)) {
+    const platform = `${process.platform}-${process.arch}`
+    return { why: text('error.engineNotAvailable.notInstalled', { package: name, platform }), advice }
+  }
+  return { why: text('error.engineNotAvailable.other', { package: name, words }), advice }
+}
+
+/** The messages of an error and its causes, because loaders wrap the linker's error. */
+function messagesOf(thrown: unknown): readonly string[] {
+  const messages: string[] = []
+  for (let current: unknown = thrown; current !== undefined && messages.length < 5;) {
+    messages.push(current instanceof Error ? current.message : String(current))
+    current = current instanceof Error ? current.cause : undefined
+  }
+  return messages
+}

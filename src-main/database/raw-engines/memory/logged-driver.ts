@@ -1,0 +1,85 @@
+import type { Disk } from '../../../base/env'
+import { SerialQueue } from '../../../base/queues'
+import { systemColumnFamily } from '../column-family'
+import type { RawWriteOperation } from '../raw-write-batch'
+import { MemoryDriver } from './memory-driver'
+import type { MemoryImage } from './memory-image'
+import type { SortedTree } from './sorted-tree'
+import { WriteAheadLog } from './write-ahead-log'
+
+const lastKey = new TextEncoder().encode('last-batch')
+
+/**
+ * Keeps its data as RocksDB does: each write is in the files of a log before it resolves, and a flush replaces them by an
+ * image. A process that dies loses nothing, and a power loss only the last writes.
+ */
+export class LoggedDriver extends MemoryDriver {
+  readonly #image: MemoryImage
+  readonly #log: WriteAheadLog
+  /** Of the last batch, which is also in the image. */
+  #last: number
+  readonly #writes = new SerialQueue()
+  readonly #flushes = new SerialQueue()
+  /** Syncs and removes log files one at a time. */
+  readonly #files = new SerialQueue()
+
+  private constructor(trees: ReadonlyMap<string, SortedTree>, image: MemoryImage, log: WriteAheadLog) {
+    super(trees, image)
+    this.#image = image
+    this.#log = log
+    this.#last = lastOf(trees)
+  }
+
+  /** @param trees of the image @throws SandboxError ENGINE_CORRUPTION, DISK_* */
+  static async recover(trees: ReadonlyMap<string, SortedTree>, image: MemoryImage, disk: Disk): Promise<LoggedDriver> {
+    const { directory } = image
+    const recovered = new MemoryDriver(trees, image)
+    const last = lastOf(trees)
+    for await (const operations of WriteAheadLog.read(disk, directory, last)) await recovered.write(operations)
+    if (lastOf(trees) > last) await recovered.flush()
+    await WriteAheadLog.removeAll(disk, directory)
+    return new LoggedDriver(trees, image, new WriteAheadLog(disk, directory))
+  }
+
+  override write(operations: readonly RawWriteOperation[]): Promise<void> {
+    return this.#writes.run(async () => {
+      const number = this.#last + 1
+      const value = new TextEncoder().encode(String(number))
+      const all = [...operations, { kind: 'put', columnFamily: systemColumnFamily, key: lastKey, value } as const]
+      await this.#log.append(number, all)
+      this.#last = number
+      await super.write(all)
+    })
+  }
+
+  /** Syncs the log, and recovers from a failed sync as the RocksDB driver does. */
+  async sync(): Promise<void> {
+    try {
+      await this.#files.run(() => this.#log.sync())
+    } catch {
+      // Writes the data again that the system may have dropped.
+      await this.flush()
+    }
+  }
+
+  /** Later writes do not wait for it. */
+  override flush(): Promise<void> {
+    return this.#flushes.run(async () => {
+      const { content, removeOld } = await this.#writes.run(() =>
+        Promise.resolve({ content: this.createSnapshot(), removeOld: this.#log.startFile() }),
+      )
+      await this.#image.save(() => content)
+      await this.#files.run(removeOld)
+    })
+  }
+
+  override async close(): Promise<void> {
+    await this.#log.close()
+    await super.close()
+  }
+}
+
+function lastOf(trees: ReadonlyMap<string, SortedTree>): number {
+  const last = trees.get(systemColumnFamily)?.get(lastKey)
+  return last === undefined ? 0 : Number(new TextDecoder().decode(last))
+}

@@ -1,0 +1,116 @@
+import { copyBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { Disk, DiskLock } from '../../../base/env'
+import { makeDurableDirectory } from '../../../base/env/durable-directory'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { decodeRangeStream } from '../range-stream/range-decoder'
+import { encodeRangeStream } from '../range-stream/format'
+import { SortedTree, entriesOf } from './sorted-tree'
+import type { FrozenTree } from './sorted-tree'
+import { text } from '../../../words/text'
+
+const imageName = 'image'
+/** Frames may be longer by one entry. */
+const frameBytes = 256 * 1024
+
+/** The file with the flushed data, in the format of an exported range. Replaced atomically. */
+export class MemoryImage {
+  readonly directory: string
+  readonly #disk: Disk
+  readonly #lock: DiskLock
+  readonly #omittedIfEmpty: readonly string[]
+  /** Saves run one after another, so that an older state never replaces a newer one. */
+  #saving: Promise<void> = Promise.resolve()
+
+  private constructor(disk: Disk, directory: string, lock: DiskLock, omittedIfEmpty: readonly string[]) {
+    this.#disk = disk
+    this.directory = directory
+    this.#lock = lock
+    this.#omittedIfEmpty = omittedIfEmpty
+  }
+
+  /** @throws SandboxError ENGINE_LOCKED, DISK_IO */
+  static async open(disk: Disk, directory: string, omittedIfEmpty: readonly string[] = []): Promise<MemoryImage> {
+    await makeDurableDirectory(disk, directory)
+    try {
+      return new MemoryImage(disk, directory, await disk.lock(directory), omittedIfEmpty)
+    } catch (thrown) {
+      if (!SandboxError.is(thrown, 'DISK_LOCKED')) throw thrown
+      throw new SandboxError('ENGINE_LOCKED', text('engines.isOpenElsewhere', { name: 'memory', path: directory }), {
+        details: { directory },
+        cause: thrown,
+      })
+    }
+  }
+
+  /** @throws SandboxError ENGINE_OPEN_FAILED if the image is damaged */
+  async load(): Promise<Map<string, SortedTree>> {
+    const path = this.#path()
+    const trees = new Map<string, SortedTree>()
+    if ((await this.#disk.status(path)) === undefined) return trees
+    // A killed process may have named the file without making its name durable.
+    await this.#disk.syncDirectory(this.directory)
+    const image = await this.#disk.readFile(path)
+    try {
+      for await (const part of decodeRangeStream(chunksOf(image))) {
+        if (part.kind === 'header') for (const name of part.columnFamilies) trees.set(name, new SortedTree())
+        if (part.kind !== 'entries') continue
+        // A view would keep the whole image in memory.
+        for (const { key, value } of part.entries) trees.get(part.columnFamily)?.put(copyBytes(key), copyBytes(value))
+      }
+      return trees
+    } catch (thrown) {
+      const reason = SandboxError.from(thrown).words
+      throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.notOpened', { name: 'memory', path, reason }), {
+        details: { path },
+        cause: thrown,
+      })
+    }
+  }
+
+  save(freeze: () => ReadonlyMap<string, FrozenTree>): Promise<void> {
+    const write = async (): Promise<void> => {
+      const trees = freeze()
+      const isSaved = (name: string) => !this.#omittedIfEmpty.includes(name) || (trees.get(name)?.size ?? 0) > 0
+      const header = { range: {}, columnFamilies: [...trees.keys()].filter(isSaved) }
+      const frames: Uint8Array[] = []
+      for await (const frame of encodeRangeStream(header, (name) => pagesOf(trees.get(name)))) frames.push(frame)
+      await this.#disk.replaceFile(this.#path(), Buffer.concat(frames))
+    }
+    const saved = this.#saving.then(write)
+    // The caller gets the error.
+    this.#saving = saved.catch(() => undefined)
+    return saved
+  }
+
+  async bytes(): Promise<number> {
+    return (await this.#disk.status(this.#path()))?.size ?? 0
+  }
+
+  async release(): Promise<void> {
+    await this.#saving
+    await this.#lock.release()
+  }
+
+  #path(): string {
+    return `${this.directory}/${imageName}`
+  }
+}
+
+function* pagesOf(tree: FrozenTree | undefined): Generator<readonly KeyValue[], void> {
+  let page: KeyValue[] = []
+  let bytes = 0
+  for (const entry of entriesOf(tree, {}, false)) {
+    page.push(entry)
+    bytes += entry.key.length + entry.value.length
+    if (bytes < frameBytes) continue
+    yield page
+    page = []
+    bytes = 0
+  }
+  if (page.length > 0) yield page
+}
+
+async function* chunksOf(bytes: Uint8Array): AsyncGenerator<Uint8Array, void> {
+  yield bytes
+}

@@ -1,0 +1,71 @@
+import type { Disk } from '../../../base/env'
+import { familiesToOpen } from '../column-family'
+import { ManagedRawEngine } from '../core/managed-raw-engine'
+import { rawEngineLimits } from '../limits'
+import type { RawEngineSupport } from '../raw-engine'
+import { LoggedDriver } from './logged-driver'
+import { MemoryDriver } from './memory-driver'
+import type { MemorySnapshot } from './memory-driver'
+import { MemoryImage } from './memory-image'
+import { SortedTree } from './sorted-tree'
+
+export interface RawMemEngineOptions {
+  /** The column families in addition to `default`. */
+  readonly columnFamilies?: readonly string[] | undefined
+  /** Larger ranges are ingested in steps, which a crash can interrupt. Default 4 MiB. */
+  readonly atomicIngestBytes?: number | undefined
+  /** Written by flushes and a normal close. Without it, nothing is persistent. */
+  readonly storage?:
+    | {
+        readonly disk: Disk
+        readonly directory: string
+        /** Column families that the image only names while they have keys. */
+        readonly omittedIfEmpty?: readonly string[] | undefined
+        /** Keeps all data when the process dies. Default false. */
+        readonly writeAheadLog?: boolean | undefined
+      }
+    | undefined
+}
+
+const SUPPORT_WITHOUT_DISK: RawEngineSupport = {
+  persistent: false,
+  survivesProcessDeath: false,
+  syncWrites: false,
+  nativeColumnFamilies: true,
+  nativeDeleteRange: true,
+  inspection: false,
+  verifiesReads: true,
+  reportsDamagedLog: true,
+  limits: rawEngineLimits,
+}
+
+/** For MemEngine, simulations and tests. Deterministic. Without a write-ahead log, a crash loses what was written since the last flush. */
+export class RawMemEngine extends ManagedRawEngine<MemorySnapshot> {
+  private constructor(driver: MemoryDriver, supports: RawEngineSupport, atomicIngestBytes?: number) {
+    super('memory', supports, driver, atomicIngestBytes)
+  }
+
+  /** Creates an empty engine that never touches a disk. It holds only memory, so it need not be closed. */
+  static withoutDisk(columnFamilies: readonly string[]): RawMemEngine {
+    const trees = new Map(familiesToOpen(columnFamilies).map((name) => [name, new SortedTree()]))
+    return new RawMemEngine(new MemoryDriver(trees, undefined), SUPPORT_WITHOUT_DISK)
+  }
+
+  /** @throws SandboxError ENGINE_LOCKED, ENGINE_OPEN_FAILED, INVALID_ARGUMENT, DISK_IO */
+  static async open(options: RawMemEngineOptions = {}): Promise<RawMemEngine> {
+    const { storage } = options
+    const families = familiesToOpen(options.columnFamilies ?? [])
+    const image = storage && (await MemoryImage.open(storage.disk, storage.directory, storage.omittedIfEmpty))
+    try {
+      const trees = (await image?.load()) ?? new Map<string, SortedTree>()
+      for (const name of families) if (!trees.has(name)) trees.set(name, new SortedTree())
+      const hasLog = storage?.writeAheadLog === true && image !== undefined
+      const driver = hasLog ? await LoggedDriver.recover(trees, image, storage.disk) : new MemoryDriver(trees, image)
+      const supports = { ...SUPPORT_WITHOUT_DISK, persistent: image !== undefined, survivesProcessDeath: hasLog }
+      return new RawMemEngine(driver, supports, options.atomicIngestBytes)
+    } catch (thrown) {
+      await image?.release()
+      throw thrown
+    }
+  }
+}

@@ -1,0 +1,143 @@
+import { crc32c } from '../../../base/bytes/crc32c'
+import type { Disk, DiskFile } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { FrameReader, FrameWriter } from '../process/frames'
+import { readOperation, writeOperation } from '../process/operation-fields'
+import type { RawWriteOperation } from '../raw-write-batch'
+
+/** A frame (see frames.ts) with the number of the batch, and its CRC-32C as u32. */
+const RECORD = 1
+const CHECKSUM_BYTES = 4
+
+interface LogFile {
+  readonly file: DiskFile
+  end: number
+  isFull: boolean
+}
+
+interface LogRecord {
+  readonly number: number
+  /** The last batch that was durable before. */
+  readonly synced: number
+  readonly operations: readonly RawWriteOperation[]
+  /** Its position in the file. */
+  readonly end: number
+}
+
+/** The batches since the last image, which have consecutive numbers. Calls must not overlap. */
+export class WriteAheadLog {
+  readonly #disk: Disk
+  readonly #directory: string
+  /** Oldest first. */
+  #files: LogFile[] = []
+  #last = 0
+  #synced = 0
+
+  constructor(disk: Disk, directory: string) {
+    this.#disk = disk
+    this.#directory = directory
+  }
+
+  /**
+   * The batches after `last`, in their order. A power loss can tear those that were not synced: it ends there.
+   *
+   * @throws SandboxError ENGINE_CORRUPTION if a synced batch is missing
+   */
+  static async *read(disk: Disk, directory: string, last: number): AsyncGenerator<readonly RawWriteOperation[], void> {
+    let next = last + 1
+    const numbers = await numbersOf(disk, directory)
+    for (const [position, first] of numbers.entries()) {
+      const path = pathOf(directory, first)
+      // A batch whose write has failed can be in the file, and another one with its number in the next file.
+      const limit = numbers[position + 1] ?? Infinity
+      const bytes = Buffer.from(await disk.readFile(path))
+      for (let at = 0; at < bytes.length;) {
+        const record = recordAt(bytes, at)
+        at = record?.end ?? at + 1
+        if (record === undefined || record.number < next || record.number >= limit) continue
+        if (record.number === next) {
+          next += 1
+          yield record.operations
+        } else if (record.synced >= next) {
+          throw new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: `${path} lacks a batch` }))
+        }
+      }
+    }
+  }
+
+  /** Those of earlier processes, durably: their numbers are given again. */
+  static async removeAll(disk: Disk, directory: string): Promise<void> {
+    const numbers = await numbersOf(disk, directory)
+    for (const number of numbers) await disk.remove(pathOf(directory, number))
+    if (numbers.length > 0) await disk.syncDirectory(directory)
+  }
+
+  async append(number: number, operations: readonly RawWriteOperation[]): Promise<void> {
+    const fields = new FrameWriter().number(this.#synced).number(operations.length)
+    for (const operation of operations) writeOperation(fields, operation)
+    const frame = fields.finish(number, RECORD)
+    const checksum = new DataView(new ArrayBuffer(CHECKSUM_BYTES))
+    checksum.setUint32(0, crc32c(frame), true)
+    const current = await this.#current(number)
+    await current.file.writeMany(current.end, [frame, new Uint8Array(checksum.buffer)])
+    current.end += frame.length + CHECKSUM_BYTES
+    this.#last = number
+  }
+
+  async sync(): Promise<void> {
+    const last = this.#last
+    for (const { file } of this.#files) await file.sync()
+    await this.#disk.syncDirectory(this.#directory)
+    this.#synced = last
+  }
+
+  /** Later batches go to a new file. @returns a function that removes the others, once an image has their data */
+  startFile(): () => Promise<void> {
+    // An empty file has the number of the next batch already.
+    const old = this.#files.filter(({ end }) => end > 0)
+    for (const each of old) each.isFull = true
+    return async () => {
+      this.#files = this.#files.filter((each) => !old.includes(each))
+      for (const { file } of old) {
+        await file.close()
+        await this.#disk.remove(file.path)
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    for (const { file } of this.#files) await file.close()
+  }
+
+  async #current(number: number): Promise<LogFile> {
+    const last = this.#files.at(-1)
+    if (last !== undefined && !last.isFull) return last
+    const file = await this.#disk.open(pathOf(this.#directory, number), { mode: 'open-or-create' })
+    const created = { file, end: 0, isFull: false }
+    this.#files.push(created)
+    return created
+  }
+}
+
+const pathOf = (directory: string, first: number) => `${directory}/log-${String(first)}`
+
+/** Of the first batch of each file, ascending. */
+async function numbersOf(disk: Disk, directory: string): Promise<readonly number[]> {
+  const matches = (await disk.list(directory)).map(({ name }) => /^log-(\d+)$/.exec(name)?.[1])
+  return matches.flatMap((number) => (number === undefined ? [] : [Number(number)])).sort((a, b) => a - b)
+}
+
+/** Undefined if there is no intact record. */
+function recordAt(bytes: Buffer, start: number): LogRecord | undefined {
+  // Before the checksum, because the search for records after a torn one looks at each position.
+  if (start + 9 > bytes.length || bytes[start + 8] !== RECORD) return undefined
+  const end = start + 4 + bytes.readUInt32LE(start)
+  if (end + CHECKSUM_BYTES > bytes.length) return undefined
+  const frame = bytes.subarray(start, end)
+  if (crc32c(frame) !== bytes.readUInt32LE(end)) return undefined
+  const fields = new FrameReader(frame)
+  const synced = fields.number()
+  const operations = fields.list(() => readOperation(fields))
+  return { number: fields.id, synced, operations, end: end + CHECKSUM_BYTES }
+}

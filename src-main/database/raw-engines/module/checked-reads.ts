@@ -1,0 +1,75 @@
+import { endOfPrefix } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { rangeContains } from '../../model/key-range'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { plainBytes } from '../core/raw-driver'
+import { bytesLiteral } from '../operations/operation-text'
+import type { EngineSnapshot, ScanRequest } from './storage-engine'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+export type EngineReads = Pick<EngineSnapshot, 'get' | 'getMany' | 'scan'>
+
+const SHOWN_KEY_BYTES = 32
+const shown = (key: Uint8Array): string => bytesLiteral(key.subarray(0, SHOWN_KEY_BYTES))
+
+/**
+ * The reads of a user's engine or of its snapshot. They throw a SandboxError ENGINE_IO if an answer has another type, or keys
+ * outside of the range.
+ *
+ * @param name of the engine
+ * @param maxKeyBytes the longest bound that the engine gets, although the bound after its longest key needs one more byte
+ */
+export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: number): EngineReads {
+  const wrongAnswer = (method: string, expected: Text, answer: unknown): SandboxError => {
+    const isArray = Array.isArray(answer)
+    const given = isArray ? text('engines.arrayOf', { what: answer.length }) : answer === null ? 'null' : typeof answer
+    return new SandboxError('ENGINE_IO', text('engines.wrongType', { method, name, given, expected }))
+  }
+  const valueFrom = (method: string, value: unknown): Uint8Array | undefined => {
+    if (value === undefined || value === null) return undefined
+    if (!(value instanceof Uint8Array)) throw wrongAnswer(method, text('engines.bytesOrUndefined'), value)
+    return Buffer.isBuffer(value) ? plainBytes(value) : value
+  }
+  const pageFrom = ({ start, end }: ScanRequest, page: readonly KeyValue[]): readonly KeyValue[] => {
+    if (!Array.isArray(page)) throw wrongAnswer('scan', text('engines.arrayOf', { what: '{ key, value }' }), page)
+    for (const entry of page as ReadonlyArray<Partial<KeyValue> | undefined>) {
+      const { key, value } = entry ?? {}
+      if (!(key instanceof Uint8Array && value instanceof Uint8Array)) {
+        throw wrongAnswer('scan', text('engines.entriesOf', { what: '{ key, value }' }), entry)
+      }
+      if (Buffer.isBuffer(key)) plainBytes(key)
+      if (Buffer.isBuffer(value)) plainBytes(value)
+    }
+    // Otherwise, an iteration would never end.
+    const outside = [page[0], page.at(-1)].find((entry) => entry && !rangeContains({ start, end }, entry.key))
+    if (outside !== undefined) {
+      const isEarly = start !== undefined && Buffer.compare(outside.key, start) < 0
+      const bound = isEarly
+        ? text('engines.startAt', { key: shown(start) })
+        : text('engines.endBefore', { key: shown(end ?? outside.key) })
+      throw new SandboxError('ENGINE_IO', text('engines.outsideRange', { name, key: shown(outside.key), bound }))
+    }
+    return page
+  }
+  /** An equivalent bound that is not too long. Undefined after the last possible key. */
+  const shortened = (bound: Uint8Array | undefined): Uint8Array | undefined =>
+    bound === undefined || bound.length <= maxKeyBytes ? bound : endOfPrefix(bound.subarray(0, maxKeyBytes))
+  return {
+    get: async (columnFamily, key) => valueFrom('get', await reader.get(columnFamily, key)),
+    ...(reader.getMany !== undefined && {
+      async getMany(columnFamily, keys) {
+        const values: unknown = await reader.getMany?.(columnFamily, keys)
+        if (!Array.isArray(values) || values.length !== keys.length) {
+          throw wrongAnswer('getMany', text('engines.arrayOfValues', { count: keys.length }), values)
+        }
+        return values.map((value: unknown) => valueFrom('getMany', value))
+      },
+    }),
+    async scan(asked) {
+      const request = { ...asked, start: shortened(asked.start), end: shortened(asked.end) }
+      if (asked.start !== undefined && request.start === undefined) return []
+      return pageFrom(request, await reader.scan(request))
+    },
+  }
+}

@@ -1,0 +1,92 @@
+import type { Disk, DiskLock } from '../../../base/env'
+import { makeDurableDirectory } from '../../../base/env/durable-directory'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { familiesToOpen, systemColumnFamily } from '../column-family'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+import type { EngineModule } from './storage-engine'
+
+const RECORD = 'engine.json'
+
+/** An engine that also owns the directories that were recorded under its former names. */
+export type RenamedEngineModule = EngineModule & { readonly formerNames?: readonly string[] }
+
+/** The directory of a user's engine: its data in `data`, and a record of its name and column families. */
+export class EngineDirectory {
+  /** The directory in which the engine keeps its files. */
+  readonly directory: string
+  /** Includes all that were ever created. */
+  readonly columnFamilies: readonly string[]
+  readonly #lock: DiskLock
+
+  private constructor(directory: string, columnFamilies: readonly string[], lock: DiskLock) {
+    this.directory = directory
+    this.columnFamilies = columnFamilies
+    this.#lock = lock
+  }
+
+  /** @throws SandboxError ENGINE_LOCKED; ENGINE_OPEN_FAILED if it belongs to another engine; INVALID_ARGUMENT, DISK_* */
+  static async open(
+    disk: Disk,
+    path: string,
+    { name: engine, formerNames = [] }: RenamedEngineModule,
+    columnFamilies: readonly string[],
+  ): Promise<EngineDirectory> {
+    const wanted = familiesToOpen(columnFamilies)
+    const directory = `${path}/data`
+    await makeDurableDirectory(disk, directory)
+    const lock = await lockDirectory(disk, path, engine)
+    try {
+      const known = await readRecord(disk, path, engine, formerNames)
+      const all = [...new Set([...wanted, ...known])]
+      if (all.length > known.length) {
+        const record = { engine, columnFamilies: all.filter((name) => name !== systemColumnFamily) }
+        await disk.replaceFile(`${path}/${RECORD}`, new TextEncoder().encode(`${JSON.stringify(record)}\n`))
+      }
+      return new EngineDirectory(directory, all, lock)
+    } catch (thrown) {
+      await lock.release()
+      throw thrown
+    }
+  }
+
+  async release(): Promise<void> {
+    await this.#lock.release()
+  }
+}
+
+async function lockDirectory(disk: Disk, path: string, engine: string): Promise<DiskLock> {
+  try {
+    return await disk.lock(path)
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'DISK_LOCKED')) throw thrown
+    throw new SandboxError('ENGINE_LOCKED', text('engines.isOpenElsewhere', { path, name: engine }), {
+      details: { directory: path },
+      cause: thrown,
+    })
+  }
+}
+
+async function readRecord(
+  disk: Disk,
+  path: string,
+  engine: string,
+  formerNames: readonly string[],
+): Promise<readonly string[]> {
+  const file = `${path}/${RECORD}`
+  if ((await disk.status(file)) === undefined) return []
+  const refuse = (reason: Text, cause?: unknown) =>
+    new SandboxError('ENGINE_OPEN_FAILED', text('engines.notOpened', { name: engine, path, reason }), {
+      ...{ details: { path }, cause },
+    })
+  let record: { readonly engine?: unknown; readonly columnFamilies?: unknown }
+  try {
+    record = JSON.parse(new TextDecoder().decode(await disk.readFile(file))) as typeof record
+  } catch (cause) {
+    throw refuse(text('engines.damagedRecord', { file: RECORD }), cause)
+  }
+  if (![engine, ...formerNames].some((name) => name === record.engine)) {
+    throw refuse(text('engines.otherData', { name: String(record.engine) }))
+  }
+  return [systemColumnFamily, ...(record.columnFamilies as readonly string[])]
+}

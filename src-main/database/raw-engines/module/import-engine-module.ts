@@ -1,0 +1,47 @@
+import { withoutFolders } from '../../../base/strings/command-name'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { EngineModule } from './storage-engine'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+import { quoted } from '../../../base/strings/shell-words'
+
+/**
+ * Runs the module's code, with the rights of this process.
+ *
+ * @param path for messages; a part of the address is enough
+ * @param address a URL
+ * @throws SandboxError ENGINE_NOT_AVAILABLE
+ */
+export async function importEngineModule(path: string, address: string): Promise<EngineModule> {
+  const refuse = (reason: Text, cause?: unknown, advice?: Text) =>
+    new SandboxError('ENGINE_NOT_AVAILABLE', text('engines.notLoaded', { path, reason }), {
+      ...{ details: { path }, cause, advice },
+    })
+  let exported: { readonly default?: Partial<EngineModule> }
+  try {
+    exported = (await import(/* @vite-ignore */ address)) as typeof exported
+  } catch (cause) {
+    // The message of Node names the file that imports it, which belongs to this program.
+    const isMissing = [path, address].some((name) => String(cause).includes(`Cannot find module '${name}'`))
+    if (isMissing) throw refuse(text('engines.noFile'), cause)
+    // Node does not say where.
+    const advice =
+      cause instanceof SyntaxError && address.startsWith('file:')
+        ? text('engines.findLine', { path: quoted(path) })
+        : undefined
+    throw refuse(text('engines.quoted', { text: `${String(cause)}${placeIn(path, cause)}` }), cause, advice)
+  }
+  const module = exported.default
+  if (typeof module?.open !== 'function' || typeof module.name !== 'string') {
+    throw refuse(text('engines.noExport'))
+  }
+  return module as EngineModule
+}
+
+/** Browsers based on Chromium do not know the line of a syntax error. @returns ` (my-engine.mjs:63)`, or nothing */
+function placeIn(path: string, thrown: unknown): string {
+  // Firefox has `lineNumber`, Safari `line`.
+  const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
+  const line = error.line ?? error.lineNumber ?? Number.parseInt(error.stack?.split(`${path}:`)[1] ?? '')
+  return line > 0 ? ` (${withoutFolders(path)}:${String(line)})` : ''
+}

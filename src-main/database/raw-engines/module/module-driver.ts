@@ -1,0 +1,245 @@
+import { keyAfter, largerKey, smallerKey } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { KeyBounds } from '../../model/key-range'
+import type { Disk } from '../../../base/env'
+import { directoryBytes } from '../core/raw-driver'
+import type { CursorRequest, DriverProperties, RawCursor, RawDriver } from '../core/raw-driver'
+import { writeWithoutRanges } from '../core/resolve-delete-ranges'
+import { SharedExclusiveLock } from '../core/shared-exclusive-lock'
+import { fromEngine } from '../native-errors'
+import type { EngineAction } from '../native-errors'
+import type { RawEngineSupport } from '../raw-engine'
+import type { RawWriteOperation } from '../raw-write-batch'
+import type { EngineReads } from './checked-reads'
+import { checkedReads } from './checked-reads'
+import type { EngineDirectory } from './engine-directory'
+import type { DebuggerStops } from './engine-watcher'
+import { PastStates } from './past-states'
+import { readRange } from './read-range'
+import type { EngineSnapshot, ScanRequest, StorageEngine } from './storage-engine'
+
+const PAGE_ENTRIES = 256
+
+/** Taken when all earlier writes have ended; later ones wait for it. */
+export type ModuleSnapshot = Promise<EngineSnapshot>
+
+/** Adapts a {@link StorageEngine}, and does what it leaves out. */
+export class ModuleDriver implements RawDriver<ModuleSnapshot> {
+  readonly name: string
+  readonly columnFamilies: readonly string[]
+  readonly directory: string
+  readonly #engine: StorageEngine
+  readonly #reads: EngineReads
+  readonly #place: EngineDirectory
+  readonly #disk: Disk
+  readonly #pastStates: PastStates
+  readonly #supports: RawEngineSupport
+  readonly #onAnswer: (() => void) | undefined
+  readonly #stops: DebuggerStops | undefined
+  /** Snapshots, and writes that first read what they delete, need an engine without other writes. */
+  readonly #writes = new SharedExclusiveLock()
+
+  constructor(
+    name: string,
+    engine: StorageEngine,
+    place: EngineDirectory,
+    disk: Disk,
+    supports: RawEngineSupport,
+    onAnswer?: () => void,
+    stops?: DebuggerStops,
+  ) {
+    this.name = name
+    this.#engine = engine
+    this.#place = place
+    this.#disk = disk
+    this.#supports = supports
+    this.#onAnswer = onAnswer
+    this.#stops = stops
+    this.#reads = checkedReads(name, engine, supports.limits.maxKeyBytes)
+    this.#pastStates = new PastStates(this.#reads)
+    this.columnFamilies = place.columnFamilies
+    this.directory = place.directory
+  }
+
+  get(columnFamily: string, key: Uint8Array, at: ModuleSnapshot | undefined): Promise<Uint8Array | undefined> {
+    return this.#call('readKey', async () => {
+      const reader = at === undefined ? this.#reads : await at
+      return reader.get(columnFamily, key)
+    })
+  }
+
+  getMany(
+    columnFamily: string,
+    keys: readonly Uint8Array[],
+    at: ModuleSnapshot | undefined,
+  ): Promise<ReadonlyArray<Uint8Array | undefined>> {
+    return this.#call('readKeys', async () => {
+      const reader = at === undefined ? this.#reads : await at
+      if (reader.getMany !== undefined) return reader.getMany(columnFamily, keys)
+      const readAll = () => Promise.all(keys.map((key) => reader.get(columnFamily, key)))
+      return at === undefined ? this.#writes.exclusive(readAll) : readAll()
+    })
+  }
+
+  openCursor(request: CursorRequest<ModuleSnapshot>): RawCursor {
+    const ownSnapshot = request.snapshot === undefined ? this.createSnapshot() : undefined
+    const snapshot = request.snapshot ?? (ownSnapshot as ModuleSnapshot)
+    const scan = (scanned: ScanRequest): Promise<readonly KeyValue[]> =>
+      this.#call('readRange', async () => (await snapshot).scan(scanned))
+    return new ModuleCursor(request, scan, async () => {
+      if (ownSnapshot !== undefined) await this.releaseSnapshot(ownSnapshot)
+    })
+  }
+
+  createSnapshot(): ModuleSnapshot {
+    const snapshot = this.#call('takeSnapshot', () =>
+      this.#writes.exclusive(async () => {
+        if (this.#engine.snapshot === undefined) return this.#pastStates.create()
+        const taken = await this.#engine.snapshot()
+        return { ...checkedReads(this.name, taken, this.#supports.limits.maxKeyBytes), close: () => taken.close() }
+      }),
+    )
+    // Its reader gets the error.
+    snapshot.catch(() => undefined)
+    return snapshot
+  }
+
+  async releaseSnapshot(snapshot: ModuleSnapshot): Promise<void> {
+    const taken = await snapshot.catch(() => undefined)
+    await this.#call('releaseSnapshot', async () => taken?.close())
+  }
+
+  write(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
+    const apply = (resolved: readonly RawWriteOperation[]) => this.#apply(resolved, sync)
+    return this.#call('writeBatch', () =>
+      this.#engine.capabilities?.nativeDeleteRange === true
+        ? this.#writes.shared(() => apply(operations))
+        : writeWithoutRanges(operations, this.#writes, this.#keysIn.bind(this), apply),
+    )
+  }
+
+  sync(): Promise<void> {
+    return this.#supports.syncWrites ? this.#call('flush', () => this.#engine.write([], { sync: true })) : this.flush()
+  }
+
+  flush(): Promise<void> {
+    return this.#call('flush', async () => {
+      if (this.#engine.flush === undefined) await this.#engine.write([], { sync: true })
+      else await this.#engine.flush()
+    })
+  }
+
+  compact(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void> {
+    return this.#call('compact', async () => this.#engine.compact?.(columnFamily, start, end))
+  }
+
+  /** Without the engine's help, reads the whole range. */
+  approximateSize(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number> {
+    return this.#call('estimateSize', async () => {
+      if (this.#engine.approximateSize !== undefined) return this.#engine.approximateSize(columnFamily, start, end)
+      let bytes = 0
+      for await (const page of readRange(this.#reads, columnFamily, { start, end })) {
+        for (const { key, value } of page) bytes += key.length + value.length
+      }
+      return bytes
+    })
+  }
+
+  properties(): Promise<DriverProperties> {
+    return this.#call('readProperties', async () => ({
+      columnFamilies: this.columnFamilies.map((name) => ({ name })),
+      diskBytes: await directoryBytes(this.#disk, this.directory),
+      native: (await this.#engine.properties?.()) ?? {},
+    }))
+  }
+
+  async close(): Promise<void> {
+    try {
+      await this.#call('close', () => this.#engine.close())
+    } finally {
+      await this.#place.release()
+    }
+  }
+
+  async #apply(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
+    if (this.#engine.snapshot === undefined) await this.#pastStates.save(operations)
+    await this.#engine.write(operations, { sync })
+  }
+
+  async *#keysIn(columnFamily: string, range: KeyBounds): AsyncGenerator<readonly Uint8Array[], void> {
+    for await (const page of readRange(this.#reads, columnFamily, range, true)) yield page.map(({ key }) => key)
+  }
+
+  async #call<T>(doing: EngineAction, call: () => Promise<T>): Promise<T> {
+    if (this.#stops !== undefined) await this.#stops.beforeCall()
+    try {
+      return await call()
+    } catch (thrown) {
+      throw fromEngine(this.name, thrown, doing, this.directory)
+    } finally {
+      this.#onAnswer?.()
+    }
+  }
+}
+
+class ModuleCursor implements RawCursor {
+  readonly #request: CursorRequest<unknown>
+  readonly #scan: (request: ScanRequest) => Promise<readonly KeyValue[]>
+  readonly #release: () => Promise<void>
+  #start: Uint8Array | undefined
+  #end: Uint8Array | undefined
+  #remaining: number
+
+  constructor(
+    request: CursorRequest<unknown>,
+    scan: (request: ScanRequest) => Promise<readonly KeyValue[]>,
+    release: () => Promise<void>,
+  ) {
+    this.#request = request
+    this.#scan = scan
+    this.#release = release
+    this.#start = request.start
+    this.#end = request.end
+    this.#remaining = request.limit
+  }
+
+  async readPage(): Promise<readonly KeyValue[]> {
+    if (this.#remaining === 0) return []
+    const { columnFamily, reverse, keysOnly } = this.#request
+    const limit = Math.min(this.#remaining, PAGE_ENTRIES)
+    const page = firstBytes(
+      await this.#scan({ columnFamily, start: this.#start, end: this.#end, reverse, keysOnly, limit }),
+    )
+    const last = page.at(-1)
+    if (last === undefined) return page
+    if (reverse) this.#end = last.key
+    else this.#start = keyAfter(last.key)
+    this.#remaining -= page.length
+    return page
+  }
+
+  seek(key: Uint8Array): void {
+    const { start, end, reverse } = this.#request
+    // In reverse, the key itself is included.
+    const keyOrNext = reverse ? keyAfter(key) : key
+    if (reverse) this.#end = end === undefined ? keyOrNext : smallerKey(end, keyOrNext)
+    else this.#start = start === undefined ? key : largerKey(start, key)
+  }
+
+  async close(): Promise<void> {
+    await this.#release()
+  }
+}
+
+const MAX_PAGE_BYTES = 4 * 1024 * 1024
+
+/** The entries before the last one must fit into a page. The next page reads the rest again. */
+function firstBytes(page: readonly KeyValue[]): readonly KeyValue[] {
+  let bytes = 0
+  const tooMuch = page.findIndex(({ key, value }) => {
+    const isFull = bytes > MAX_PAGE_BYTES
+    bytes += key.length + value.length
+    return isFull
+  })
+  return tooMuch === -1 ? page : page.slice(0, tooMuch)
+}

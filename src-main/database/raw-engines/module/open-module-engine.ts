@@ -1,0 +1,103 @@
+import type { Disk } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { ManagedRawEngine } from '../core/managed-raw-engine'
+import type { RawEngineLimits } from '../limits'
+import { rawEngineLimits } from '../limits'
+import { fromEngineOpen } from '../native-errors'
+import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
+import { capabilityFlags, capabilityLimits, unknownNames } from '../common/capability-names'
+import { EngineDirectory } from './engine-directory'
+import type { EngineWatcher } from './engine-watcher'
+import type { ModuleSnapshot } from './module-driver'
+import { ModuleDriver } from './module-driver'
+import type { EngineCapabilities, EngineModule, OptionalMethod, StorageEngine } from './storage-engine'
+import { storageEngineFrom } from './storage-engine-from'
+
+export interface OpenModuleEngineOptions extends RawEngineOptions {
+  readonly disk: Disk
+  readonly settings?: Readonly<Record<string, string>> | undefined
+  /** Observed capabilities, for those that the engine does not declare. */
+  readonly observed?: Partial<EngineCapabilities> | undefined
+  /** Called after each call that the engine has answered. */
+  readonly onAnswer?: (() => void) | undefined
+  readonly watcher?: EngineWatcher | undefined
+}
+
+/** A raw engine on the engine of a user. */
+export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
+  /** Declared by the engine. */
+  readonly declared: Partial<EngineCapabilities>
+  /** The declared names that the program does not know, such as misspelled ones. */
+  readonly ignoredCapabilities: readonly string[]
+  /** The program does their work in another way. */
+  readonly missingMethods: readonly OptionalMethod[]
+  readonly #engine: StorageEngine
+
+  constructor(driver: ModuleDriver, supports: RawEngineSupport, engine: StorageEngine) {
+    super(driver.name, supports, driver)
+    this.declared = engine.capabilities ?? {}
+    this.ignoredCapabilities = [
+      ...(engine.ignoredCapabilities ?? []),
+      ...unknownNames(Object.keys(this.declared), [...capabilityFlags, 'limits', 'vary']),
+      ...unknownNames(Object.keys(this.declared.limits ?? {}), capabilityLimits).map((name) => `limits.${name}`),
+    ]
+    this.missingMethods = optionalMethods.filter((method) => engine[method] === undefined)
+    this.#engine = engine
+  }
+
+  /** Kills the engine's own process. An engine without one is closed without a flush. */
+  async kill(): Promise<void> {
+    try {
+      await this.#engine.killProcess?.()
+    } finally {
+      await this.close({ flush: false })
+    }
+  }
+}
+
+const optionalMethods: readonly OptionalMethod[] = ['flush', 'compact', 'snapshot']
+
+/** @throws SandboxError ENGINE_NOT_AVAILABLE, ENGINE_LOCKED, ENGINE_OPEN_FAILED, INVALID_ARGUMENT, DISK_* */
+export async function openModuleEngine(
+  module: EngineModule,
+  options: OpenModuleEngineOptions,
+): Promise<ModuleRawEngine> {
+  const { disk, settings = {}, observed = {}, onAnswer, watcher } = options
+  const { name } = module
+  const place = await EngineDirectory.open(disk, options.directory, module, options.columnFamilies ?? [])
+  const { directory, columnFamilies } = place
+  try {
+    const opened: unknown = await module.open({ directory, columnFamilies, disk, settings })
+    const engine = await storageEngineFrom(opened, name, { disk, directory })
+    await checkChoices(engine)
+    const supports = supportOf({ ...observed, ...engine.capabilities }, observed.limits)
+    const driver = new ModuleDriver(name, engine, place, disk, supports, onAnswer, watcher?.stops)
+    return new ModuleRawEngine(driver, supports, engine)
+  } catch (thrown) {
+    await place.release()
+    throw fromEngineOpen(name, thrown, directory)
+  }
+}
+
+/** Closes the engine and throws if a setting in `vary` is not a list of choices. */
+async function checkChoices(engine: StorageEngine): Promise<void> {
+  for (const [name, choices] of Object.entries(engine.capabilities?.vary ?? {})) {
+    if (Array.isArray(choices) && choices.length > 0) continue
+    await engine.close()
+    throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.noChoices', { name }))
+  }
+}
+
+/** Careful where nothing is known: the program then flushes more often. */
+function supportOf(known: Partial<EngineCapabilities>, observedLimits?: Partial<RawEngineLimits>): RawEngineSupport {
+  return {
+    persistent: known.persistent ?? true,
+    survivesProcessDeath: known.survivesProcessDeath ?? false,
+    syncWrites: known.syncWrites ?? false,
+    nativeColumnFamilies: true,
+    nativeDeleteRange: known.nativeDeleteRange ?? false,
+    inspection: false,
+    limits: { ...rawEngineLimits, ...observedLimits, ...known.limits },
+  }
+}

@@ -1,0 +1,22 @@
+import { keyAfter } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { KeyBounds } from '../../model/key-range'
+import type { EngineSnapshot } from './storage-engine'
+
+const PAGE_ENTRIES = 256
+
+/** All entries from the first key to the last, in pages. */
+export async function* readRange(
+  from: Pick<EngineSnapshot, 'scan'>,
+  columnFamily: string,
+  { start, end }: KeyBounds,
+  keysOnly = false,
+): AsyncGenerator<readonly KeyValue[], void> {
+  for (let next = start; ;) {
+    const page = await from.scan({ columnFamily, start: next, end, reverse: false, keysOnly, limit: PAGE_ENTRIES })
+    const last = page.at(-1)
+    if (last === undefined) return
+    yield page
+    next = keyAfter(last.key)
+  }
+}

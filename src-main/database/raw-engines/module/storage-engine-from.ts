@@ -1,0 +1,43 @@
+import type { Disk } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { AbstractLevelDatabase } from '../abstract-level/abstract-level-engine'
+import { openAbstractLevel } from '../abstract-level/abstract-level-engine'
+import type { UserDriver } from './engine-from-driver'
+import { engineFromDriver } from './engine-from-driver'
+import type { OpenEngineOptions, StorageEngine } from './storage-engine'
+import { text } from '../../../words/text'
+
+const engineMethods = ['get', 'write', 'scan', 'close']
+
+/**
+ * Adapts what the `open` of a module returned, which its methods identify.
+ *
+ * @throws SandboxError ENGINE_OPEN_FAILED if it is not a raw engine; the error of a database that does not open
+ */
+export async function storageEngineFrom(
+  opened: unknown,
+  name: string,
+  { disk, directory }: Pick<OpenEngineOptions, 'disk' | 'directory'>,
+): Promise<StorageEngine> {
+  const given = (opened ?? {}) as Readonly<Record<string, unknown>>
+  const missingOf = (methods: readonly string[]) => methods.filter((method) => typeof given[method] !== 'function')
+  if (missingOf(['get', 'batch', 'iterator', 'keyEncoding']).length === 0) {
+    const engine = await openAbstractLevel(opened as AbstractLevelDatabase)
+    await syncNames(disk, directory)
+    return engine
+  }
+  if (missingOf(['get', 'write', 'openCursor', 'createSnapshot']).length === 0) {
+    return engineFromDriver(opened as UserDriver)
+  }
+  const missing = missingOf(engineMethods)
+  if (missing.length === 0) return opened as StorageEngine
+  throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.noEngine', { name, methods: missing.join(', ') }))
+}
+
+/** LevelDB does not sync the names of its first files (google/leveldb#189): after a power loss, it would not open. */
+async function syncNames(disk: Disk, directory: string): Promise<void> {
+  for (const { name, kind } of await disk.list(directory)) {
+    if (kind === 'directory') await syncNames(disk, `${directory}/${name}`)
+  }
+  await disk.syncDirectory(directory)
+}

@@ -1,0 +1,110 @@
+import type { Disk } from '../../../base/env'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { RawEngineLimits } from '../limits'
+import type { RawWriteOperation } from '../raw-write-batch'
+
+/** The default export of an engine's module. */
+export interface EngineModule {
+  readonly name: string
+  /** May return a {@link StorageEngine}, a database of an abstract-level package, or a `RawDriver`. */
+  open(options: OpenEngineOptions): unknown
+}
+
+export interface OpenEngineOptions {
+  /** Exists, and belongs to this engine alone. The same at each opening. */
+  readonly directory: string
+  /** Create those that are missing. Includes all that were ever created in this directory. */
+  readonly columnFamilies: readonly string[]
+  /** An engine that accesses its files only through it can be tested with power losses and disk errors on every system. */
+  readonly disk: Disk
+  /** Such as `{ cache: '8MiB' }` from `--set cache=8MiB`. */
+  readonly settings: Readonly<Record<string, string>>
+}
+
+/**
+ * A user's raw engine: an ordered map of bytes in each column family. Keys are ordered byte by byte, unsigned, a
+ * prefix first.
+ *
+ * - A read sees all writes that resolved before it.
+ * - Arrays that are passed in may change after the call: copy what you keep. Arrays that you return belong to the caller.
+ * - Several calls can run at the same time. `close` is the last call, after all others have ended.
+ */
+export interface StorageEngine {
+  /** Undefined if the key does not exist. A value can be empty. */
+  get(columnFamily: string, key: Uint8Array): Promise<Uint8Array | undefined>
+  /**
+   * Applies the operations in their order: all or none, also for reads beside it and after a crash. With `sync`, resolves
+   * when this and all earlier writes survive a power loss. The batch can be empty.
+   */
+  write(batch: readonly RawWriteOperation[], options: { readonly sync: boolean }): Promise<void>
+  /** The next entries of a range, at least one if there is any. */
+  scan(request: ScanRequest): Promise<readonly KeyValue[]>
+  /** Closes the engine without deleting its data. */
+  close(): Promise<void>
+
+  // The rest can be missing: the program does it with the methods above, which takes longer.
+
+  /** In the order of the keys, all from the same state. */
+  getMany?(columnFamily: string, keys: readonly Uint8Array[]): Promise<ReadonlyArray<Uint8Array | undefined>>
+  /** Without it, each write first reads the old values while an iteration or snapshot is open. */
+  snapshot?(): Promise<EngineSnapshot> | EngineSnapshot
+  /** Resolves when all earlier writes survive a power loss. Without it: an empty batch with `sync`. */
+  flush?(): Promise<void>
+  /** Rewrites a range to free the space of deleted data. */
+  compact?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void>
+  /** Estimates the size of a range of keys, in bytes. */
+  approximateSize?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
+  /** Figures for display. */
+  properties?(): Promise<Readonly<Record<string, string>>> | Readonly<Record<string, string>>
+  /** Kills the engine's own process, if it has one, so that tests reach its recovery. Only `close` is called afterwards. */
+  killProcess?(): Promise<void>
+  readonly capabilities?: Partial<EngineCapabilities>
+  /** The program sets this for an executable: the names that it has declared, but that the protocol does not have. */
+  readonly ignoredCapabilities?: readonly string[]
+}
+
+/** The state at one moment. Later writes do not change it. */
+export interface EngineSnapshot extends Pick<StorageEngine, 'get' | 'getMany' | 'scan'> {
+  close(): Promise<void> | void
+}
+
+export interface ScanRequest {
+  readonly columnFamily: string
+  /** Included; undefined: from the first key. */
+  readonly start: Uint8Array | undefined
+  /** Excluded; undefined: to the last key. */
+  readonly end: Uint8Array | undefined
+  /** From the last key to the first. */
+  readonly reverse: boolean
+  /** Return empty values. */
+  readonly keysOnly: boolean
+  /** At least 1. Fewer entries can be returned, such as those of one block. */
+  readonly limit: number
+}
+
+/** Declared by an engine. `engine test` checks them, and observes the missing ones. */
+export interface EngineCapabilities {
+  /** Data survives `close`. */
+  readonly persistent: boolean
+  /** Resolved writes survive the death of the process. */
+  readonly survivesProcessDeath: boolean
+  /** `sync` is obeyed. */
+  readonly syncWrites: boolean
+  /** Refuses to open a directory twice. */
+  readonly locksDirectory: boolean
+  /** `write` accepts the operation `delete-range`. Otherwise each key is deleted. */
+  readonly nativeDeleteRange: boolean
+  /** Each read is checked, so a damaged file causes an error, and never wrong or missing data. */
+  readonly verifiesReads: boolean
+  /** A damaged log causes an error, instead of being dropped from there on. Only its last write may count as interrupted. */
+  readonly reportsDamagedLog: boolean
+  readonly limits: Partial<RawEngineLimits>
+  /**
+   * Settings that `engine test` varies, each with its choices, such as `{ blockBytes: [64, 4096] }`. `open` gets one choice of
+   * each in `settings`, as text. Put the smallest first: seed 1 takes it.
+   */
+  readonly vary: Readonly<Record<string, ReadonlyArray<string | number | boolean>>>
+}
+
+/** Operations that an engine can leave to the program. */
+export type OptionalMethod = 'flush' | 'compact' | 'snapshot'

@@ -1,0 +1,140 @@
+import type { ErrorCode } from '../../base/errors/error-codes'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Sentences, Text } from '../../words/text'
+
+// Storage libraries report most errors only as text.
+
+/** The actions at which an engine can fail, by the names of their texts in `engines`. */
+export type EngineAction =
+  | ('readKey' | 'readKeys' | 'readRange' | 'writeBatch' | 'takeSnapshot' | 'releaseSnapshot')
+  | ('flush' | 'compact' | 'estimateSize' | 'readProperties' | 'close')
+
+/** Refused operations can be repeated later. */
+export type ShortageCode = 'DISK_FULL' | 'DISK_OPEN_FILE_LIMIT'
+
+export function fromRocks(thrown: unknown, doing: EngineAction, directory: string): SandboxError {
+  const reason = rocksReason(thrown)
+  let code: ErrorCode = 'ENGINE_IO'
+  if (/session is closed|Batch is destroyed/.test(reason)) code = 'ENGINE_CLOSED'
+  else if (showsDamage(reason, directory)) code = 'ENGINE_CORRUPTION'
+  return operationError('RocksDB', thrown, reason, code, doing, directory)
+}
+
+const damageWords =
+  /checksum mismatch|corrupt|truncated (?:record|block)|bad block|missing start of fragmented record|bad table magic number|too short .*to be an sstable|sst file size mismatch/i
+
+/** The name of the folder can contain any word. */
+const showsDamage = (reason: string, directory: string): boolean => damageWords.test(reason.replaceAll(directory, ''))
+
+export function fromRocksOpen(thrown: unknown, directory: string): SandboxError {
+  const reason = rocksReason(thrown)
+  const isLocked = /lock hold by current process|While lock file|\/LOCK: /.test(reason)
+  return openError('RocksDB', thrown, reason, isLocked, directory)
+}
+
+/** The column families that RocksDB demands to open; empty for other errors. */
+export function familiesNotOpened(thrown: unknown): string[] {
+  const list = /Column families not opened: (.+)$/s.exec(rocksReason(thrown))?.[1]
+  return list === undefined ? [] : list.split(',').map((name) => name.trim())
+}
+
+const levelCodes: Readonly<Record<string, ErrorCode>> = {
+  LEVEL_CORRUPTION: 'ENGINE_CORRUPTION',
+  LEVEL_DATABASE_NOT_OPEN: 'ENGINE_CLOSED',
+  LEVEL_ITERATOR_NOT_OPEN: 'ENGINE_HANDLE_CLOSED',
+  LEVEL_SNAPSHOT_NOT_OPEN: 'ENGINE_HANDLE_CLOSED',
+}
+
+export function fromLevel(thrown: unknown, doing: EngineAction, directory: string): SandboxError {
+  const code = levelCodes[codeOf(thrown)] ?? 'ENGINE_IO'
+  return operationError('LevelDB', thrown, messageOf(thrown), code, doing, directory)
+}
+
+/** Errors of a user's engine can have a code of this program, or one of abstract-level. */
+export function fromEngine(name: string, thrown: unknown, doing: EngineAction, directory: string): SandboxError {
+  const given = codeOf(thrown)
+  const code = given === 'ENGINE_CORRUPTION' ? given : (levelCodes[given] ?? 'ENGINE_IO')
+  return operationError(name, thrown, messageWithPlace(thrown), code, doing, directory)
+}
+
+export function fromEngineOpen(name: string, thrown: unknown, directory: string): SandboxError {
+  // abstract-level wraps the error of the database.
+  const cause = codeOf(thrown) === 'LEVEL_DATABASE_NOT_OPEN' ? ((thrown as Error).cause ?? thrown) : thrown
+  const isLocked = ['ENGINE_LOCKED', 'LEVEL_LOCKED'].includes(codeOf(cause))
+  return openError(name, cause, messageWithPlace(cause), isLocked, directory, text('engines.correct'))
+}
+
+/** Adds the line of the user's module, such as `(my-engine.mjs:63:21)`. */
+function messageWithPlace(thrown: unknown): string {
+  const place = /file:\/\/\S*\/([^/\s)]+:\d+:\d+)/.exec(thrown instanceof Error ? (thrown.stack ?? '') : '')?.[1]
+  return place === undefined ? messageOf(thrown) : `${messageOf(thrown).replace(/\.$/, '')} (${place})`
+}
+
+export function fromLevelOpen(thrown: unknown, directory: string): SandboxError {
+  // abstract-level wraps the error of the binding.
+  const cause = thrown instanceof Error && !SandboxError.is(thrown) ? (thrown.cause ?? thrown) : thrown
+  return openError('LevelDB', cause, messageOf(cause), codeOf(cause) === 'LEVEL_LOCKED', directory)
+}
+
+function operationError(
+  library: string,
+  cause: unknown,
+  reason: string,
+  code: ErrorCode,
+  doing: EngineAction,
+  directory: string,
+): SandboxError {
+  if (cause instanceof SandboxError) return cause
+  const place = { name: library, path: directory }
+  const failed = text('engines.failed', { ...place, doing: text(`engines.${doing}`), reason: quoted(reason) })
+  return new SandboxError(shortageIn(reason) ?? code, failed, { details: { directory, doing }, cause })
+}
+
+function openError(
+  library: string,
+  cause: unknown,
+  reason: string,
+  isLocked: boolean,
+  directory: string,
+  advice = openAdvice(reason),
+): SandboxError {
+  if (cause instanceof SandboxError) return cause
+  const options = { details: { directory }, cause }
+  const place = { name: library, path: directory }
+  if (isLocked) return new SandboxError('ENGINE_LOCKED', text('engines.isOpenElsewhere', place), options)
+  const notOpened = text('engines.notOpened', { ...place, reason: quoted(reason) })
+  const details = { directory, ...(showsDamage(reason, directory) && { isDamaged: true }) }
+  return new SandboxError('ENGINE_OPEN_FAILED', notOpened, { details, cause, advice })
+}
+
+/** Most errors do not mean damage. */
+function openAdvice(reason: string): Sentences {
+  const shortage = shortageIn(reason)
+  if (shortage === 'DISK_FULL') return text('engines.freeSpace')
+  if (shortage === 'DISK_OPEN_FILE_LIMIT') return text('engines.openFileLimit')
+  if (/permission denied|read-only file system/i.test(reason)) return text('engines.readOnly')
+  return [text('engines.seeLog'), text('advice.rebuild')]
+}
+
+function shortageIn(reason: string): ShortageCode | undefined {
+  if (/no space left on device|disk quota exceeded|not enough space on the disk/i.test(reason)) return 'DISK_FULL'
+  return /too many open files/i.test(reason) ? 'DISK_OPEN_FILE_LIMIT' : undefined
+}
+
+/** A failed batch has it as its cause. */
+function rocksReason(thrown: unknown): string {
+  return messageOf(thrown instanceof Error && thrown.cause instanceof Error ? thrown.cause : thrown)
+}
+
+function messageOf(thrown: unknown): string {
+  return (thrown instanceof Error ? thrown.message : String(thrown)).trim()
+}
+
+function codeOf(thrown: unknown): string {
+  return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : ''
+}
+
+function quoted(reason: string): Text {
+  return text('engines.quoted', { text: reason.replace(/[^.]$/, '$&.') })
+}

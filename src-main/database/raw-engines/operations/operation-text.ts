@@ -1,0 +1,396 @@
+import { MEBIBYTE } from '../../../base/budget'
+import { hexToBytes } from '../../../base/bytes/hex'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { KeyBounds } from '../../model/key-range'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { defaultColumnFamily } from '../column-family'
+import type { RawWriteOperation } from '../raw-write-batch'
+import type { DeleteMany, PutMany } from './many-keys'
+import { keysIn } from './many-keys'
+import type { Answer, ReadPoint, EngineOperation, OperationList } from './operation'
+
+// The format of docs/engine-operations.md: one operation per line, expected results after `#`.
+
+export const FIRST_LINE = '# dingo-sandbox operations 1'
+const MAX_CHARACTERS = 64 * 1024 * 1024
+/** The most keys that one line may name. */
+const MAX_KEYS = 10_000_000
+/** Of all `put-many` and `delete-many` of a file. */
+const MAX_FILE_KEYS = 2 * MAX_KEYS
+const MAX_FILE_VALUE_BYTES = 1024 * MEBIBYTE
+/** Of all bytes such as `'a'*300` of a file. A long file may have more: recordings shorten each value in this way. */
+const MAX_REPEATED_BYTES = 128 * MEBIBYTE
+const REPEATED_BYTES_PER_CHARACTER = 16
+const SHORTEST_REPETITION = 12
+/** Examples of bytes, which error messages quote. */
+const BYTES = "'text', 0x00ff, 'a'*300"
+
+/** @param comments lines without `#` for the head. @param wrongAt index of an operation to mark */
+export function formatOperations(
+  { columnFamilies, operations, expected }: OperationList,
+  comments: readonly string[] = [],
+  wrongAt?: number,
+): string {
+  const families = columnFamilies.length === 0 ? [] : [`column-families ${columnFamilies.join(' ')}`]
+  const lines = operations.map((operation, index) => {
+    const answer = expected?.get(index)
+    const comment = answer !== undefined ? `  # expected ${answer}` : index === wrongAt ? '  # wrong answer' : ''
+    return `${formatOperation(operation)}${comment}`
+  })
+  return [FIRST_LINE, ...comments.map((line) => `# ${line}`), ...families, ...lines, ''].join('\n')
+}
+
+export function formatOperation(operation: EngineOperation): string {
+  switch (operation.kind) {
+    case 'write':
+      return `${operation.changes.map(formatChange).join('; ')}${!operation.sync ? '' : operation.changes.length > 0 ? '; sync' : 'sync'}`
+    case 'put-many':
+    case 'delete-many':
+      return formatMany(operation)
+    case 'get':
+      return `get ${moment(operation.at)}${operation.columnFamily} ${operation.keys.map(bytesLiteral).join(' ')}`
+    case 'scan': {
+      const { at, columnFamily, range, reverse, limit, compacting } = operation
+      const more = [reverse ? 'reverse' : '', limit === Infinity ? '' : `limit ${String(limit)}`]
+      return words('scan', `${moment(at)}${columnFamily}`, formatRange(range), ...more, compacting ? 'compacting' : '')
+    }
+    case 'snapshot':
+    case 'release':
+      return `${operation.kind} ${String(operation.snapshot)}`
+    case 'flush':
+    case 'compact':
+    case 'reopen':
+    case 'kill':
+      return operation.kind
+  }
+}
+
+const words = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(' ')
+const moment = (at: ReadPoint): string => (at === 'now' ? '' : `@${String(at)} `)
+
+function formatMany(operation: PutMany | DeleteMany): string {
+  const { kind, columnFamily, from, to, step, batch } = operation
+  const numbers = `${String(from)}..${String(to)}`
+  const more = [step === 1 ? '' : `step ${String(step)}`, batch === 1 ? '' : `batch ${String(batch)}`]
+  if (kind === 'delete-many') return words(kind, columnFamily, numbers, ...more)
+  const { leastBytes, mostBytes, seed } = operation
+  const bytes = `bytes ${String(leastBytes)}..${String(mostBytes)}`
+  return words(kind, columnFamily, numbers, ...more, bytes, `seed ${String(seed)}`)
+}
+
+function formatChange(change: RawWriteOperation): string {
+  const { columnFamily } = change
+  if (change.kind === 'put') return `put ${columnFamily} ${bytesLiteral(change.key)} ${bytesLiteral(change.value)}`
+  if (change.kind === 'delete') return `delete ${columnFamily} ${bytesLiteral(change.key)}`
+  return words('delete-range', columnFamily, formatRange(change.range))
+}
+
+/** `'a'..'f'`; a missing bound is open. */
+const formatRange = ({ start, end }: KeyBounds): string =>
+  start === undefined && end === undefined
+    ? ''
+    : `${start === undefined ? '' : bytesLiteral(start)}..${end === undefined ? '' : bytesLiteral(end)}`
+
+/** `'text'`, `0x00ff`, or `0x61*300` for a repeated byte. */
+export function bytesLiteral(bytes: Uint8Array): string {
+  const { length } = bytes
+  const first = bytes[0] ?? 0
+  let isText = true
+  let isRepeated = length >= SHORTEST_REPETITION
+  // Recordings of a cluster's calls format each byte, so this loop is simple and ends early.
+  for (let index = 0; index < length && (isText || isRepeated); index += 1) {
+    const byte = bytes[index] as number
+    if (byte !== first) isRepeated = false
+    if (byte < 0x20 || byte > 0x7e || byte === 0x27) isText = false
+  }
+  if (isRepeated) return `${bytesLiteral(bytes.subarray(0, 1))}*${String(length)}`
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, length)
+  return isText ? `'${buffer.toString('latin1')}'` : `0x${buffer.toString('hex')}`
+}
+
+export function formatAnswer(answer: Answer): string {
+  if (answer === undefined) return ''
+  if (answer.length === 0) return 'nothing'
+  return answer
+    .map((each) => (isEntry(each) ? `${bytesLiteral(each.key)}=${bytesLiteral(each.value)}` : value(each)))
+    .join(' ')
+}
+
+const isEntry = (each: Uint8Array | KeyValue | undefined): each is KeyValue => each !== undefined && 'key' in each
+const value = (bytes: Uint8Array | undefined): string => (bytes === undefined ? 'nothing' : bytesLiteral(bytes))
+
+/**
+ * Parses a list of operations, without executing any.
+ *
+ * @throws SandboxError RUN_FILE_INVALID with the line in its details
+ */
+export function parseOperations(written: string): OperationList {
+  if (written.length > MAX_CHARACTERS) throw invalid(1, text('labErrors.tooLong', { characters: MAX_CHARACTERS }))
+  const [first = '', ...lines] = written.split(/\r?\n/)
+  if (first.trim() !== FIRST_LINE) throw invalid(1, notValid(first, FIRST_LINE))
+  // One that is only used needs no declaration.
+  const columnFamilies = new Set<string>()
+  const operations: EngineOperation[] = []
+  const expected = new Map<number, string>()
+  const totals = new FileTotals(written.length)
+  for (const [index, line] of lines.entries()) {
+    const parser = new LineParser(line, index + 2, columnFamilies, totals)
+    const word = parser.optionalWord()
+    if (word === undefined) continue
+    if (word === 'column-families') {
+      for (const name of parser.remainingWords()) columnFamilies.add(name)
+      continue
+    }
+    const answer = /^#\s*expected\s+(.*?)(?:\s+got\s.*)?$/.exec(parser.comment)?.[1]
+    if (answer !== undefined)
+      expected.set(operations.length, new LineParser(answer, index + 2, columnFamilies, totals).answer())
+    operations.push(parser.operation(word))
+  }
+  columnFamilies.delete(defaultColumnFamily)
+  return { columnFamilies: [...columnFamilies], operations, expected }
+}
+
+const invalid = (line: number, reason: Text): SandboxError =>
+  new SandboxError('RUN_FILE_INVALID', text('labErrors.line', { line, reason }), { details: { line } })
+
+const notValid = (given: string, possible: string): Text =>
+  text('labErrors.notValid', { text: given.slice(0, 40), possible })
+
+const tokenPattern = /\s*(?:(#.*)|(;)|((?:'[^']*'|0x[0-9a-f]*)(?:\*\d+)?|\.\.|=|[^\s;'#.=]+(?:\.(?!\.)[^\s;'#.=]*)*))/iy
+
+/** Adds up what the numbers of a file stand for, because a short line can name gigabytes. */
+class FileTotals {
+  readonly #mostRepeated: number
+  #repeated = 0
+  #keys = 0
+  #valueBytes = 0
+
+  constructor(characters: number) {
+    this.#mostRepeated = MAX_REPEATED_BYTES + REPEATED_BYTES_PER_CHARACTER * characters
+  }
+
+  addRepeated(line: number, bytes: number): void {
+    this.#repeated += bytes
+    if (this.#repeated <= this.#mostRepeated) return
+    throw invalid(line, text('labErrors.tooManyRepeated', { size: Math.floor(this.#mostRepeated / MEBIBYTE) }))
+  }
+
+  addKeys(line: number, keys: number, bytesPerKey: number): void {
+    this.#keys += keys
+    this.#valueBytes += keys * bytesPerKey
+    if (this.#keys <= MAX_FILE_KEYS && this.#valueBytes <= MAX_FILE_VALUE_BYTES) return
+    throw invalid(line, text('labErrors.tooManyKeys', { keys: MAX_FILE_KEYS, size: MAX_FILE_VALUE_BYTES / MEBIBYTE }))
+  }
+}
+
+class LineParser {
+  /** The line's comment, including its `#`. */
+  readonly comment: string
+  readonly #tokens: readonly string[]
+  readonly #line: number
+  readonly #columnFamilies: Set<string>
+  readonly #totals: FileTotals
+  #next = 0
+
+  /** @param columnFamilies gets those of the line */
+  constructor(written: string, line: number, columnFamilies: Set<string>, totals: FileTotals) {
+    this.#totals = totals
+    this.#line = line
+    this.#columnFamilies = columnFamilies
+    const tokens: string[] = []
+    let comment = ''
+    tokenPattern.lastIndex = 0
+    while (written.slice(tokenPattern.lastIndex).trim() !== '') {
+      const at = tokenPattern.lastIndex
+      const match = tokenPattern.exec(written)
+      if (match === null) throw invalid(line, notValid(written.slice(at).trim(), BYTES))
+      if (match[1] !== undefined) {
+        comment = match[1]
+        break
+      }
+      tokens.push(match[2] ?? match[3] ?? '')
+    }
+    this.#tokens = tokens
+    this.comment = comment
+  }
+
+  optionalWord(): string | undefined {
+    return this.#tokens[this.#next++]
+  }
+
+  remainingWords(): readonly string[] {
+    return this.#tokens.slice(this.#next)
+  }
+
+  operation(word: string): EngineOperation {
+    const operation = this.#operation(word)
+    const surplus = this.#tokens[this.#next]
+    if (surplus !== undefined) throw this.#wrong(text('labErrors.surplus', { text: surplus }))
+    return operation
+  }
+
+  /** In the words of {@link formatAnswer}. */
+  answer(): string {
+    const parts: string[] = []
+    while (this.#peek() !== undefined) {
+      if (this.#accept('nothing')) parts.push('nothing')
+      else {
+        const bytes = bytesLiteral(this.#bytes())
+        parts.push(this.#accept('=') ? `${bytes}=${bytesLiteral(this.#bytes())}` : bytes)
+      }
+    }
+    return parts.join(' ')
+  }
+
+  #operation(word: string): EngineOperation {
+    switch (word) {
+      case 'put-many':
+      case 'delete-many':
+        return this.#many(word)
+      case 'get': {
+        const at = this.#moment()
+        const columnFamily = this.#columnFamily()
+        const keys = [this.#key()]
+        while (this.#peek() !== undefined) keys.push(this.#key())
+        return { kind: 'get', at, columnFamily, keys }
+      }
+      case 'scan': {
+        const at = this.#moment()
+        const columnFamily = this.#columnFamily()
+        const range = this.#range()
+        const reverse = this.#accept('reverse')
+        const limit = this.#accept('limit') ? this.#number() : Infinity
+        const scan = { kind: 'scan', at, columnFamily, range, reverse, limit } as const
+        return this.#accept('compacting') ? { ...scan, compacting: true } : scan
+      }
+      case 'snapshot':
+      case 'release':
+        return { kind: word, snapshot: this.#number() }
+      case 'flush':
+      case 'compact':
+      case 'reopen':
+      case 'kill':
+        return { kind: word }
+      default:
+        return this.#write(word)
+    }
+  }
+
+  #many(kind: 'put-many' | 'delete-many'): EngineOperation {
+    const columnFamily = this.#columnFamily()
+    const [from, to] = this.#numbers()
+    const step = this.#accept('step') ? this.#number() : 1
+    const batch = this.#accept('batch') ? this.#number() : 1
+    const keys = { columnFamily, from, to, step, batch }
+    if (step === 0 || batch === 0 || keysIn(keys) > MAX_KEYS) throw this.#wrong(notValid(`${kind} …`, '0..1000 step 1'))
+    if (kind === 'delete-many') {
+      this.#totals.addKeys(this.#line, keysIn(keys), 0)
+      return { kind, ...keys }
+    }
+    const [leastBytes, mostBytes] = this.#accept('bytes') ? this.#numbers() : [0, 0]
+    const seed = this.#accept('seed') ? this.#number() : 0
+    if (mostBytes > MAX_CHARACTERS) throw this.#wrong(notValid(String(mostBytes), 'bytes 0..100'))
+    this.#totals.addKeys(this.#line, keysIn(keys), mostBytes)
+    return { kind, ...keys, leastBytes, mostBytes, seed }
+  }
+
+  #numbers(): readonly [number, number] {
+    const first = this.#number()
+    if (!this.#accept('..')) throw this.#wrong(notValid(this.#peek() ?? '', '0..1000'))
+    const last = this.#number()
+    if (last < first) throw this.#wrong(notValid(`${String(first)}..${String(last)}`, '0..1000'))
+    return [first, last]
+  }
+
+  #write(first: string): EngineOperation {
+    const changes: RawWriteOperation[] = []
+    let sync = false
+    for (let word: string | undefined = first; ; word = this.#word('put, delete, delete-range, sync')) {
+      if (word === 'sync') sync = true
+      else changes.push(this.#change(word))
+      if (sync || !this.#accept(';')) return { kind: 'write', changes, sync }
+    }
+  }
+
+  #change(word: string): RawWriteOperation {
+    if (word !== 'put' && word !== 'delete' && word !== 'delete-range')
+      throw this.#wrong(notValid(word, 'put, delete, delete-range, sync, get, scan'))
+    const columnFamily = this.#columnFamily()
+    if (word === 'put') return { kind: word, columnFamily, key: this.#key(), value: this.#bytes() }
+    if (word === 'delete') return { kind: word, columnFamily, key: this.#key() }
+    return { kind: word, columnFamily, range: this.#range() }
+  }
+
+  #moment(): ReadPoint {
+    const word = this.#peek()
+    if (word?.startsWith('@') !== true) return 'now'
+    this.#next += 1
+    if (word === '@now') return 'now'
+    if (!/^@\d+$/.test(word)) throw this.#wrong(notValid(word, '@1'))
+    return Number(word.slice(1))
+  }
+
+  #range(): KeyBounds {
+    const isBytes = (word: string | undefined) => word !== undefined && /^(?:'|0x)/.test(word)
+    if (!isBytes(this.#peek()) && this.#peek() !== '..') return {}
+    const start = isBytes(this.#peek()) ? this.#bytes() : undefined
+    if (!this.#accept('..')) throw this.#wrong(notValid(this.#peek() ?? '', "'a'..'f'"))
+    return { start, end: isBytes(this.#peek()) ? this.#bytes() : undefined }
+  }
+
+  #columnFamily(): string {
+    const name = this.#word('default')
+    this.#columnFamilies.add(name)
+    return name
+  }
+
+  #key(): Uint8Array {
+    const key = this.#bytes()
+    if (key.length === 0) throw this.#wrong(text('requestErrors.emptyKey'))
+    return key
+  }
+
+  #bytes(): Uint8Array {
+    const word = this.#word(BYTES)
+    const match = /^(?:'([^']*)'|(0x[0-9a-f]*))(?:\*(\d+))?$/i.exec(word)
+    const once =
+      match === null ? undefined : match[1] === undefined ? hexToBytes(match[2] ?? '') : Buffer.from(match[1], 'latin1')
+    const times = Number(match?.[3] ?? 1)
+    if (once === undefined || Math.max(1, once.length) * times > MAX_CHARACTERS) {
+      throw this.#wrong(notValid(word, BYTES))
+    }
+    if (times > 1) this.#totals.addRepeated(this.#line, once.length * times)
+    const bytes = new Uint8Array(once.length * times)
+    if (bytes.length > 0) Buffer.from(bytes.buffer).fill(once)
+    return bytes
+  }
+
+  #number(): number {
+    const word = this.#word('1')
+    if (!/^\d{1,9}$/.test(word)) throw this.#wrong(notValid(word, '1'))
+    return Number(word)
+  }
+
+  #word(possible: string): string {
+    const word = this.#tokens[this.#next]
+    if (word === undefined || word === ';') throw this.#wrong(text('labErrors.endsEarly', { possible }))
+    this.#next += 1
+    return word
+  }
+
+  #accept(word: string): boolean {
+    if (this.#peek() !== word) return false
+    this.#next += 1
+    return true
+  }
+
+  #peek(): string | undefined {
+    return this.#tokens[this.#next]
+  }
+
+  #wrong(reason: Text): SandboxError {
+    return invalid(this.#line, reason)
+  }
+}

@@ -1,0 +1,175 @@
+import type { ChildProcessWithoutNullStreams } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { RealClock } from '../../../base/env'
+import { childEnvironment, closeSoonAfterExit } from '../../../base/env/real'
+import { endWithParent } from '../../../base/env/real/processes/process-group'
+import { killWithDescendants } from '../../../base/env/real/processes/started-processes'
+import { atNextTurn } from '../../../base/env/time/turns'
+import { outputExcerpt } from '../../../base/strings/output-excerpt'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { beginningOf, textOfBytes } from '../../../base/strings/visible-text'
+import type { EngineWatcher } from '../module/engine-watcher'
+import type { FrameReader } from './frames'
+import { FrameSplitter, FrameWriter } from './frames'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+const methods = {
+  open: 1,
+  get: 2,
+  write: 3,
+  scan: 4,
+  snapshot: 5,
+  release: 6,
+  flush: 7,
+  close: 8,
+  properties: 9,
+  compact: 10,
+} as const
+
+const OK = 0
+const DAMAGED_DATA = 2
+
+/** A long backtrace follows the message of a panic. */
+const KEPT_OUTPUT_CHARACTERS = 1_000_000
+const EXIT_MS = 2_000
+
+interface Call {
+  resolve(answer: FrameReader): void
+  reject(error: Error): void
+}
+
+/** Calls an executable over its standard input and output. Any number of calls can be in flight. */
+export class EngineProcess {
+  readonly #name: string
+  readonly #child: ChildProcessWithoutNullStreams
+  readonly #calls = new Map<number, Call>()
+  readonly #answers = new FrameSplitter((id, status) => this.#calls.has(id) && status <= DAMAGED_DATA)
+  readonly #ended: Promise<void>
+  readonly #watcher: EngineWatcher | undefined
+  #lastId = 0
+  /** Once the process has ended, all calls fail with this error. */
+  #failure: Error | undefined
+  #errorOutput = ''
+
+  /** @param command the executable and its arguments; no shell interprets them */
+  constructor(name: string, command: readonly string[], watcher?: EngineWatcher) {
+    this.#watcher = watcher
+    this.#name = name
+    const [executable = '', ...args] = command
+    const child = spawn(executable, args, { env: childEnvironment(), stdio: 'pipe', windowsHide: true })
+    this.#child = child
+    endWithParent(child)
+    closeSoonAfterExit(child)
+    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      if (this.#errorOutput.length > 2 * KEPT_OUTPUT_CHARACTERS)
+        this.#errorOutput = this.#errorOutput.slice(-KEPT_OUTPUT_CHARACTERS)
+      this.#errorOutput += text
+      watcher?.onOutput(text)
+    })
+    child.stdout.on('data', (chunk: Buffer) => {
+      if (watcher === undefined) this.#receive(chunk)
+      // Output that was printed before an answer must arrive before the next operation begins.
+      else atNextTurn(() => this.#receive(chunk))
+    })
+    // Its end says why.
+    child.stdin.on('error', () => undefined)
+    this.#ended = new Promise((resolve) => {
+      child.on('error', (cause) => {
+        if (child.pid !== undefined) return
+        const notStarted = text('engines.notStarted', { path: executable, reason: cause.message })
+        this.#fail(new SandboxError('ENGINE_NOT_AVAILABLE', notStarted, { cause }))
+        resolve()
+      })
+      child.on('close', (status, signal) => {
+        const end = signal ?? text('engines.exitStatus', { status: String(status) })
+        this.#fail(this.#error(text('engines.endedWith', { name, end })))
+        resolve()
+      })
+    })
+  }
+
+  /** The id of the command's process. Undefined if it did not start. */
+  get pid(): number | undefined {
+    return this.#child.pid
+  }
+
+  /** @throws SandboxError ENGINE_IO, ENGINE_NOT_AVAILABLE; the error that the engine answers */
+  call(method: keyof typeof methods, fields = new FrameWriter()): Promise<FrameReader> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure)
+    this.#lastId = (this.#lastId % 0xffff_ffff) + 1
+    const id = this.#lastId
+    return new Promise((resolve, reject) => {
+      this.#calls.set(id, { resolve, reject })
+      this.#child.stdin.write(fields.finish(id, methods[method]))
+    })
+  }
+
+  /** Gives it time to end by itself. */
+  async end(): Promise<void> {
+    this.#child.stdin.end()
+    const timer = new RealClock().setTimer(EXIT_MS, () => {
+      if (this.#watcher?.stops?.isUnlimited !== true) this.kill()
+    })
+    await this.#ended
+    timer.cancel()
+  }
+
+  /**
+   * Kills the engine as a crash would, also behind a script, and waits for its end.
+   *
+   * @throws SandboxError ENGINE_IO if it had already ended by itself
+   */
+  async crash(): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure
+    try {
+      if (this.#child.pid !== undefined) await killWithDescendants(this.#child.pid)
+    } finally {
+      this.kill()
+      await this.#ended
+    }
+  }
+
+  kill(): void {
+    this.#child.kill('SIGKILL')
+  }
+
+  #receive(chunk: Buffer): void {
+    if (this.#failure !== undefined) return
+    const frames = this.#answers.push(chunk)
+    if (frames === undefined) {
+      this.#refuseStrayOutput()
+      return
+    }
+    for (const frame of frames) {
+      const call = this.#calls.get(frame.id)
+      this.#calls.delete(frame.id)
+      if (frame.status === OK) call?.resolve(frame)
+      else {
+        const code = frame.status === DAMAGED_DATA ? { code: 'ENGINE_CORRUPTION' } : {}
+        call?.reject(Object.assign(new Error(frame.text()), code))
+      }
+    }
+    // A text can be shorter than a header, and no answer may follow it.
+    if (this.#calls.size === 0 && this.#answers.hasRest) this.#refuseStrayOutput()
+  }
+
+  #refuseStrayOutput(): void {
+    const printed = textOfBytes(beginningOf(this.#answers.strayBytes(), 200))
+    const error = this.#error(text('engines.printed', { name: this.#name, printed }))
+    this.#watcher?.onBrokenProtocol(error)
+    this.#fail(error)
+    this.kill()
+  }
+
+  #error(what: Text): SandboxError {
+    const output = outputExcerpt(this.#errorOutput)
+    return new SandboxError('ENGINE_IO', output === '' ? what : text('engines.lastMessages', { what, output }))
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error
+    for (const { reject } of this.#calls.values()) reject(this.#failure)
+    this.#calls.clear()
+  }
+}

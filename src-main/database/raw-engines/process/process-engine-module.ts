@@ -1,0 +1,131 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import { nameOfCommand, withoutFolders } from '../../../base/strings/command-name'
+import { capabilityFlags, capabilityLimits, unknownNames } from '../common/capability-names'
+import type { RenamedEngineModule } from '../module/engine-directory'
+import type { EngineWatcher } from '../module/engine-watcher'
+import type { EngineCapabilities, StorageEngine } from '../module/storage-engine'
+import { EngineProcess } from './engine-process'
+import type { FrameReader } from './frames'
+import { FrameWriter } from './frames'
+import { writeOperation } from './operation-fields'
+
+const PROTOCOL_VERSION = 1
+const NOW = 0
+/** The prefix of a capability that lists the choices of a setting. */
+const VARY = 'vary.'
+
+/** An executable that speaks the protocol of docs/engine-protocol.md. Each opening starts a process. */
+export function processEngineModule(
+  command: readonly string[],
+  watcher?: EngineWatcher,
+  start = (name: string) => new EngineProcess(name, command, watcher),
+): RenamedEngineModule {
+  const name = nameOfCommand(command)
+  return {
+    name,
+    // Version 1.0 could take any word for the name.
+    formerNames: command.map(withoutFolders),
+    async open({ directory, columnFamilies, settings }) {
+      const engine = start(name)
+      try {
+        await watcher?.stops?.beforeOpen(engine.pid)
+        const fields = new FrameWriter().number(PROTOCOL_VERSION).text(directory).number(columnFamilies.length)
+        for (const columnFamily of columnFamilies) fields.text(columnFamily)
+        const pairs = Object.entries(settings)
+        fields.number(pairs.length)
+        for (const [setting, value] of pairs) fields.text(setting).text(value)
+        const declared = textPairs(await engine.call('open', fields))
+        await watcher?.stops?.afterOpen()
+        return engineOn(engine, declared)
+      } catch (thrown) {
+        engine.kill()
+        throw thrown
+      }
+    },
+  }
+}
+
+function engineOn(engine: EngineProcess, declared: ReadonlyMap<string, string>): StorageEngine {
+  let isKilled = false
+  const readsAt = (snapshot: number): Pick<Required<StorageEngine>, 'get' | 'getMany' | 'scan'> => {
+    const getMany: Required<StorageEngine>['getMany'] = async (columnFamily, keys) => {
+      const fields = new FrameWriter().number(snapshot).text(columnFamily).number(keys.length)
+      for (const key of keys) fields.bytes(key)
+      const answer = await engine.call('get', fields)
+      return keys.map(() => (answer.byte() === 0 ? undefined : answer.bytes()))
+    }
+    return {
+      getMany,
+      get: async (columnFamily, key) => (await getMany(columnFamily, [key]))[0],
+      async scan({ columnFamily, start = noBytes, end = noBytes, reverse, keysOnly, limit }) {
+        const fields = new FrameWriter().number(snapshot).text(columnFamily).bytes(start).bytes(end)
+        const answer = await engine.call('scan', fields.byte(Number(reverse)).byte(Number(keysOnly)).number(limit))
+        return answer.list(() => ({ key: answer.bytes(), value: answer.bytes() }))
+      },
+    }
+  }
+  return {
+    ...readsAt(NOW),
+    async write(batch, { sync }) {
+      const fields = new FrameWriter().byte(Number(sync)).number(batch.length)
+      for (const operation of batch) writeOperation(fields, operation)
+      await engine.call('write', fields)
+    },
+    ...(declared.get('snapshots') === 'yes' && {
+      async snapshot() {
+        const snapshot = (await engine.call('snapshot')).number()
+        const close = async () => {
+          if (!isKilled) await engine.call('release', new FrameWriter().number(snapshot))
+        }
+        return { ...readsAt(snapshot), close }
+      },
+    }),
+    ...(declared.get('compact') === 'yes' && {
+      async compact(_columnFamily, start, end) {
+        // The method rewrites everything, which is too much work for the range of one deleted region.
+        if (start === undefined && end === undefined) await engine.call('compact')
+      },
+    }),
+    async flush() {
+      await engine.call('flush')
+    },
+    properties: async () => Object.fromEntries(textPairs(await engine.call('properties'))),
+    async close() {
+      try {
+        if (!isKilled) await engine.call('close')
+      } finally {
+        await engine.end()
+      }
+    },
+    async killProcess() {
+      isKilled = true
+      await engine.crash()
+    },
+    capabilities: capabilitiesFrom(declared),
+    ignoredCapabilities: unknownNames(declared.keys(), knownNames).filter((name) => !name.startsWith(VARY)),
+  }
+}
+
+const textPairs = (answer: FrameReader): ReadonlyMap<string, string> =>
+  new Map(answer.list(() => [answer.text(), answer.text()]))
+
+const knownNames = [...capabilityFlags, ...capabilityLimits, 'snapshots', 'compact']
+
+/** Ignores unknown names, which may be those of a later version. */
+function capabilitiesFrom(declared: ReadonlyMap<string, string>): Partial<EngineCapabilities> {
+  const given = <Name extends string, Value>(names: readonly Name[], valueOf: (text: string) => Value) =>
+    Object.fromEntries(
+      names.flatMap((name) => {
+        const text = declared.get(name)
+        return text === undefined ? [] : [[name, valueOf(text)]]
+      }),
+    ) as Partial<Record<Name, Value>>
+  const varied = [...declared]
+    .filter(([name]) => name.startsWith(VARY))
+    .map(([name, choices]) => [name.slice(VARY.length), choices.split(',').map((choice) => choice.trim())] as const)
+  return {
+    ...given(capabilityFlags, (text) => text === 'yes'),
+    limits: given(capabilityLimits, Number),
+    ...(varied.length > 0 && { vary: Object.fromEntries(varied) }),
+  }
+}

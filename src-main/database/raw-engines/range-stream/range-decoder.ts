@@ -1,0 +1,199 @@
+import { rangeContains } from '../../model/key-range'
+import { compareBytes, copyBytes, noBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { rawEngineLimits } from '../limits'
+import { frameChecksum, frameHeaderBytes, frameKinds, rangeStreamMagic, rangeStreamVersion } from './format'
+import type { RangeStreamHeader, RangeStreamTotals } from './format'
+
+export type RangeStreamPart =
+  | ({ readonly kind: 'header' } & RangeStreamHeader)
+  | { readonly kind: 'entries'; readonly columnFamily: string; readonly entries: readonly KeyValue[] }
+  | ({ readonly kind: 'footer' } & RangeStreamTotals)
+
+/** One entry of the maximum size, or a page of entries. */
+const maxPayloadBytes = 2 * (rawEngineLimits.maxKeyBytes + rawEngineLimits.maxValueBytes)
+
+/**
+ * Checks checksums, order, bounds, counts and end. Returns views of the chunks.
+ *
+ * @throws SandboxError ENGINE_CORRUPTION if it is damaged or truncated; INVALID_ARGUMENT for an unknown version
+ */
+export async function* decodeRangeStream(source: AsyncIterable<Uint8Array>): AsyncGenerator<RangeStreamPart, void> {
+  const queue = new ByteQueue(source)
+  const order = new OrderCheck()
+  try {
+    let header: RangeStreamHeader | undefined
+    for (;;) {
+      const { kind, payload } = await readFrame(queue)
+      if (header === undefined) {
+        if (kind !== frameKinds.header) throw damaged('it does not start with a header')
+        header = decodeHeaderPayload(payload)
+        yield { kind: 'header', ...header }
+      } else if (kind === frameKinds.entries) {
+        const part = decodeEntries(payload, header)
+        order.add(part.familyIndex, part.entries, header)
+        yield { kind: 'entries', columnFamily: part.columnFamily, entries: part.entries }
+      } else if (kind === frameKinds.footer) {
+        const totals = decodeFooter(payload)
+        if (totals.entries !== order.entries || totals.bytes !== order.bytes) {
+          throw damaged(`it has ${order.entries} entries, but its footer says ${totals.entries}`)
+        }
+        if ((await queue.take(1)) !== undefined) throw damaged('there is data after its end')
+        yield { kind: 'footer', ...totals }
+        return
+      } else {
+        throw damaged(`a frame has the unknown kind ${kind}`)
+      }
+    }
+  } finally {
+    await queue.close()
+  }
+}
+
+/** Reverses {@link import('./format').encodeHeaderPayload}. @throws SandboxError as {@link decodeRangeStream} */
+export function decodeHeaderPayload(payload: Uint8Array): RangeStreamHeader {
+  const reader = new PayloadReader(payload)
+  if (compareBytes(reader.bytes(rangeStreamMagic.length), rangeStreamMagic) !== 0) {
+    throw damaged('it is not an exported range')
+  }
+  const version = reader.uint(2)
+  if (version !== rangeStreamVersion) {
+    const message = `The exported range has version ${version}, but this program reads version ${rangeStreamVersion}: export it with this program.`
+    throw new SandboxError('INVALID_ARGUMENT', message, { details: { version, expected: rangeStreamVersion } })
+  }
+  const bounds = reader.uint(1)
+  const start = bounds & 1 ? copyBytes(reader.bytes(reader.uint(4))) : undefined
+  const end = bounds & 2 ? copyBytes(reader.bytes(reader.uint(4))) : undefined
+  const columnFamilies: string[] = []
+  for (let left = reader.uint(2); left > 0; left--) {
+    columnFamilies.push(new TextDecoder().decode(reader.bytes(reader.uint(1))))
+  }
+  if (!reader.atEnd) throw damaged('its header is too long')
+  return { range: { start, end }, columnFamilies }
+}
+
+/** Entries must be grouped by family, sorted and inside the range. */
+class OrderCheck {
+  entries = 0
+  bytes = 0
+  #familyIndex = 0
+  #lastKey: Uint8Array | undefined
+
+  add(familyIndex: number, entries: readonly KeyValue[], header: RangeStreamHeader): void {
+    if (familyIndex < this.#familyIndex) throw damaged('its column families are out of order')
+    if (familyIndex > this.#familyIndex) this.#lastKey = undefined
+    this.#familyIndex = familyIndex
+    for (const { key, value } of entries) {
+      if (this.#lastKey !== undefined && compareBytes(this.#lastKey, key) >= 0)
+        throw damaged('its keys are out of order')
+      if (!rangeContains(header.range, key)) throw damaged('a key is outside its range')
+      this.#lastKey = key
+      this.bytes += key.length + value.length
+    }
+    this.entries += entries.length
+  }
+}
+
+async function readFrame(queue: ByteQueue): Promise<{ kind: number; payload: Uint8Array }> {
+  const frameHeader = await queue.take(frameHeaderBytes)
+  if (frameHeader === undefined) throw damaged('it is truncated')
+  const view = new DataView(frameHeader.buffer, frameHeader.byteOffset, frameHeader.byteLength)
+  const length = view.getUint32(1, true)
+  if (length > maxPayloadBytes) throw damaged('a frame has an impossible length')
+  const payload = await queue.take(length)
+  if (payload === undefined) throw damaged('it is truncated')
+  if (view.getUint32(5, true) !== frameChecksum(frameHeader, payload)) throw damaged('a checksum does not match')
+  return { kind: view.getUint8(0), payload }
+}
+
+function decodeEntries(
+  payload: Uint8Array,
+  header: RangeStreamHeader,
+): { familyIndex: number; columnFamily: string; entries: readonly KeyValue[] } {
+  const reader = new PayloadReader(payload)
+  const familyIndex = reader.uint(2)
+  const columnFamily = header.columnFamilies[familyIndex]
+  if (columnFamily === undefined) throw damaged(`its header has no column family ${familyIndex}`)
+  const entries: KeyValue[] = []
+  while (!reader.atEnd) {
+    const keyLength = reader.uint(4)
+    const valueLength = reader.uint(4)
+    if (keyLength === 0 || keyLength > rawEngineLimits.maxKeyBytes || valueLength > rawEngineLimits.maxValueBytes) {
+      throw damaged('an entry has an impossible length')
+    }
+    entries.push({ key: reader.bytes(keyLength), value: reader.bytes(valueLength) })
+  }
+  return { familyIndex, columnFamily, entries }
+}
+
+function decodeFooter(payload: Uint8Array): RangeStreamTotals {
+  if (payload.length !== 16) throw damaged('its footer has the wrong length')
+  const view = new DataView(payload.buffer, payload.byteOffset)
+  return { entries: Number(view.getBigUint64(0, true)), bytes: Number(view.getBigUint64(8, true)) }
+}
+
+function damaged(how: string): SandboxError {
+  return new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: how }))
+}
+
+/** Never reads past the end. */
+class PayloadReader {
+  readonly #payload: Buffer
+  #position = 0
+
+  constructor({ buffer, byteOffset, length }: Uint8Array) {
+    this.#payload = Buffer.from(buffer, byteOffset, length)
+  }
+
+  get atEnd(): boolean {
+    return this.#position === this.#payload.length
+  }
+
+  uint(length: 1 | 2 | 4): number {
+    return this.#payload.readUIntLE(this.#advance(length), length)
+  }
+
+  bytes(length: number): Uint8Array {
+    const from = this.#advance(length)
+    return new Uint8Array(this.#payload.buffer, this.#payload.byteOffset + from, length)
+  }
+
+  #advance(length: number): number {
+    const from = this.#position
+    if (from + length > this.#payload.length) throw damaged('a frame is shorter than its content')
+    this.#position += length
+    return from
+  }
+}
+
+/** Divides a stream into pieces of any length. */
+class ByteQueue {
+  readonly #chunks: AsyncIterator<Uint8Array>
+  #rest: Uint8Array = noBytes
+
+  constructor(source: AsyncIterable<Uint8Array>) {
+    this.#chunks = source[Symbol.asyncIterator]()
+  }
+
+  /** A view of the chunk if it has all bytes; undefined if the source ends earlier. */
+  async take(length: number): Promise<Uint8Array | undefined> {
+    const chunks = this.#rest.length === 0 ? [] : [this.#rest]
+    for (let available = this.#rest.length; available < length;) {
+      const { done, value } = await this.#chunks.next()
+      if (done === true) return undefined
+      chunks.push(value)
+      available += value.length
+    }
+    const bytes = chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks)
+    this.#rest = bytes.subarray(length)
+    // The source may return Buffers.
+    return new Uint8Array(bytes.buffer, bytes.byteOffset, length)
+  }
+
+  /** Ends the source if it has not ended. */
+  async close(): Promise<void> {
+    await this.#chunks.return?.()
+  }
+}

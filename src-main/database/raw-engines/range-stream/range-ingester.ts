@@ -1,0 +1,188 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { prefixRange, rangeCovers, rangesOverlap } from '../../model/key-range'
+import type { KeyBounds } from '../../model/key-range'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { systemColumnFamily } from '../column-family'
+import { checkKey, checkRange, checkValue } from '../limits'
+import type { RawEngineLimits } from '../limits'
+import { atomicIngestBytes } from '../range-transfer'
+import type { IncompleteIngest, IngestOptions, IngestResult, RangeSource } from '../range-transfer'
+import type { RawWriteOperation } from '../raw-write-batch'
+import { encodeHeaderPayload } from './format'
+import type { RangeStreamHeader, RangeStreamTotals } from './format'
+import { decodeHeaderPayload, decodeRangeStream } from './range-decoder'
+
+/** Includes access to the system family. */
+export interface IngestTarget {
+  readonly limits: RawEngineLimits
+  /** More are written in steps. Default {@link atomicIngestBytes}. */
+  readonly atomicBytes?: number | undefined
+  checkFamily(name: string): void
+  /** Applies all operations or none. */
+  write(operations: readonly RawWriteOperation[]): Promise<void>
+  readAll(columnFamily: string, range: KeyBounds): Promise<readonly KeyValue[]>
+}
+
+type CheckedStream = RangeStreamHeader & RangeStreamTotals
+
+const notePrefix = 'ingest/'
+
+/** Writes the stream of an exported range to an engine. range-transfer.ts describes the guarantees. */
+export class RangeIngester {
+  readonly #target: IngestTarget
+  /** Two ingests into one range would leave a mixture. */
+  readonly #running = new Set<RangeStreamHeader>()
+  readonly #runningIds = new Set<string>()
+  #lastNumber = 0
+
+  constructor(target: IngestTarget) {
+    this.#target = target
+  }
+
+  async ingest(source: RangeSource, options: IngestOptions): Promise<IngestResult> {
+    const stream = await this.#check(source, options)
+    return this.#alone(stream, async () => {
+      const atomic = stream.bytes <= (this.#target.atomicBytes ?? atomicIngestBytes)
+      if (atomic) await this.#applyAtOnce(source, stream)
+      else await this.#applyInSteps(source, stream)
+      const { range, columnFamilies, entries, bytes } = stream
+      return { range, columnFamilies, entries, bytes, atomic }
+    })
+  }
+
+  /** The records of ingests that are no longer running. */
+  async incomplete(): Promise<IncompleteIngest[]> {
+    const notes: IncompleteIngest[] = []
+    const noteRange = prefixRange(new TextEncoder().encode(notePrefix))
+    for (const { key, value } of await this.#target.readAll(systemColumnFamily, noteRange)) {
+      const id = new TextDecoder().decode(key).slice(notePrefix.length)
+      this.#lastNumber = Math.max(this.#lastNumber, Number.parseInt(id, 16))
+      if (!this.#runningIds.has(id)) notes.push({ id, ...decodeHeaderPayload(value) })
+    }
+    return notes
+  }
+
+  async discard({ id }: IncompleteIngest): Promise<void> {
+    // The caller's record may be outdated and delete a complete range.
+    const note = (await this.incomplete()).find((candidate) => candidate.id === id)
+    if (note === undefined) {
+      throw new SandboxError(
+        'INVALID_ARGUMENT',
+        `There is no incomplete ingest ${id}: it was repeated or discarded, or is still running.`,
+      )
+    }
+    await this.#alone(note, () => this.#target.write([...emptying(note), forgetting(id)]))
+  }
+
+  /** Checks the whole stream before anything changes. */
+  async #check(source: RangeSource, options: IngestOptions): Promise<CheckedStream> {
+    const { limits } = this.#target
+    let header: RangeStreamHeader | undefined
+    for await (const part of decodeRangeStream(source())) {
+      if (part.kind === 'header') {
+        header = part
+        checkRange(header.range, limits)
+        for (const family of header.columnFamilies) this.#target.checkFamily(family)
+        if (options.within !== undefined && !rangeCovers(options.within, header.range)) {
+          throw new SandboxError('INVALID_ARGUMENT', 'The exported range is outside the range that may be replaced.')
+        }
+      } else if (part.kind === 'entries') {
+        for (const { key, value } of part.entries) {
+          checkKey(key, 'key', limits)
+          checkValue(value, limits)
+        }
+      } else if (header !== undefined) {
+        const { range, columnFamilies } = header
+        return { range, columnFamilies, entries: part.entries, bytes: part.bytes }
+      }
+    }
+    throw new SandboxError('INTERNAL', 'A range stream ended without a footer.')
+  }
+
+  async #applyAtOnce(source: RangeSource, stream: CheckedStream): Promise<void> {
+    const operations = [...emptying(stream), ...(await this.#supersededBy(stream)).map(forgetting)]
+    await this.#secondPass(source, stream, async (puts) => {
+      for (const put of puts) operations.push(put)
+    })
+    await this.#target.write(operations)
+  }
+
+  async #applyInSteps(source: RangeSource, stream: CheckedStream): Promise<void> {
+    const superseded = await this.#supersededBy(stream)
+    const id = (++this.#lastNumber).toString(16).padStart(16, '0')
+    this.#runningIds.add(id)
+    try {
+      await this.#target.write([...superseded.map(forgetting), noting(id, stream), ...emptying(stream)])
+      await this.#secondPass(source, stream, (puts) => this.#target.write(puts))
+      await this.#target.write([forgetting(id)])
+    } finally {
+      this.#runningIds.delete(id)
+    }
+  }
+
+  async #secondPass(
+    source: RangeSource,
+    first: CheckedStream,
+    apply: (puts: RawWriteOperation[]) => Promise<void>,
+  ): Promise<void> {
+    const expected = encodeHeaderPayload(first)
+    let same = false
+    for await (const part of decodeRangeStream(source())) {
+      if (part.kind === 'header') {
+        if (Buffer.compare(encodeHeaderPayload(part), expected) !== 0) break
+      } else if (part.kind === 'entries') {
+        const { columnFamily } = part
+        if (part.entries.length === 0) continue
+        await apply(part.entries.map(({ key, value }) => ({ kind: 'put', columnFamily, key, value })))
+      } else {
+        same = part.entries === first.entries && part.bytes === first.bytes
+      }
+    }
+    if (same) return
+    throw new SandboxError(
+      'ENGINE_CORRUPTION',
+      text('dataErrors.dataDamaged', { what: 'the source returned a different stream the second time' }),
+    )
+  }
+
+  /** Incomplete ingests whose whole range is being replaced. */
+  async #supersededBy(stream: RangeStreamHeader): Promise<string[]> {
+    const families = new Set(stream.columnFamilies)
+    return (await this.incomplete())
+      .filter(
+        (note) => rangeCovers(stream.range, note.range) && note.columnFamilies.every((name) => families.has(name)),
+      )
+      .map((note) => note.id)
+  }
+
+  async #alone<T>(selection: RangeStreamHeader, work: () => Promise<T>): Promise<T> {
+    for (const other of this.#running) {
+      const sharesFamily = other.columnFamilies.some((name) => selection.columnFamilies.includes(name))
+      if (!sharesFamily || !rangesOverlap(other.range, selection.range)) continue
+      throw new SandboxError('INVALID_ARGUMENT', 'Another ingest into an overlapping range is running: await it first.')
+    }
+    this.#running.add(selection)
+    try {
+      return await work()
+    } finally {
+      this.#running.delete(selection)
+    }
+  }
+}
+
+function emptying({ range, columnFamilies }: RangeStreamHeader): RawWriteOperation[] {
+  return columnFamilies.map((columnFamily) => ({ kind: 'delete-range', columnFamily, range }))
+}
+
+function noting(id: string, stream: RangeStreamHeader): RawWriteOperation {
+  return { kind: 'put', columnFamily: systemColumnFamily, key: noteKey(id), value: encodeHeaderPayload(stream) }
+}
+
+function forgetting(id: string): RawWriteOperation {
+  return { kind: 'delete', columnFamily: systemColumnFamily, key: noteKey(id) }
+}
+
+function noteKey(id: string): Uint8Array {
+  return new TextEncoder().encode(notePrefix + id)
+}

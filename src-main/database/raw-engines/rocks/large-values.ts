@@ -1,0 +1,76 @@
+import type RocksDB from 'rocksdb-native'
+import type { RocksRange } from 'rocksdb-native'
+import { noBytes } from '../../../base/bytes/bytes'
+import { systemColumnFamily } from '../column-family'
+import { LARGE_VALUE_BYTES } from '../limits'
+import type { RawWriteOperation } from '../raw-write-batch'
+import { NativeIterator } from './native-iterator'
+
+/** The character that follows `/` in ASCII, so it ends a prefix. */
+const AFTER_SLASH = '0'
+
+/**
+ * Records which keys have large values, because the binding limits a read by entries, not bytes. Records are written in
+ * the same batch, to the system family. One may remain after a small value has replaced the large one.
+ */
+export class LargeValues {
+  /** The column families that have large values. The others need no look-ups of records. */
+  readonly #families = new Set<string>()
+
+  async load(database: RocksDB, families: readonly string[]): Promise<void> {
+    const records = database.session({ columnFamily: systemColumnFamily })
+    for (const family of families) {
+      const bounds = { gte: recordKey(family), lt: recordsEnd(family) }
+      const iterator = new NativeIterator(records, bounds, { reverse: false, values: false, mostEntries: 1 })
+      if ((await iterator.read(1)).length > 0) this.#families.add(family)
+      await iterator.close()
+    }
+    await records.close()
+  }
+
+  has(family: string): boolean {
+    return this.#families.has(family)
+  }
+
+  recordsOf(operations: readonly RawWriteOperation[]): readonly RawWriteOperation[] {
+    const records: RawWriteOperation[] = []
+    for (const operation of operations) {
+      const { kind, columnFamily: family } = operation
+      if (kind === 'put') {
+        if (operation.value.length < LARGE_VALUE_BYTES) continue
+        this.#families.add(family)
+        const key = recordKey(family, operation.key)
+        records.push({ kind, columnFamily: systemColumnFamily, key, value: noBytes })
+      } else if (!this.#families.has(family)) {
+        continue
+      } else if (kind === 'delete') {
+        records.push({ kind, columnFamily: systemColumnFamily, key: recordKey(family, operation.key) })
+      } else {
+        const { start, end } = operation.range
+        const range = {
+          start: recordKey(family, start),
+          end: end === undefined ? recordsEnd(family) : recordKey(family, end),
+        }
+        records.push({ kind, columnFamily: systemColumnFamily, range })
+      }
+    }
+    return records
+  }
+}
+
+export function recordRange(family: string, { gt, gte, lt, lte }: RocksRange): RocksRange {
+  return {
+    ...(gt ? { gt: recordKey(family, gt) } : { gte: recordKey(family, gte) }),
+    ...(lte ? { lte: recordKey(family, lte) } : { lt: lt ? recordKey(family, lt) : recordsEnd(family) }),
+  }
+}
+
+export function keyOfRecord(family: string, record: Uint8Array): Uint8Array {
+  return record.slice(recordKey(family).length)
+}
+
+function recordKey(family: string, key?: Uint8Array | null): Uint8Array {
+  return Buffer.concat([Buffer.from(`large/${family}/`), key ?? noBytes])
+}
+
+const recordsEnd = (family: string): Uint8Array => Buffer.from(`large/${family}${AFTER_SLASH}`)

@@ -1,0 +1,87 @@
+import type RocksDB from 'rocksdb-native'
+import type { Disk } from '../../../base/env'
+import { makeDurableDirectory } from '../../../base/env/durable-directory'
+import { familiesToOpen, isColumnFamilyName } from '../column-family'
+import { ManagedRawEngine } from '../core/managed-raw-engine'
+import { rawEngineLimits } from '../limits'
+import { loadBinding } from '../load-binding'
+import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
+import { LargeValues } from './large-values'
+import { RocksDriver } from './rocks-driver'
+import type { RocksSnapshot } from './rocks-driver'
+import { familiesNotOpened, fromRocksOpen } from '../native-errors'
+
+export interface RawRocksEngineOptions extends RawEngineOptions {
+  /** For the directory and file sizes; RocksDB itself always uses the machine's disk. */
+  readonly disk: Disk
+  /** Per family. Default 16 MiB. */
+  readonly writeBufferBytes?: number | undefined
+  /** Open table files, at least 20. Default: unlimited. */
+  readonly maxOpenFiles?: number | undefined
+}
+
+/**
+ * RocksDB keeps two memtables per family, and one process runs several stores. With RocksDB's own 64 MiB, three stores that
+ * take writes hold more than 700 MiB.
+ */
+const DEFAULT_WRITE_BUFFER_BYTES = 16 * 1024 * 1024
+
+const support: RawEngineSupport = {
+  persistent: true,
+  survivesProcessDeath: true,
+  syncWrites: false,
+  nativeColumnFamilies: true,
+  nativeDeleteRange: true,
+  inspection: true,
+  limits: rawEngineLimits,
+}
+
+/** RocksDB through rocksdb-native, which cannot sync single writes: data is durable after `flush`. */
+export class RawRocksEngine extends ManagedRawEngine<RocksSnapshot> {
+  private constructor(driver: RocksDriver) {
+    super('RocksDB', support, driver)
+  }
+
+  /** @throws SandboxError ENGINE_NOT_AVAILABLE, ENGINE_LOCKED, ENGINE_OPEN_FAILED, INVALID_ARGUMENT, DISK_IO */
+  static async open(options: RawRocksEngineOptions): Promise<RawRocksEngine> {
+    const { directory, disk } = options
+    let families = familiesToOpen(options.columnFamilies ?? [])
+    const binding = (await loadBinding('rocksdb-native', () => import('rocksdb-native'))).default
+    await makeDurableDirectory(disk, directory)
+    try {
+      return await this.#openWith(binding, families, options)
+    } catch (thrown) {
+      // RocksDB requires all existing families.
+      const missing = familiesNotOpened(thrown)
+      if (missing.length === 0 || !missing.every(isColumnFamilyName)) throw fromRocksOpen(thrown, directory)
+      families = [...families, ...missing]
+    }
+    try {
+      return await this.#openWith(binding, families, options)
+    } catch (thrown) {
+      throw fromRocksOpen(thrown, directory)
+    }
+  }
+
+  static async #openWith(
+    binding: typeof RocksDB,
+    families: readonly string[],
+    options: RawRocksEngineOptions,
+  ): Promise<RawRocksEngine> {
+    const writeBufferBytes = options.writeBufferBytes ?? DEFAULT_WRITE_BUFFER_BYTES
+    const root = new binding(options.directory, {
+      columnFamilies: families.filter((name) => name !== 'default'),
+      maxBackgroundJobs: 2,
+      // Counts only while `findPlace` reads a key.
+      enableStatistics: true,
+      statsLevel: 0,
+      maxOpenFiles: options.maxOpenFiles ?? -1,
+      writeBufferSize: writeBufferBytes,
+    })
+    await root.ready()
+    const largeValues = new LargeValues()
+    await largeValues.load(root, families)
+    const { directory, disk } = options
+    return new RawRocksEngine(new RocksDriver(root, families, directory, disk, largeValues, writeBufferBytes))
+  }
+}

@@ -1,0 +1,153 @@
+import type RocksDB from 'rocksdb-native'
+import type { RocksEntry, RocksRange } from 'rocksdb-native'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { systemColumnFamily } from '../column-family'
+import { plainBytes } from '../core/raw-driver'
+import type { CursorRequest, RawCursor } from '../core/raw-driver'
+import { keyOfRecord, recordRange } from './large-values'
+import { NativeIterator } from './native-iterator'
+import { fromRocks } from '../native-errors'
+
+/** After the start or a seek. */
+const FIRST_PAGE_ENTRIES = 16
+const FEWEST_PAGE_ENTRIES = 4
+/** Below 4 MiB, because all but the last value are below 32 KiB. */
+const MOST_PAGE_ENTRIES = 128
+/** The number of rows in a page is estimated from the last page, to reach this size. */
+const TARGET_PAGE_BYTES = 256 * 1024
+
+/**
+ * Reads one family from a snapshot. The binding limits pages by entries, not bytes, so each native iterator ends at the
+ * next large value, or before it if it is skipped.
+ */
+export class RocksCursor implements RawCursor {
+  readonly #session: RocksDB
+  readonly #request: CursorRequest<unknown>
+  readonly #largeKeys: LargeKeys | undefined
+  readonly #directory: string
+  #position: RocksRange
+  #iterator: NativeIterator | undefined
+  /** Where the native iterator ends; undefined for the end of the range. */
+  #largeKey: Uint8Array | undefined
+  #hasMoved = false
+  #pageEntries = FIRST_PAGE_ENTRIES
+  #remaining: number
+
+  /** @param hasLargeValues see LargeValues */
+  constructor(session: RocksDB, request: CursorRequest<unknown>, hasLargeValues: boolean, directory: string) {
+    this.#session = session
+    this.#request = request
+    this.#directory = directory
+    this.#remaining = request.limit
+    const { columnFamily, start, end, reverse, limit, keysOnly, skipLargeValues } = request
+    this.#position = reverse ? { lt: end ?? null } : { gte: start ?? null }
+    if (hasLargeValues && !keysOnly && (limit > 1 || skipLargeValues))
+      this.#largeKeys = new LargeKeys(session, columnFamily, reverse)
+  }
+
+  async readPage(): Promise<readonly KeyValue[]> {
+    try {
+      if (this.#hasMoved) await this.#closeIterators()
+      while (this.#remaining > 0) {
+        this.#iterator ??= await this.#openIterator()
+        const page = await this.#iterator.read(Math.min(this.#pageEntries, this.#remaining))
+        if (page.length > 0) return this.#take(page)
+        const large = this.#largeKey
+        if (large === undefined) break
+        this.#position = this.#request.reverse ? { lt: large } : { gt: large }
+        await this.#closeIterator()
+        if (!this.#request.skipLargeValues) continue
+        this.#remaining -= 1
+        return [{ key: large, value: noBytes }]
+      }
+      return []
+    } catch (thrown) {
+      throw fromRocks(thrown, 'readRange', this.#directory)
+    }
+  }
+
+  seek(key: Uint8Array): void {
+    this.#position = this.#request.reverse ? { lte: key } : { gte: key }
+    this.#pageEntries = FIRST_PAGE_ENTRIES
+    this.#hasMoved = true
+  }
+
+  async close(): Promise<void> {
+    await this.#closeIterators()
+    await this.#session.close()
+  }
+
+  #take(page: readonly RocksEntry[]): readonly KeyValue[] {
+    let bytes = 0
+    const entries = page.map(({ key, value }) => {
+      bytes += key.length + (value?.length ?? 0)
+      return { key: plainBytes(key), value: value === null ? noBytes : plainBytes(value) }
+    })
+    this.#remaining -= page.length
+    const fitting = Math.floor((TARGET_PAGE_BYTES * page.length) / bytes)
+    this.#pageEntries = Math.min(MOST_PAGE_ENTRIES, Math.max(FEWEST_PAGE_ENTRIES, fitting))
+    return entries
+  }
+
+  async #openIterator(): Promise<NativeIterator> {
+    const { start, end, reverse, keysOnly, skipLargeValues } = this.#request
+    const range = reverse ? { gte: start ?? null, ...this.#position } : { lt: end ?? null, ...this.#position }
+    this.#largeKey = await this.#largeKeys?.next(range)
+    const large = this.#largeKey
+    const mostEntries = Math.min(MOST_PAGE_ENTRIES, this.#remaining)
+    let bounds: RocksRange = range
+    if (large !== undefined && skipLargeValues)
+      bounds = { ...this.#position, ...(reverse ? { gt: large } : { lt: large }) }
+    else if (large !== undefined) bounds = { ...this.#position, ...(reverse ? { gte: large } : { lte: large }) }
+    return new NativeIterator(this.#session, bounds, { reverse, values: !keysOnly, mostEntries })
+  }
+
+  async #closeIterators(): Promise<void> {
+    this.#hasMoved = false
+    await this.#closeIterator()
+    await this.#largeKeys?.close()
+  }
+
+  async #closeIterator(): Promise<void> {
+    const iterator = this.#iterator
+    this.#iterator = undefined
+    await iterator?.close()
+  }
+}
+
+/** Finds the keys with large values, in the snapshot that the cursor reads. */
+class LargeKeys {
+  readonly #family: string
+  readonly #reverse: boolean
+  readonly #walked: RocksDB
+  #session: RocksDB | undefined
+  #records: NativeIterator | undefined
+  #page: Uint8Array[] = []
+
+  constructor(walked: RocksDB, family: string, reverse: boolean) {
+    this.#walked = walked
+    this.#family = family
+    this.#reverse = reverse
+  }
+
+  async next(range: RocksRange): Promise<Uint8Array | undefined> {
+    if (this.#page.length === 0) {
+      this.#session ??= this.#walked.session({ columnFamily: systemColumnFamily, snapshot: true })
+      const options = { reverse: this.#reverse, values: false, mostEntries: FIRST_PAGE_ENTRIES }
+      this.#records ??= new NativeIterator(this.#session, recordRange(this.#family, range), options)
+      const records = await this.#records.read(FIRST_PAGE_ENTRIES)
+      this.#page = records.map(({ key }) => keyOfRecord(this.#family, key))
+    }
+    return this.#page.shift()
+  }
+
+  async close(): Promise<void> {
+    const [records, session] = [this.#records, this.#session]
+    this.#records = undefined
+    this.#session = undefined
+    this.#page = []
+    await records?.close()
+    await session?.close()
+  }
+}

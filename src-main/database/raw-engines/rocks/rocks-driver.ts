@@ -1,0 +1,262 @@
+import type RocksDB from 'rocksdb-native'
+import type { Disk } from '../../../base/env'
+import { JoiningQueue, SerialQueue } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { directoryBytes, plainBytes } from '../core/raw-driver'
+import type { CursorRequest, DriverProperties, RawCursor, RawDriver } from '../core/raw-driver'
+import { rawEngineLimits } from '../limits'
+import type { KeyPosition, RocksInspection } from '../raw-engine-properties'
+import type { RawWriteOperation } from '../raw-write-batch'
+import { findPlace } from './find-place'
+import type { LargeValues } from './large-values'
+import { RocksCursor } from './rocks-cursor'
+import { fromRocks } from '../native-errors'
+import { familyProperties, inspectRocks, nativeProperties } from './rocks-inspection'
+import { RowCache } from './row-cache'
+import { syncLogs } from './sync-logs'
+
+/** About 6,000 average rows. */
+const ROW_CACHE_BYTES = 4 * 1024 * 1024
+/** More keys of one read are not cached: they would evict the others, and share one trip to the thread pool anyway. */
+const MOST_CACHED_KEYS = 256
+
+/** Replaces an open start, because RocksDB needs both bounds of a range. */
+const beforeAllKeys = new Uint8Array([0])
+const behindAllKeys = new Uint8Array(rawEngineLimits.maxKeyBytes + 1).fill(0xff)
+
+/** Sessions per family are created on demand. */
+export interface RocksSnapshot {
+  readonly root: RocksDB
+  readonly sessions: Map<string, RocksDB>
+}
+
+/** Reads and writes run in libuv's thread pool; snapshots and properties block the caller's thread. */
+export class RocksDriver implements RawDriver<RocksSnapshot> {
+  readonly columnFamilies: readonly string[]
+  readonly directory: string
+  readonly #disk: Disk
+  readonly #root: RocksDB
+  readonly #sessions: ReadonlyMap<string, RocksDB>
+  /** Its column family changes with each operation of a batch, so nothing else uses this session. */
+  readonly #writer: RocksDB
+  readonly #rows = new RowCache(ROW_CACHE_BYTES)
+  readonly #largeValues: LargeValues
+  /** Regions write at the same time, and a trip to the thread pool costs far more than a small batch. */
+  readonly #writes = new JoiningQueue<readonly RawWriteOperation[]>((batches) => this.#write(batches.flat()))
+  /** One at a time, because the system reports a failure only once. */
+  readonly #syncs = new SerialQueue()
+  /** Hundreds of regions cut their logs at the same time, and each flush makes new files. */
+  readonly #flushes = new JoiningQueue<undefined>(() => this.#flush())
+  readonly #writeBufferBytes: number
+  #backgroundErrors = 0
+  #lastSearch: Promise<unknown> = Promise.resolve()
+
+  constructor(
+    root: RocksDB,
+    columnFamilies: readonly string[],
+    directory: string,
+    disk: Disk,
+    largeValues: LargeValues,
+    writeBufferBytes: number,
+  ) {
+    this.#root = root
+    this.#largeValues = largeValues
+    this.#writeBufferBytes = writeBufferBytes
+    this.columnFamilies = columnFamilies
+    this.directory = directory
+    this.#disk = disk
+    this.#sessions = new Map(columnFamilies.map((name) => [name, root.columnFamily(name)]))
+    this.#writer = root.session()
+  }
+
+  async get(columnFamily: string, key: Uint8Array, at: RocksSnapshot | undefined): Promise<Uint8Array | undefined> {
+    const row = at === undefined ? this.#rows.find(columnFamily, key) : undefined
+    if (row !== undefined) return row
+    const begun = at === undefined ? this.#rows.beginRead() : undefined
+    try {
+      const value = await this.#session(columnFamily, at).get(key)
+      return value === null ? undefined : this.#found(begun, columnFamily, key, value)
+    } catch (thrown) {
+      throw fromRocks(thrown, 'readKey', this.directory)
+    }
+  }
+
+  async getMany(
+    columnFamily: string,
+    keys: readonly Uint8Array[],
+    at: RocksSnapshot | undefined,
+  ): Promise<ReadonlyArray<Uint8Array | undefined>> {
+    const isCached = at === undefined && keys.length <= MOST_CACHED_KEYS
+    const rows = isCached ? this.#findAll(columnFamily, keys) : undefined
+    if (rows !== undefined) return rows
+    const begun = isCached ? this.#rows.beginRead() : undefined
+    const batch = this.#session(columnFamily, at).read({ capacity: keys.length, autoDestroy: true })
+    const values = keys.map((key) => batch.get(key))
+    batch.tryFlush()
+    try {
+      return (await Promise.all(values)).map((value, position) =>
+        value === null ? undefined : this.#found(begun, columnFamily, keys[position] as Uint8Array, value),
+      )
+    } catch (thrown) {
+      await Promise.allSettled(values)
+      throw fromRocks(thrown, 'readKeys', this.directory)
+    }
+  }
+
+  openCursor(request: CursorRequest<RocksSnapshot>): RawCursor {
+    const from = request.snapshot?.root ?? this.#root
+    const session = from.session({ columnFamily: request.columnFamily, snapshot: true })
+    return new RocksCursor(session, request, this.#largeValues.has(request.columnFamily), this.directory)
+  }
+
+  createSnapshot(): RocksSnapshot {
+    return { root: this.#root.session({ snapshot: true }), sessions: new Map() }
+  }
+
+  async releaseSnapshot(snapshot: RocksSnapshot): Promise<void> {
+    for (const session of snapshot.sessions.values()) await session.close()
+    await snapshot.root.close()
+  }
+
+  write(operations: readonly RawWriteOperation[]): Promise<void> {
+    const records = this.#largeValues.recordsOf(operations)
+    const all = records.length === 0 ? operations : [...operations, ...records]
+    return this.#rows.during(operations, () => this.#writes.add(all))
+  }
+
+  async #write(operations: readonly RawWriteOperation[]): Promise<void> {
+    const writer = this.#writer
+    const batch = writer.write({ capacity: operations.length, autoDestroy: true })
+    let family: string | undefined
+    for (const operation of operations) {
+      if (operation.columnFamily !== family) {
+        family = operation.columnFamily
+        writer._columnFamily = this.#session(family, undefined)._columnFamily
+      }
+      if (operation.kind === 'put') batch.tryPut(operation.key, operation.value)
+      else if (operation.kind === 'delete') batch.tryDelete(operation.key)
+      else batch.tryDeleteRange(operation.range.start ?? beforeAllKeys, operation.range.end ?? behindAllKeys)
+    }
+    try {
+      await batch.flush() // @stage driver.write:rocksdb
+    } catch (thrown) {
+      throw fromRocks(thrown, 'writeBatch', this.directory)
+    }
+  }
+
+  /** The binding cannot sync, and a flush takes several times as long. */
+  sync(): Promise<void> {
+    return this.#syncs.run(async () => {
+      try {
+        await syncLogs(this.#disk, this.directory)
+      } catch {
+        // Writes the data again that the system may have dropped.
+        await this.flush()
+      }
+    })
+  }
+
+  flush(): Promise<void> {
+    return this.#flushes.add(undefined)
+  }
+
+  /** RocksDB syncs its closed logs first, so batches over several families stay atomic in a power loss. */
+  async #flush(): Promise<void> {
+    try {
+      for (const session of this.#sessions.values()) await session.flush()
+    } catch (thrown) {
+      throw fromRocks(thrown, 'flush', this.directory)
+    }
+  }
+
+  async compact(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void> {
+    const session = this.#session(columnFamily, undefined)
+    try {
+      if (start === undefined && end === undefined) await session.compact()
+      else await session.compactRange(start ?? beforeAllKeys, end ?? behindAllKeys)
+    } catch (thrown) {
+      throw fromRocks(thrown, 'compact', this.directory)
+    }
+  }
+
+  async approximateSize(
+    columnFamily: string,
+    start: Uint8Array | undefined,
+    end: Uint8Array | undefined,
+  ): Promise<number> {
+    const session = this.#session(columnFamily, undefined)
+    try {
+      return await session.approximateSize(start ?? beforeAllKeys, end ?? behindAllKeys, { includeMemtables: true })
+    } catch (thrown) {
+      throw fromRocks(thrown, 'estimateSize', this.directory)
+    }
+  }
+
+  async checkBackgroundWork(): Promise<void> {
+    const count = Number(await this.#root.getProperty('rocksdb.background-errors'))
+    if (count === this.#backgroundErrors) return
+    this.#backgroundErrors = count
+    // RocksDB only counts these errors. A flush fails with the one that has stopped it.
+    await this.flush()
+  }
+
+  async properties(): Promise<DriverProperties> {
+    const columnFamilies = []
+    const native: Record<string, string> = {}
+    for (const [name, session] of this.#sessions) {
+      columnFamilies.push(await familyProperties(name, session))
+      for (const [property, value] of await nativeProperties(session)) native[`${name}: ${property}`] = value
+    }
+    return { columnFamilies, diskBytes: await directoryBytes(this.#disk, this.directory), native }
+  }
+
+  inspect(): Promise<RocksInspection> {
+    return inspectRocks(this.#sessions, this.#writeBufferBytes, this.#disk, this.directory)
+  }
+
+  async findPlace(columnFamily: string, key: Uint8Array): Promise<KeyPosition | undefined> {
+    // Two at once would count each other's reads.
+    const search = this.#lastSearch.then(() => findPlace(this.#session(columnFamily, undefined), key))
+    this.#lastSearch = search.catch(() => undefined)
+    try {
+      return await search
+    } catch (thrown) {
+      throw fromRocks(thrown, 'readKey', this.directory)
+    }
+  }
+
+  async close(): Promise<void> {
+    try {
+      await this.#root.close()
+    } catch (thrown) {
+      throw fromRocks(thrown, 'close', this.directory)
+    }
+  }
+
+  /** Cached rows and a later read could come from different states. */
+  #findAll(columnFamily: string, keys: readonly Uint8Array[]): ReadonlyArray<Uint8Array | undefined> | undefined {
+    const rows: Uint8Array[] = []
+    for (const key of keys) {
+      const row = this.#rows.find(columnFamily, key)
+      if (row === undefined) return undefined
+      rows.push(row)
+    }
+    return rows
+  }
+
+  #found(begun: number | undefined, columnFamily: string, key: Uint8Array, value: Uint8Array): Uint8Array {
+    const bytes = plainBytes(value)
+    if (begun !== undefined) this.#rows.endRead(begun, columnFamily, key, bytes)
+    return bytes
+  }
+
+  #session(columnFamily: string, at: RocksSnapshot | undefined): RocksDB {
+    const opened = (at?.sessions ?? this.#sessions).get(columnFamily)
+    if (opened !== undefined) return opened
+    if (at === undefined)
+      throw new SandboxError('INTERNAL', `RocksDB has no session for the column family ${columnFamily}.`)
+    const session = at.root.session({ columnFamily, snapshot: true })
+    at.sessions.set(columnFamily, session)
+    return session
+  }
+}

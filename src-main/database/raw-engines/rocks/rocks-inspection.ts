@@ -1,0 +1,248 @@
+import type RocksDB from 'rocksdb-native'
+import type { Disk } from '../../../base/env'
+import { noBytes } from '../../../base/bytes/bytes'
+import { hexToBytes } from '../../../base/bytes/hex'
+import { systemColumnFamily } from '../column-family'
+import type {
+  ColumnFamilyProperties,
+  RocksBlockCache,
+  RocksColumnFamilyInspection,
+  RocksCompaction,
+  RocksInspection,
+  RocksLevel,
+  RocksMemtables,
+  RocksTables,
+  SstFile,
+  WalFile,
+} from '../raw-engine-properties'
+
+/** Blocks the thread for a few ms, so use it only for display. */
+export async function inspectRocks(
+  sessions: ReadonlyMap<string, RocksDB>,
+  writeBufferBytes: number,
+  disk: Disk,
+  directory: string,
+): Promise<RocksInspection> {
+  const columnFamilies: RocksColumnFamilyInspection[] = []
+  for (const [name, session] of sessions) {
+    columnFamilies.push(await inspectFamily(name, session, writeBufferBytes))
+  }
+  columnFamilies.sort(
+    (left, right) => Number(left.name === systemColumnFamily) - Number(right.name === systemColumnFamily),
+  )
+  const files = await walFiles(disk, directory)
+  const writeAheadLog = { files, bytes: files.reduce((sum, file) => sum + file.bytes, 0) }
+  const [session] = sessions.values()
+  if (session === undefined) return { columnFamilies, writeAheadLog }
+  return {
+    columnFamilies,
+    writeAheadLog: {
+      ...writeAheadLog,
+      ...known<{ oldestNeededNumber?: number }>({
+        oldestNeededNumber: await numberProperty(session, 'rocksdb.min-log-number-to-keep'),
+      }),
+    },
+    ...known<Pick<RocksInspection, 'snapshots' | 'backgroundErrors'>>({
+      snapshots: await numberProperty(session, 'rocksdb.num-snapshots'),
+      backgroundErrors: await numberProperty(session, 'rocksdb.background-errors'),
+    }),
+  }
+}
+
+async function inspectFamily(
+  name: string,
+  session: RocksDB,
+  writeBufferBytes: number,
+): Promise<RocksColumnFamilyInspection> {
+  const figure = (property: string): Promise<number | undefined> => numberProperty(session, `rocksdb.${property}`)
+  const flag = async (property: string): Promise<boolean | undefined> => {
+    const value = await figure(property)
+    return value === undefined ? undefined : value !== 0
+  }
+  const files = parseSstFiles((await session.getProperty('rocksdb.sstables')) ?? '')
+  const stalls = await session.getProperty('rocksdb.cf-write-stall-stats')
+  return {
+    name,
+    levels: await levels(session, files),
+    files,
+    memtables: known<RocksMemtables>({
+      activeBytes: await figure('cur-size-active-mem-table'),
+      unflushedBytes: await figure('cur-size-all-mem-tables'),
+      allBytes: await figure('size-all-mem-tables'),
+      activeEntries: await figure('num-entries-active-mem-table'),
+      activeDeletes: await figure('num-deletes-active-mem-table'),
+      immutableCount: await figure('num-immutable-mem-table'),
+      immutableEntries: await figure('num-entries-imm-mem-tables'),
+      flushPending: await flag('mem-table-flush-pending'),
+      capacityBytes: writeBufferBytes,
+    }),
+    blockCache: known<RocksBlockCache>({
+      capacityBytes: await figure('block-cache-capacity'),
+      usedBytes: await figure('block-cache-usage'),
+      pinnedBytes: await figure('block-cache-pinned-usage'),
+    }),
+    compaction: known<RocksCompaction>({
+      pending: await flag('compaction-pending'),
+      estimatedPendingBytes: await figure('estimate-pending-compaction-bytes'),
+      running: await figure('num-running-compactions'),
+      runningFlushes: await figure('num-running-flushes'),
+      delayedWriteBytesPerSecond: await figure('actual-delayed-write-rate'),
+      writesStopped: await flag('is-write-stopped'),
+      stallCounts: stalls === undefined ? undefined : parseStallCounts(stalls),
+    }),
+    tables: parseTableProperties((await session.getProperty('rocksdb.aggregated-table-properties')) ?? ''),
+    ...known<Pick<RocksColumnFamilyInspection, 'estimatedEntries' | 'estimatedLiveBytes' | 'baseLevel'>>({
+      estimatedEntries: await figure('estimate-num-keys'),
+      estimatedLiveBytes: await figure('estimate-live-data-size'),
+      baseLevel: await figure('base-level'),
+    }),
+  }
+}
+
+/** RocksDB's own table rounds to MiB. */
+async function levels(session: RocksDB, files: readonly SstFile[]): Promise<RocksLevel[]> {
+  const result: RocksLevel[] = []
+  for (const level of parseLevelStats((await session.getProperty('rocksdb.levelstats')) ?? '')) {
+    const inLevel = files.filter((file) => file.level === level)
+    const ratio = Number(await session.getProperty(`rocksdb.compression-ratio-at-level${level}`))
+    const bytes = inLevel.reduce((sum, file) => sum + file.bytes, 0)
+    // RocksDB returns -1 for an empty level.
+    result.push({ level, files: inLevel.length, bytes, ...(ratio > 0 && { compressionRatio: ratio }) })
+  }
+  return result
+}
+
+async function walFiles(disk: Disk, directory: string): Promise<WalFile[]> {
+  const files: WalFile[] = []
+  for (const { name } of await disk.list(directory)) {
+    const number = /^(\d+)\.log$/.exec(name)?.[1]
+    if (number === undefined) continue
+    const status = await disk.status(`${directory}/${name}`)
+    if (status !== undefined) files.push({ name, number: Number(number), bytes: status.size })
+  }
+  return files
+}
+
+const shownProperties = [
+  'rocksdb.estimate-num-keys',
+  'rocksdb.estimate-live-data-size',
+  'rocksdb.total-sst-files-size',
+  'rocksdb.cur-size-all-mem-tables',
+  'rocksdb.num-immutable-mem-table',
+  'rocksdb.compaction-pending',
+  'rocksdb.estimate-pending-compaction-bytes',
+  'rocksdb.block-cache-usage',
+  'rocksdb.levelstats',
+  'rocksdb.cfstats-no-file-histogram',
+] as const
+
+/** Undefined if unknown or not a number. */
+export async function numberProperty(session: RocksDB, name: string): Promise<number | undefined> {
+  const text = await session.getProperty(name)
+  return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined
+}
+
+export function known<T extends object>(fields: { readonly [K in keyof T]: T[K] | undefined }): T {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T
+}
+
+export async function familyProperties(name: string, session: RocksDB): Promise<ColumnFamilyProperties> {
+  return {
+    name,
+    ...known<Omit<ColumnFamilyProperties, 'name'>>({
+      estimatedEntries: await numberProperty(session, 'rocksdb.estimate-num-keys'),
+      storedBytes: await numberProperty(session, 'rocksdb.total-sst-files-size'),
+      memtableBytes: await numberProperty(session, 'rocksdb.cur-size-all-mem-tables'),
+    }),
+  }
+}
+
+export async function nativeProperties(session: RocksDB): Promise<Array<[name: string, value: string]>> {
+  const found: Array<[string, string]> = []
+  for (const name of shownProperties) {
+    const value = await session.getProperty(name)
+    if (value !== undefined) found.push([name, value])
+  }
+  return found
+}
+
+// RocksDB reports many details only as text. Skips what it does not recognize, so that a new format shows less instead
+// of wrong data.
+
+const levelHeading = /^--- level (\d+) ---/
+/** `15:293762[7681 .. 10240]['6B3330' seq:7681, type:1 .. '6B3339' seq:10084, type:1](0)` */
+const fileLine =
+  /^\s*(\d+):(\d+)\[(\d+) \.\. (\d+)\]\['([0-9A-F]*)' seq:\d+, type:\d+ \.\. '([0-9A-F]*)' seq:\d+, type:\d+\]/
+
+/** Parses `rocksdb.sstables`. */
+export function parseSstFiles(text: string): SstFile[] {
+  const files: SstFile[] = []
+  let level: number | undefined
+  for (const line of text.split('\n')) {
+    const heading = levelHeading.exec(line)
+    if (heading !== null) level = Number(heading[1])
+    const found = fileLine.exec(line)
+    if (found === null || level === undefined) continue
+    const [, number, bytes, smallestSequence, largestSequence, smallestKey, largestKey] = found as unknown as string[]
+    files.push({
+      number: Number(number),
+      level,
+      bytes: Number(bytes),
+      smallestSequence: BigInt(smallestSequence as string),
+      largestSequence: BigInt(largestSequence as string),
+      smallestKey: hexToBytes(smallestKey as string) ?? noBytes,
+      largestKey: hexToBytes(largestKey as string) ?? noBytes,
+    })
+  }
+  return files
+}
+
+/** Parses `rocksdb.levelstats`. @returns the numbers of the levels */
+export function parseLevelStats(text: string): number[] {
+  const rows = text.split('\n').map((line) => /^\s*(\d+)\s+\d+\s+\d+\s*$/.exec(line)?.[1])
+  return rows.filter((level) => level !== undefined).map(Number)
+}
+
+/** Parses `Write Stall (count): cause: 3, other-cause: 0`. @returns counts by cause */
+export function parseStallCounts(text: string): Record<string, number> {
+  const counts: Record<string, number> = {}
+  for (const [, cause, count] of text.matchAll(/([a-z0-9-]+): (\d+)/g)) {
+    if (cause !== undefined) counts[cause] = Number(count)
+  }
+  return counts
+}
+
+/** Parses the counters of `rocksdb.options-statistics`, without histograms. */
+export function parseCounters(text: string): Record<string, number> {
+  const counters: Record<string, number> = {}
+  for (const [, name, count] of text.matchAll(/^([\w.-]+) COUNT : (\d+)$/gm)) {
+    if (name !== undefined) counters[name] = Number(count)
+  }
+  return counters
+}
+
+/** Parses `rocksdb.aggregated-table-properties`. */
+export function parseTableProperties(text: string): RocksTables {
+  const fields = new Map(
+    text.split(';').map((field) => {
+      const separator = field.lastIndexOf('=')
+      return [field.slice(0, separator).trim(), field.slice(separator + 1).trim()]
+    }),
+  )
+  const figure = (name: string): number | undefined => {
+    const value = fields.get(name)
+    return value !== undefined && /^\d+$/.test(value) ? Number(value) : undefined
+  }
+  // The name also contains details of the index.
+  const indexName = [...fields.keys()].find((name) => name.startsWith('index block size'))
+  return known<RocksTables>({
+    dataBlocks: figure('# data blocks'),
+    entries: figure('# entries'),
+    deletions: figure('# deletions'),
+    rangeDeletions: figure('# range deletions'),
+    rawKeyBytes: figure('raw key size'),
+    rawValueBytes: figure('raw value size'),
+    indexBytes: indexName === undefined ? undefined : figure(indexName),
+    filterBytes: figure('filter block size'),
+  })
+}

@@ -1,0 +1,86 @@
+import { LRUCache } from 'lru-cache'
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import type { RawWriteOperation } from '../raw-write-batch'
+
+/** The measured memory that a row needs besides its key and value. */
+const ROW_OVERHEAD_BYTES = 512
+
+interface CachedRow {
+  readonly key: Uint8Array
+  readonly value: Uint8Array
+}
+
+/**
+ * Caches recently read values, because a trip to the thread pool costs far more than the read. Writing a key evicts it,
+ * and a read that started before or during a write is not cached.
+ */
+export class RowCache {
+  readonly #maxBytes: number
+  readonly #rows: LRUCache<string, CachedRow>
+  #writesInFlight = 0
+  #writes = 0
+
+  /** @param maxBytes 0 turns the cache off */
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes
+    this.#rows = new LRUCache({ maxSize: Math.max(1, maxBytes), sizeCalculation: rowBytes })
+  }
+
+  get bytes(): number {
+    return this.#rows.calculatedSize
+  }
+
+  /** Returns a copy of the cached value; undefined if the key is not cached. */
+  find(columnFamily: string, key: Uint8Array): Uint8Array | undefined {
+    if (this.#rows.size === 0) return undefined
+    return this.#rows.get(nameOf(columnFamily, key))?.value.slice()
+  }
+
+  /** @returns a token for {@link endRead}; undefined if the result must not be cached */
+  beginRead(): number | undefined {
+    return this.#writesInFlight > 0 || this.#maxBytes === 0 ? undefined : this.#writes
+  }
+
+  /** Does nothing if a write has started since {@link beginRead}. */
+  endRead(begun: number | undefined, columnFamily: string, key: Uint8Array, value: Uint8Array): void {
+    if (begun !== this.#writes) return
+    // It would evict hundreds of others.
+    if (rowBytes({ key, value }) > this.#maxBytes / 64) return
+    this.#rows.set(nameOf(columnFamily, key), { key: new Uint8Array(key), value: new Uint8Array(value) })
+  }
+
+  /** Runs a write, after evicting the keys that it changes. */
+  async during(operations: readonly RawWriteOperation[], write: () => Promise<void>): Promise<void> {
+    this.#writes += 1
+    this.#writesInFlight += 1
+    if (this.#rows.size > 0) for (const operation of operations) this.#forgetChanged(operation)
+    try {
+      await write()
+    } finally {
+      this.#writesInFlight -= 1
+    }
+  }
+
+  #forgetChanged(operation: RawWriteOperation): void {
+    if (operation.kind !== 'delete-range') this.#rows.delete(nameOf(operation.columnFamily, operation.key))
+    else {
+      const { start, end } = operation.range
+      const prefix = nameOf(operation.columnFamily, noBytes)
+      for (const [name, { key }] of [...this.#rows.entries()]) {
+        if (!name.startsWith(prefix)) continue
+        const isBelow = start !== undefined && compareBytes(key, start) < 0
+        const isAbove = end !== undefined && compareBytes(key, end) >= 0
+        if (!isBelow && !isAbove) this.#rows.delete(name)
+      }
+    }
+  }
+}
+
+function rowBytes({ key, value }: CachedRow): number {
+  return 2 * key.length + value.length + ROW_OVERHEAD_BYTES
+}
+
+/** Names of families contain no zero characters. */
+function nameOf(columnFamily: string, key: Uint8Array): string {
+  return `${columnFamily}\0${Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1')}`
+}

@@ -1,0 +1,168 @@
+import type { Tunnel } from '../../base/env'
+import { isHostPort, isLinkLocal, leadsToSelf, parseHostPort } from '../../base/strings/host-port'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Text } from '../../words/text'
+import { text } from '../../words/text'
+
+/**
+ * Where to reach a node that announces an address which leads nowhere from here. `from` and `to` are `host:port`, only a
+ * host (the port stays), or `host:first-last` with as many ports on both sides.
+ */
+export interface AddressRule {
+  readonly from: string
+  readonly to: string
+}
+
+/** How to reach nodes without an address rule. */
+export interface AddressWay {
+  /** `host:port`, as the user has entered them. */
+  readonly coordinators: readonly string[]
+  /** Undefined for a direct connection. */
+  readonly tunnel?: Pick<Tunnel, 'entranceTo'> | undefined
+}
+
+/** Finds the addresses at which nodes can be reached from here, and refuses those that a node must not choose. */
+export class AddressMap {
+  readonly #rules: readonly PlaceRule[]
+  readonly #tunnel: AddressWay['tunnel']
+  /** Undefined if the nodes are trusted. */
+  readonly #enteredHosts: ReadonlySet<string> | undefined
+
+  /**
+   * @param rules those for one port apply before those for a host, and these before port ranges; then the first match
+   * @param way for clusters of others; without it, nodes can announce loopback addresses
+   * @throws SandboxError INVALID_ARGUMENT with the rule in its details
+   */
+  constructor(rules: readonly AddressRule[] = [], way?: AddressWay) {
+    this.#rules = rules.map(parseRule).sort((left, right) => rank(left) - rank(right))
+    this.#tunnel = way?.tunnel
+    this.#enteredHosts = way && new Set(way.coordinators.flatMap((address) => this.#enteredHost(address)))
+  }
+
+  /**
+   * @param address `host:port`, as the node announces it
+   * @returns `host:port`
+   * @throws SandboxError RPC_UNAVAILABLE if the address is invalid, or leads to another machine from here than from the
+   * node; the errors of the tunnel
+   */
+  resolve(address: string): string | Promise<string> {
+    if (!canBeMapped(address)) return Promise.reject(invalidAddress(address))
+    const mapped = this.#rules.length === 0 ? undefined : this.#apply(address)
+    if (mapped === undefined && hasZone(address)) return Promise.reject(invalidAddress(address))
+    if (mapped === undefined && !this.#mayAnnounce(address)) return Promise.reject(localAddress(address))
+    // If a rule leads here, the user has forwarded a port.
+    if (this.#tunnel === undefined || (mapped !== undefined && isHere(mapped))) return mapped ?? address
+    return this.#tunnel.entranceTo(mapped ?? address)
+  }
+
+  /**
+   * Nodes of other machines often announce 127.0.0.1. From here that is this machine or the SSH host, where other
+   * servers listen, even nodes of other clusters. If the user has entered such a host, the other nodes may be there as well.
+   */
+  #mayAnnounce(address: string): boolean {
+    if (this.#enteredHosts === undefined) return true
+    const { host } = parseHostPort(address)
+    return !isLocal(host) || this.#enteredHosts.has(comparable(host))
+  }
+
+  #enteredHost(address: string): readonly string[] {
+    const mapped = this.#apply(address)
+    // Addresses of this machine say nothing about the SSH host.
+    if (mapped !== undefined && this.#tunnel !== undefined && isHere(mapped)) return []
+    return [comparable(parseHostPort(mapped ?? address).host)]
+  }
+
+  #apply(address: string): string | undefined {
+    const place = parsePlace(address)
+    if (place === undefined) return undefined
+    const { host, first: port } = place
+    const rule = this.#rules.find(({ from }) => from.host === host && (from.count === 0 || isIn(from, port)))
+    if (rule === undefined) return undefined
+    const { from, to } = rule
+    return `${to.host}:${String(from.count === 0 ? port : to.first + port - from.first)}`
+  }
+}
+
+/** Whether the address leads to different machines, depending on where it is used. */
+export const isLocal = (host: string): boolean => leadsToSelf(host) || isLinkLocal(host) || hasZone(host)
+
+/** Such as `fe80::1%eth0` (RFC 4007). The zone is a network interface of the node's machine. */
+const hasZone = (host: string): boolean => host.includes('%')
+
+/** Whether a rule can lead elsewhere from this announced address: `host:port`, also with the zone of an IPv6 address. */
+export const canBeMapped = (address: string): boolean => isHostPort(address.replace(/%[\w.-]{1,32}\]/, ']'))
+
+/** All names and addresses of this machine are equal. */
+const comparable = (host: string): string => (leadsToSelf(host) ? 'localhost' : host.toLowerCase())
+
+function invalidAddress(address: string): SandboxError {
+  const shown = address.length > MOST_SHOWN ? `${address.slice(0, MOST_SHOWN)}…` : address
+  return new SandboxError(
+    'RPC_UNAVAILABLE',
+    text('sessionErrors.announcesInvalid', { address: JSON.stringify(shown) }),
+    {
+      advice: canBeMapped(address) ? adviceToMap(address) : text('advice.configureNode'),
+      details: { address: shown, sent: false },
+    },
+  )
+}
+
+const MOST_SHOWN = 100
+
+/** The host of `host:port` as rules take it: an IPv6 address keeps its brackets. */
+export const hostForRule = (address: string): string => address.replace(/:\d+$/, '')
+
+const adviceToMap = (address: string): Text => text('advice.mapAddress', { host: hostForRule(address) })
+
+function localAddress(address: string): SandboxError {
+  return new SandboxError('RPC_UNAVAILABLE', text('sessionErrors.announcesLocal', { address }), {
+    advice: adviceToMap(address),
+    details: { address, sent: false, failure: 'local-address' },
+  })
+}
+
+interface Place {
+  /** In lower case, an IPv6 address in brackets. */
+  readonly host: string
+  readonly first: number
+  /** Number of ports; 0 if only the host is given. */
+  readonly count: number
+}
+
+interface PlaceRule {
+  readonly from: Place
+  readonly to: Place
+}
+
+const rank = ({ from: { count } }: PlaceRule): number => (count === 1 ? 0 : count === 0 ? 1 : 2)
+
+const isIn = ({ first, count }: Place, port: number): boolean => first <= port && port < first + count
+
+const isHere = (address: string): boolean => leadsToSelf(parseHostPort(address).host)
+
+function parseRule({ from, to }: AddressRule): PlaceRule {
+  const places = { from: parsePlace(from), to: hasZone(to) ? undefined : parsePlace(to) }
+  const invalid = (reason: Text, advice?: Text) =>
+    new SandboxError('INVALID_ARGUMENT', text('sessionErrors.wrongRule', { from, to, reason }), {
+      advice,
+      details: { from, to },
+    })
+  if (places.from === undefined || places.to === undefined) {
+    const wrong = places.from === undefined ? from : to
+    throw invalid(text('sessionErrors.notAnAddress', { address: wrong }), text('advice.enterRule'))
+  }
+  if (places.from.count !== places.to.count) {
+    throw invalid(text('sessionErrors.ruleSides'))
+  }
+  return { from: places.from, to: places.to }
+}
+
+function parsePlace(text: string): Place | undefined {
+  const match = /^(\[[\da-f:.]+(?:%[\w.-]+)?\]|[^\s:[\]/=]+)(?::(\d{1,5})(?:-(\d{1,5}))?)?$/i.exec(text.trim())
+  if (match === null) return undefined
+  const [, host = '', first, last = first] = match
+  if (first === undefined || last === undefined) return { host: host.toLowerCase(), first: 0, count: 0 }
+  const count = Number(last) - Number(first) + 1
+  if (Number(first) < 1 || Number(last) > 65_535 || count < 1) return undefined
+  return { host: host.toLowerCase(), first: Number(first), count }
+}

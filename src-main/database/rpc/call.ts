@@ -1,0 +1,36 @@
+import type { DescMethodUnary, DescService, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import type { SandboxError } from '../../base/errors/sandbox-error'
+
+export interface CallContext {
+  /** Such as `dingodb.pb.store.StoreService/KvGet`. */
+  readonly method: string
+  /** `host:port` of the caller, or its name within the process. */
+  readonly peer: string
+  /** Whether the call was cancelled or its deadline passed. Cheaper than {@link signal}, which is created on demand. */
+  readonly aborted: boolean
+  /** See {@link aborted}. */
+  readonly signal: AbortSignal
+  /** Ms until the deadline when the call arrived; undefined without a deadline. */
+  readonly remainingMs: number | undefined
+  /** Undefined if the call is not traced. */
+  readonly traceId: string | undefined
+  /** See expiry.ts. */
+  readonly expiresAtMs?: number | undefined
+  /** Whether the caller may be DingoDB's C++ SDK, or its Python SDK, which wraps it. Some valid responses crash them. */
+  readonly isCppSdk?: boolean
+  /** Called when the handler fails, before its error becomes a response. */
+  failed?(error: SandboxError): void
+}
+
+/** For DingoDB's services, exceptions become the response's `error` field. */
+export type UnaryHandler<Method extends DescMethodUnary> = (
+  request: MessageShape<Method['input']>,
+  call: CallContext,
+) => Promise<MessageInitShape<Method['output']>> | MessageInitShape<Method['output']>
+
+/** Methods without a handler return ENOT_SUPPORT. */
+export type ServiceHandlers<Service extends DescService> = {
+  readonly [Name in keyof Service['method']]?: Service['method'][Name] extends DescMethodUnary
+    ? UnaryHandler<Service['method'][Name]>
+    : never
+}

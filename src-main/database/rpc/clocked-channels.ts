@@ -1,0 +1,33 @@
+import type { Clock } from '../../base/env'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { DEFAULT_CALL_TIMEOUT_MS, deadlineExceeded, methodName } from './errors/call-errors'
+import type { RpcChannels } from './rpc-channel'
+import { wrapChannels } from './rpc-channel'
+
+/** Ends calls by this clock instead of a deadline of the transport, so that timeouts pause with the clock. */
+export function withClock(channels: RpcChannels, clock: Clock): RpcChannels {
+  return wrapChannels(channels, (channel) => async (method, request, options = {}) => {
+    const { timeoutMs = DEFAULT_CALL_TIMEOUT_MS, untimed = false, signal } = options
+    if (untimed) return channel.unary(method, request, options)
+    const ending = new AbortController()
+    let isTimeUp = false
+    const timer = clock.setTimer(timeoutMs, () => {
+      isTimeUp = true
+      ending.abort()
+    })
+    const giveUp = () => {
+      ending.abort(signal?.reason)
+    }
+    signal?.addEventListener('abort', giveUp)
+    if (signal?.aborted === true) giveUp()
+    try {
+      return await channel.unary(method, request, { ...options, untimed: true, signal: ending.signal })
+    } catch (thrown) {
+      if (!isTimeUp || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
+      throw deadlineExceeded(channel.address, methodName(method), timeoutMs, thrown)
+    } finally {
+      timer.cancel()
+      signal?.removeEventListener('abort', giveUp)
+    }
+  })
+}

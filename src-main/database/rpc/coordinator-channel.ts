@@ -1,0 +1,257 @@
+import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { backOffMs } from '../../base/back-off'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Clock, Random } from '../../base/env'
+import { callCancelled, deadlineExceeded, methodName } from './errors/call-errors'
+import { dingoErrorHints, errnoOf } from './errors/dingo-error'
+import type { GetCoordinatorMapResponse } from './generated/dingodb/coordinator_pb'
+import { CoordinatorService } from './generated/dingodb/coordinator_pb'
+import { Errno } from './generated/dingodb/error_pb'
+import { LeaderReports } from './leader-reports'
+import type { VoterGroup } from './leader-search'
+import { LeaderSearch } from './leader-search'
+import { nodeAddress } from './node-address'
+import { FirstContact } from './first-contact'
+import type { FallibleResponse } from './errors/response-error'
+import { responseError } from './errors/response-error'
+import type { CallOptions, RpcChannels } from './rpc-channel'
+
+export interface CoordinatorChannelOptions {
+  readonly channels: RpcChannels
+  /** `host:port`; at least one. */
+  readonly addresses: readonly string[]
+  readonly clock: Clock
+  readonly random: Random
+  /** For all attempts together. Default 10 s. */
+  readonly timeoutMs?: number
+}
+
+export interface CoordinatorCallOptions extends Pick<CallOptions, 'budget' | 'onLeftOut'> {
+  /** For all attempts together. Default: that of the channel. */
+  readonly timeoutMs?: number | undefined
+  readonly signal?: AbortSignal | undefined
+  /** See trace-id.ts. */
+  readonly traceId?: string | undefined
+  /** Whether to repeat an attempt with an unknown outcome. Default true. */
+  readonly idempotent?: boolean | undefined
+  /** Whether the answer can take long, as those with all regions: one attempt then has the whole time. Default false. */
+  readonly isLarge?: boolean | undefined
+  /** See CallOptions. */
+  readonly onSlice?: CallOptions['onSlice']
+}
+
+const ATTEMPTS_WITHOUT_PAUSE = 2
+const MIN_BACKOFF_MS = 50
+const MAX_BACKOFF_MS = 500
+
+/** Calls the leader of the coordinators. Follows redirects, and searches for the leader until the timeout. */
+export class CoordinatorChannel {
+  readonly #channels: RpcChannels
+  readonly #addresses: readonly string[]
+  readonly #clock: Clock
+  readonly #random: Random
+  readonly #timeoutMs: number
+  readonly #firstContact: FirstContact
+  readonly #search: LeaderSearch
+  readonly #group: VoterGroup
+  readonly #reports = new LeaderReports()
+  #leader: string | undefined
+  /** Until a call fails, the first address is assumed to lead: that saves a short command the search. */
+  #guess: string | undefined
+
+  /** @throws SandboxError INVALID_ARGUMENT without an address */
+  constructor(options: CoordinatorChannelOptions) {
+    if (options.addresses.length === 0) {
+      throw new SandboxError('INVALID_ARGUMENT', 'At least one coordinator address is needed.')
+    }
+    this.#channels = options.channels
+    this.#addresses = options.addresses
+    this.#clock = options.clock
+    this.#random = options.random
+    this.#timeoutMs = options.timeoutMs ?? 10_000
+    this.#firstContact = new FirstContact(options.addresses)
+    this.#search = new LeaderSearch(options.clock)
+    this.#group = { id: 0, voters: options.addresses, ask: (voter, timeoutMs) => this.#askForLeader(voter, timeoutMs) }
+    this.#guess = options.addresses[0]
+  }
+
+  get isConnected(): boolean {
+    return this.#firstContact.isMade
+  }
+
+  get leaderAddress(): string | undefined {
+    return this.#leader
+  }
+
+  /**
+   * If an attempt may have taken effect before the timeout, the error has `details.mayBeDone`.
+   *
+   * @throws SandboxError DINGODB_ERROR with hints; after the timeout the last error, or RPC_DEADLINE_EXCEEDED;
+   * RPC_UNAVAILABLE if no coordinator was ever reached, if none leads, or if the leader cannot be reached (`details.leader`);
+   * CANCELLED; RPC_FAILED
+   */
+  async call<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CoordinatorCallOptions = {},
+  ): Promise<MessageShape<Output>> {
+    const { timeoutMs = this.#timeoutMs, signal, traceId, idempotent = true, isLarge = false } = options
+    const { onSlice, budget, onLeftOut } = options
+    const deadlineMs = this.#clock.monotonicMs() + timeoutMs
+    // A traced call may be paused for long, and a large answer would delay the check.
+    const untimed = traceId !== undefined
+    const isWatched = idempotent && !isLarge && !untimed
+    let address = this.#leader ?? this.#addresses[0] ?? ''
+    let failures = 0
+    let failure: SandboxError | undefined
+    let mayBeDone = false
+    for (;;) {
+      if (signal?.aborted === true) throw callCancelled(address, methodName(method))
+      const remainingMs = Math.ceil(deadlineMs - this.#clock.monotonicMs())
+      if (remainingMs <= 0) {
+        const last = failure ?? deadlineExceeded(address, methodName(method), timeoutMs)
+        if (!this.#firstContact.isMade) throw this.#firstContact.notMade(methodName(method), last)
+        const final = this.#reports.explain(methodName(method), last)
+        throw mayBeDone ? leftOpen(final) : final
+      }
+      // Only a coordinator that is known to answer may take long.
+      const leader = this.#leader ?? (isLarge ? undefined : this.#guess)
+      if (leader === undefined) {
+        const answer = await this.#search.find(this.#group, remainingMs, signal)
+        if (answer.isHopeless === true && answer.failure !== undefined) {
+          throw mayBeDone ? leftOpen(answer.failure) : answer.failure
+        }
+        this.#leader ??= answer.leader
+        // The failures of the others do not matter if the leader is only slow.
+        if (!this.#reports.hasLeader) failure ??= answer.failure
+        continue
+      }
+      address = leader
+      const callOptions = { timeoutMs: remainingMs, untimed, traceId, onSlice, budget, onLeftOut }
+      const send = (ending = signal) => this.#send(leader, method, request, { ...callOptions, signal: ending })
+      try {
+        const response = await (isWatched
+          ? this.#search.whileLeading(this.#group, { address, method, signal }, send)
+          : send())
+        this.#leader ??= address
+        return response
+      } catch (thrown) {
+        failure = SandboxError.from(thrown)
+        const isOpen = mayHaveTakenEffect(failure)
+        if (isOpen ? !idempotent : !wasTurnedAway(failure)) throw failure
+        mayBeDone ||= isOpen
+      }
+      this.#guess = undefined
+      this.#search.forget(this.#group.id, address)
+      if (this.#leader === address) this.#leader = undefined
+      const named = leaderOf(failure)
+      if (named !== undefined && named !== address) this.#leader = named
+      // Coordinators can name each other, or a leader that is gone.
+      if (++failures > ATTEMPTS_WITHOUT_PAUSE) await this.#pause(failures, deadlineMs, signal)
+    }
+  }
+
+  /**
+   * Calls one coordinator once, and notes what that shows about it, for the error after a timeout.
+   *
+   * @throws SandboxError DINGODB_ERROR if the response contains an error; the errors of {@link RpcChannel.unary}
+   */
+  async #send<Input extends DescMessage, Output extends DescMessage>(
+    address: string,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CallOptions,
+  ): Promise<MessageShape<Output>> {
+    let response: MessageShape<Output>
+    try {
+      response = await this.#channels.to(address).unary(method, request, options)
+    } catch (thrown) {
+      this.#reportFailure(address, SandboxError.from(thrown))
+      throw thrown
+    }
+    this.#firstContact.answered()
+    const error = responseError(response as FallibleResponse)
+    if (errnoOf(error) === Errno.ERAFT_NOTLEADER) this.#reports.follows(address, leaderOf(error))
+    else this.#reports.leads(address)
+    if (error !== undefined) throw error
+    return response
+  }
+
+  /** Only the leader answers this request. A follower names the leader, which the user may not have listed. */
+  async #askForLeader(address: string, timeoutMs: number): Promise<string> {
+    const { getCoordinatorMap } = CoordinatorService.method
+    try {
+      const map = await this.#send(address, getCoordinatorMap, { getCoordinatorMap: true }, { timeoutMs })
+      // Slow calls must continue at the leader's announced address, and at DingoDB's separate leaders for timestamps and the like.
+      const inUse = this.#leader
+      const isAlsoLeading = inUse !== undefined && inUse !== address && leadersIn(map).includes(inUse)
+      return isAlsoLeading && (await this.#answers(inUse, timeoutMs)) ? inUse : address
+    } catch (thrown) {
+      const failure = SandboxError.from(thrown)
+      if (failure.code === 'RPC_DEADLINE_EXCEEDED') this.#reports.isAway(address)
+      const named = leaderOf(failure)
+      if (named === undefined || this.#addresses.includes(named) || !this.#addresses.includes(address)) throw failure
+      return this.#askForLeader(named, timeoutMs)
+    }
+  }
+
+  /** An announced address may be unreachable from here. Followers answer this request, too. */
+  async #answers(address: string, timeoutMs: number): Promise<boolean> {
+    try {
+      await this.#channels.to(address).unary(CoordinatorService.method.getCoordinatorMap, {}, { timeoutMs })
+      return true
+    } catch {
+      // The reason does not matter, because the caller has another address.
+      return false
+    }
+  }
+
+  #reportFailure(address: string, error: SandboxError): void {
+    const { code, details } = error
+    if (code !== 'RPC_UNAVAILABLE' && code !== 'RPC_DEADLINE_EXCEEDED') return
+    this.#firstContact.failed(address, error)
+    if (code === 'RPC_DEADLINE_EXCEEDED') this.#reports.isLate(address)
+    // An announced address can lead to another machine from here; one that the user gave does not.
+    else if ((details['failure'] ?? 'refused') === 'refused' && this.#addresses.includes(address)) {
+      this.#reports.isDown(address)
+    } else this.#reports.isAway(address)
+  }
+
+  async #pause(failures: number, deadlineMs: number, signal?: AbortSignal): Promise<void> {
+    const pauseMs = backOffMs(failures - ATTEMPTS_WITHOUT_PAUSE, MIN_BACKOFF_MS, MAX_BACKOFF_MS, this.#random)
+    const remainingMs = Math.max(0, deadlineMs - this.#clock.monotonicMs())
+    if (signal?.aborted !== true) await this.#clock.sleep(Math.min(pauseMs, remainingMs), signal)
+  }
+}
+
+/** The announced addresses of the leaders of DingoDB's four groups of coordinators. */
+const leadersIn = (map: GetCoordinatorMapResponse): readonly string[] =>
+  [map.leaderLocation, map.kvLeaderLocation, map.tsoLeaderLocation, map.autoIncrementLeaderLocation]
+    .filter((location) => location !== undefined)
+    .map(nodeAddress)
+
+function leaderOf(error: SandboxError | undefined): string | undefined {
+  const { leaderLocation } = dingoErrorHints(error)
+  const { host, port } = leaderLocation ?? {}
+  if (host === undefined || host === '' || port === undefined || port <= 0) return undefined
+  return nodeAddress({ host, port })
+}
+
+function leftOpen(last: SandboxError): SandboxError {
+  const { code, text: said, message, advice, details } = last
+  return new SandboxError(code, said ?? message, {
+    advice,
+    message,
+    details: { ...details, mayBeDone: true },
+    cause: last,
+  })
+}
+
+/** ERAFT_COMMITLOG means that the leader stepped down before it knew whether the change was committed. */
+const mayHaveTakenEffect = (error: SandboxError): boolean =>
+  error.code === 'RPC_DEADLINE_EXCEEDED' ||
+  (error.code === 'RPC_UNAVAILABLE' && error.details['sent'] !== false) ||
+  errnoOf(error) === Errno.ERAFT_COMMITLOG
+
+const wasTurnedAway = (error: SandboxError): boolean =>
+  error.code === 'RPC_UNAVAILABLE' || errnoOf(error) === Errno.ERAFT_NOTLEADER

@@ -1,0 +1,98 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { ErrorDetails } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Sentences } from '../../../words/text'
+import { readSentences } from '../../../words/text'
+import type { LocationSchema } from '../generated/dingodb/common_pb'
+import type { Error as ErrorMessage, ErrorSchema, StoreRegionInfoSchema } from '../generated/dingodb/error_pb'
+import { Errno } from '../generated/dingodb/error_pb'
+
+/** See message Error in error.proto. */
+export interface DingoErrorHints {
+  readonly leaderLocation?: MessageInitShape<typeof LocationSchema> | undefined
+  readonly storeRegionInfo?: MessageInitShape<typeof StoreRegionInfoSchema> | undefined
+  /** For ERAFT_NOTLEADER, the leader's. Coordinators leave it empty, as in DingoDB. */
+  readonly storeId?: number | undefined
+}
+
+const hintsOf = new WeakMap<SandboxError, DingoErrorHints>()
+
+interface DingoErrorOptions extends DingoErrorHints {
+  readonly details?: ErrorDetails
+  readonly cause?: unknown
+  readonly advice?: Sentences | undefined
+  readonly message?: string
+}
+
+/** @param words for people; clients never parse them @param options as of SandboxError */
+export function dingoError(errno: Errno, words: Sentences | string, options: DingoErrorOptions = {}): SandboxError {
+  const { details, cause, advice, message } = options
+  const error = new SandboxError('DINGODB_ERROR', words, {
+    details: { errno, name: Errno[errno], ...details },
+    cause,
+    advice,
+    message,
+  })
+  hintsOf.set(error, options)
+  return error
+}
+
+/** DingoDB's error number of a DINGODB_ERROR; undefined for other errors. */
+export function errnoOf(thrown: unknown): Errno | undefined {
+  if (!SandboxError.is(thrown, 'DINGODB_ERROR')) return undefined
+  const { errno } = thrown.details
+  return typeof errno === 'number' ? (errno as Errno) : undefined
+}
+
+/** Whether the node does not have the called method, as it is of another role or an older release. */
+export function isUnknownMethod(thrown: unknown): boolean {
+  if (errnoOf(thrown) === Errno.ENOT_SUPPORT) return true
+  return SandboxError.is(thrown, 'RPC_FAILED') && thrown.details['grpcCode'] === 'UNIMPLEMENTED'
+}
+
+/** The hints that came with an error of DingoDB; empty for other errors. */
+export function dingoErrorHints(thrown: unknown): DingoErrorHints {
+  return (thrown instanceof SandboxError ? hintsOf.get(thrown) : undefined) ?? {}
+}
+
+/** EINTERNAL if it is not an error of the protocol. */
+export function toErrorMessage(thrown: unknown): MessageInitShape<typeof ErrorSchema> {
+  const error = SandboxError.from(thrown)
+  const { leaderLocation, storeRegionInfo, storeId } = dingoErrorHints(error)
+  return {
+    errcode: errnoOf(error) ?? Errno.EINTERNAL,
+    errmsg: error.message,
+    ...(error.text !== undefined && { sandbox: JSON.stringify({ text: error.text, advice: error.advice }) }),
+    ...(leaderLocation === undefined ? {} : { leaderLocation }),
+    ...(storeRegionInfo === undefined ? {} : { storeRegionInfo }),
+    ...(storeId === undefined ? {} : { storeId: BigInt(storeId) }),
+  }
+}
+
+const MOST_CHARACTERS = 20_000
+
+/** The error of a response, of a job or of a command, which can come from any program. */
+export function fromErrorMessage(error: ErrorMessage): SandboxError {
+  const message = error.errmsg === '' ? `The node returned the error ${Errno[error.errcode]}.` : shortened(error.errmsg)
+  const { text, advice } = readWords(error.sandbox)
+  return dingoError(error.errcode, readSentences(text) ?? message, {
+    message,
+    advice: readSentences(advice),
+    leaderLocation: error.leaderLocation,
+    storeRegionInfo: error.storeRegionInfo,
+    storeId: error.storeId === 0n ? undefined : Number(error.storeId),
+  })
+}
+
+/** Errors of many regions are kept together. A slice alone would keep the whole text in memory. */
+const shortened = (message: string): string =>
+  message.length <= MOST_CHARACTERS ? message : [...message.slice(0, MOST_CHARACTERS), '…'].join('')
+
+function readWords(json: string): { readonly text?: unknown; readonly advice?: unknown } {
+  if (json === '' || json.length > MOST_CHARACTERS) return {}
+  try {
+    return (JSON.parse(json) as object | null) ?? {}
+  } catch {
+    return {}
+  }
+}

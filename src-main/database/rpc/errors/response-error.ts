@@ -1,0 +1,19 @@
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { fromErrorMessage } from './dingo-error'
+import type { Error as ErrorMessage } from '../generated/dingodb/error_pb'
+import { Errno } from '../generated/dingodb/error_pb'
+
+export interface FallibleResponse {
+  readonly error?: ErrorMessage | undefined
+}
+
+/** Undefined if the call succeeded. */
+export function responseError({ error }: FallibleResponse): SandboxError | undefined {
+  return error === undefined || error.errcode === Errno.OK ? undefined : fromErrorMessage(error)
+}
+
+/** @throws SandboxError DINGODB_ERROR with the errno and hints of the response */
+export function throwIfError(response: FallibleResponse): void {
+  const error = responseError(response)
+  if (error !== undefined) throw error
+}

@@ -1,0 +1,42 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+
+/**
+ * Collects connection errors until the first coordinator answers, because the user may have entered wrong addresses.
+ */
+export class FirstContact {
+  readonly #addresses: readonly string[]
+  readonly #reasons = new Map<string, string>()
+  #isMade = false
+  #maySomethingBeSent = false
+
+  constructor(addresses: readonly string[]) {
+    this.#addresses = addresses
+  }
+
+  get isMade(): boolean {
+    return this.#isMade
+  }
+
+  answered(): void {
+    this.#isMade = true
+  }
+
+  /** A connection that broke counts as contact. */
+  failed(address: string, error: SandboxError): void {
+    const { sent, reason } = error.details
+    if (sent === false && typeof reason === 'string') this.#reasons.set(address, reason)
+    else if (error.code === 'RPC_UNAVAILABLE') this.#isMade = true
+    if (sent !== false) this.#maySomethingBeSent = true
+  }
+
+  /** Contains the reason for each coordinator. */
+  notMade(method: string, cause: SandboxError): SandboxError {
+    const each = this.#addresses.map((address) => `${address} (${this.#reasons.get(address) ?? 'no answer'})`)
+    return new SandboxError('RPC_UNAVAILABLE', text('requestErrors.noCoordinator', { addresses: each.join(', ') }), {
+      advice: text('advice.checkCoordinators'),
+      details: { addresses: this.#addresses, method, sent: this.#maySomethingBeSent },
+      cause,
+    })
+  }
+}

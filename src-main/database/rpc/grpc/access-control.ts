@@ -1,0 +1,46 @@
+import type { DescMethod } from '@bufbuild/protobuf'
+import type { ServerInterceptor } from '@grpc/grpc-js'
+import { ServerInterceptingCall } from '@grpc/grpc-js'
+// eslint-disable-next-line no-restricted-imports -- simulated nodes have no gRPC server
+import { networkInterfaces } from 'node:os'
+import { grpcStatusCodes, grpcStatusOf } from '../errors/grpc-status'
+import type { NodeAccess } from '../node-access'
+import { needsSecret, accessRefusalOf, SECRET_HEADER } from '../node-access'
+import type { ServiceRegistry } from '../service-registry'
+import { statusText } from './status-text'
+
+type ConnectionInfo = ReturnType<ServerInterceptingCall['getConnectionInfo']>
+
+/** False after a reset, when the addresses are unknown. */
+function isWithinMachine({ localAddress, remoteAddress }: ConnectionInfo): boolean {
+  if (remoteAddress === undefined) return false
+  const caller = remoteAddress.replace(/^::ffff:/, '')
+  const ownAddresses = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses)
+  return remoteAddress === localAddress || ownAddresses.some(({ address }) => address === caller)
+}
+
+/** Refuses callers that may not use a service of this program, before their request is read. */
+export function accessControl(registry: ServiceRegistry, access: NodeAccess): ServerInterceptor {
+  const privateMethods = new Map<string, DescMethod>()
+  for (const { path, method } of [...registry.unaryMethods, ...registry.streamMethods]) {
+    if (needsSecret(method.parent)) privateMethods.set(path, method)
+  }
+  return ({ path }, call) => {
+    const method = privateMethods.get(path)
+    if (method === undefined) return call as ServerInterceptingCall
+    return new ServerInterceptingCall(call, {
+      start(next) {
+        next({
+          onReceiveMetadata(metadata, proceed) {
+            const refusal = accessRefusalOf(method, access, {
+              secret: metadata.get(SECRET_HEADER)[0],
+              isOnSameMachine: isWithinMachine(call.getConnectionInfo()),
+            })
+            if (refusal === undefined) proceed(metadata)
+            else call.sendStatus({ code: grpcStatusCodes[grpcStatusOf(refusal)], details: statusText(refusal.message) })
+          },
+        })
+      },
+    })
+  }
+}

@@ -1,0 +1,154 @@
+// eslint-disable-next-line no-restricted-imports -- simulated nodes have no gRPC server
+import type { Socket } from 'node:net'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { CallContext } from '../call'
+import type { BaiduMeta } from '../generated/sandbox/baidu_std_pb'
+import { grpcStatusOf } from '../errors/grpc-status'
+import { needsSecret } from '../node-access'
+import { nodeAddress } from '../node-address'
+import type { ServiceRegistry } from '../service-registry'
+import type { BaiduFrame } from './baidu-frames'
+import { BaiduFrameReader, baiduFrameStart } from './baidu-frames'
+import type { ServedCalls } from './served-calls'
+import { statusText } from './status-text'
+import type { TrackedRequest, UnfinishedRequests } from './unfinished-requests'
+
+/** Error codes of brpc (errno.proto). */
+const ENOMETHOD = 1002
+const EREQUEST = 1003
+const ERPCAUTH = 1004
+const EINTERNAL = 2001
+
+/** The parts of a port that both protocols share. */
+export interface BaiduPort {
+  readonly registry: ServiceRegistry
+  readonly calls: ServedCalls
+  readonly unfinished: UnfinishedRequests
+  /** In flight on one connection. */
+  readonly maxCalls: number
+}
+
+/**
+ * Serves the calls of one connection with baidu_std. It has no way to send a secret, so services that need one are refused. An
+ * invalid or too large frame ends the connection, as in brpc.
+ */
+export class BaiduConnection {
+  readonly #socket: Socket
+  readonly #port: BaiduPort
+  readonly #peer: string
+  readonly #frames: BaiduFrameReader
+  readonly #unfinished: TrackedRequest
+  /** Until their answers are sent, so that a client that reads none cannot fill the memory. */
+  readonly #calls = new Set<AbortController>()
+  #isUnused = true
+  #isClosing = false
+
+  constructor(socket: Socket, port: BaiduPort) {
+    this.#socket = socket
+    this.#port = port
+    this.#peer = nodeAddress({ host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 })
+    this.#frames = new BaiduFrameReader(port.calls.maxMessageBytes)
+    this.#unfinished = port.unfinished.track(() => socket.destroy())
+    socket.setNoDelay()
+    socket.on('data', (piece: Buffer) => {
+      if (this.#isClosing || socket.destroyed) return
+      this.#frames.add(piece)
+      this.#startCalls()
+      // Most pieces end with a frame.
+      if (this.#frames.pieces.at(-1) === piece) this.#unfinished.add(piece)
+    })
+    socket.once('close', () => {
+      this.#unfinished.end()
+      for (const call of this.#calls) call.abort()
+    })
+  }
+
+  get isIdle(): boolean {
+    return this.#calls.size === 0
+  }
+
+  get isUnused(): boolean {
+    return this.#isUnused
+  }
+
+  close(): void {
+    this.#isClosing = true
+    if (this.isIdle) this.destroy()
+  }
+
+  destroy(): void {
+    this.#socket.destroy()
+  }
+
+  #startCalls(): void {
+    const { maxCalls } = this.#port
+    const [first] = this.#frames.pieces
+    try {
+      while (this.#calls.size < maxCalls && !this.#socket.destroyed) {
+        const frame = this.#frames.next()
+        if (frame === undefined) break
+        this.#start(frame)
+      }
+    } catch {
+      this.destroy()
+    }
+    if (this.#frames.pieces[0] !== first) {
+      this.#unfinished.end()
+      for (const rest of this.#frames.pieces) this.#unfinished.add(rest)
+    }
+    if (this.#calls.size < maxCalls) this.#socket.resume()
+    else this.#socket.pause()
+  }
+
+  #start({ meta, message }: BaiduFrame): void {
+    const abort = new AbortController()
+    this.#calls.add(abort)
+    this.#isUnused = false
+    const refuse = (errorCode: number, reason: string): void => {
+      this.#send(abort, meta, { errorCode, errorText: statusText(reason) }, noBytes)
+    }
+    const name = `${meta.request?.serviceName ?? ''}/${meta.request?.methodName ?? ''}`
+    const method = this.#port.registry.find(`/${name}`)
+    if (method === undefined) refuse(ENOMETHOD, `This node does not serve ${name}.`)
+    else if (needsSecret(method.method.parent)) refuse(ERPCAUTH, `${name} needs this node's secret: call it with gRPC.`)
+    else if (meta.compressType !== 0) {
+      refuse(EREQUEST, 'This node does not accept compressed requests: send them uncompressed.')
+    } else {
+      this.#port.calls.answer(method, message, contextOf(name, this.#peer, abort), (outcome) => {
+        if (outcome instanceof Uint8Array) this.#send(abort, meta, {}, outcome)
+        else refuse(grpcStatusOf(outcome) === 'INVALID_ARGUMENT' ? EREQUEST : EINTERNAL, outcome.message)
+      })
+    }
+  }
+
+  #send(
+    call: AbortController,
+    { correlationId }: BaiduMeta,
+    response: { readonly errorCode?: number; readonly errorText?: string },
+    message: Uint8Array,
+  ): void {
+    const socket = this.#socket
+    if (!socket.writable) return
+    socket.cork()
+    socket.write(baiduFrameStart({ correlationId, response }, message.length))
+    socket.write(message, () => {
+      this.#calls.delete(call)
+      if (this.#isClosing) this.close()
+      else this.#startCalls()
+    })
+    socket.uncork()
+  }
+}
+
+/** The protocol cannot cancel a single call, and has no deadlines. */
+const contextOf = (method: string, peer: string, abort: AbortController): CallContext => ({
+  method,
+  peer,
+  get aborted() {
+    return abort.signal.aborted
+  },
+  signal: abort.signal,
+  remainingMs: undefined,
+  traceId: undefined,
+  isCppSdk: true,
+})

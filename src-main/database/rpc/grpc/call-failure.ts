@@ -1,0 +1,64 @@
+import type { ServiceError } from '@grpc/grpc-js'
+import { status } from '@grpc/grpc-js'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { callCancelled, deadlineExceeded, nodeUnavailable, secretNeeded } from '../errors/call-errors'
+import { callRefused, grpcStatusName } from '../errors/grpc-status'
+import { connectionFailure, plainReason } from './plain-reason'
+
+export interface FailedCall {
+  readonly address: string
+  readonly method: string
+  readonly timeoutMs: number
+  readonly isGivenUp: boolean
+}
+
+/** No connection, or the node refused the stream, which means that it was not processed (RFC 9113, section 8.7). */
+const NOT_SENT =
+  /^(No connection established|Channel closed before call started|Name resolution failed|Stream refused by server)/
+
+/** The server has more to send than the window allows, and does not wait (brpc, http2_rpc_protocol.cpp). */
+const FLOW_CONTROL_ERROR = 'Received RST_STREAM with code 3'
+
+/** See RpcChannel for the codes. */
+export function callFailure(error: ServiceError, call: FailedCall): SandboxError {
+  const { address, method, timeoutMs } = call
+  const sentence = error.details || error.message
+  switch (error.code) {
+    case status.CANCELLED:
+      return call.isGivenUp
+        ? callCancelled(address, method, error)
+        : nodeUnavailable(address, method, true, text('requestErrors.callClosed'), error)
+    case status.DEADLINE_EXCEEDED:
+      return deadlineExceeded(address, method, timeoutMs, error)
+    case status.UNAVAILABLE:
+      return nodeUnavailable(
+        address,
+        method,
+        !NOT_SENT.test(sentence),
+        plainReason(sentence),
+        error,
+        connectionFailure(sentence),
+      )
+    case status.UNAUTHENTICATED:
+      return secretNeeded(address, method, error)
+    case status.INTERNAL:
+      if (sentence.startsWith(FLOW_CONTROL_ERROR)) {
+        const message = `The answer of ${address} to ${method} is too large for this connection. Request less data.`
+        return callRefused('RESOURCE_EXHAUSTED', message, { address, method })
+      }
+      // A broken connection appears as a reset of the stream.
+      if (sentence.startsWith('Received RST_STREAM')) {
+        return nodeUnavailable(address, method, true, withoutDot(sentence), error)
+      }
+      break
+    default:
+  }
+  const grpcCode = grpcStatusName(error.code)
+  const refused = text('requestErrors.refusedCall', { address, method, status: grpcCode, reason: withoutDot(sentence) })
+  return callRefused(grpcCode, refused, { address, method })
+}
+
+function withoutDot(sentence: string): string {
+  return sentence.replace(/\.$/, '')
+}

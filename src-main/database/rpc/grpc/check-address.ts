@@ -1,0 +1,15 @@
+import { isHostPort, parseVia } from '../../../base/strings/host-port'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+
+/**
+ * @param address `host:port`, with an IPv6 host in brackets, or an entrance of a tunnel
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function checkAddress(address: string): void {
+  if (isHostPort(parseVia(address).target)) return
+  throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.notAnAddress', { address }), {
+    advice: text('advice.enterAddress'),
+    details: { address },
+  })
+}

@@ -1,0 +1,285 @@
+import type { DescMessage, DescMethodUnary, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { create, toBinary } from '@bufbuild/protobuf'
+import type { ClientOptions, ClientUnaryCall } from '@grpc/grpc-js'
+import { connectivityState } from '@grpc/grpc-js'
+import { noBytes } from '../../../base/bytes/bytes'
+import { parseVia } from '../../../base/strings/host-port'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Clock } from '../../../base/env'
+import {
+  callCancelled,
+  deadlineExceeded,
+  DEFAULT_CALL_TIMEOUT_MS,
+  DEFAULT_MAX_MESSAGE_BYTES,
+  messageTooLarge,
+  methodName,
+  nodeUnavailable,
+} from '../errors/call-errors'
+import { decodeInSlices, SLICE_BYTES } from '../messages/decode-in-slices'
+import { decodeMessage } from '../messages/decode-message'
+import { callRefused } from '../errors/grpc-status'
+import { needsSecret } from '../node-access'
+import type { CallOptions, RpcChannel, RpcChannels } from '../rpc-channel'
+import type { ChannelOptions } from '../rpc-transport'
+import { asBuffer, asBytes } from './byte-view'
+import { checkAddress } from './check-address'
+import { callFailure } from './call-failure'
+import { callMetadata } from './call-metadata'
+import type { ConnectionUser } from './connection-limit'
+import { ConnectionLimit } from './connection-limit'
+import { connectionOptions } from './connection-options'
+import { NodeClient } from './node-client'
+
+const connections = new ConnectionLimit()
+
+/** Calls nodes over gRPC without TLS, with one connection per address. If the thread has too many, calls wait for one. */
+export class GrpcChannels implements RpcChannels {
+  readonly #options: ChannelOptions
+  /** Only those that have a connection or wait for one: a cluster can announce new addresses for ever. */
+  readonly #channels = new Map<string, GrpcChannel>()
+  #isClosed = false
+
+  constructor(options: ChannelOptions) {
+    this.#options = options
+  }
+
+  /** How many addresses it keeps in memory. */
+  get size(): number {
+    return this.#channels.size
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if the address is not `host:port` */
+  to(address: string): RpcChannel {
+    const known = this.#channels.get(address)
+    if (known === undefined) checkAddress(address)
+    const { secrets } = this.#options.env
+    return {
+      address: known?.address ?? parseVia(address).target,
+      unary: (method, request, options = {}) => {
+        const call = (secret?: string) => this.#channelTo(address).call(method, request, options, secret)
+        // Not for the announced address: a remote node can announce any address.
+        return secrets !== undefined && needsSecret(method.parent) ? secrets.find(address).then(call) : call()
+      },
+    }
+  }
+
+  #channelTo(address: string): GrpcChannel {
+    let channel = this.#channels.get(address)
+    if (channel === undefined) {
+      channel = new GrpcChannel(address, this.#options, () => this.#channels.delete(address))
+      if (this.#isClosed) channel.close()
+      else this.#channels.set(address, channel)
+    }
+    return channel
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true
+    for (const channel of this.#channels.values()) channel.close()
+    connections.startWaiting()
+    return Promise.resolve()
+  }
+}
+
+class GrpcChannel implements ConnectionUser {
+  readonly address: string
+  /** The address, and the proxy on the way to it if there is one. */
+  readonly #way: string
+  readonly #clock: Clock
+  readonly #forget: () => void
+  readonly #timeoutMs: number
+  readonly #maxMessageBytes: number
+  readonly #connection: ClientOptions
+  readonly #reconnects: boolean
+  readonly #calls = new Set<ClientUnaryCall>()
+  /** End the calls that wait for a connection. */
+  readonly #waits = new Set<() => void>()
+  /** Undefined until a call needs a connection. */
+  #client: NodeClient | undefined
+  #isClosed = false
+  #isDisconnected = false
+
+  /** @param forget called when a new channel would do the same as this one */
+  constructor(address: string, options: ChannelOptions, forget: () => void) {
+    const { env, timeoutMs = DEFAULT_CALL_TIMEOUT_MS, maxMessageBytes = DEFAULT_MAX_MESSAGE_BYTES } = options
+    this.address = parseVia(address).target
+    this.#way = address
+    this.#clock = env.clock
+    this.#forget = forget
+    this.#timeoutMs = timeoutMs
+    this.#maxMessageBytes = maxMessageBytes
+    this.#connection = connectionOptions(maxMessageBytes, options)
+    this.#reconnects = options.reconnects ?? true
+  }
+
+  get isIdle(): boolean {
+    return this.#calls.size === 0
+  }
+
+  call<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CallOptions,
+    secret?: string,
+  ): Promise<MessageShape<Output>> {
+    return new Promise((resolve, reject) => {
+      const { timeoutMs = this.#timeoutMs, untimed = false, traceId, expiresAtMs, signal } = options
+      const name = methodName(method)
+      const bytes = toBinary(method.input, create(method.input, request))
+      if (this.#isClosed) throw nodeUnavailable(this.address, name, false, 'the channels are closed')
+      if (this.#isDisconnected) throw nodeUnavailable(this.address, name, false, text('requestErrors.connectionLost'))
+      if (signal?.aborted === true) throw callCancelled(this.address, name)
+      if (bytes.length > this.#maxMessageBytes) {
+        throw messageTooLarge('request', name, bytes.length, this.#maxMessageBytes)
+      }
+      const deadline = untimed ? Infinity : this.#clock.wallTimeMs() + timeoutMs
+      const send = (): void => {
+        if (options.isNodeBack === true) this.#endPause()
+        this.#client ??= this.#connect()
+        const call = this.#client.makeUnaryRequest(
+          `/${name}`,
+          asBuffer,
+          asBytes,
+          bytes,
+          callMetadata({ traceId, expiresAtMs, secret }),
+          { deadline },
+          (error, response) => {
+            this.#calls.delete(call)
+            if (error === null) connections.answered(this)
+            if (this.isIdle) connections.becameIdle(this)
+            signal?.removeEventListener('abort', giveUp)
+            if (error === null) {
+              this.#decode(method, response ?? noBytes, options, resolve, reject)
+            } else if (this.#isClosed) {
+              reject(nodeUnavailable(this.address, name, true, 'the channels were closed', error))
+            } else {
+              reject(
+                callFailure(error, {
+                  address: this.address,
+                  method: name,
+                  timeoutMs,
+                  isGivenUp: signal?.aborted === true,
+                }),
+              )
+            }
+          },
+        )
+        const giveUp = (): void => {
+          call.cancel()
+        }
+        this.#calls.add(call)
+        signal?.addEventListener('abort', giveUp, { once: true })
+      }
+      if (connections.take(this)) send()
+      else this.#awaitConnection(name, { timeoutMs, untimed, signal }, send, reject)
+    })
+  }
+
+  #awaitConnection(
+    name: string,
+    { timeoutMs, untimed, signal }: Pick<CallOptions, 'untimed' | 'signal'> & { readonly timeoutMs: number },
+    send: () => void,
+    reject: (error: SandboxError) => void,
+  ): void {
+    const end = (error?: SandboxError): void => {
+      stopWaiting()
+      timer?.cancel()
+      this.#waits.delete(closed)
+      signal?.removeEventListener('abort', giveUp)
+      if (error === undefined) send()
+      else reject(error)
+      this.#forgetIfUnused()
+    }
+    const closed = () => end(nodeUnavailable(this.address, name, false, 'the channels were closed'))
+    const giveUp = () => end(callCancelled(this.address, name))
+    const timeUp = () => end(deadlineExceeded(this.address, name, timeoutMs))
+    const timer = untimed === true ? undefined : this.#clock.setTimer(timeoutMs, timeUp)
+    const stopWaiting = connections.wait(this, () => end())
+    this.#waits.add(closed)
+    signal?.addEventListener('abort', giveUp)
+  }
+
+  /** The library has no way to do so, other than a new client. */
+  #endPause(): void {
+    if (this.#client?.getChannel().getConnectivityState(false) !== connectivityState.TRANSIENT_FAILURE) return
+    this.#client.destroy()
+    this.#client = undefined
+  }
+
+  #connect(): NodeClient {
+    const client = new NodeClient(this.#way, this.#connection)
+    if (!this.#reconnects) this.#endWithConnection(client)
+    return client
+  }
+
+  /** The library calls back before it connects again, so waiting calls fail. */
+  #endWithConnection(client: NodeClient): void {
+    const channel = client.getChannel()
+    const state = channel.getConnectivityState(false)
+    channel.watchConnectivityState(state, Infinity, () => {
+      if (this.#client !== client) return
+      if (state !== connectivityState.READY) {
+        this.#endWithConnection(client)
+        return
+      }
+      this.#isDisconnected = true
+      // A node that shuts down gracefully still answers the calls in flight.
+      client.close()
+    })
+  }
+
+  /** In several turns. Catches all errors, because exceptions in the library's callback are lost. */
+  #decode<Output extends DescMessage>(
+    method: DescMethodUnary<DescMessage, Output>,
+    response: Uint8Array,
+    { onSlice, signal, budget, onLeftOut }: CallOptions,
+    resolve: (message: MessageShape<Output>) => void,
+    reject: (thrown: unknown) => void,
+  ): void {
+    const refuse = (thrown: unknown): void => {
+      reject(SandboxError.is(thrown) ? thrown : undecodable(method, response, this.address, thrown))
+    }
+    if (response.length > SLICE_BYTES) {
+      const afterSlice = (message: Message): void => {
+        const name = methodName(method)
+        if (this.#isClosed) throw nodeUnavailable(this.address, name, true, 'the channels were closed')
+        if (signal?.aborted === true) throw callCancelled(this.address, name)
+        onSlice?.(message)
+      }
+      decodeInSlices(method.output, response, this.#clock, afterSlice, { budget, onLeftOut }).then(resolve, refuse)
+      return
+    }
+    try {
+      resolve(decodeMessage(method.output, response, { budget, onLeftOut }))
+    } catch (thrown) {
+      refuse(thrown)
+    }
+  }
+
+  close(): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    for (const call of this.#calls) call.cancel()
+    for (const end of this.#waits) end()
+    this.disconnect()
+  }
+
+  disconnect(): void {
+    this.#isDisconnected = !this.#reconnects
+    this.#client?.destroy()
+    this.#client = undefined
+    connections.release(this)
+    this.#forgetIfUnused()
+  }
+
+  #forgetIfUnused(): void {
+    if (this.#client === undefined && this.#waits.size === 0 && !this.#isDisconnected) this.#forget()
+  }
+}
+
+function undecodable(method: DescMethodUnary, response: Uint8Array, address: string, thrown: unknown): SandboxError {
+  const reason = thrown instanceof Error ? thrown.message : 'unknown reason'
+  const message = `Cannot decode the response of ${address} to ${methodName(method)} (${String(response.length)} bytes) as ${method.output.typeName}: ${reason}.`
+  return callRefused('INTERNAL', message, { address, method: methodName(method) })
+}

@@ -1,0 +1,152 @@
+import type { sendUnaryData, ServerUnaryCall } from '@grpc/grpc-js'
+import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from '@grpc/grpc-js'
+import { listenError } from '../../../base/env/listen-error'
+import { PauseGate } from '../../../base/env/time/pause-gate'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../errors/call-errors'
+import { grpcStatusCodes, grpcStatusOf } from '../errors/grpc-status'
+import { nodeAddress } from '../node-address'
+import type { RpcServer, RpcServeOptions } from '../rpc-transport'
+import type { UnaryMethod } from '../unary-method'
+import { accessControl } from './access-control'
+import { asBuffer, asBytes } from './byte-view'
+import { limitIdleConnections } from './idle-connections'
+import { addInspectionServices } from './inspection-services'
+import { ServedCalls } from './served-calls'
+import { ServerByteStream } from './server-byte-stream'
+import { ServerCallContext } from './server-call-context'
+import { SharedPort } from './shared-port'
+import { statusText } from './status-text'
+import { UnfinishedRequests } from './unfinished-requests'
+
+/** The most calls in flight on one connection. Clients queue further ones. */
+const MAX_CALLS_PER_CONNECTION = 1_024
+
+/** Four requests of the maximum size. */
+const DEFAULT_MAX_UNFINISHED_BYTES = 4 * DEFAULT_MAX_MESSAGE_BYTES
+
+export interface GrpcServerOptions extends RpcServeOptions {
+  /** See {@link UnfinishedRequests}. Default 256 MiB. */
+  readonly maxUnfinishedBytes?: number
+}
+
+/** A port of a node: gRPC without TLS, with reflection and health checks, and baidu_std. */
+export class GrpcServer implements RpcServer {
+  readonly host: string
+  readonly port: number
+  /** `host:port`. */
+  readonly address: string
+  readonly #server: Server
+  readonly #setHealth: (isServing: boolean) => void
+  readonly #calls: ServedCalls
+  readonly #shared: SharedPort
+  #closed: Promise<void> | undefined
+
+  private constructor(
+    server: Server,
+    host: string,
+    port: number,
+    calls: ServedCalls,
+    shared: SharedPort,
+    setHealth: (ok: boolean) => void,
+  ) {
+    this.#server = server
+    this.host = host
+    this.port = port
+    this.address = nodeAddress({ host, port })
+    this.#setHealth = setHealth
+    this.#calls = calls
+    this.#shared = shared
+  }
+
+  /** @throws the errors of listenError */
+  static async start(options: GrpcServerOptions): Promise<GrpcServer> {
+    const { registry, host = '127.0.0.1', port, maxMessageBytes = DEFAULT_MAX_MESSAGE_BYTES, env } = options
+    const { gate = new PauseGate(), maxUnfinishedBytes = DEFAULT_MAX_UNFINISHED_BYTES } = options
+    // The library would also print errors that we throw. This disables GRPC_TRACE, too.
+    setLogVerbosity(logVerbosity.NONE)
+    const unfinished = new UnfinishedRequests(maxUnfinishedBytes, env.clock)
+    // The library always answers pings.
+    const server = new Server({
+      'grpc.max_receive_message_length': maxMessageBytes,
+      'grpc.max_send_message_length': maxMessageBytes,
+      'grpc.max_concurrent_streams': MAX_CALLS_PER_CONNECTION,
+      interceptors: [unfinished.interceptor, accessControl(registry, options)],
+      // Without them, the library cannot close all connections when the node is killed.
+      'grpc.enable_channelz': 1,
+    })
+    const calls = new ServedCalls(env.clock, gate, maxMessageBytes)
+    for (const method of registry.unaryMethods) {
+      server.register(method.path, unaryHandler(method, calls), asBuffer, asBytes, 'unary')
+    }
+    for (const { path, handler } of registry.streamMethods) {
+      const name = path.slice(1)
+      const takeStream = (stream: ConstructorParameters<typeof ServerByteStream>[1]): void => {
+        handler(new ServerByteStream(name, stream))
+      }
+      server.register(path, takeStream, asBuffer, asBytes, 'bidi')
+    }
+    const setHealth = addInspectionServices(server, registry.services)
+    const boundPort = await bind(server, host, port)
+    const shared = new SharedPort(server, { registry, calls, unfinished, maxCalls: MAX_CALLS_PER_CONNECTION })
+    limitIdleConnections(server, shared.connections, nodeAddress({ host, port: boundPort }), options)
+    return new GrpcServer(server, host, boundPort, calls, shared, setHealth)
+  }
+
+  close(options: { readonly graceMs?: number } = {}): Promise<void> {
+    this.#closed ??= this.#shutDown(options.graceMs ?? 500)
+    return this.#closed
+  }
+
+  closeNow(): Promise<void> {
+    this.#calls.shut()
+    this.#closed ??= this.#shutDown(undefined)
+    this.#breakConnections()
+    return this.#closed
+  }
+
+  #breakConnections(): void {
+    this.#server.forceShutdown()
+    for (const connection of this.#shared.connections) connection.destroy()
+  }
+
+  async #shutDown(graceMs: number | undefined): Promise<void> {
+    this.#setHealth(false)
+    for (const connection of this.#shared.connections) connection.close()
+    const timer =
+      graceMs === undefined
+        ? undefined
+        : this.#calls.clock.setTimer(graceMs, () => {
+            this.#breakConnections()
+          })
+    // The server may already be closed.
+    await new Promise<void>((resolve) => {
+      this.#server.tryShutdown(() => {
+        resolve()
+      })
+    })
+    timer?.cancel()
+  }
+}
+
+function bind(server: Server, host: string, port: number): Promise<number> {
+  const authority = nodeAddress({ host, port })
+  return new Promise((resolve, reject) => {
+    server.bindAsync(authority, ServerCredentials.createInsecure(), (error, boundPort) => {
+      if (error === null) {
+        resolve(boundPort)
+        return
+      }
+      server.forceShutdown()
+      reject(listenError({ host, port }, error))
+    })
+  })
+}
+
+function unaryHandler(method: UnaryMethod, calls: ServedCalls) {
+  return (call: ServerUnaryCall<Uint8Array, Uint8Array>, respond: sendUnaryData<Uint8Array>): void => {
+    calls.answer(method, call.request, new ServerCallContext(method.name, call, calls.clock), (outcome) => {
+      if (outcome instanceof Uint8Array) respond(null, outcome)
+      else respond({ code: grpcStatusCodes[grpcStatusOf(outcome)], details: statusText(outcome.message) })
+    })
+  }
+}

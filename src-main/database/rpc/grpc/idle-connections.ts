@@ -1,0 +1,100 @@
+import type { Server } from '@grpc/grpc-js'
+import type { Clock, Env } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+
+// Parts of all file descriptors that the process may have.
+
+/** Above this, idle connections are closed. */
+const MOST_OPEN_PART = 3 / 4
+/** Closed in addition, so that not every new connection closes another one. */
+const CLOSED_PART = 1 / 16
+/** Connections that a server keeps even if data files need most descriptors. */
+const KEPT_PART = 1 / 8
+const WARNING_INTERVAL_MS = 60_000
+
+/** Private parts of grpc-js, which counts the calls of each connection for channelz. */
+interface ServerInternals {
+  readonly http2Servers: ReadonlyMap<{ on(event: 'connection', listener: () => void): unknown }, unknown>
+  readonly sessions: ReadonlyMap<{ destroy(): void }, { readonly streamTracker: CallCounts }>
+}
+
+/** A connection to a port, with any protocol. */
+export interface PortConnection {
+  readonly isIdle: boolean
+  /** Whether it has never made a call. */
+  readonly isUnused: boolean
+  destroy(): void
+}
+
+interface CallCounts {
+  readonly callsStarted: number
+  readonly callsSucceeded: number
+  readonly callsFailed: number
+}
+
+export interface IdleConnectionsOptions {
+  readonly env: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly openFiles?: Env['openFiles'] }
+  readonly onWarning?: ((error: SandboxError) => void) | undefined
+}
+
+/**
+ * Closes idle connections before the process runs out of file descriptors, because every new connection would then fail without
+ * an explanation. Clients reconnect when they need to.
+ *
+ * @param others connections that the gRPC library does not know, oldest first. Each new connection begins as one
+ */
+export function limitIdleConnections(
+  server: Server,
+  others: ReadonlySet<PortConnection>,
+  address: string,
+  options: IdleConnectionsOptions,
+): void {
+  const { env, onWarning } = options
+  const { http2Servers, sessions } = server as unknown as ServerInternals
+  let warnedMs = -Infinity
+  const makeRoom = (): void => {
+    const open = env.openFiles?.()
+    if (open === undefined) return
+    const connections = sessions.size + others.size
+    // The count may be old, but the connections of this server are certain.
+    const missing = Math.max(open.count, connections) - open.limit * MOST_OPEN_PART
+    const excess = Math.min(missing, connections - open.limit * KEPT_PART)
+    if (excess <= 0) return
+    const closed = idleOnes(sessions, others).slice(0, Math.ceil(excess + open.limit * CLOSED_PART))
+    for (const connection of closed) connection.destroy()
+    if (env.clock.monotonicMs() - warnedMs < WARNING_INTERVAL_MS) return
+    warnedMs = env.clock.monotonicMs()
+    onWarning?.(tooManyConnections(address, connections, closed.length, open))
+  }
+  for (const http2Server of http2Servers.keys()) http2Server.on('connection', makeRoom)
+}
+
+/** First those that never made a call, then the oldest. Without the newest, whose first call may be on its way. */
+function idleOnes(
+  sessions: ServerInternals['sessions'],
+  others: ReadonlySet<PortConnection>,
+): readonly PortConnection[] {
+  const ofGrpc = [...sessions].map(([session, { streamTracker: calls }]) => ({
+    isIdle: calls.callsStarted <= calls.callsSucceeded + calls.callsFailed,
+    isUnused: calls.callsStarted === 0,
+    destroy: () => {
+      session.destroy()
+    },
+  }))
+  const idle = [...[...others].slice(0, -1), ...ofGrpc].filter(({ isIdle }) => isIdle)
+  return [...idle.filter(({ isUnused }) => isUnused), ...idle.filter(({ isUnused }) => !isUnused)]
+}
+
+function tooManyConnections(
+  address: string,
+  connections: number,
+  closed: number,
+  { count, limit }: { readonly count: number; readonly limit: number },
+): SandboxError {
+  const details = { address, connections, closed, count, limit }
+  return new SandboxError('DISK_OPEN_FILE_LIMIT', text('clusterErrors.manyConnections', details), {
+    advice: text('error.known.DISK_OPEN_FILE_LIMIT.next'),
+    details,
+  })
+}

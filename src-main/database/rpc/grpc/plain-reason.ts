@@ -1,0 +1,37 @@
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { ConnectionFailure } from '../errors/call-errors'
+
+/** The library's connection errors with their plain meaning. */
+const reasons: ReadonlyArray<readonly [pattern: RegExp, failure: ConnectionFailure, inWords: (part: string) => Text]> =
+  [
+    [/connect ECONNREFUSED (\S+?)\.?(?: |$)/, 'refused', () => text('requestErrors.nothingListens')],
+    [/connect (EHOSTUNREACH|ENETUNREACH) /, 'unreachable', (code) => text('requestErrors.hostUnreachable', { code })],
+    [/connect (ETIMEDOUT) /, 'no-answer', (code) => text('requestErrors.connectionTimedOut', { code })],
+    [/Protocol error/, 'other-protocol', () => text('requestErrors.otherProtocol')],
+    [
+      /connect (EMFILE|ENFILE|EADDRNOTAVAIL|ENOBUFS|ENOMEM)\b/,
+      'own-limit',
+      (code) => text('requestErrors.nothingLeft', { code }),
+    ],
+    [/Last error: Failed to connect/, 'closed', () => text('requestErrors.closesConnection')],
+    [
+      /^Name resolution failed for target (?:dns:)?(\S+)/,
+      'unknown-name',
+      (name) => text('requestErrors.unknownName', { name }),
+    ],
+  ]
+
+/** Explains why a connection failed. Returns unknown messages without the library's notes. */
+export function plainReason(sentence: string): Text | string {
+  for (const [pattern, , inWords] of reasons) {
+    const found = pattern.exec(sentence)
+    if (found !== null) return inWords(found[1] ?? '')
+  }
+  return sentence.replace(/\.? Resolution note: ?.*$/, '').replace(/\.$/, '')
+}
+
+/** Undefined if the message is about something else. */
+export function connectionFailure(sentence: string): ConnectionFailure | undefined {
+  return reasons.find(([pattern]) => pattern.test(sentence))?.[1]
+}

@@ -1,0 +1,32 @@
+import type { Clock } from '../../../base/env'
+import { TurnThrottle } from '../../../base/env/time/turn-throttle'
+
+/** Answers at most half of the calls in flight per event-loop turn; see docs/rpc.md. */
+export class ResponseThrottle {
+  readonly #portions: TurnThrottle
+  #inFlight = 0
+
+  constructor(clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#portions = new TurnThrottle(clock, () => this.#inFlight / 2)
+  }
+
+  /** Call {@link leave} once for it. */
+  enter(): void {
+    this.#inFlight += 1
+  }
+
+  /** Answers now or in a later turn. */
+  leave(answer: () => void): void {
+    if (this.#portions.take()) this.#answer(answer)
+    else {
+      this.#portions.wait(() => {
+        this.#answer(answer)
+      })
+    }
+  }
+
+  #answer(answer: () => void): void {
+    this.#inFlight -= 1
+    answer()
+  }
+}

@@ -1,0 +1,59 @@
+import type { ServerUnaryCall } from '@grpc/grpc-js'
+import type { Clock } from '../../../base/env'
+import type { CallContext } from '../call'
+import { EXPIRY_HEADER, readExpiry } from '../expiry'
+import { readTraceId, TRACE_ID_HEADER } from '../trace-id'
+
+/** Computes its properties on demand. */
+export class ServerCallContext implements CallContext {
+  readonly method: string
+  readonly #call: ServerUnaryCall<Uint8Array, Uint8Array>
+  readonly #clock: Clock
+  #abort: AbortController | undefined
+
+  constructor(method: string, call: ServerUnaryCall<Uint8Array, Uint8Array>, clock: Clock) {
+    this.method = method
+    this.#call = call
+    this.#clock = clock
+  }
+
+  get peer(): string {
+    return this.#call.getPeer()
+  }
+
+  get aborted(): boolean {
+    return this.#call.cancelled
+  }
+
+  get signal(): AbortSignal {
+    if (this.#abort === undefined) {
+      const abort = new AbortController()
+      this.#abort = abort
+      if (this.#call.cancelled) {
+        abort.abort()
+      } else {
+        this.#call.once('cancelled', () => {
+          abort.abort()
+        })
+      }
+    }
+    return this.#abort.signal
+  }
+
+  get remainingMs(): number | undefined {
+    const deadline = Number(this.#call.getDeadline())
+    return deadline === Infinity ? undefined : Math.max(0, deadline - this.#clock.wallTimeMs())
+  }
+
+  get traceId(): string | undefined {
+    return readTraceId(this.#call.metadata.get(TRACE_ID_HEADER)[0])
+  }
+
+  get isCppSdk(): boolean {
+    return this.#call.metadata.get('user-agent').some((agent) => agent.includes('grpc-c++'))
+  }
+
+  get expiresAtMs(): number | undefined {
+    return readExpiry(this.#call.metadata.get(EXPIRY_HEADER)[0])
+  }
+}

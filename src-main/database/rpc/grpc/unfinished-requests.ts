@@ -1,0 +1,192 @@
+import type { ServerInterceptingCall, ServerInterceptor } from '@grpc/grpc-js'
+import { status } from '@grpc/grpc-js'
+import type { Clock } from '../../../base/env'
+
+/** A compression flag (one byte) and the length (four bytes). */
+const PREFIX_BYTES = 5
+/** Memory that Node needs besides the bytes. */
+const PIECE_BYTES = 200
+
+/** The part of an HTTP/2 stream that is used here. */
+interface RequestStream {
+  prependListener(event: 'data', listener: (piece: Buffer) => void): unknown
+  once(event: 'close', listener: () => void): unknown
+  close(): void
+}
+
+interface UnfinishedRequest {
+  pieces: number
+  /** The memory that contains the pieces. */
+  readonly buffers: Set<ArrayBufferLike>
+  /** The remaining bytes belong to the message. */
+  prefixBytes: number
+  missingBytes: number
+  isRefused: boolean
+  readonly refuse: (code: status, details: string) => void
+}
+
+/** See {@link UnfinishedRequests.track}. */
+export interface TrackedRequest {
+  /** Counts a piece that stays in memory. */
+  add(piece: Uint8Array): void
+  /** Stops counting all earlier pieces. */
+  end(): void
+}
+
+/**
+ * Limits the memory of unfinished requests, which the gRPC library would keep as long as the client likes. Refuses
+ * compressed requests, because a few bytes can expand to the maximum size.
+ */
+export class UnfinishedRequests {
+  readonly #maxBytes: number
+  readonly #clock: Pick<Clock, 'atEndOfTurn'>
+  /** By the time of the last piece, oldest first. */
+  readonly #requests = new Set<UnfinishedRequest>()
+  /** Requests per buffer. Pieces read together share a buffer, which stays in memory as long as any of them. */
+  readonly #holders = new Map<ArrayBufferLike, number>()
+  #heldBytes = 0
+
+  /**
+   * @param maxBytes above it, refuses the requests that have waited longest for their next piece with
+   * RESOURCE_EXHAUSTED
+   */
+  constructor(maxBytes: number, clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#maxBytes = maxBytes
+    this.#clock = clock
+  }
+
+  /** Costs almost nothing for requests in one piece, as nearly all are. */
+  readonly interceptor: ServerInterceptor = (_method, call) => {
+    // The library reports only complete requests.
+    const { stream } = call as unknown as { readonly stream: RequestStream }
+    let request: UnfinishedRequest | undefined
+    // The library's own listener would decompress the request.
+    stream.prependListener('data', (piece) => {
+      if (request === undefined) {
+        if (isWholeMessage(piece)) return
+        const refuse = (code: status, details: string): void => {
+          made.isRefused = true
+          call.sendStatus({ code, details })
+          // Closing frees the received part. In the same turn, Node 26 would drop the status.
+          this.#clock.atEndOfTurn(() => {
+            stream.close()
+          })
+        }
+        const made = newRequest(refuse)
+        stream.once('close', () => {
+          this.#forget(made)
+        })
+        request = made
+      }
+      this.#take(request, piece)
+    })
+    return call as ServerInterceptingCall
+  }
+
+  /**
+   * Counts the requests of a connection with another protocol, one at a time.
+   *
+   * @param refuse must free the pieces
+   */
+  track(refuse: () => void): TrackedRequest {
+    const request = newRequest(refuse)
+    return {
+      add: (piece) => {
+        this.#hold(request, piece.buffer)
+        this.#makeRoom()
+      },
+      end: () => {
+        this.#forget(request)
+      },
+    }
+  }
+
+  #take(request: UnfinishedRequest, piece: Buffer): void {
+    if (request.isRefused) return
+    const read = readPiece(request, piece)
+    if (read.isCompressed || read.hasEnded) this.#forget(request)
+    if (read.isCompressed) {
+      request.refuse(status.UNIMPLEMENTED, 'This node does not accept compressed requests: send them uncompressed.')
+      return
+    }
+    if (request.prefixBytes === 0) return
+    this.#hold(request, piece.buffer)
+    this.#makeRoom()
+  }
+
+  #makeRoom(): void {
+    for (const oldest of this.#requests) {
+      if (this.#heldBytes <= this.#maxBytes) break
+      this.#forget(oldest)
+      const details = `Unfinished requests exceed the limit of ${String(this.#maxBytes)} bytes on this node: send fewer large requests at a time.`
+      oldest.refuse(status.RESOURCE_EXHAUSTED, details)
+    }
+  }
+
+  #hold(request: UnfinishedRequest, buffer: ArrayBufferLike): void {
+    this.#requests.delete(request)
+    this.#requests.add(request)
+    request.pieces += 1
+    this.#heldBytes += PIECE_BYTES
+    if (request.buffers.has(buffer)) return
+    request.buffers.add(buffer)
+    const holders = this.#holders.get(buffer) ?? 0
+    this.#holders.set(buffer, holders + 1)
+    if (holders === 0) this.#heldBytes += buffer.byteLength
+  }
+
+  #forget(request: UnfinishedRequest): void {
+    if (!this.#requests.delete(request)) return
+    this.#heldBytes -= request.pieces * PIECE_BYTES
+    request.pieces = 0
+    for (const buffer of request.buffers) {
+      const holders = this.#holders.get(buffer) ?? 0
+      if (holders > 1) {
+        this.#holders.set(buffer, holders - 1)
+      } else {
+        this.#holders.delete(buffer)
+        this.#heldBytes -= buffer.byteLength
+      }
+    }
+    request.buffers.clear()
+  }
+}
+
+const newRequest = (refuse: UnfinishedRequest['refuse']): UnfinishedRequest => ({
+  pieces: 0,
+  buffers: new Set(),
+  prefixBytes: 0,
+  missingBytes: 0,
+  isRefused: false,
+  refuse,
+})
+
+const isWholeMessage = (piece: Buffer): boolean =>
+  piece.length >= PREFIX_BYTES && piece[0] === 0 && piece.readUInt32BE(1) === piece.length - PREFIX_BYTES
+
+/** @returns whether a message is compressed, and whether one has ended */
+function readPiece(
+  request: UnfinishedRequest,
+  piece: Buffer,
+): { readonly isCompressed: boolean; readonly hasEnded: boolean } {
+  let hasEnded = false
+  let position = 0
+  while (position < piece.length) {
+    if (request.prefixBytes < PREFIX_BYTES) {
+      const byte = piece[position] ?? 0
+      if (request.prefixBytes === 0 && byte !== 0) return { isCompressed: true, hasEnded }
+      request.missingBytes = request.missingBytes * 256 + byte
+      request.prefixBytes += 1
+      position += 1
+    } else {
+      const taken = Math.min(request.missingBytes, piece.length - position)
+      request.missingBytes -= taken
+      position += taken
+    }
+    if (request.prefixBytes === PREFIX_BYTES && request.missingBytes === 0) {
+      request.prefixBytes = 0
+      hasEnded = true
+    }
+  }
+  return { isCompressed: false, hasEnded }
+}

@@ -1,0 +1,220 @@
+import type { DescMethod } from '@bufbuild/protobuf'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Clock, Timer } from '../../base/env'
+import { methodName, nodeUnavailable } from './errors/call-errors'
+import { errnoOf } from './errors/dingo-error'
+import { Errno } from './generated/dingodb/error_pb'
+
+/** How long a round of questions lasts, and how long all calls share its answer. */
+const ROUND_MS = 1_000
+/** A voter that is silent for longer is down, paused or cut off. */
+const SILENCE_MS = 2_000
+/** The pause between two questions to one voter. It doubles while the group has no leader. */
+const FIRST_PAUSE_MS = 20
+const LONGEST_PAUSE_MS = 350
+
+/** A Raft group as its callers see it: a region, or the coordinators. */
+export interface VoterGroup {
+  readonly id: number
+  /** `host:port`. */
+  readonly voters: readonly string[]
+  /**
+   * Asks one voter, and returns the address of the leader.
+   *
+   * @throws SandboxError ERAFT_NOTLEADER, RPC_UNAVAILABLE or RPC_DEADLINE_EXCEEDED if asking again may help; any other error if not
+   */
+  ask(voter: string, timeoutMs: number): Promise<string>
+  /** Called after each round without a leader. */
+  onNoLeader?(): void
+}
+
+export interface LeaderAnswer {
+  /** `host:port`; undefined if no voter leads. */
+  readonly leader?: string | undefined
+  /** Why no voter leads, according to the answers so far. */
+  readonly failure?: SandboxError | undefined
+  /** Whether every voter has failed in a way that waiting does not change. */
+  readonly isHopeless?: boolean
+}
+
+/**
+ * Finds the leader of a Raft group: it asks all voters at once, and all calls share the answer for a second. So a silent voter
+ * delays no call, and an election costs the cluster the same for one waiting call as for thousands.
+ */
+export class LeaderSearch {
+  readonly #clock: Clock
+  /** The latest round of each group, by id, the oldest first. */
+  readonly #rounds = new Map<number, Round>()
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /**
+   * Waits until a voter leads, for a second at most. Never rejects.
+   *
+   * @param waitMs ends the wait earlier, and so does the signal
+   */
+  find(group: VoterGroup, waitMs = ROUND_MS, signal?: AbortSignal): Promise<LeaderAnswer> {
+    const last = this.#rounds.get(group.id)
+    return (last?.isCurrent === true ? last : this.#start(group, last)).answer(waitMs, signal)
+  }
+
+  /** Call it when a call to this address has failed, so that the next search asks again. */
+  forget(groupId: number, address: string): void {
+    if (this.#rounds.get(groupId)?.leader === address) this.#rounds.delete(groupId)
+  }
+
+  /**
+   * Sends a call, and cancels it if another voter takes over, which it checks every second. A slow answer alone is no reason to
+   * give up, because repeating the call would only add to the load.
+   *
+   * @param send must end when its signal aborts
+   * @throws what `send` throws; SandboxError RPC_UNAVAILABLE if another voter leads
+   */
+  async whileLeading<Response>(
+    group: VoterGroup,
+    call: { readonly address: string; readonly method: DescMethod; readonly signal: AbortSignal | undefined },
+    send: (signal: AbortSignal) => Promise<Response>,
+  ): Promise<Response> {
+    const { address, method, signal } = call
+    const ending = new AbortController()
+    let replaced: SandboxError | undefined
+    let isOver = false
+    let timer: Timer | undefined
+    const checkLater = (delayMs: number) => {
+      timer = this.#clock.setTimer(delayMs, () => void check())
+    }
+    const check = async () => {
+      const nextAtMs = this.#clock.monotonicMs() + ROUND_MS
+      const { leader = address } = await this.find(group)
+      if (isOver) return
+      if (leader === address) {
+        checkLater(Math.max(0, nextAtMs - this.#clock.monotonicMs()))
+        return
+      }
+      replaced = nodeUnavailable(address, methodName(method), true, `${leader} leads now`)
+      ending.abort()
+    }
+    const cancel = () => {
+      ending.abort(signal?.reason)
+    }
+    signal?.addEventListener('abort', cancel, { once: true })
+    if (signal?.aborted === true) cancel()
+    checkLater(ROUND_MS)
+    try {
+      return await send(ending.signal)
+    } catch (thrown) {
+      throw replaced ?? thrown
+    } finally {
+      isOver = true
+      timer?.cancel()
+      signal?.removeEventListener('abort', cancel)
+    }
+  }
+
+  #start(group: VoterGroup, last: Round | undefined): Round {
+    const round = new Round(this.#clock, group, last?.leader === undefined ? last : undefined)
+    this.#rounds.delete(group.id)
+    for (const [id, old] of this.#rounds) {
+      if (old.ageMs < SILENCE_MS + ROUND_MS) break
+      this.#rounds.delete(id)
+    }
+    this.#rounds.set(group.id, round)
+    void Promise.all(group.voters.map((voter) => this.#keepAsking(group, voter, round))).then(() => {
+      round.end({ isHopeless: true })
+    })
+    return round
+  }
+
+  async #keepAsking(group: VoterGroup, voter: string, round: Round): Promise<void> {
+    for (let pauseMs = round.pauseMs; !round.isOver; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
+      try {
+        const leader = await group.ask(voter, SILENCE_MS)
+        // Over a slow link, the answer arrives during a later round.
+        this.#rounds.get(group.id)?.end({ leader })
+        return
+      } catch (thrown) {
+        const failure = SandboxError.from(thrown)
+        this.#rounds.get(group.id)?.failed(failure)
+        if (!isTemporary(failure)) return
+      }
+      await round.answer(pauseMs)
+    }
+  }
+}
+
+const follows = (failure: SandboxError | undefined): boolean => errnoOf(failure) === Errno.ERAFT_NOTLEADER
+
+const isTemporary = (failure: SandboxError): boolean =>
+  follows(failure) || failure.code === 'RPC_UNAVAILABLE' || failure.code === 'RPC_DEADLINE_EXCEEDED'
+
+/** One second of asking the voters of a group, and the calls that wait for its answer. */
+class Round {
+  /** The pause before a voter is asked for the second time. */
+  readonly pauseMs: number
+  readonly #clock: Clock
+  readonly #startedMs: number
+  readonly #timer: Timer
+  readonly #waiting = new Set<() => void>()
+  #failure: SandboxError | undefined
+  #result: Omit<LeaderAnswer, 'failure'> | undefined
+
+  /** @param before the previous round, if it found no leader */
+  constructor(clock: Clock, group: VoterGroup, before: Round | undefined) {
+    this.pauseMs = before === undefined ? FIRST_PAUSE_MS : LONGEST_PAUSE_MS
+    this.#clock = clock
+    this.#startedMs = clock.monotonicMs()
+    this.#timer = clock.setTimer(ROUND_MS, () => {
+      this.end({})
+      group.onNoLeader?.()
+    })
+  }
+
+  get ageMs(): number {
+    return this.#clock.monotonicMs() - this.#startedMs
+  }
+
+  get isOver(): boolean {
+    return this.#result !== undefined
+  }
+
+  get leader(): string | undefined {
+    return this.#result?.leader
+  }
+
+  /** Whether a new call can share its answer. */
+  get isCurrent(): boolean {
+    return !this.isOver || (this.leader !== undefined && this.ageMs < ROUND_MS)
+  }
+
+  /** Records a failure, but keeps a follower's answer, which says more about the group than an unreachable voter. */
+  failed(failure: SandboxError): void {
+    if (!follows(this.#failure)) this.#failure = failure
+  }
+
+  /** Ends the round and wakes the waiting calls. Only the first result counts. */
+  end(result: Omit<LeaderAnswer, 'failure'>): void {
+    this.#result ??= result
+    this.#timer.cancel()
+    for (const wake of [...this.#waiting]) wake()
+  }
+
+  /** Waits until the round ends, `waitMs` has passed, or the signal aborts. */
+  async answer(waitMs: number, signal?: AbortSignal): Promise<LeaderAnswer> {
+    if (!this.isOver && signal?.aborted !== true) {
+      await new Promise<void>((resolve) => {
+        const wake = (): void => {
+          timer.cancel()
+          signal?.removeEventListener('abort', wake)
+          this.#waiting.delete(wake)
+          resolve()
+        }
+        const timer = this.#clock.setTimer(waitMs, wake)
+        signal?.addEventListener('abort', wake, { once: true })
+        this.#waiting.add(wake)
+      })
+    }
+    return { ...this.#result, failure: this.#failure }
+  }
+}

@@ -1,0 +1,112 @@
+import { text } from '../../words/text'
+import type { Clock } from '../../base/env'
+import { callCancelled, methodName, nodeUnavailable } from './errors/call-errors'
+import type { LinkFaults } from './directed-link'
+import { DirectedLink } from './directed-link'
+import type { RpcChannels } from './rpc-channel'
+import { wrapChannels } from './rpc-channel'
+
+/** The direction of a link, as seen by the node that owns it. */
+export type LinkDirection = 'outgoing' | 'incoming'
+
+/** Only links that are cut or delayed. */
+export interface NodeLinkState extends LinkFaults {
+  readonly peer: number
+  readonly direction: LinkDirection
+}
+
+/** All transports and channels of a node use the same links, so one change affects all traffic with a peer. */
+export class NodeLinks {
+  readonly clock: Clock
+  readonly #links: Readonly<Record<LinkDirection, Map<number, DirectedLink>>> = {
+    outgoing: new Map(),
+    incoming: new Map(),
+  }
+
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  change(peer: number, direction: LinkDirection, state: Partial<LinkFaults>): void {
+    this.link(peer, direction).change(state)
+  }
+
+  /** Reconnects all links, and removes their delays. */
+  reconnectAll(): void {
+    for (const links of [this.#links.outgoing, this.#links.incoming]) {
+      for (const link of links.values()) link.change({ isCut: false, delayMs: 0 })
+    }
+  }
+
+  list(): readonly NodeLinkState[] {
+    return (['outgoing', 'incoming'] as const).flatMap((direction) =>
+      [...this.#links[direction]]
+        .filter(([, link]) => link.isCut || link.delayMs > 0)
+        .map(([peer, { isCut, delayMs }]) => ({ peer, direction, isCut, delayMs })),
+    )
+  }
+
+  /** The link to or from a peer, created when it is first needed. */
+  link(peer: number, direction: LinkDirection): DirectedLink {
+    const links = this.#links[direction]
+    let link = links.get(peer)
+    if (link === undefined) {
+      link = new DirectedLink()
+      links.set(peer, link)
+    }
+    return link
+  }
+}
+
+/**
+ * Calls over a cut link fail with RPC_UNAVAILABLE, including those in flight.
+ *
+ * @param nodeIdOf undefined for addresses that have no link
+ */
+export function withLinks(
+  channels: RpcChannels,
+  links: NodeLinks,
+  nodeIdOf: (address: string) => number | undefined,
+): RpcChannels {
+  return wrapChannels(channels, (channel) => async (method, request, options = {}) => {
+    const peer = nodeIdOf(channel.address)
+    if (peer === undefined) return channel.unary(method, request, options)
+    const outgoing = links.link(peer, 'outgoing')
+    const incoming = links.link(peer, 'incoming')
+    const abort = new AbortController()
+    let isSent = false
+    let cut: Error | undefined
+    const onCut = (): void => {
+      cut ??= nodeUnavailable(
+        channel.address,
+        methodName(method),
+        isSent,
+        text('requestErrors.linkToNodeDisconnected', { node: peer }),
+      )
+      abort.abort()
+    }
+    const onCancelled = (): void => {
+      abort.abort()
+    }
+    const unwatch = [outgoing.watch(onCut), incoming.watch(onCut)]
+    options.signal?.addEventListener('abort', onCancelled, { once: true })
+    try {
+      if (options.signal?.aborted === true) throw callCancelled(channel.address, methodName(method))
+      if (outgoing.isCut) onCut()
+      if (cut === undefined && outgoing.delayMs > 0) await links.clock.sleep(outgoing.delayMs, abort.signal)
+      if (cut !== undefined) throw cut
+      isSent = true
+      const response = await channel.unary(method, request, { ...options, signal: abort.signal })
+      if (incoming.isCut) onCut()
+      if (cut === undefined && incoming.delayMs > 0) await links.clock.sleep(incoming.delayMs, abort.signal)
+      if (cut !== undefined) throw cut
+      return response
+    } catch (thrown) {
+      throw cut ?? thrown
+    } finally {
+      for (const stop of unwatch) stop()
+      options.signal?.removeEventListener('abort', onCancelled)
+    }
+  })
+}

@@ -1,0 +1,210 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Clock, Timer } from '../../../base/env'
+import type { CallContext } from '../call'
+import { callCancelled, deadlineExceeded, messageTooLarge, nodeUnavailable } from '../errors/call-errors'
+import { callRefused } from '../errors/grpc-status'
+import { noBytes } from '../../../base/bytes/bytes'
+import { text } from '../../../words/text'
+import type { DirectedLink } from '../directed-link'
+import type { LocalMessage } from './local-message'
+import type { LocalServer } from './local-server'
+import type { UnaryMethod } from '../unary-method'
+
+export interface LocalCallOptions {
+  readonly clock: Clock
+  readonly caller: string
+  readonly address: string
+  /** Such as `dingodb.pb.store.StoreService/KvGet`. */
+  readonly method: string
+  readonly request: Uint8Array
+  /** Infinity for none. */
+  readonly timeoutMs: number
+  readonly traceId: string | undefined
+  readonly expiresAtMs: number | undefined
+  readonly signal: AbortSignal | undefined
+  readonly maxMessageBytes: number
+  /** The link on which the request travels. */
+  readonly there: DirectedLink
+  readonly back: DirectedLink
+  /** Returns the time in ms that the message travels. */
+  send(message: LocalMessage): number
+  findServer(): LocalServer | undefined
+  handlerFailed(error: SandboxError): void
+  settled(error: SandboxError | undefined, response: Uint8Array | undefined): void
+}
+
+/**
+ * A call within the process, with simulated delays. As over TCP, a message that was sent arrives even if its sender ends
+ * before: a request whose caller no longer waits is still handled.
+ */
+export class LocalCall implements CallContext {
+  readonly #options: LocalCallOptions
+  readonly #method: string
+  /** For the deadline and the answer. */
+  readonly #timers: Timer[] = []
+  readonly #stop = (): void => {
+    this.#settle(callCancelled(this.#options.address, this.#method))
+  }
+  readonly #deadlineMs: number
+  #remainingMs: number
+  #server: LocalServer | undefined
+  #abort: AbortController | undefined
+  /** The caller has its outcome. */
+  #isSettled = false
+  /** The server knows that the caller no longer waits, or has closed. */
+  #isAborted = false
+
+  constructor(options: LocalCallOptions) {
+    this.#options = options
+    this.#method = options.method
+    this.#deadlineMs = options.clock.monotonicMs() + options.timeoutMs
+    this.#remainingMs = options.timeoutMs
+  }
+
+  get method(): string {
+    return this.#method
+  }
+
+  get peer(): string {
+    return this.#options.caller
+  }
+
+  get remainingMs(): number | undefined {
+    return this.#remainingMs === Infinity ? undefined : this.#remainingMs
+  }
+
+  get traceId(): string | undefined {
+    return this.#options.traceId
+  }
+
+  get expiresAtMs(): number | undefined {
+    return this.#options.expiresAtMs
+  }
+
+  get aborted(): boolean {
+    return this.#isAborted
+  }
+
+  get signal(): AbortSignal {
+    this.#abort ??= new AbortController()
+    if (this.#isAborted) this.#abort.abort()
+    return this.#abort.signal
+  }
+
+  failed(error: SandboxError): void {
+    // Handlers of a closed node may fail in any way.
+    if (this.#options.findServer() === this.#server) this.#options.handlerFailed(error)
+  }
+
+  start(): void {
+    const { clock, signal, timeoutMs, caller, address, request } = this.#options
+    if (signal?.aborted === true) {
+      this.#stop()
+      return
+    }
+    signal?.addEventListener('abort', this.#stop, { once: true })
+    if (timeoutMs !== Infinity) {
+      this.#timers.push(
+        clock.setTimer(timeoutMs, () => {
+          this.#settle(deadlineExceeded(address, this.#method, timeoutMs))
+        }),
+      )
+    }
+    const message = { from: caller, to: address, method: this.#method, bytes: request, call: this }
+    this.#travel(message, this.#options.there, false, () => {
+      this.#arrive()
+    })
+  }
+
+  /** Ends the call, because its channels or the node were closed. */
+  breakOff(reason: string): void {
+    this.#settle(nodeUnavailable(this.#options.address, this.#method, true, reason))
+    this.#abortHandler()
+  }
+
+  #arrive(): void {
+    const { request, maxMessageBytes } = this.#options
+    const path = `/${this.#method}`
+    const server = this.#options.findServer()
+    if (server === undefined) {
+      this.#settle(nodeUnavailable(this.#options.address, this.#method, false, text('requestErrors.noNode')))
+      return
+    }
+    this.#server = server
+    this.#remainingMs = Math.max(0, this.#deadlineMs - this.#options.clock.monotonicMs())
+    server.enter(this)
+    const method = server.registry.find(path)
+    if (request.length > maxMessageBytes) {
+      this.#answer(messageTooLarge('request', this.#method, request.length, maxMessageBytes), undefined)
+    } else if (method === undefined) {
+      this.#answer(callRefused('UNIMPLEMENTED', `The node has no method ${path}.`, { method: this.#method }), undefined)
+    } else {
+      server.gate.pass(() => {
+        if (!this.#isAborted) this.#run(method, server)
+      })
+    }
+  }
+
+  #run(method: UnaryMethod, server: LocalServer): void {
+    const answer = (error: SandboxError | undefined, response: Uint8Array | undefined): void => {
+      server.callsInProgress -= 1
+      server.gate.pass(() => {
+        this.#answer(error, response)
+      })
+    }
+    server.callsInProgress += 1
+    method.answer(this.#options.request, this, this.#options.clock).then(
+      (response) => {
+        answer(undefined, response)
+      },
+      (thrown: unknown) => {
+        answer(SandboxError.from(thrown), undefined)
+      },
+    )
+  }
+
+  #answer(error: SandboxError | undefined, response: Uint8Array | undefined): void {
+    // From here on, the end of the server does not matter.
+    this.#server?.leave(this)
+    if (this.#isSettled) return
+    const { maxMessageBytes, caller, address } = this.#options
+    const isTooLarge = response !== undefined && response.length > maxMessageBytes
+    const outcome = isTooLarge ? messageTooLarge('response', this.#method, response.length, maxMessageBytes) : error
+    const answered = outcome === undefined ? response : undefined
+    const bytes = answered ?? noBytes
+    const message = { from: address, to: caller, method: this.#method, bytes, isResponse: true, call: this }
+    const arrival = this.#travel(message, this.#options.back, true, () => {
+      this.#settle(outcome, answered)
+    })
+    this.#timers.push(arrival)
+  }
+
+  #travel(message: LocalMessage, link: DirectedLink, sent: boolean, arrive: () => void): Timer {
+    const { clock, address } = this.#options
+    const { cuts } = link
+    const isCutNow = link.isCut
+    return clock.setTimer(link.delayMs + this.#options.send(message), () => {
+      if (isCutNow || link.cuts !== cuts) {
+        this.#settle(nodeUnavailable(address, this.#method, sent, text('requestErrors.linkDisconnected')))
+      } else {
+        arrive()
+      }
+    })
+  }
+
+  #settle(error: SandboxError | undefined, response?: Uint8Array): void {
+    if (this.#isSettled) return
+    this.#isSettled = true
+    for (const timer of this.#timers) timer.cancel()
+    this.#options.signal?.removeEventListener('abort', this.#stop)
+    this.#abortHandler()
+    this.#options.settled(error, response)
+  }
+
+  #abortHandler(): void {
+    if (this.#server === undefined) return
+    this.#isAborted = true
+    this.#server.leave(this)
+    this.#abort?.abort()
+  }
+}

@@ -1,0 +1,74 @@
+import type { Clock } from '../../../base/env'
+import type { PauseGate } from '../../../base/env/time/pause-gate'
+import type { RpcServer } from '../rpc-transport'
+import type { ServiceRegistry } from '../service-registry'
+
+/** A call or a stream in progress. */
+export interface LocalConnection {
+  breakOff(reason: string): void
+}
+
+export interface LocalServerOptions {
+  readonly address: string
+  readonly registry: ServiceRegistry
+  /** Queues calls and answers while closed. */
+  readonly gate: PauseGate
+  readonly clock: Clock
+}
+
+export class LocalServer implements RpcServer {
+  readonly address: string
+  readonly registry: ServiceRegistry
+  readonly gate: PauseGate
+  /** Handlers that have not answered yet. */
+  callsInProgress = 0
+  readonly #clock: Clock
+  readonly #connections = new Set<LocalConnection>()
+  readonly #onClosing: () => void
+  #isClosing = false
+  #onIdle: (() => void) | undefined
+
+  /** @param onClosing frees the address */
+  constructor({ address, registry, gate, clock }: LocalServerOptions, onClosing: () => void) {
+    this.address = address
+    this.registry = registry
+    this.gate = gate
+    this.#clock = clock
+    this.#onClosing = onClosing
+  }
+
+  enter(connection: LocalConnection): void {
+    this.#connections.add(connection)
+  }
+
+  leave(connection: LocalConnection): void {
+    this.#connections.delete(connection)
+    if (this.#connections.size === 0) this.#onIdle?.()
+  }
+
+  async close({ graceMs = 500 }: { readonly graceMs?: number } = {}): Promise<void> {
+    this.#stopListening()
+    if (this.#connections.size > 0) {
+      await new Promise<void>((resolve) => {
+        const timer = this.#clock.setTimer(graceMs, resolve)
+        this.#onIdle = () => {
+          timer.cancel()
+          resolve()
+        }
+      })
+    }
+    await this.closeNow()
+  }
+
+  closeNow(): Promise<void> {
+    this.#stopListening()
+    for (const connection of [...this.#connections]) connection.breakOff('the node was closed')
+    return Promise.resolve()
+  }
+
+  #stopListening(): void {
+    if (this.#isClosing) return
+    this.#isClosing = true
+    this.#onClosing()
+  }
+}

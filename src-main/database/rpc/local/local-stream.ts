@@ -1,0 +1,132 @@
+import type { DescMethodBiDiStreaming } from '@bufbuild/protobuf'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Clock } from '../../../base/env'
+import type { ByteStream, ByteStreamListener } from '../byte-stream'
+import { callCancelled, methodName, nodeUnavailable } from '../errors/call-errors'
+import type { DirectedLink } from '../directed-link'
+import type { LocalMessage } from './local-message'
+import type { LocalServer } from './local-server'
+
+/** The parts of a network that a stream uses. */
+export interface StreamRoutes {
+  readonly clock: Clock
+  /** @returns how long the message travels, in ms */
+  send(message: LocalMessage): number
+  link(from: string, to: string): DirectedLink
+  findServer(address: string): LocalServer | undefined
+}
+
+/** Without a deadline. Returns at once: frames wait until the other end has accepted the stream. */
+export function openLocalStream(
+  network: StreamRoutes,
+  caller: string,
+  address: string,
+  method: DescMethodBiDiStreaming,
+): ByteStream {
+  const name = methodName(method)
+  const near = new StreamEnd(network, address, name)
+  const far = new StreamEnd(network, caller, name)
+  near.connect(far, caller)
+  far.connect(near, address)
+  near.travel(() => {
+    const server = network.findServer(address)
+    const served = server?.registry.findStream(`/${name}`)
+    if (server === undefined || served === undefined) near.breakOff('no node serves this address')
+    else if (!far.isOver) {
+      far.join(server)
+      served.handler(far)
+    }
+  })
+  return near
+}
+
+/** One end of a stream within this process. Frames arrive in order. */
+class StreamEnd implements ByteStream {
+  /** The address of the other end. */
+  readonly peer: string
+  readonly #network: StreamRoutes
+  readonly #method: string
+  #other: StreamEnd | undefined
+  #own = ''
+  #server: LocalServer | undefined
+  #listener: ByteStreamListener | undefined
+  readonly #inTransit: Array<() => void> = []
+  #lastArrivalMs = 0
+  #isClosed = false
+  isOver = false
+
+  constructor(network: StreamRoutes, peer: string, method: string) {
+    this.#network = network
+    this.peer = peer
+    this.#method = method
+  }
+
+  connect(other: StreamEnd, own: string): void {
+    this.#other = other
+    this.#own = own
+  }
+
+  /** Breaks off when the server closes. */
+  join(server: LocalServer): void {
+    this.#server = server
+    server.enter(this)
+  }
+
+  listen(listener: ByteStreamListener): void {
+    this.#listener = listener
+  }
+
+  write(bytes: Uint8Array, written?: () => void): boolean {
+    if (this.#isClosed || this.isOver) return false
+    this.travel(() => {
+      if (this.isOver) return
+      written?.()
+      this.#other?.receive(bytes)
+    }, bytes)
+    return true
+  }
+
+  close(error?: SandboxError): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.travel(() => {
+      const isServer = this.#server !== undefined
+      const reason = 'the other end closed the stream'
+      this.#other?.end(error === undefined || isServer ? error : nodeUnavailable(this.#own, this.#method, true, reason))
+      if (error !== undefined) this.end(callCancelled(this.peer, this.#method))
+    })
+  }
+
+  /** Both ends notice it at once. */
+  breakOff(reason: string): void {
+    this.#other?.end(nodeUnavailable(this.#own, this.#method, true, reason))
+    this.end(nodeUnavailable(this.peer, this.#method, true, reason))
+  }
+
+  receive(bytes: Uint8Array): void {
+    if (!this.isOver) this.#listener?.frame(bytes)
+  }
+
+  end(error: SandboxError | undefined): void {
+    if (this.isOver) return
+    this.isOver = true
+    this.#server?.leave(this)
+    this.#listener?.ended(error)
+  }
+
+  travel(arrive: () => void, bytes: Uint8Array = noBytes): void {
+    const { clock } = this.#network
+    const travelMs = this.#network.send({ from: this.#own, to: this.peer, method: this.#method, bytes })
+    const link = this.#network.link(this.#own, this.peer)
+    const { isCut, cuts } = link
+    const now = clock.monotonicMs()
+    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, now + travelMs + link.delayMs)
+    this.#inTransit.push(arrive)
+    clock.setTimer(this.#lastArrivalMs - now, () => {
+      const next = this.#inTransit.shift()
+      if (isCut || link.cuts !== cuts) this.breakOff('the link between the nodes is disconnected')
+      else next?.()
+    })
+  }
+}

@@ -1,0 +1,101 @@
+import type { DescField, DescMessage, Message, MessageShape } from '@bufbuild/protobuf'
+import { create, mergeFromBinary } from '@bufbuild/protobuf'
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
+import type { Clock } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import type { DecodeLimits } from './decode-message'
+import { decodeMessage, ElementCounter } from './decode-message'
+
+/** Decoding a slice takes 2 to 10 ms, and several times as long until the code is compiled. */
+export const SLICE_BYTES = 64 * 1024
+
+/**
+ * Decodes a message and yields between slices, so that a large one does not block the thread. Protobuf can merge a
+ * message from pieces. Map entries and members of a oneof are not divided.
+ *
+ * @param onSlice called after each slice with the message, also a nested one, that has got more fields or elements. If it
+ * throws, decoding ends with that error
+ * @throws the errors of decodeMessage
+ */
+export async function decodeInSlices<Desc extends DescMessage>(
+  schema: Desc,
+  bytes: Uint8Array,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+  onSlice?: (message: Message) => void,
+  limits: DecodeLimits = {},
+): Promise<MessageShape<Desc>> {
+  if (bytes.length <= SLICE_BYTES) return decodeMessage(schema, bytes, limits)
+  const counter = new ElementCounter(schema, bytes, limits)
+  while (!counter.countSlice()) await endOfTurn(clock)
+  const message = create(schema)
+  await mergeInSlices(schema, message, counter.accept(), clock, onSlice)
+  return message
+}
+
+async function mergeInSlices<Desc extends DescMessage>(
+  schema: Desc,
+  message: MessageShape<Desc>,
+  bytes: Uint8Array,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+  onSlice: ((message: Message) => void) | undefined,
+): Promise<void> {
+  const reader = new BinaryReader(bytes)
+  /** Bytes from here on are not yet decoded. */
+  let start = 0
+  const mergeUntil = async (end: number): Promise<void> => {
+    if (end === start) return
+    mergeFromBinary(schema, message, bytes.subarray(start, end))
+    start = end
+    onSlice?.(message)
+    await endOfTurn(clock)
+  }
+  while (reader.pos < reader.len) {
+    const fieldStart = reader.pos
+    const [fieldNumber, wireType] = reader.tag()
+    if (wireType === WireType.LengthDelimited) {
+      const length = reader.uint32()
+      // The library refuses truncated fields.
+      if (reader.pos + length > reader.len) break
+      const body = bytes.subarray(reader.pos, reader.pos + length)
+      reader.pos += length
+      const field = length > SLICE_BYTES ? messageField(schema, fieldNumber) : undefined
+      if (field !== undefined) {
+        await mergeUntil(fieldStart)
+        await mergeInSlices(field.message, messageIn(message, field), body, clock, onSlice)
+        start = reader.pos
+      }
+    } else {
+      reader.skip(wireType, fieldNumber)
+    }
+    if (reader.pos - start >= SLICE_BYTES) await mergeUntil(reader.pos)
+  }
+  await mergeUntil(bytes.length)
+}
+
+type MessageField = DescField & { readonly message: DescMessage }
+
+/** Undefined if the field cannot be divided. */
+function messageField(schema: DescMessage, fieldNumber: number): MessageField | undefined {
+  const field = schema.fields.find(({ number }) => number === fieldNumber)
+  if (field === undefined || field.oneof !== undefined) return undefined
+  const isOne = field.fieldKind === 'message'
+  const isList = field.fieldKind === 'list' && field.listKind === 'message'
+  // The library represents well-known types differently.
+  return (isOne || isList) && !field.message.typeName.startsWith('google.protobuf.') ? field : undefined
+}
+
+/** A new list element, or the existing message to merge into. */
+function messageIn(parent: MessageShape<DescMessage>, field: MessageField): MessageShape<DescMessage> {
+  const fields = parent as unknown as Record<string, unknown>
+  if (field.fieldKind === 'list') {
+    const added = create(field.message)
+    const list = fields[field.localName] as unknown[]
+    list.push(added)
+    return added
+  }
+  const known = fields[field.localName] as MessageShape<DescMessage> | undefined
+  if (known !== undefined) return known
+  const made = create(field.message)
+  fields[field.localName] = made
+  return made
+}

@@ -1,0 +1,231 @@
+import type { DescField, DescMessage, MessageShape } from '@bufbuild/protobuf'
+import { fromBinary, ScalarType } from '@bufbuild/protobuf'
+import { WireType } from '@bufbuild/protobuf/wire'
+import type { Budget } from '../../../base/budget'
+import { tooManyEntries } from '../../../base/budget'
+import type { ListLimit } from './list-limits'
+import { HARMLESS_BYTES, listLimitOf } from './list-limits'
+
+/**
+ * An empty message has two bytes, but takes about 150 in memory. 200,000 regions have 3 million messages, and as many fit
+ * into the largest answer that nodes send.
+ */
+const MOST_ELEMENTS = 5_000_000
+/** The most objects that a node builds for one answer, or for the requests of one method that are in flight: about 300 MB. */
+export const MOST_OBJECTS = 2_000_000
+/** Numbers take less memory than messages. */
+const ELEMENTS_PER_BYTE_OF_NUMBERS = 1 / 8
+/** A budget ends an endless series of empty answers, too. */
+const LEAST_BYTES = 512
+
+export interface DecodeLimits {
+  /** Is charged with the bytes and elements before they are decoded. All bytes count, because a decoded key keeps them in memory. */
+  readonly budget?: Budget | undefined
+  /**
+   * Accepts a list beyond its limit (`list-limits.ts`): the message then ends with the last element within the limit.
+   *
+   * @param count of the other elements
+   */
+  readonly onLeftOut?: ((count: number) => void) | undefined
+}
+
+/**
+ * Decodes a message from another node or from a file.
+ *
+ * @throws Error for invalid bytes, and if it would take too much memory; SandboxError CLIENT_TOO_LARGE
+ */
+export function decodeMessage<Desc extends DescMessage>(
+  schema: Desc,
+  bytes: Uint8Array,
+  limits: DecodeLimits = {},
+): MessageShape<Desc> {
+  const counter = new ElementCounter(schema, bytes, limits)
+  while (!counter.countSlice());
+  return fromBinary(schema, counter.accept())
+}
+
+/** A nested message, a list of numbers, a list of texts or bytes, or anything that takes no more memory than its bytes. */
+type FieldKind = NestedFields | 'numbers' | 'texts' | 'small'
+type NestedFields = () => Fields
+/** The kinds and limits of a message's fields, both by field number. */
+interface Fields {
+  readonly kinds: ReadonlyArray<FieldKind | undefined>
+  readonly limits: ReadonlyArray<ListLimit | undefined>
+}
+
+interface OpenMessage {
+  readonly fields: Fields
+  /** Where its length is written; the same as `start` for the outermost one. */
+  readonly lengthAt: number
+  readonly start: number
+  readonly end: number
+}
+
+/** The bytes that are handled in one slice of work, which takes a few milliseconds. */
+const SLICE_BYTES = 1024 * 1024
+
+/**
+ * Counts nested messages, unknown fields and list elements before they are decoded, in a few percent of the time that decoding
+ * takes.
+ */
+export class ElementCounter {
+  readonly #bytes: Uint8Array
+  /** The messages that are being read, from the outermost to the innermost. */
+  readonly #open: OpenMessage[]
+  readonly #limits: DecodeLimits
+  #lengths: Map<ListLimit, number> | undefined
+  /** Before the first element that is left out, with the messages that contain it. */
+  #cut: { readonly at: number; readonly open: readonly OpenMessage[] } | undefined
+  #leftOut = 0
+  #exceeded: ListLimit | undefined
+  #at = 0
+  #elements = 1
+  #numbers = 0
+
+  constructor(schema: DescMessage, bytes: Uint8Array, limits: DecodeLimits = {}) {
+    this.#bytes = bytes
+    this.#limits = limits
+    const isHarmless = bytes.length <= HARMLESS_BYTES && limits.budget === undefined
+    this.#open = isHarmless ? [] : [{ fields: nestedFieldsOf(schema)(), lengthAt: 0, start: 0, end: bytes.length }]
+  }
+
+  /** The messages, and the texts or bytes in lists, that are counted so far. A very short message counts as one. */
+  get objects(): number {
+    return this.#elements - this.#numbers
+  }
+
+  /**
+   * Call it once, when the whole message is counted.
+   *
+   * @returns the bytes to decode
+   * @throws SandboxError CLIENT_TOO_LARGE beyond the budget, or the limit of a list
+   */
+  accept(): Uint8Array {
+    const { budget, onLeftOut } = this.#limits
+    budget?.take(Math.max(LEAST_BYTES, this.#bytes.length), this.#elements)
+    if (this.#exceeded !== undefined) throw tooManyEntries(this.#exceeded.what, this.#exceeded.most)
+    if (this.#cut === undefined) return this.#bytes
+    onLeftOut?.(this.#leftOut)
+    // A copy, so that the rest can be freed.
+    const kept = new Uint8Array(this.#bytes.subarray(0, this.#cut.at))
+    for (const { lengthAt, start } of this.#cut.open) {
+      // A varint may have leading zeros, so the shorter length takes the same bytes.
+      for (let at = lengthAt, rest = kept.length - start; at < start; at++, rest >>>= 7) {
+        kept[at] = (rest & 0x7f) | (at < start - 1 ? 0x80 : 0)
+      }
+    }
+    return kept
+  }
+
+  /** @returns whether the whole message is counted @throws Error if it has too many elements */
+  countSlice(): boolean {
+    const stop = this.#at + SLICE_BYTES
+    for (let message = this.#open.at(-1); message !== undefined; message = this.#open.at(-1)) {
+      const { fields, end } = message
+      let nested: OpenMessage | undefined
+      while (this.#at < end && nested === undefined) {
+        if (this.#at >= stop) return false
+        nested = this.#countField(fields, end)
+      }
+      if (nested === undefined) this.#open.pop()
+      else this.#open.push(nested)
+    }
+    return true
+  }
+
+  /** @returns a nested message, which is next */
+  #countField(fields: Fields, end: number): OpenMessage | undefined {
+    const start = this.#at
+    const tag = this.#varint()
+    const field = fields.kinds[tag >>> 3]
+    const wireType = tag & 7
+    if (field === undefined || field === 'texts') this.#add(1)
+    if (wireType === WireType.LengthDelimited) {
+      const lengthAt = this.#at
+      // Decoding refuses truncated fields.
+      const fieldEnd = Math.min(this.#varint() + this.#at, end)
+      if (typeof field === 'function' && this.#isWithin(fields.limits[tag >>> 3], start)) {
+        this.#add(1)
+        return fieldEnd > this.#at ? { fields: field(), lengthAt, start: this.#at, end: fieldEnd } : undefined
+      }
+      this.#at = fieldEnd
+    } else if (wireType === WireType.Varint) this.#varint()
+    else if (wireType === WireType.Bit64) this.#at += 8
+    else if (wireType === WireType.Bit32) this.#at += 4
+    if (field === 'numbers' && this.#cut === undefined) {
+      const count = (this.#at - start) * ELEMENTS_PER_BYTE_OF_NUMBERS
+      this.#numbers += count
+      this.#add(count)
+    }
+    return undefined
+  }
+
+  /** Counts an element of a list. @param start of the element */
+  #isWithin(limit: ListLimit | undefined, start: number): boolean {
+    if (limit === undefined) return true
+    this.#lengths ??= new Map()
+    const length = this.#lengths.get(limit) ?? 0
+    if (length < limit.most) {
+      this.#lengths.set(limit, length + 1)
+      return true
+    }
+    if (this.#limits.onLeftOut === undefined) {
+      this.#exceeded = limit
+      return true
+    }
+    this.#cut ??= { at: start, open: [...this.#open] }
+    this.#leftOut += 1
+    return false
+  }
+
+  #add(count: number): void {
+    if (this.#cut !== undefined) return
+    this.#elements += count
+    if (this.#elements > MOST_ELEMENTS) throw new Error(`it has more than ${String(MOST_ELEMENTS)} elements`)
+  }
+
+  /** Only the lower 32 bits: tags and lengths have no more. */
+  #varint(): number {
+    const bytes = this.#bytes
+    let byte = bytes[this.#at++] ?? 0
+    let value = byte & 0x7f
+    for (let shift = 7; byte >= 0x80; shift += 7) {
+      byte = bytes[this.#at++] ?? 0
+      if (shift < 32) value |= (byte & 0x7f) << shift
+    }
+    return value >>> 0
+  }
+}
+
+const known = new WeakMap<DescMessage, NestedFields>()
+
+/** Describes the fields on first use: that takes time, and a response contains few of its possible types. */
+function nestedFieldsOf(schema: DescMessage): NestedFields {
+  let fields: Fields | undefined
+  const nested = known.get(schema) ?? (() => (fields ??= fieldsOf(schema)))
+  known.set(schema, nested)
+  return nested
+}
+
+function fieldsOf(schema: DescMessage): Fields {
+  const kinds: Array<FieldKind | undefined> = []
+  const limits: Array<ListLimit | undefined> = []
+  for (const field of schema.fields) {
+    kinds[field.number] = kindOf(field)
+    limits[field.number] = listLimitOf(field)
+  }
+  return { kinds, limits }
+}
+
+const texts: ReadonlySet<ScalarType | undefined> = new Set([ScalarType.STRING, ScalarType.BYTES])
+function kindOf(field: DescField): FieldKind {
+  const nested = field.message && nestedFieldsOf(field.message)
+  if (field.fieldKind === 'map') {
+    // An entry is a message with the key as field 1, and the value as field 2.
+    const entry: Fields = { kinds: [undefined, 'small', nested ?? 'small'], limits: [] }
+    return () => entry
+  }
+  if (nested !== undefined) return nested
+  if (field.fieldKind !== 'list') return 'small'
+  return texts.has(field.scalar) ? 'texts' : 'numbers'
+}

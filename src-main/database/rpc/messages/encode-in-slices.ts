@@ -1,0 +1,134 @@
+import type { DescField, DescMessage, Message } from '@bufbuild/protobuf'
+import { create, toBinary } from '@bufbuild/protobuf'
+import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
+import { oncePerKey } from '../../../base/collections'
+import type { Clock } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+
+/** Takes 1 ms for regions, 20 ms for jobs with their commands. */
+export const SLICE_ELEMENTS = 200
+/** Shorter lists are encoded at once. */
+export const LONG_LIST = 5 * SLICE_ELEMENTS
+/** Elements of such short lists may contain long ones: each store has a map of its regions. */
+const FEW_ELEMENTS = 100
+
+/**
+ * Encodes a message and yields between slices, so that a large one does not block the thread. Protobuf concatenates the
+ * lists of a divided message. Members of a oneof are not divided.
+ */
+export async function encodeInSlices(
+  schema: DescMessage,
+  message: Message,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<Uint8Array> {
+  if (!isLong(schema, message)) return toBinary(schema, message)
+  const pieces: Uint8Array[] = []
+  await addMessage(pieces, schema, message, clock)
+  return together(pieces)
+}
+
+type MessageField = DescField & { readonly message: DescMessage }
+
+/** The fields that can be split into slices. */
+const nestedFieldsOf = oncePerKey(
+  ({ fields }: DescMessage) =>
+    fields.filter(({ message, oneof }) => message !== undefined && oneof === undefined) as MessageField[],
+  new WeakMap(),
+)
+
+function isLong(schema: DescMessage, message: Message): boolean {
+  return nestedFieldsOf(schema).some((field) => isLongField(field, valueOf(message, field)))
+}
+
+/** Whether a field holds a long list or map, at any depth. */
+function isLongField(field: MessageField, value: unknown): boolean {
+  if (value === undefined) return false
+  const { message: inner } = field
+  switch (field.fieldKind) {
+    case 'message':
+      return isLong(inner, value as Message)
+    case 'list': {
+      const list = value as readonly Message[]
+      return list.length > LONG_LIST || (list.length <= FEW_ELEMENTS && list.some((element) => isLong(inner, element)))
+    }
+    default:
+      return Object.keys(value as object).length > LONG_LIST
+  }
+}
+
+/** First the short fields, then the long ones. */
+async function addMessage(
+  pieces: Uint8Array[],
+  schema: DescMessage,
+  message: Message,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<void> {
+  const short = { ...message } as Record<string, unknown>
+  const long = nestedFieldsOf(schema).filter((field) => isLongField(field, valueOf(message, field)))
+  for (const { localName, fieldKind } of long) short[localName] = emptyOf(fieldKind)
+  pieces.push(toBinary(schema, short as unknown as Message))
+  for (const field of long) {
+    const value = valueOf(message, field)
+    if (field.fieldKind === 'message') {
+      await addNested(pieces, field, value as Message, clock)
+    } else if (field.fieldKind === 'map') {
+      const map = value as Readonly<Record<string, unknown>>
+      await addSlices(pieces, schema, field, Object.keys(map), clock, (keys) =>
+        Object.fromEntries(keys.map((key) => [key, map[key]])),
+      )
+    } else {
+      const list = value as readonly Message[]
+      if (list.length > LONG_LIST) await addSlices(pieces, schema, field, list, clock, (slice) => slice)
+      else for (const element of list) await addNested(pieces, field, element, clock)
+    }
+  }
+}
+
+/** Adds the pieces of a nested message, with its tag and length. */
+async function addNested(
+  pieces: Uint8Array[],
+  { number, message: schema }: MessageField,
+  message: Message,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<void> {
+  const inner: Uint8Array[] = []
+  await addMessage(inner, schema, message, clock)
+  const bytes = inner.reduce((sum, { length }) => sum + length, 0)
+  pieces.push(new BinaryWriter().tag(number, WireType.LengthDelimited).uint32(bytes).finish())
+  for (const piece of inner) pieces.push(piece)
+}
+
+/** Each slice is a message of its own. */
+async function addSlices<Item>(
+  pieces: Uint8Array[],
+  schema: DescMessage,
+  { localName }: DescField,
+  items: readonly Item[],
+  clock: Pick<Clock, 'atEndOfTurn'>,
+  valueFor: (slice: readonly Item[]) => unknown,
+): Promise<void> {
+  for (let start = 0; start < items.length; start += SLICE_ELEMENTS) {
+    const slice = valueFor(items.slice(start, start + SLICE_ELEMENTS))
+    pieces.push(toBinary(schema, create(schema, { [localName]: slice })))
+    await endOfTurn(clock)
+  }
+}
+
+function valueOf(message: Message, { localName }: DescField): unknown {
+  return (message as unknown as Readonly<Record<string, unknown>>)[localName]
+}
+
+function emptyOf(kind: DescField['fieldKind']): unknown {
+  if (kind === 'list') return []
+  return kind === 'map' ? {} : undefined
+}
+
+function together(pieces: readonly Uint8Array[]): Uint8Array {
+  const all = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0))
+  let at = 0
+  for (const piece of pieces) {
+    all.set(piece, at)
+    at += piece.length
+  }
+  return all
+}

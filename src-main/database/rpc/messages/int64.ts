@@ -1,0 +1,26 @@
+import { Errno } from '../generated/dingodb/error_pb'
+import { dingoError } from '../errors/dingo-error'
+
+/**
+ * For ids, epochs and counts. Timestamps need more than 53 bits and stay bigints.
+ *
+ * @param what names the field in the error
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if it is too large
+ */
+export function toNumber(value: bigint, what: string): number {
+  const number = Number(value)
+  if (Number.isSafeInteger(number)) return number
+  const message = `${what} is ${String(value)}, but this program supports only 53 bits.`
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}
+
+/**
+ * Checks a field of our own services that is a double, but represents an id, an index or a count.
+ *
+ * @param field names it in the error
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS unless it is a whole number from 0 to 2^53 - 1
+ */
+export function checkWhole(value: number, field: string): number {
+  if (Number.isSafeInteger(value) && value >= 0) return value
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `${field} is ${String(value)}. Give a whole number, 0 or more.`)
+}

@@ -1,0 +1,26 @@
+import { errnoOf } from '../errors/dingo-error'
+import { Errno } from '../generated/dingodb/error_pb'
+
+const LARGEST = 2n ** 53n - 1n
+
+/**
+ * Makes a converter accept numbers above 2^53, which then become the largest safe integer. Use it for answers that are only
+ * shown, where one absurd number must not hide all other regions and stores, and for rows that are already stored.
+ */
+export function lenient<Message, Result>(convert: (message: Message) => Result): (message: Message) => Result {
+  return (message) => {
+    try {
+      return convert(message)
+    } catch (thrown) {
+      if (errnoOf(thrown) !== Errno.EILLEGAL_PARAMTETERS) throw thrown
+      return convert(clamped(message) as Message)
+    }
+  }
+}
+
+function clamped(value: unknown): unknown {
+  if (typeof value === 'bigint') return value > LARGEST ? LARGEST : value < -LARGEST ? -LARGEST : value
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  if (Array.isArray(value)) return value.map(clamped)
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, clamped(field)]))
+}

@@ -1,0 +1,42 @@
+import { create } from '@bufbuild/protobuf'
+import type { MappedRegion, MeasuredSize } from '../../model/mapped-region'
+import type { Region as RegionMessage, RegionMetrics } from '../generated/dingodb/common_pb'
+import { RegionRaftStatus, RegionSchema } from '../generated/dingodb/common_pb'
+import { enumName, enumValue } from './enums'
+import { lenient } from './lenient'
+import { regionEntryMessage, regionEntryOf } from './region'
+
+/** Numbers above 2^53 become the largest safe integer. */
+export const mappedRegionOf = lenient((message: RegionMessage): MappedRegion => ({
+  entry: regionEntryOf(message),
+  status: {
+    lastLeaderId: positive(message.leaderStoreId),
+    raftStatus: enumName(RegionRaftStatus, message.status?.raftStatus ?? RegionRaftStatus.REGION_RAFT_NONE),
+    updatedAtMs: positive(message.status?.lastUpdateTimestamp),
+    size: message.metrics && measuredSizeOf(message.metrics),
+  },
+}))
+
+/** The message has no size, like those in the map. */
+export function mappedRegionMessage({ entry, status }: MappedRegion): RegionMessage {
+  return create(RegionSchema, {
+    ...regionEntryMessage(entry),
+    leaderStoreId: BigInt(status.lastLeaderId ?? 0),
+    status: {
+      raftStatus: enumValue(RegionRaftStatus, status.raftStatus),
+      lastUpdateTimestamp: BigInt(status.updatedAtMs ?? 0),
+    },
+  })
+}
+
+/**
+ * Reads the size from a leader's report. A zero from DingoDB means unknown: it sends one before the first measurement, for rows
+ * that are still in memory, and as the number of keys of transactional regions.
+ */
+export function measuredSizeOf({ regionSize, rowCount, sandbox }: RegionMetrics): MeasuredSize {
+  const zero = sandbox?.currentSize === undefined ? undefined : 0
+  return { sizeBytes: positive(regionSize) ?? zero, keyCount: positive(rowCount) ?? zero }
+}
+
+/** Protobuf writes 0 for a value that is missing. */
+const positive = (value = 0n): number | undefined => (value > 0n ? Number(value) : undefined)

@@ -1,0 +1,37 @@
+import type { DingoName } from '../../model/dingo-name'
+import type { NodeFault } from '../../model/node-fault'
+import { nodeFaultKinds } from '../../model/node-fault'
+import { ClusterRole } from '../generated/dingodb/common_pb'
+import type { GetNodeInfoResponse } from '../generated/dingodb/node_pb'
+import { enumName } from './enums'
+
+/** Who a node says that it is. Nodes of different roles can have the same id. */
+export interface NodeIdentity {
+  readonly id: number
+  readonly role: DingoName<keyof typeof ClusterRole>
+  /** Missing if it reports none. Nodes of DingoDB never do. */
+  readonly faults?: readonly NodeFault[]
+}
+
+/** In characters. Another machine chooses the text. */
+const LONGEST_REASON = 1_000
+
+/** Undefined if the answer describes no node. */
+export function nodeIdentityOf(answer: Pick<GetNodeInfoResponse, 'nodeInfo' | 'sandbox'>): NodeIdentity | undefined {
+  const { nodeInfo, sandbox } = answer
+  if (nodeInfo === undefined) return undefined
+  const identity = { id: Number(nodeInfo.id), role: enumName(ClusterRole, nodeInfo.role) }
+  if (sandbox === undefined) return identity
+  const faults = sandbox.faults.slice(0, nodeFaultKinds.length).map(({ kind, errmsg }) => ({
+    // A kind of a newer version is a fault, too.
+    kind: nodeFaultKinds.find((known) => known === kind) ?? 'node-errors',
+    reason: errmsg.slice(0, LONGEST_REASON),
+  }))
+  return { ...identity, faults }
+}
+
+/** Returns the part of GetNodeInfoResponse with the faults. A healthy node answers exactly as DingoDB does. */
+export function nodeFaultsMessage(faults: readonly NodeFault[] = []) {
+  if (faults.length === 0) return {}
+  return { sandbox: { faults: faults.map(({ kind, reason }) => ({ kind, errmsg: reason })) } }
+}

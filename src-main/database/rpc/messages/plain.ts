@@ -1,0 +1,86 @@
+// Converts messages that only carry figures, where a hand-written converter would repeat every field. Do not use it for
+// timestamps of versions, which need all 63 bits, or for puts and gets: walking a message is slower than naming its fields.
+import type { DescField, DescMessage, MessageShape } from '@bufbuild/protobuf'
+import { create, ScalarType } from '@bufbuild/protobuf'
+import { toNumber } from './int64'
+
+type Scalar = string | number | boolean | Uint8Array | undefined
+type FieldName<Key> = Key extends '$typeName' | '$unknown' ? never : Key
+
+/** The fields of a message at any depth, with numbers instead of bigints. */
+export type Plain<Value> = Value extends bigint
+  ? number
+  : Value extends Scalar
+    ? Value
+    : Value extends ReadonlyArray<infer Item>
+      ? ReadonlyArray<Plain<Item>>
+      : { readonly [Key in keyof Value as FieldName<Key>]: Plain<Value[Key]> }
+
+/** As {@link Plain}, but fields may be left out, and a 64-bit field also takes a bigint, such as a timestamp. */
+export type PlainFields<Value> = Value extends bigint
+  ? number | bigint
+  : Value extends Scalar
+    ? Value
+    : Value extends ReadonlyArray<infer Item>
+      ? ReadonlyArray<PlainFields<Item>>
+      : Value extends { case: string; value: infer Chosen }
+        ? { readonly case: Value['case']; readonly value: PlainFields<Chosen> }
+        : { readonly [Key in keyof Value as FieldName<Key>]?: PlainFields<Value[Key]> | undefined }
+
+/**
+ * A copy of a message with numbers instead of bigints. Bytes are shared.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a value above 2^53
+ */
+export function plainOf<Message extends object>(message: Message): Plain<Message> {
+  return withNumbers(message, '') as Plain<Message>
+}
+
+function withNumbers(value: unknown, name: string): unknown {
+  if (typeof value === 'bigint') return toNumber(value, `The field ${name}`)
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  if (Array.isArray(value)) return value.map((item) => withNumbers(item, name))
+  // A loop, because heartbeats bring thousands of messages, and Object.fromEntries is several times slower.
+  const fields: Record<string, unknown> = {}
+  for (const key of Object.keys(value)) {
+    if (key !== '$typeName' && key !== '$unknown') fields[key] = withNumbers((value as typeof fields)[key], key)
+  }
+  return fields
+}
+
+/** The reverse of {@link plainOf}. In a 64-bit field, a fraction is rounded down. Fields that the schema lacks are ignored. */
+export function messageOf<Schema extends DescMessage>(
+  schema: Schema,
+  fields: PlainFields<MessageShape<Schema>>,
+): MessageShape<Schema> {
+  const given = fields as Readonly<Record<string, unknown>>
+  // Passing the fields to `create` would walk them a second time.
+  const message = create(schema)
+  const converted = message as Record<string, unknown>
+  for (const member of schema.members) {
+    const value = given[member.localName]
+    if (value === undefined) continue
+    if (member.kind === 'field') {
+      converted[member.localName] = fieldValue(member, value)
+      continue
+    }
+    const chosen = value as { readonly case: string | undefined; readonly value: unknown }
+    const field = member.fields.find(({ localName }) => localName === chosen.case)
+    if (field !== undefined) converted[member.localName] = { case: chosen.case, value: itemValue(field, chosen.value) }
+  }
+  return message
+}
+
+function fieldValue(field: DescField, value: unknown): unknown {
+  if (field.fieldKind === 'list') return (value as unknown[]).map((item) => itemValue(field, item))
+  if (field.fieldKind !== 'map') return itemValue(field, value)
+  return Object.fromEntries(Object.entries(value as object).map(([key, item]) => [key, itemValue(field, item)]))
+}
+
+const { INT64, UINT64, SINT64, FIXED64, SFIXED64 } = ScalarType
+const wideTypes: ReadonlySet<ScalarType | undefined> = new Set([INT64, UINT64, SINT64, FIXED64, SFIXED64])
+
+function itemValue(field: DescField, value: unknown): unknown {
+  if (field.message !== undefined) return messageOf(field.message, value as object)
+  return typeof value === 'number' && wideTypes.has(field.scalar) ? BigInt(Math.floor(value)) : value
+}

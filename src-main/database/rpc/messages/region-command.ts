@@ -1,0 +1,215 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import type { CommandAction, CommandError, CommandType, MergeSource, RegionCommand } from '../../model/region-command'
+import { dingoError, toErrorMessage } from '../errors/dingo-error'
+import { PeerSchema } from '../generated/dingodb/common_pb'
+import type { RegionCmd } from '../generated/dingodb/coordinator_pb'
+import {
+  MergeRequestSchema,
+  RegionCmdSchema,
+  RegionCmdStatus,
+  RegionCmdType,
+  SplitRequestSchema,
+} from '../generated/dingodb/coordinator_pb'
+import type { Error as ErrorMessage } from '../generated/dingodb/error_pb'
+import { Errno, ErrorSchema } from '../generated/dingodb/error_pb'
+import type { Merge } from '../generated/sandbox/region_command_pb'
+import { MergePhase } from '../generated/sandbox/region_command_pb'
+import { toNumber } from './int64'
+import { enumName, enumValue } from './enums'
+import { freezeMessage, freezeOf } from './freeze'
+import { locationMessage, locationOf } from './location'
+import {
+  definitionMessage,
+  epochMessage,
+  epochOf,
+  keyRangeOf,
+  NO_DEFINITION,
+  peerMessage,
+  peerOf,
+  regionOf,
+  wireRangeOf,
+} from './region'
+
+/**
+ * If the message lacks the request that belongs to its type, the arguments are zero or empty. Call {@link requireArguments}
+ * before executing a command.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id above 2^53
+ */
+export function regionCommandOf(message: RegionCmd): RegionCommand {
+  return {
+    id: toNumber(message.id, 'The id of a region command'),
+    jobId: toNumber(message.jobId, 'The job id of a region command'),
+    regionId: toNumber(message.regionId, 'The region id of a region command'),
+    storeId: toNumber(message.storeId, 'The store id of a region command'),
+    createdAtMs: Number(message.createTimestamp),
+    status: enumName(RegionCmdStatus, message.status),
+    error: message.error && commandErrorOf(message.error),
+    isRetry: message.retry,
+    ...actionOf(message),
+  }
+}
+
+function actionOf({ regionCmdType, Request: { case: given, value }, sandbox }: RegionCmd): CommandAction {
+  const type = enumName(RegionCmdType, regionCmdType)
+  const epoch = sandbox?.regionEpoch && epochOf(sandbox.regionEpoch)
+  switch (type) {
+    case 'CMD_CREATE': {
+      const definition = given === 'createRequest' ? value.regionDefinition : undefined
+      return { type, region: definition ? regionOf(definition) : NO_DEFINITION, isJoining: sandbox?.isJoining === true }
+    }
+    case 'CMD_DELETE':
+      return { type, incarnation: sandbox?.incarnation }
+    case 'CMD_SPLIT': {
+      const { splitToRegionId, splitWatershedKey: key } = given === 'splitRequest' ? value : create(SplitRequestSchema)
+      return { type, epoch, childId: toNumber(splitToRegionId, 'The id of the new region'), key }
+    }
+    case 'CMD_MERGE': {
+      const request = given === 'mergeRequest' ? value : create(MergeRequestSchema)
+      return {
+        type,
+        epoch,
+        sourceId: toNumber(request.sourceRegionId, 'The id of the source region'),
+        targetId: toNumber(request.targetRegionId, 'The id of the target region'),
+        phase: enumName(MergePhase, sandbox?.merge?.phase ?? MergePhase.FREEZE),
+        source: sandbox?.merge && mergeSourceOf(sandbox.merge),
+      }
+    }
+    case 'CMD_CHANGE_PEER': {
+      const definition = given === 'changePeerRequest' ? value.regionDefinition : undefined
+      return { type, epoch, region: definition ? regionOf(definition) : NO_DEFINITION }
+    }
+    case 'CMD_TRANSFER_LEADER': {
+      const request = given === 'transferLeaderRequest' ? value : undefined
+      return { type, peer: peerOf(request?.peer ?? create(PeerSchema)), isForced: request?.isForce === true }
+    }
+    case 'CMD_UPDATE_DEFINITION': {
+      const definition = given === 'updateDefinitionRequest' ? value.newRegionDefinition : undefined
+      return { type, region: definition ? regionOf(definition) : NO_DEFINITION }
+    }
+    case 'CMD_SWITCH_SPLIT':
+      return { type, isSplitDisabled: given === 'switchSplitRequest' && value.disableSplit }
+    default:
+      return { type }
+  }
+}
+
+function mergeSourceOf({ sourceEpoch, sourceRange, source }: Merge): MergeSource | undefined {
+  if (source === undefined) return undefined
+  return { epoch: epochOf(sourceEpoch), range: keyRangeOf(sourceRange), frozen: freezeOf(source) }
+}
+
+const REQUEST_OF_TYPE: Readonly<Partial<Record<CommandType, RegionCmd['Request']['case']>>> = {
+  CMD_CREATE: 'createRequest',
+  CMD_SPLIT: 'splitRequest',
+  CMD_MERGE: 'mergeRequest',
+  CMD_CHANGE_PEER: 'changePeerRequest',
+  CMD_TRANSFER_LEADER: 'transferLeaderRequest',
+  CMD_UPDATE_DEFINITION: 'updateDefinitionRequest',
+  CMD_SWITCH_SPLIT: 'switchSplitRequest',
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the command needs a request, and has another one or none */
+export function requireArguments({ id, regionId, regionCmdType, Request }: RegionCmd): void {
+  const type = enumName(RegionCmdType, regionCmdType)
+  const needed = REQUEST_OF_TYPE[type]
+  if (needed === undefined || Request.case === needed) return
+  const message = `${type} ${String(id)} for region ${String(regionId)} has ${Request.case ?? 'no request'} instead of ${needed}.`
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { commandId: Number(id) } })
+}
+
+/** The reverse of {@link regionCommandOf}. Every command asks the store to report its result (`is_notify`). */
+export function regionCommandMessage(command: RegionCommand): RegionCmd {
+  const regionId = BigInt(command.regionId)
+  return create(RegionCmdSchema, {
+    id: BigInt(command.id),
+    jobId: BigInt(command.jobId),
+    regionId,
+    storeId: BigInt(command.storeId),
+    regionCmdType: enumValue(RegionCmdType, command.type),
+    createTimestamp: BigInt(command.createdAtMs),
+    isNotify: true,
+    status: enumValue(RegionCmdStatus, command.status),
+    ...(command.error && { error: commandErrorMessage(command.error) }),
+    retry: command.isRetry,
+    ...actionFields(command, regionId),
+  })
+}
+
+type ActionFields = Pick<MessageInitShape<typeof RegionCmdSchema> & { $typeName?: never }, 'Request' | 'sandbox'>
+
+function actionFields(action: CommandAction, regionId: bigint): ActionFields {
+  const planned = 'epoch' in action && action.epoch !== undefined ? { regionEpoch: epochMessage(action.epoch) } : {}
+  switch (action.type) {
+    case 'CMD_CREATE':
+      return {
+        Request: { case: 'createRequest', value: { regionDefinition: definitionMessage(action.region) } },
+        ...(action.isJoining && { sandbox: { isJoining: true } }),
+      }
+    case 'CMD_DELETE':
+      return {
+        Request: { case: 'deleteRequest', value: { regionId } },
+        ...(action.incarnation !== undefined && { sandbox: { incarnation: action.incarnation } }),
+      }
+    case 'CMD_SPLIT': {
+      const ids = { splitFromRegionId: regionId, splitToRegionId: BigInt(action.childId) }
+      const value = { ...ids, splitWatershedKey: action.key, storeCreateRegion: true }
+      return { Request: { case: 'splitRequest', value }, sandbox: planned }
+    }
+    case 'CMD_MERGE': {
+      const value = { sourceRegionId: BigInt(action.sourceId), targetRegionId: BigInt(action.targetId) }
+      const merge = { phase: enumValue(MergePhase, action.phase), ...(action.source && sourceFields(action.source)) }
+      return { Request: { case: 'mergeRequest', value }, sandbox: { ...planned, merge } }
+    }
+    case 'CMD_CHANGE_PEER': {
+      const value = { regionDefinition: definitionMessage(action.region) }
+      return { Request: { case: 'changePeerRequest', value }, sandbox: planned }
+    }
+    case 'CMD_TRANSFER_LEADER': {
+      const value = { peer: peerMessage(action.peer), isForce: action.isForced }
+      return { Request: { case: 'transferLeaderRequest', value } }
+    }
+    case 'CMD_UPDATE_DEFINITION': {
+      const value = { newRegionDefinition: definitionMessage(action.region) }
+      return { Request: { case: 'updateDefinitionRequest', value } }
+    }
+    case 'CMD_SWITCH_SPLIT':
+      return { Request: { case: 'switchSplitRequest', value: { regionId, disableSplit: action.isSplitDisabled } } }
+    case 'CMD_PURGE':
+      return { Request: { case: 'purgeRequest', value: { regionId } } }
+    case 'CMD_STOP':
+      return { Request: { case: 'stopRequest', value: { regionId } } }
+    default:
+      return {}
+  }
+}
+
+const sourceFields = ({ epoch, range, frozen }: MergeSource) => ({
+  sourceEpoch: epochMessage(epoch),
+  sourceRange: wireRangeOf(range),
+  source: freezeMessage(frozen),
+})
+
+/** Leaves out `store_region_info`, which stores add only for requests of clients. */
+export const commandErrorOf = (message: ErrorMessage): CommandError => ({
+  errno: message.errcode,
+  message: message.errmsg,
+  words: message.sandbox,
+  leaderStoreId: Number(message.storeId),
+  leaderLocation: locationOf(message.leaderLocation),
+})
+
+/** The record of an error that was thrown. Its errno is EINTERNAL if it is not an error of the protocol. */
+export const toCommandError = (thrown: unknown): CommandError =>
+  commandErrorOf(create(ErrorSchema, toErrorMessage(thrown)))
+
+/** The reverse of {@link commandErrorOf}. */
+export const commandErrorMessage = (error: CommandError): ErrorMessage => ({
+  $typeName: 'dingodb.pb.error.Error',
+  errcode: error.errno as Errno,
+  errmsg: error.message,
+  sandbox: error.words,
+  storeId: BigInt(error.leaderStoreId),
+  leaderLocation: locationMessage(error.leaderLocation),
+})

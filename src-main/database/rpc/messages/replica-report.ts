@@ -1,0 +1,205 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import type { DingoName } from '../../model/dingo-name'
+import type { RegionIndexState } from '../../model/index-state'
+import type { Region } from '../../model/region'
+import type { Freeze, ReplicaStateName } from '../../model/replica'
+import type { BRaftStatus, RaftPeerStatus, RegionMetrics } from '../generated/dingodb/common_pb'
+import { RegionMetricsSchema, StoreRegionState } from '../generated/dingodb/common_pb'
+import { toNumber } from './int64'
+import { enumName, enumValue } from './enums'
+import { freezeMessage, freezeOf } from './freeze'
+import { addIndexState, indexStateOf } from './index-state'
+import type { Plain } from './plain'
+import { definitionMessage, regionOf } from './region'
+import { create } from '@bufbuild/protobuf'
+
+/** One replica in the heartbeat of its store (`RegionMetrics` in DingoDB's common.proto). */
+export interface ReplicaReport {
+  readonly regionId: number
+  readonly state: DingoName<ReplicaStateName>
+  /** As the replica has applied it. Undefined if the store has removed the replica. */
+  readonly region: Region | undefined
+  /** 0 if the replica knows no leader. */
+  readonly leaderStoreId: number
+  /** See `Replica`. */
+  readonly lastChangeJobId: number
+  readonly frozen: Freeze | undefined
+  /** The store opens the replica when it is needed. Its region has no leader until then. */
+  readonly isClosed: boolean
+  /** Undefined unless the replica runs. Peers are named as in braft: `host:port:incarnation`. */
+  readonly raft: Plain<BRaftStatus> | undefined
+  /** The version of the epoch in its Raft snapshot. Undefined if the snapshot suits every version, as this program's do. */
+  readonly snapshotVersion?: number | undefined
+  /** Undefined until the store has measured the replica. */
+  readonly figures: ReplicaFigures | undefined
+  /** Only from a leader whose region has vectors. */
+  readonly index?: RegionIndexState | undefined
+}
+
+/** The size of a replica. A store measures it now and then, because that is expensive. */
+export interface ReplicaFigures {
+  /** Compressed, with old versions, as estimated by the raw engine. */
+  readonly sizeBytes: number
+  /** Without old versions; as exact as the number of keys. DingoDB's stores do not report it: then it is `sizeBytes`. */
+  readonly currentBytes: number
+  /**
+   * Exact for regions up to about 512 KiB, otherwise extrapolated. A large value counts until it is removed, even if it
+   * has expired.
+   */
+  readonly keyCount: number
+  /** Undefined without keys. */
+  readonly minKey?: Uint8Array | undefined
+  /** Also undefined if the last 64 keys of a large region are deleted. */
+  readonly maxKey?: Uint8Array | undefined
+  /** The replica's applied index when it was measured. */
+  readonly appliedIndex: number
+  /** The version of its epoch when it was measured. */
+  readonly epochVersion: number
+  /** Wall time. */
+  readonly collectedAtMs: number
+}
+
+/** DingoDB's value unless snapshots are checkpoints. */
+const ANY_EPOCH_VERSION = 0x7fff_ffff_ffff_ffffn
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a number above 2^53 */
+export function replicaReportOf(message: RegionMetrics): ReplicaReport {
+  const { regionDefinition, braftStatus, sandbox } = message
+  const index = indexStateOf(message)
+  return {
+    regionId: toNumber(message.id, 'The id of a region'),
+    leaderStoreId: toNumber(message.leaderStoreId, 'The id of a store'),
+    lastChangeJobId: toNumber(sandbox?.lastChangeJobId ?? 0n, 'The id of a job'),
+    state: enumName(StoreRegionState, message.storeRegionState),
+    region: regionDefinition && regionOf(regionDefinition),
+    frozen: sandbox?.frozen && freezeOf(sandbox.frozen),
+    isClosed: sandbox?.isClosed === true,
+    raft: braftStatus && braftStatusOf(braftStatus),
+    snapshotVersion:
+      message.snapshotEpochVersion === ANY_EPOCH_VERSION ? undefined : Number(message.snapshotEpochVersion),
+    figures: figuresOf(message),
+    ...(index && { index }),
+  }
+}
+
+const figureOf = (value: bigint): number => toNumber(value, 'A figure in the report of a replica')
+
+function figuresOf(message: RegionMetrics): ReplicaFigures | undefined {
+  const { regionSize, rowCount, minKey, maxKey, lastUpdateMetricsTimestamp, sandbox } = message
+  const hasFigures = regionSize !== 0n || rowCount !== 0n || lastUpdateMetricsTimestamp !== 0n
+  if (!hasFigures && sandbox?.currentSize === undefined) return undefined
+  return {
+    sizeBytes: figureOf(regionSize),
+    currentBytes: figureOf(sandbox?.currentSize ?? regionSize),
+    keyCount: figureOf(rowCount),
+    minKey: minKey.length === 0 ? undefined : minKey,
+    maxKey: maxKey.length === 0 ? undefined : maxKey,
+    appliedIndex: figureOf(message.lastUpdateMetricsLogIndex),
+    epochVersion: figureOf(message.lastUpdateMetricsVersion),
+    collectedAtMs: figureOf(lastUpdateMetricsTimestamp),
+  }
+}
+
+/** Avoids `plainOf`, which takes several times as long: a full heartbeat has ten thousand of these. */
+function braftStatusOf(status: BRaftStatus): Plain<BRaftStatus> {
+  return {
+    raftState: status.raftState,
+    peerId: status.peerId,
+    leaderPeerId: status.leaderPeerId,
+    readonly: status.readonly,
+    term: figureOf(status.term),
+    committedIndex: figureOf(status.committedIndex),
+    knownAppliedIndex: figureOf(status.knownAppliedIndex),
+    pendingIndex: figureOf(status.pendingIndex),
+    pendingQueueSize: figureOf(status.pendingQueueSize),
+    applyingIndex: figureOf(status.applyingIndex),
+    firstIndex: figureOf(status.firstIndex),
+    lastIndex: figureOf(status.lastIndex),
+    diskIndex: figureOf(status.diskIndex),
+    stableFollowers: eachFollower(status.stableFollowers, followerOf),
+    unstableFollowers: eachFollower(status.unstableFollowers, followerOf),
+  }
+}
+
+const followerOf = (status: RaftPeerStatus): Plain<RaftPeerStatus> => ({
+  valid: status.valid,
+  installingSnapshot: status.installingSnapshot,
+  nextIndex: figureOf(status.nextIndex),
+  lastRpcSendTimestamp: figureOf(status.lastRpcSendTimestamp),
+  flyingAppendEntriesSize: figureOf(status.flyingAppendEntriesSize),
+  readonlyIndex: figureOf(status.readonlyIndex),
+  consecutiveErrorTimes: status.consecutiveErrorTimes,
+})
+
+/** The reverse of {@link replicaReportOf}. For a removed replica, the message has only the id and the state. */
+export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
+  const { region, frozen, raft, snapshotVersion, figures } = report
+  const message = create(RegionMetricsSchema)
+  message.id = BigInt(report.regionId)
+  message.storeRegionState = enumValue(StoreRegionState, report.state)
+  if (region === undefined) return message
+  // Avoids `messageOf`, which would double the time of an answer with ten thousand reports.
+  message.leaderStoreId = BigInt(report.leaderStoreId)
+  message.regionDefinition = definitionMessage(region)
+  message.braftStatus = raft && braftStatusMessage(raft)
+  message.snapshotEpochVersion = snapshotVersion === undefined ? ANY_EPOCH_VERSION : BigInt(snapshotVersion)
+  message.sandbox = {
+    $typeName: 'dingodb.sandbox.replica.ReplicaReport',
+    lastChangeJobId: BigInt(report.lastChangeJobId),
+    frozen: frozen && freezeMessage(frozen),
+    isClosed: report.isClosed,
+    currentSize: figures && whole(figures.currentBytes),
+    indexFailure: '',
+  }
+  if (region.vectorIndex !== undefined) addIndexState(message, region.vectorIndex, report)
+  if (figures === undefined) return message
+  message.rowCount = whole(figures.keyCount)
+  message.regionSize = whole(figures.sizeBytes)
+  message.minKey = figures.minKey ?? noBytes
+  message.maxKey = figures.maxKey ?? noBytes
+  message.lastUpdateMetricsLogIndex = BigInt(figures.appliedIndex)
+  message.lastUpdateMetricsVersion = BigInt(figures.epochVersion)
+  message.lastUpdateMetricsTimestamp = whole(figures.collectedAtMs)
+  return message
+}
+
+/** Estimates and times may have fractions. */
+const whole = (value: number): bigint => BigInt(Math.floor(value))
+
+function braftStatusMessage(status: Plain<BRaftStatus>): BRaftStatus {
+  return {
+    $typeName: 'dingodb.pb.common.BRaftStatus',
+    raftState: status.raftState,
+    peerId: status.peerId,
+    leaderPeerId: status.leaderPeerId,
+    readonly: status.readonly,
+    term: BigInt(status.term),
+    committedIndex: BigInt(status.committedIndex),
+    knownAppliedIndex: BigInt(status.knownAppliedIndex),
+    pendingIndex: BigInt(status.pendingIndex),
+    pendingQueueSize: BigInt(status.pendingQueueSize),
+    applyingIndex: BigInt(status.applyingIndex),
+    firstIndex: BigInt(status.firstIndex),
+    lastIndex: BigInt(status.lastIndex),
+    diskIndex: BigInt(status.diskIndex),
+    stableFollowers: eachFollower(status.stableFollowers, followerMessage),
+    unstableFollowers: eachFollower(status.unstableFollowers, followerMessage),
+  }
+}
+
+const followerMessage = (status: Plain<RaftPeerStatus>): RaftPeerStatus => ({
+  $typeName: 'dingodb.pb.common.RaftPeerStatus',
+  valid: status.valid,
+  installingSnapshot: status.installingSnapshot,
+  nextIndex: whole(status.nextIndex),
+  lastRpcSendTimestamp: whole(status.lastRpcSendTimestamp),
+  flyingAppendEntriesSize: whole(status.flyingAppendEntriesSize),
+  readonlyIndex: whole(status.readonlyIndex),
+  consecutiveErrorTimes: status.consecutiveErrorTimes,
+})
+
+function eachFollower<From, To>(followers: Readonly<Record<string, From>>, convert: (status: From) => To) {
+  const converted: Record<string, To> = {}
+  for (const [name, status] of Object.entries(followers)) converted[name] = convert(status)
+  return converted
+}

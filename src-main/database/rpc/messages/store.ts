@@ -1,0 +1,42 @@
+import type { Store } from '../../model/store'
+import type { Store as StoreMessage } from '../generated/dingodb/common_pb'
+import { StoreInState, StoreState, StoreType } from '../generated/dingodb/common_pb'
+import { toNumber } from './int64'
+import { enumName, enumValue } from './enums'
+import { locationMessage, locationOf } from './location'
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id above 2^53 */
+export function storeOf(message: StoreMessage): Store {
+  return {
+    id: toNumber(message.id, 'The id of a store'),
+    type: enumName(StoreType, message.storeType),
+    state: enumName(StoreState, message.state),
+    inState: enumName(StoreInState, message.inState),
+    serverLocation: locationOf(message.serverLocation),
+    raftLocation: locationOf(message.raftLocation),
+    resourceTag: message.resourceTag,
+    keyring: message.keyring,
+    leaderWeight: message.leaderNumWeight,
+    changeCount: Number(message.epoch),
+    createdAtMs: Number(message.createTimestamp),
+    lastSeenAtMs: Number(message.lastSeenTimestamp),
+  }
+}
+
+export function storeMessage(store: Store): StoreMessage {
+  return {
+    $typeName: 'dingodb.pb.common.Store',
+    id: BigInt(store.id),
+    storeType: enumValue(StoreType, store.type),
+    state: enumValue(StoreState, store.state),
+    inState: enumValue(StoreInState, store.inState),
+    serverLocation: locationMessage(store.serverLocation),
+    raftLocation: locationMessage(store.raftLocation),
+    resourceTag: store.resourceTag,
+    keyring: store.keyring,
+    leaderNumWeight: store.leaderWeight,
+    epoch: BigInt(store.changeCount),
+    createTimestamp: BigInt(store.createdAtMs),
+    lastSeenTimestamp: BigInt(store.lastSeenAtMs),
+  }
+}

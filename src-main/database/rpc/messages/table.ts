@@ -1,0 +1,32 @@
+import type { Table } from '../../model/table'
+import type { TableInternal } from '../generated/dingodb/coordinator_internal_pb'
+import type { TableDefinition } from '../generated/dingodb/meta_pb'
+import { TableDefinitionSchema } from '../generated/dingodb/meta_pb'
+import { plainOf } from './plain'
+import { create } from '@bufbuild/protobuf'
+
+/** A table with its columns, partitions and options. */
+export interface TableEntry extends Table {
+  /** As the client that created the table wrote it. The coordinators check it once, and then only pass it on. */
+  readonly definition: TableDefinition
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id above 2^53 */
+export function tableEntryOf(message: TableInternal): TableEntry {
+  const { id, schemaId, tenantId, definition = create(TableDefinitionSchema) } = message
+  const numbers = {
+    id,
+    schemaId,
+    tenantId,
+    createdAtMs: definition.createTimestamp,
+    deletedAtMs: definition.deleteTimestamp,
+  }
+  return { ...plainOf(numbers), name: definition.name, definition }
+}
+
+/** The definition of a table, with the times of its creation and deletion. */
+export const tableDefinitionMessage = ({ definition, createdAtMs, deletedAtMs }: TableEntry): TableDefinition => ({
+  ...definition,
+  createTimestamp: BigInt(createdAtMs),
+  deleteTimestamp: BigInt(deletedAtMs),
+})

@@ -1,0 +1,112 @@
+import { create, toBinary } from '@bufbuild/protobuf'
+import type { Region } from '../../model/region'
+import type { VectorIndexDefinition, VectorIndexKind, VectorMetric } from '../../model/vector-index'
+import type { IndexParameter, VectorIndexParameter } from '../generated/dingodb/common_pb'
+import {
+  IndexParameterSchema,
+  IndexType,
+  MetricType,
+  ScalarFieldType,
+  VectorIndexType,
+} from '../generated/dingodb/common_pb'
+import { enumName, enumValue } from './enums'
+
+type ParameterName = NonNullable<VectorIndexParameter['vectorIndexParameter']['case']>
+
+const KINDS: Readonly<Record<VectorIndexKind, readonly [VectorIndexType, ParameterName]>> = {
+  flat: [VectorIndexType.FLAT, 'flatParameter'],
+  hnsw: [VectorIndexType.HNSW, 'hnswParameter'],
+  bruteforce: [VectorIndexType.BRUTEFORCE, 'bruteforceParameter'],
+  'binary-flat': [VectorIndexType.BINARY_FLAT, 'binaryFlatParameter'],
+  'ivf-flat': [VectorIndexType.IVF_FLAT, 'ivfFlatParameter'],
+  'ivf-pq': [VectorIndexType.IVF_PQ, 'ivfPqParameter'],
+  diskann: [VectorIndexType.DISKANN, 'diskannParameter'],
+  'binary-ivf-flat': [VectorIndexType.BINARY_IVF_FLAT, 'binaryIvfFlatParameter'],
+}
+
+const METRICS: Readonly<Record<VectorMetric, MetricType>> = {
+  l2: MetricType.L2,
+  'inner-product': MetricType.INNER_PRODUCT,
+  cosine: MetricType.COSINE,
+  hamming: MetricType.HAMMING,
+}
+
+const CPP_SCALAR_TYPES: Readonly<Partial<Record<ScalarFieldType, ScalarFieldType>>> = {
+  [ScalarFieldType.BOOL]: ScalarFieldType.BOOL,
+  [ScalarFieldType.INT8]: ScalarFieldType.INT64,
+  [ScalarFieldType.INT16]: ScalarFieldType.INT64,
+  [ScalarFieldType.INT32]: ScalarFieldType.INT64,
+  [ScalarFieldType.INT64]: ScalarFieldType.INT64,
+  [ScalarFieldType.FLOAT32]: ScalarFieldType.DOUBLE,
+  [ScalarFieldType.DOUBLE]: ScalarFieldType.DOUBLE,
+  [ScalarFieldType.STRING]: ScalarFieldType.STRING,
+  [ScalarFieldType.DATETIME]: ScalarFieldType.STRING,
+}
+
+/**
+ * DingoDB's C++ and Python SDKs read only BOOL, INT64, DOUBLE and STRING (vector_common.h).
+ *
+ * @returns the one of them that has all values of a type; undefined if there is none
+ */
+export const cppScalarTypeOf = (type: ScalarFieldType): ScalarFieldType | undefined => CPP_SCALAR_TYPES[type]
+
+/** Undefined for NONE and for unknown values. */
+export const vectorMetricOf = (type: MetricType): VectorMetric | undefined =>
+  (Object.keys(METRICS) as VectorMetric[]).find((metric) => METRICS[metric] === type)
+
+/** The reverse of {@link vectorMetricOf}. */
+export const metricTypeOf = (metric: VectorMetric): MetricType => METRICS[metric]
+
+/** Undefined for NONE and for unknown values. */
+export const vectorIndexKindOf = (type: VectorIndexType): VectorIndexKind | undefined =>
+  (Object.keys(KINDS) as VectorIndexKind[]).find((kind) => KINDS[kind][0] === type)
+
+/** The reverse of {@link vectorIndexKindOf}. */
+export const vectorIndexTypeOf = (kind: VectorIndexKind): VectorIndexType => KINDS[kind][0]
+
+/** Undefined if the message is of another kind of index, or lacks the metric or the parameters of its type. */
+export function vectorIndexOf(message: IndexParameter | undefined): VectorIndexDefinition | undefined {
+  if (message?.indexType !== IndexType.VECTOR || message.vectorIndexParameter === undefined) return undefined
+  const { vectorIndexType, vectorIndexParameter: given, scalarSchema } = message.vectorIndexParameter
+  const type = vectorIndexKindOf(vectorIndexType)
+  if (type === undefined || given.case === undefined || given.case !== KINDS[type][1]) return undefined
+  const metric = vectorMetricOf(given.value.metricType)
+  if (metric === undefined) return undefined
+  const hnsw = given.case === 'hnswParameter' ? given.value : undefined
+  return {
+    type,
+    metric,
+    dimension: given.value.dimension,
+    ...(hnsw && { hnsw: { nlinks: hnsw.nlinks, efConstruction: hnsw.efConstruction, maxElements: hnsw.maxElements } }),
+    scalarSchema: (scalarSchema?.fields ?? []).map(({ key, fieldType, enableSpeedUp }) => ({
+      key,
+      type: enumName(ScalarFieldType, fieldType),
+      isSpedUp: enableSpeedUp,
+    })),
+  }
+}
+
+/** The reverse of {@link vectorIndexOf}. */
+export function indexParameterMessage(index: VectorIndexDefinition): IndexParameter {
+  const [vectorIndexType, name] = KINDS[index.type]
+  const value = { dimension: index.dimension, metricType: METRICS[index.metric], ...index.hnsw }
+  const fields = index.scalarSchema.map(({ key, type, isSpedUp }) => ({
+    key,
+    fieldType: enumValue(ScalarFieldType, type),
+    enableSpeedUp: isSpedUp,
+  }))
+  return create(IndexParameterSchema, {
+    indexType: IndexType.VECTOR,
+    vectorIndexParameter: {
+      vectorIndexType,
+      vectorIndexParameter: { case: name, value },
+      ...(fields.length > 0 && { scalarSchema: { fields } }),
+    },
+  })
+}
+
+/** The fields of a {@link Region} that describe its index. */
+export function indexFieldsOf(message: IndexParameter | undefined): Pick<Region, 'indexParameter' | 'vectorIndex'> {
+  const vectorIndex = vectorIndexOf(message)
+  return { indexParameter: message && toBinary(IndexParameterSchema, message), ...(vectorIndex && { vectorIndex }) }
+}

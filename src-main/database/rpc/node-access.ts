@@ -1,0 +1,74 @@
+import type { DescMethod, DescService } from '@bufbuild/protobuf'
+import type { NodeSecret } from '../../base/env'
+import type { SandboxError } from '../../base/errors/sandbox-error'
+import { InspectionService } from './generated/sandbox/inspection_pb'
+import { SchedulingService, SplitKeyService } from './generated/sandbox/scheduling_pb'
+import { StepService } from './generated/sandbox/step_pb'
+import { callRefused } from './errors/grpc-status'
+import { methodsByService } from './reading-methods'
+
+export const SECRET_HEADER = 'x-dingo-sandbox-secret'
+
+/** The name of the file with a node's secret, in the node's folder. */
+export const SECRET_FILE = 'secret'
+
+/** Services that a node can open to other machines: InspectionService, except for its changes, and StepService. */
+export const remoteAccesses = ['inspection', 'tracing'] as const
+export type RemotePermission = (typeof remoteAccesses)[number]
+
+export interface NodeAccess {
+  /** A node without a secret refuses all calls that need one. */
+  readonly secret?: NodeSecret | undefined
+  /** Default: nothing. */
+  readonly remoteAccess?: readonly RemotePermission[] | undefined
+}
+
+export interface Caller {
+  /** The value of {@link SECRET_HEADER}. */
+  readonly secret: unknown
+  readonly isOnSameMachine: boolean
+}
+
+/** Of this program: nodes call each other, and those who may call the coordinators may also ask what they decide. */
+const openServices: ReadonlySet<string> = new Set([
+  'dingodb.sandbox.peer.PeerService',
+  SplitKeyService.typeName,
+  SchedulingService.typeName,
+])
+
+/** Whether callers of a service need the node's secret. DingoDB's own services never do. */
+export function needsSecret({ typeName }: DescService): boolean {
+  return !typeName.startsWith('dingodb.pb.') && !openServices.has(typeName)
+}
+
+/**
+ * For methods of services that need the node's secret.
+ *
+ * @returns the error if the call must be refused
+ */
+export function accessRefusalOf(
+  method: DescMethod,
+  { secret, remoteAccess = [] }: NodeAccess,
+  caller: Caller,
+): SandboxError | undefined {
+  const { typeName } = method.parent
+  if (secret?.matches(caller.secret) !== true) {
+    const message = `${typeName} needs this node's secret as metadata ${SECRET_HEADER}. It is the second word of the file "${SECRET_FILE}" in the node's folder.`
+    return callRefused('UNAUTHENTICATED', message)
+  }
+  const access = remoteAccessOf(method)
+  if (caller.isOnSameMachine || (access !== undefined && remoteAccess.includes(access))) return undefined
+  const remedy =
+    access === undefined
+      ? 'Call it there'
+      : `To allow others, add "${access}" to "remoteAccess" in its configuration, or start its cluster with --remote-access ${access}`
+  const message = `This node accepts ${typeName}.${method.name} only from its own machine. ${remedy}.`
+  return callRefused('PERMISSION_DENIED', message)
+}
+
+/** Undefined if other machines can never call it. */
+function remoteAccessOf({ parent: { typeName }, name }: DescMethod): RemotePermission | undefined {
+  if (typeName === StepService.typeName) return 'tracing'
+  const isInspection = typeName === InspectionService.typeName
+  return isInspection && methodsByService.get(typeName)?.reads.includes(name) === true ? 'inspection' : undefined
+}

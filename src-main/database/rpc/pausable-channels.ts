@@ -1,0 +1,19 @@
+import type { PauseGate } from '../../base/env/time/pause-gate'
+import type { RpcChannels } from './rpc-channel'
+import { wrapChannels } from './rpc-channel'
+
+/** Pauses calls and answers while the gate is closed. */
+export function withPauses(channels: RpcChannels, gate: PauseGate): RpcChannels {
+  const pass = async () => {
+    // The gate may close again before this code continues.
+    while (gate.isClosed) await gate.opened()
+  }
+  return wrapChannels(channels, (channel) => async (method, request, options) => {
+    await pass()
+    try {
+      return await channel.unary(method, request, options)
+    } finally {
+      await pass()
+    }
+  })
+}

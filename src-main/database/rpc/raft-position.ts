@@ -1,0 +1,43 @@
+import { errnoOf } from './errors/dingo-error'
+import { RaftNodeState } from './generated/dingodb/common_pb'
+import { Errno } from './generated/dingodb/error_pb'
+import { NodeService } from './generated/dingodb/node_pb'
+import { messageOf, plainOf } from './messages/plain'
+import { throwIfError } from './errors/response-error'
+import type { CallOptions, RpcChannel } from './rpc-channel'
+
+/** The position of a member in its Raft group, as it reports it. */
+export interface RaftPosition {
+  readonly term: number
+  readonly isLeader: boolean
+  readonly lastIndex: number
+  readonly committedIndex: number
+}
+
+const NO_MEMBER: RaftPosition = { term: 0, isLeader: false, lastIndex: 0, committedIndex: 0 }
+
+/**
+ * @param regionId undefined for the coordinators
+ * @returns term 0 and no entries if the node has no such member; undefined if it does not answer, or if the member is
+ * not running
+ */
+export async function askRaftPosition(
+  channel: RpcChannel,
+  regionId: number | undefined,
+  options: CallOptions,
+): Promise<RaftPosition | undefined> {
+  try {
+    const method = NodeService.method.getRaftStatus
+    const request = messageOf(method.input, { regionIds: regionId === undefined ? [] : [regionId] })
+    const answer = await channel.unary(method, request, options)
+    throwIfError(answer)
+    const status = answer.entries[0]?.raftStatus
+    if (status === undefined) return undefined
+    const { term, raftState, lastIndex, committedIndex } = plainOf(status)
+    return { term, isLeader: raftState === RaftNodeState.STATE_LEADER, lastIndex, committedIndex }
+  } catch (thrown) {
+    if (errnoOf(thrown) === Errno.EREGION_NOT_FOUND) return NO_MEMBER
+    // The caller decides whether enough others answer.
+    return undefined
+  }
+}

@@ -1,0 +1,166 @@
+import { compareBytes, keyAfter, noBytes } from '../../base/bytes/bytes'
+import { QUERY_VALUE, switchFlags } from '../model/switches'
+import { ClusterRole } from './generated/dingodb/common_pb'
+import { DebugType } from './generated/dingodb/debug_pb'
+import { TsoOpType } from './generated/dingodb/meta_pb'
+import { IsolationLevel } from './generated/dingodb/store_pb'
+
+export interface GuardContext {
+  /** Whether the user has allowed changes. Harmful reads stay refused. */
+  readonly mayChange?: boolean | undefined
+  /** Whether the user asked for this call. Allows expensive ones. */
+  readonly isRequested?: boolean | undefined
+  /** The newest timestamp that the coordinators reported. Default: none. */
+  readonly currentTimestamp?: bigint | undefined
+  /** The role of the called node. Default: unknown. */
+  readonly nodeRole?: ClusterRole | undefined
+}
+
+/** The fields that conditions look at. Requests of several services share their names. */
+export interface ConditionalRequest {
+  readonly context?: { readonly isolationLevel?: IsolationLevel }
+  readonly startTs?: bigint
+  readonly maxTs?: bigint
+  readonly coprocessor?: unknown
+  readonly streamMeta?: ConditionalRequest
+  readonly close?: boolean
+  readonly startKey?: Uint8Array
+  readonly endKey?: Uint8Array
+  readonly offset?: bigint
+  readonly limit?: bigint | number
+  readonly getMemoryInfo?: boolean
+  readonly includeArchive?: boolean
+  readonly archiveLimit?: number
+  readonly opType?: TsoOpType
+  readonly needHoldIfAbsent?: boolean
+  readonly type?: DebugType
+  readonly useScalarFilter?: boolean
+  readonly controlConfigVariable?: ReadonlyArray<{ readonly name?: string; readonly value?: string }>
+  readonly parameter?: { readonly search?: { readonly value?: { readonly efSearch?: number } } }
+}
+
+/** Returns the request to send, or sentences that say why not and what to do. */
+export type ReadCondition = (request: ConditionalRequest, context: GuardContext) => ConditionalRequest | string
+
+const MAX_TIMESTAMP = 2n ** 63n - 1n
+const MAX_DUMPED_KEYS = 1_000n
+/** Nodes iterate over all keys before the offset. */
+const MAX_DUMP_OFFSET = 1_000n
+
+export const always: ReadCondition = (request) => request
+
+/** A coprocessor limits the pairs that are returned, not those that are read. */
+export const withoutCoprocessor: ReadCondition = (request) =>
+  request.coprocessor === undefined
+    ? request
+    : 'With a coprocessor, one call can read a whole region. Leave it out, and filter the pairs here.'
+
+/**
+ * Since DingoDB 3.1, a read raises the region's maximum access timestamp to its `start_ts`, and later transactions commit
+ * above it (store_service.cc, SetTxnAccessMaxTs).
+ */
+export const atPastTimestamp: ReadCondition = (request, { currentTimestamp = 0n }) => {
+  const { context, startTs = 0n } = request
+  const isNewest = startTs === 1n && context?.isolationLevel === IsolationLevel.ReadCommitted
+  if (isNewest || (startTs >= 1n && startTs <= currentTimestamp)) return request
+  return `Its start_ts ${String(startTs)} could delay later transactions. Read with ReadCommitted and start_ts 1, or ask the coordinators for the current timestamp first.`
+}
+
+/** Without a type name, protobuf completes the fields of the copy, as it does not for messages. */
+const changed = (request: ConditionalRequest, changes: ConditionalRequest): ConditionalRequest =>
+  Object.assign({}, request, changes, { $typeName: undefined })
+
+/** Otherwise the node keeps a snapshot for 60 s. */
+const closingStream = (request: ConditionalRequest): ConditionalRequest =>
+  changed(request, { streamMeta: changed(request.streamMeta ?? {}, { close: true }) })
+
+export const scanAtPastTimestamp: ReadCondition = (request, context) => {
+  const refusal = [withoutCoprocessor, atPastTimestamp]
+    .map((condition) => condition(request, context))
+    .find((checked) => typeof checked === 'string')
+  return refusal ?? closingStream(request)
+}
+
+/** Nodes log a warning for each lock above `max_ts`. */
+export const scanLocks: ReadCondition = (request) => {
+  const limited = withLimit(request, {})
+  return typeof limited === 'string' ? limited : closingStream(changed(limited, { maxTs: MAX_TIMESTAMP }))
+}
+
+export const withLimit: ReadCondition = (request) =>
+  (request.limit ?? 0) > 0 ? request : 'Without a limit, it can read everything. Set a limit above 0.'
+
+/** Nodes log each record with its content. */
+export const ofOneKey: ReadCondition = (request) => {
+  const { startKey = noBytes, endKey = noBytes } = request
+  const isOneKey = startKey.length > 0 && compareBytes(endKey, keyAfter(startKey)) === 0
+  return isOneKey ? request : 'It has no limit. Ask for one key: end_key must be start_key followed by a zero byte.'
+}
+
+export const withoutMemoryInfo: ReadCondition = (request) =>
+  request.getMemoryInfo === true
+    ? 'With get_memory_info, the coordinator measures all its data. Leave it out.'
+    : request
+
+export const inArchivePages: ReadCondition = (request) =>
+  request.includeArchive === true && !((request.archiveLimit ?? 0) > 0)
+    ? 'It would return all jobs of the last days. Set archive_limit.'
+    : request
+
+/** Allows reading the current timestamp. New ones, which transactions need, are allowed only if changes are. */
+export const ofCurrentTimestamp: ReadCondition = (request, { mayChange }) =>
+  request.opType === TsoOpType.OP_QUERY_TSO_INFO || (mayChange === true && request.opType === TsoOpType.OP_GEN_TSO)
+    ? request
+    : 'It would take or change timestamps. Use OP_QUERY_TSO_INFO to read the current one.'
+
+const nodesWithRegions: ReadonlyArray<ClusterRole | undefined> = [
+  ClusterRole.STORE,
+  ClusterRole.INDEX,
+  ClusterRole.DOCUMENT,
+]
+
+/** Seen with a coordinator of DingoDB 3.1: its process ended (node_service.cc, GET_STORE_REGION_META). */
+export const atNodeWithRegions: ReadCondition = (request, { nodeRole }) =>
+  nodesWithRegions.includes(nodeRole) ? request : 'It ends the process of a coordinator. Send it to a store.'
+
+export const withoutLoading: ReadCondition = (request, context) =>
+  request.needHoldIfAbsent === true
+    ? 'With need_hold_if_absent, the node loads or builds the index. Leave it out.'
+    : atNodeWithRegions(request, context)
+
+export const withoutCounting: ReadCondition = (request) => {
+  const { type = DebugType.NONE } = request
+  if (type === DebugType.STORE_REGION_ACTUAL_METRICS) {
+    return 'The node would read all keys of the regions to count them. Use STORE_REGION_METRICS.'
+  }
+  return DebugType[type] === undefined ? `Its type ${String(type)} is unknown, so it may change the cluster.` : request
+}
+
+/** DumpRegion can crash a node with vector indexes (debug_service.cc, DumpRawVectorRegion). */
+export const ofFirstKeys: ReadCondition = (request, { nodeRole }) => {
+  const { offset = 0n, limit = 0n } = request
+  if (nodeRole !== ClusterRole.STORE) return 'It can crash nodes that are not stores. Read the region with a scan.'
+  if (offset < 0n || offset > MAX_DUMP_OFFSET || limit < 0) {
+    return `The node would read all keys before the offset ${String(offset)}. Use at most ${String(MAX_DUMP_OFFSET)}, or a scan.`
+  }
+  return BigInt(limit) > MAX_DUMPED_KEYS ? changed(request, { limit: MAX_DUMPED_KEYS }) : request
+}
+
+/** `max_scan_count` limits the matches, not the scan. */
+export const withoutScalarFilter: ReadCondition = (request) =>
+  request.useScalarFilter === true
+    ? 'With a scalar filter, one call can read a whole region. Leave it out, and filter the vectors here.'
+    : request
+
+/** A node keeps the `efSearch` of a search for all later searches of the region, from any client. */
+export const withoutEfSearch: ReadCondition = (request, { mayChange }) =>
+  mayChange === true || (request.parameter?.search?.value?.efSearch ?? 0) === 0
+    ? request
+    : 'Its efSearch would stay set for the searches of all other clients. Leave it out.'
+
+/** Whether a ControlConfig only asks for the settings whose code has been checked in each version (docs/security.md). */
+export function onlyQueriesSwitches({ controlConfigVariable = [] }: ConditionalRequest): boolean {
+  const known: readonly string[] = Object.values(switchFlags)
+  const isQuery = controlConfigVariable.every(({ name = '', value }) => value === QUERY_VALUE && known.includes(name))
+  return isQuery && controlConfigVariable.length > 0
+}

@@ -1,0 +1,58 @@
+import type { Text } from '../../words/text'
+import { text } from '../../words/text'
+import type { GuardContext } from './read-conditions'
+import { methodsByService } from './reading-methods'
+
+/** Whether a client of a remote cluster may send a request. */
+export type GuardDecision<Request> =
+  /** `request` may differ from the one that was asked about, for example by a lower limit. */
+  { readonly isAllowed: true; readonly request: Request } | { readonly isAllowed: false; readonly reason: Text }
+
+/** Whether a request is not known to only read. @param method as for {@link guardRequest} */
+export function mayWrite(method: string, request: object): boolean {
+  const [service, name] = partsOf(method)
+  const { reads = [], readsIf = {}, onRequest = {}, queries } = methodsByService.get(service) ?? {}
+  if (queries?.[name]?.(request) === true) return false
+  return !reads.includes(name) && readsIf[name] === undefined && onRequest[name] === undefined
+}
+
+function partsOf(method: string): readonly [service: string, name: string] {
+  const dot = method.lastIndexOf('.')
+  return [method.slice(0, dot), method.slice(dot + 1)]
+}
+
+/**
+ * Decides by method and fields whether a request only reads, and at which cost. Treats methods that it does not know as changes.
+ *
+ * @param method such as `dingodb.pb.store.StoreService.KvGet`
+ * @param request missing fields have their defaults
+ */
+export function guardRequest<Request extends object>(
+  method: string,
+  request: Request,
+  context: GuardContext = {},
+): GuardDecision<Request> {
+  const [service, name] = partsOf(method)
+  const refuse = (reason: Text | string) =>
+    ({ isAllowed: false, reason: text('requestErrors.notSent', { method: name, reason }) }) as const
+  const methods = methodsByService.get(service)
+  if (methods?.reads.includes(name) === true) return { isAllowed: true, request }
+  if (methods?.queries?.[name]?.(request) === true) return { isAllowed: true, request }
+  const refusal = methods?.refused?.[name]
+  if (refusal !== undefined) return refuse(refusal)
+  const costly = methods?.onRequest?.[name]
+  if (costly !== undefined && context.isRequested !== true) {
+    return refuse('It is expensive for the cluster, so it is only sent if the user asks for it.')
+  }
+  const ofChange = context.mayChange === true ? methods?.changesIf?.[name] : undefined
+  const condition = costly ?? methods?.readsIf?.[name] ?? ofChange
+  if (condition === undefined) {
+    if (context.mayChange !== true) {
+      return refuse(text('requestErrors.mayChange'))
+    }
+    const isKnown = methods?.changes?.includes(name) ?? true
+    return isKnown ? { isAllowed: true, request } : refuse('It can end the process of a node.')
+  }
+  const checked = condition(request, context)
+  return typeof checked === 'string' ? refuse(checked) : { isAllowed: true, request: checked as Request }
+}

@@ -1,0 +1,75 @@
+import type { DescMethodBiDiStreaming, DescMethodUnary, DescService } from '@bufbuild/protobuf'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { StreamHandler } from './byte-stream'
+import type { ServiceHandlers, UnaryHandler } from './call'
+import { UnaryMethod } from './unary-method'
+
+/** A method with streams in both directions. Its handler gets the messages as bytes. */
+export interface StreamMethod {
+  readonly method: DescMethodBiDiStreaming
+  /** `/package.Service/Method`. */
+  readonly path: string
+  readonly handler: StreamHandler
+}
+
+/** The services of one port, for a gRPC server or in-process channels. */
+export class ServiceRegistry {
+  readonly #services = new Map<string, DescService>()
+  readonly #unary = new Map<string, UnaryMethod>()
+  readonly #streams = new Map<string, StreamMethod>()
+
+  /**
+   * Methods without a handler return ENOT_SUPPORT.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if the service was already added
+   */
+  add<Service extends DescService>(service: Service, handlers: ServiceHandlers<Service>): this {
+    const byName = handlers as Readonly<Record<string, UnaryHandler<DescMethodUnary> | undefined>>
+    const methods = service.methods.filter((method): method is DescMethodUnary => method.methodKind === 'unary')
+    for (const method of methods) {
+      const unary = new UnaryMethod(method, byName[method.localName])
+      if (this.#unary.has(unary.path)) throw servedAlready(unary.path)
+      this.#unary.set(unary.path, unary)
+    }
+    this.#services.set(service.typeName, service)
+    return this
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if it was already added */
+  addStream(method: DescMethodBiDiStreaming, handler: StreamHandler): this {
+    const path = `/${method.parent.typeName}/${method.name}`
+    if (this.#streams.has(path)) throw servedAlready(path)
+    this.#streams.set(path, { method, path, handler })
+    this.#services.set(method.parent.typeName, method.parent)
+    return this
+  }
+
+  /** @param path such as `/dingodb.pb.store.StoreService/KvGet` */
+  find(path: string): UnaryMethod | undefined {
+    return this.#unary.get(path)
+  }
+
+  /** @param path such as `/sandbox.peer.PeerService/Exchange` */
+  findStream(path: string): StreamMethod | undefined {
+    return this.#streams.get(path)
+  }
+
+  get services(): readonly DescService[] {
+    return [...this.#services.values()]
+  }
+
+  /** All unary methods of the services, including those without a handler. */
+  get unaryMethods(): Iterable<UnaryMethod> {
+    return this.#unary.values()
+  }
+
+  get streamMethods(): Iterable<StreamMethod> {
+    return this.#streams.values()
+  }
+}
+
+function servedAlready(path: string): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', `${path} already has a handler: add each service once.`, {
+    details: { path },
+  })
+}

@@ -1,0 +1,118 @@
+import type { DescMethodUnary } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Clock } from '../../base/env'
+import type { CallContext, UnaryHandler } from './call'
+import { ElementCounter, MOST_OBJECTS } from './messages/decode-message'
+import { HARMLESS_BYTES } from './messages/list-limits'
+import { dingoError, toErrorMessage } from './errors/dingo-error'
+import { encodeInSlices } from './messages/encode-in-slices'
+import { Errno, ErrorSchema } from './generated/dingodb/error_pb'
+import { callRefused, grpcStatusOf } from './errors/grpc-status'
+
+/**
+ * Decodes a request, calls its handler and encodes the response. The only place where exceptions of handlers become the
+ * `error` field of the response.
+ */
+export class UnaryMethod {
+  readonly method: DescMethodUnary
+  /** `/dingodb.pb.store.StoreService/KvGet`. */
+  readonly path: string
+  /** The name of the method, in the form that `CallContext` has. */
+  readonly name: string
+  readonly #handler: UnaryHandler<DescMethodUnary> | undefined
+  readonly #hasErrorField: boolean
+  #objectsInFlight = 0
+
+  constructor(method: DescMethodUnary, handler: UnaryHandler<DescMethodUnary> | undefined) {
+    this.method = method
+    this.name = `${method.parent.typeName}/${method.name}`
+    this.path = `/${this.name}`
+    this.#handler = handler
+    const field = method.output.field['error']
+    this.#hasErrorField = field?.fieldKind === 'message' && field.message.typeName === ErrorSchema.typeName
+  }
+
+  /**
+   * @param request must not change, because decoded `bytes` fields are views of it
+   * @param clock yields while a long response is encoded
+   * @returns the encoded response, with errors in its `error` field
+   * @throws SandboxError RPC_FAILED for an invalid request, and for every error if the response has no `error` field
+   */
+  async answer(request: Uint8Array, call: CallContext, clock: Pick<Clock, 'atEndOfTurn'>): Promise<Uint8Array> {
+    const objects = this.#countObjects(request)
+    const decoded = this.#read(request, () => fromBinary(this.method.input, request))
+    this.#objectsInFlight += objects
+    try {
+      if (this.#handler === undefined) throw this.#notServed()
+      const response = create(this.method.output, await this.#handler(decoded, call))
+      return await encodeInSlices(this.method.output, response, clock)
+    } catch (thrown) {
+      const error = asSandboxError(thrown, this.name)
+      call.failed?.(error)
+      return this.#encodeError(error)
+    } finally {
+      this.#objectsInFlight -= objects
+    }
+  }
+
+  /** Refuses a request before it is decoded, because two of its bytes can become an object of 150. */
+  #countObjects(request: Uint8Array): number {
+    if (request.length <= HARMLESS_BYTES) return 0
+    const counter = new ElementCounter(this.method.input, request)
+    this.#read(request, () => {
+      while (!counter.countSlice());
+      counter.accept()
+    })
+    const { objects } = counter
+    const tooMany = `more than ${String(MOST_OBJECTS)} elements`
+    if (objects > MOST_OBJECTS) {
+      const message = `The request of ${this.name} has ${tooMany}. Send fewer in one request.`
+      throw callRefused('INVALID_ARGUMENT', message, { method: this.name })
+    }
+    if (this.#objectsInFlight + objects > MOST_OBJECTS) {
+      const message = `The requests of ${this.name} in flight would have ${tooMany}. Try again when they are answered.`
+      throw callRefused('RESOURCE_EXHAUSTED', message, { method: this.name })
+    }
+    return objects
+  }
+
+  #read<Result>(request: Uint8Array, read: () => Result): Result {
+    try {
+      return read()
+    } catch (thrown) {
+      const reason = thrown instanceof Error ? thrown.message : 'unknown reason'
+      throw callRefused(
+        'INVALID_ARGUMENT',
+        `Cannot decode the request of ${this.name} (${String(request.length)} bytes) as ${this.method.input.typeName}: ${reason}.`,
+        { method: this.name },
+      )
+    }
+  }
+
+  #encodeError(error: SandboxError): Uint8Array {
+    if (this.#hasErrorField) {
+      return toBinary(this.method.output, create(this.method.output, { error: toErrorMessage(error) }))
+    }
+    if (error.code === 'RPC_FAILED') throw error
+    throw callRefused(grpcStatusOf(error), error.message, { method: this.name, code: error.code })
+  }
+
+  #notServed(): SandboxError {
+    const message = `This node does not serve ${this.name}.`
+    return this.#hasErrorField
+      ? dingoError(Errno.ENOT_SUPPORT, message, { details: { method: this.name } })
+      : callRefused('UNIMPLEMENTED', message, { method: this.name })
+  }
+}
+
+/** Some values cannot be converted to text. */
+function asSandboxError(thrown: unknown, method: string): SandboxError {
+  try {
+    return SandboxError.from(thrown)
+  } catch (unprintable) {
+    return new SandboxError('INTERNAL', `The handler of ${method} threw a value that cannot be converted to text.`, {
+      cause: unprintable,
+    })
+  }
+}

@@ -1,0 +1,57 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { StageName } from '../../tracing/common/stages'
+import type { RequestTrace } from '../../tracing/trace-probe'
+import type { FirstElection } from '../region/first-election'
+import type { Replica } from '../../model/replica'
+import type { RequestsInFlight } from '../service/requests-in-flight'
+import type { ScanSessions } from '../service/scan-sessions'
+import type { StoreContext } from '../store-node-options'
+import type { CommandOf, CommandType, RegionCommand } from '../../model/region-command'
+
+/** Engines without Raft skip the `raft` steps. */
+export type RegionStage = Extract<StageName, `region.${string}` | `raft${string}`>
+
+export interface RegionCommandContext extends StoreContext {
+  readonly requests: RequestsInFlight
+  readonly scans: ScanSessions
+  readonly elections: FirstElection
+  /** Drops everything kept in memory about a deleted region. */
+  readonly forget: (regionId: number) => void
+  /** Sends a report that is due, even while a debugger has paused the clock. */
+  readonly sendDueReport: () => void
+  /** Whether this store may have had a replica on a lost disk. `LostReplicas` then restores or creates it. */
+  readonly isLost: (regionId: number, incarnation: number) => Promise<boolean>
+  /** Whether a command of one of these types is unfinished for a region. */
+  readonly isPending: (regionId: number, ...types: readonly CommandType[]) => boolean
+  /** Whether no later command waits for the same region, and the store is not stopping. */
+  readonly isLast: (command: RegionCommand) => boolean
+  /**
+   * Waits while the command is paused. The stage lasts until the next one.
+   *
+   * @throws SandboxError CANCELLED if the store stops first
+   */
+  readonly stage: (command: RegionCommand, stage: RegionStage) => Promise<void>
+  /** Ends the current stage, so that the engine can continue with its own. Undefined if the command is not traced. */
+  readonly traceOf: (command: RegionCommand) => RequestTrace | undefined
+}
+
+/** Must be able to repeat any part of an interrupted run. */
+export interface RegionCommandHandler<Type extends CommandType = CommandType> {
+  /**
+   * Decides whether to accept the command (DingoDB's PreValidate).
+   *
+   * @throws SandboxError DINGODB_ERROR
+   */
+  validate(command: CommandOf<Type>, context: RegionCommandContext): void
+  /** @throws SandboxError the error of STATUS_FAIL */
+  run(command: CommandOf<Type>, context: RegionCommandContext): Promise<void>
+}
+
+/** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
+export function requireReplica(command: RegionCommand, context: RegionCommandContext): Replica {
+  const region = context.meta.find(command.regionId)
+  if (region !== undefined) return region
+  const message = `Store ${String(context.storeId)} has no region ${String(command.regionId)} for ${command.type} ${String(command.id)}.`
+  throw dingoError(Errno.EREGION_NOT_FOUND, message, { details: { regionId: command.regionId } })
+}

@@ -1,0 +1,79 @@
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { RegionCmdSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { MetaStorage } from '../meta/meta-storage'
+import { BoundedHistory, decodeRecord, storeMetaKey } from '../meta/meta-storage'
+import type { RegionCommand } from '../../model/region-command'
+import { regionCommandMessage, regionCommandOf, toCommandError } from '../../rpc/messages/region-command'
+import type { KeyValue } from '../../../base/bytes/bytes'
+
+/** Persists all unfinished region commands and the latest finished ones, as `CONTROL_CMD_<id>`. */
+export class CommandJournal {
+  readonly #storage: MetaStorage
+  readonly #history = new BoundedHistory<number>()
+  readonly #finished = new Map<number, RegionCommand>()
+
+  constructor(storage: MetaStorage) {
+    this.#storage = storage
+  }
+
+  /**
+   * Reads the journal from disk. Call it before the other methods.
+   *
+   * @returns the unfinished commands by id
+   * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
+   */
+  async load(): Promise<readonly RegionCommand[]> {
+    const raws = await this.#storage.readAll('command')
+    const commands = raws.map((raw) =>
+      decodeRecord(raw, (bytes) => regionCommandOf(fromBinary(RegionCmdSchema, bytes))),
+    )
+    commands.sort((left, right) => left.id - right.id)
+    for (const command of commands) {
+      if (command.status !== 'STATUS_NONE') this.#keep(command, this.#history.add(command.regionId, command.id))
+    }
+    return commands.filter(({ status }) => status === 'STATUS_NONE')
+  }
+
+  /** By id, oldest first. */
+  get finished(): ReadonlyMap<number, RegionCommand> {
+    return this.#finished
+  }
+
+  /**
+   * Records commands that were accepted. They are durable when it resolves.
+   *
+   * @throws SandboxError ENGINE_*
+   */
+  async begin(commands: readonly RegionCommand[]): Promise<void> {
+    await this.#storage.write(commands.map(recordOf))
+    await this.#storage.makeDurable()
+    for (const { id } of commands) this.#finished.delete(id)
+  }
+
+  /**
+   * Also drops the oldest finished commands.
+   *
+   * @param failure undefined for STATUS_DONE
+   * @throws SandboxError ENGINE_*
+   */
+  async finish(command: RegionCommand, failure: unknown): Promise<RegionCommand> {
+    const finished: RegionCommand =
+      failure === undefined
+        ? { ...command, status: 'STATUS_DONE' }
+        : { ...command, status: 'STATUS_FAIL', error: toCommandError(failure) }
+    const dropped = this.#history.add(command.regionId, command.id)
+    await this.#storage.write([recordOf(finished), ...dropped.map((old) => ({ key: storeMetaKey('command', old) }))])
+    this.#keep(finished, dropped)
+    return finished
+  }
+
+  #keep(command: RegionCommand, dropped: readonly number[]): void {
+    this.#finished.set(command.id, command)
+    for (const old of dropped) this.#finished.delete(old)
+  }
+}
+
+const recordOf = (command: RegionCommand): KeyValue => ({
+  key: storeMetaKey('command', command.id),
+  value: toBinary(RegionCmdSchema, regionCommandMessage(command)),
+})

@@ -1,0 +1,117 @@
+import type { EngineContext } from '../../engine/engine-context'
+import type { RegionChange } from '../../engine/region-change'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { isSameEpoch } from '../../model/epoch'
+import { haveSameItems } from '../../../base/collections'
+import type { Replica } from '../../model/replica'
+import { membersOf } from '../../model/peer'
+import type { RegionCommandContext, RegionCommandHandler } from './command-handler'
+import type { RegionCommand, CommandOf } from '../../model/region-command'
+import { requireReplica } from './command-handler'
+
+// Commands for the leader of a region. The coordinators repeat them until the stores report their effect, so each must do
+// nothing the second time.
+
+/** @throws SandboxError DINGODB_ERROR ENOT_SUPPORT, EREGION_DISABLE_CHANGE, EREGION_VERSION, ERAFT_NOTLEADER */
+function requireChangeable(command: RegionCommand, context: RegionCommandContext): Replica {
+  const region = requireReplica(command, context)
+  const { id: regionId, leaderStoreId } = region
+  const name = command.type
+  if (!context.storage.engineOf(region).supports.replicated) {
+    const message = `Region ${String(regionId)} does not support ${name}, because its engine works without Raft.`
+    throw dingoError(Errno.ENOT_SUPPORT, message, { details: { regionId } })
+  }
+  if (region.isChangeDisabled) {
+    const message = `Region ${String(regionId)} does not accept ${name}: changes are switched off for it.`
+    throw dingoError(Errno.EREGION_DISABLE_CHANGE, message, { details: { regionId } })
+  }
+  if (command.jobId < region.lastChangeJobId) {
+    const message = `Job ${String(command.jobId)} comes too late for region ${String(regionId)}: job ${String(region.lastChangeJobId)} has changed it since.`
+    throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId, jobId: command.jobId } })
+  }
+  if (leaderStoreId === context.storeId) return region
+  const message = `Store ${String(context.storeId)} does not lead region ${String(regionId)}: send ${name} to its leader.`
+  throw dingoError(Errno.ERAFT_NOTLEADER, message, {
+    details: { regionId },
+    ...(leaderStoreId !== 0 && { storeId: leaderStoreId }),
+  })
+}
+
+/** The change has no effect at another epoch than the one it was planned for. */
+function changeContext(
+  command: CommandOf<'CMD_SPLIT' | 'CMD_MERGE' | 'CMD_CHANGE_PEER'>,
+  region: Replica,
+  context: RegionCommandContext,
+): EngineContext {
+  return { regionId: region.id, epoch: command.epoch ?? region.epoch, trace: context.traceOf(command) }
+}
+
+export const splitRegion: RegionCommandHandler<'CMD_SPLIT'> = {
+  validate: requireChangeable,
+  async run(command, context) {
+    await context.stage(command, 'region.validateSplit')
+    const region = requireChangeable(command, context) // @stage region.validateSplit
+    const { jobId, childId, key } = command
+    const isDone = region.lastChangeJobId === command.jobId
+    const change: RegionChange = { kind: 'split', jobId, childId, key }
+    if (!isDone) await context.storage.engineOf(region).changeRegion(changeContext(command, region, context), change)
+    context.report(region.id)
+    context.report(childId)
+  },
+}
+
+export const mergeRegion: RegionCommandHandler<'CMD_MERGE'> = {
+  validate: requireChangeable,
+  async run(command, context) {
+    await context.stage(command, 'region.validateMerge')
+    const region = requireChangeable(command, context) // @stage region.validateMerge
+    const change = mergeStep(command)
+    const isDone = region.lastChangeJobId === command.jobId && hasEffect(region, change)
+    if (!isDone) await context.storage.engineOf(region).changeRegion(changeContext(command, region, context), change)
+    context.report(region.id)
+  },
+}
+
+function mergeStep(command: CommandOf<'CMD_MERGE'>): RegionChange {
+  const { jobId, sourceId, targetId, phase, source } = command
+  if (phase === 'FREEZE') return { kind: 'freeze', jobId, targetId }
+  if (phase === 'ROLLBACK') return { kind: 'unfreeze', jobId }
+  if (source === undefined) {
+    const text = `${command.type} ${String(command.id)} does not say what the source has.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text, { details: { commandId: command.id } })
+  }
+  return { kind: 'merge', jobId, sourceId, sourceEpoch: source.epoch, sourceRange: source.range, source: source.frozen }
+}
+
+/** The last change of this job was this one. */
+function hasEffect({ frozen }: Replica, { kind }: RegionChange): boolean {
+  return kind === 'freeze' ? frozen !== undefined : frozen === undefined
+}
+
+export const changePeers: RegionCommandHandler<'CMD_CHANGE_PEER'> = {
+  validate: requireChangeable,
+  async run(command, context) {
+    await context.stage(command, 'region.validatePeers')
+    const region = requireChangeable(command, context) // @stage region.validatePeers
+    const peers = membersOf(command.region)
+    if (peers.voters.length === 0) {
+      const message = `Region ${String(region.id)} needs at least one voter.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId: region.id } })
+    }
+    const { epoch, trace } = changeContext(command, region, context)
+    const isPlanned = isSameEpoch(epoch, region.epoch)
+    // Another leader may have begun, which changed the epoch.
+    const isContinued = region.lastChangeJobId === command.jobId
+    // A cancelled job may have added a learner, which must go again. If it votes by now, that job is complete.
+    const isUndone = haveSameItems(peers.voters, membersOf(region).voters)
+    if (!isPlanned && !isContinued && !isUndone) {
+      const message = `Region ${String(region.id)} has changed since its new peers were planned.`
+      throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId: region.id } })
+    }
+    // New members can take long. Later commands for the region must not wait for them: the coordinators send this again.
+    const mayContinue = () => context.isLast(command)
+    await context.storage.engineOf(region).changePeers(region.id, peers, { jobId: command.jobId, mayContinue, trace })
+    context.report(region.id)
+  },
+}

@@ -1,0 +1,406 @@
+import { toBinary } from '@bufbuild/protobuf'
+import { shortageOf } from '../../engine/engine-errors'
+import { untilAborted } from '../../../base/env/until-aborted'
+import { dingoError, errnoOf } from '../../rpc/errors/dingo-error'
+import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { assert } from '../../../base/errors/assert'
+import { backOffMs } from '../../../base/back-off'
+import { KeyedQueue, Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { bytesDatum } from '../../tracing/stage-data'
+import type { StageDatum } from '../../tracing/stage-event'
+import { tableDatum } from '../../tracing/table-request'
+import type { OperationName } from '../../tracing/common/stages'
+import { peerOperation } from '../../tracing/common/stages'
+import type { Tracer } from '../../tracing/stage'
+import type { OpenStage, RequestTrace, TraceProbe } from '../../tracing/trace-probe'
+import { RESUMED_TRACE_ID } from '../../tracing/trace-probe'
+import type { RegionChangeEvent } from '../meta/region-change-recorder'
+import { membersOf } from '../../model/peer'
+import { text } from '../../../words/text'
+import { CommandJournal } from './command-journal'
+import { FailureReports } from './report-failures'
+import type { RegionCommandContext, RegionStage } from './command-handler'
+import type { RegionCommand, CommandType } from '../../model/region-command'
+import { handlerOf } from './replica-commands'
+import { markCovered } from '../../../base/coverage-points'
+import { regionCommandMessage, regionCommandOf, requireArguments } from '../../rpc/messages/region-command'
+
+/** At the same time, at most one per region. */
+const MAX_RUNNING = 16
+/** Creating a region slows down other requests. Waiting creations do not block other commands. */
+const MAX_CREATING = 2
+
+/** Only these commands can be traced, and CMD_CHANGE_PEER. */
+const operations: Readonly<Partial<Record<CommandType, OperationName>>> = {
+  CMD_CREATE: 'CreateRegion',
+  CMD_DELETE: 'DropRegion',
+  CMD_PURGE: 'DropRegion',
+  CMD_SPLIT: 'SplitRegion',
+  CMD_MERGE: 'MergeRegion',
+  CMD_TRANSFER_LEADER: 'TransferLeaderRegion',
+}
+
+const FOR_OPEN_REPLICAS: ReadonlySet<CommandType> = new Set([
+  'CMD_SPLIT',
+  'CMD_MERGE',
+  'CMD_CHANGE_PEER',
+  'CMD_TRANSFER_LEADER',
+  'CMD_SNAPSHOT',
+])
+
+const REMOVALS: readonly CommandType[] = ['CMD_DELETE', 'CMD_PURGE', 'CMD_STOP']
+/** Doubles with each failure. */
+const FIRST_RETRY_MS = 1_000
+const MAX_RETRY_MS = 30_000
+
+type RunEnd = 'ended' | 'needs-space'
+
+/** Accepted, but not finished. */
+interface PendingCommand {
+  readonly command: RegionCommand
+  /** Resolves when the command is durable, or with the error. */
+  readonly saved: Promise<SandboxError | undefined>
+  /** The events of the command that have not been written to its record yet. */
+  readonly events: RegionChangeEvent[]
+  /** Undefined if the command is not traced. */
+  readonly trace: RequestTrace | undefined
+  /** Each lasts until the next one begins. */
+  tracedStage?: OpenStage | undefined
+}
+
+export interface RegionCommandAnswer {
+  readonly message: RegionCmd
+  /** Undefined if the command was accepted. */
+  readonly refusal: SandboxError | undefined
+}
+
+/**
+ * Runs the coordinators' commands: one at a time per region, in parallel for different regions. Records each command
+ * durably before accepting it, and repeats it after a restart if it was not finished.
+ */
+export class RegionController {
+  readonly failures: FailureReports
+  readonly #context: RegionCommandContext
+  readonly #probe: TraceProbe
+  readonly #journal: CommandJournal
+  /** By id, in order of arrival. */
+  readonly #pending = new Map<number, PendingCommand>()
+  readonly #queue = new KeyedQueue<number>()
+  readonly #slots = new Slots(MAX_RUNNING)
+  readonly #creationSlots = new Slots(MAX_CREATING)
+  readonly #closing = new AbortController()
+  readonly #stopping = untilAborted(this.#closing.signal)
+
+  constructor(context: Omit<RegionCommandContext, 'isPending' | 'isLast' | 'stage' | 'traceOf'>, probe: TraceProbe) {
+    this.#context = {
+      ...context,
+      isPending: (regionId, ...types) => this.#isPending(regionId, types),
+      isLast: (command) => !this.#closing.signal.aborted && this.#isLast(command),
+      stage: (command, stage) => this.#stage(command, stage),
+      traceOf: ({ id }) => {
+        const pending = this.#pending.get(id)
+        pending?.tracedStage?.leave()
+        return pending?.trace
+      },
+    }
+    this.#probe = probe
+    this.#journal = new CommandJournal(context.meta.storage)
+    this.failures = new FailureReports(context, this.#journal.finished)
+  }
+
+  /**
+   * Call it first. Unfinished commands count as accepted from now on.
+   *
+   * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
+   */
+  async load(): Promise<void> {
+    const saved = Promise.resolve(undefined)
+    for (const command of await this.#journal.load()) {
+      markCovered('a restart continues a command of the coordinators')
+      const isOfTable = command.type === 'CMD_CREATE' || command.type === 'CMD_DELETE'
+      const trace = isOfTable ? this.#beginTrace(command, RESUMED_TRACE_ID) : undefined
+      this.#pending.set(command.id, { command, saved, events: [], trace })
+    }
+  }
+
+  /** Runs the unfinished commands found by {@link load}. */
+  resume(): void {
+    for (const pending of this.#pending.values()) this.#enqueue(pending)
+  }
+
+  /** In order of arrival. */
+  get pending(): readonly RegionCommand[] {
+    return [...this.#pending.values()].map(({ command }) => command)
+  }
+
+  /** The latest finished commands, and then the pending ones. */
+  get commands(): readonly RegionCommand[] {
+    return [...this.#journal.finished.values(), ...this.pending]
+  }
+
+  /**
+   * When it resolves, all accepted commands are durable, but not yet executed. Refusals are errors of DingoDB's
+   * protocol: EREGION_REPEAT_COMMAND for a known id, the original error for a failed command (unless it is marked as
+   * `retry`), and those of the command types.
+   */
+  async take(messages: readonly RegionCmd[], traceId?: string): Promise<readonly RegionCommandAnswer[]> {
+    const received = messages.map((message) => ({ message, command: readCommand(message) }))
+    const closed = received.flatMap(({ command }) => {
+      if (SandboxError.is(command) || !FOR_OPEN_REPLICAS.has(command.type)) return []
+      const region = this.#context.meta.find(command.regionId)
+      return region !== undefined && this.#context.storage.isClosed(region) ? [region] : []
+    })
+    if (closed.length > 0) await Promise.all(closed.map(async (region) => this.#context.wake(region)))
+    const taken: RegionCommand[] = []
+    // Begins when all commands are checked.
+    const saved = Promise.resolve().then(() => this.#save(taken))
+    const answers = received.map(async ({ message, command }): Promise<RegionCommandAnswer> => {
+      if (SandboxError.is(command)) return { message, refusal: command }
+      let refusal: SandboxError | undefined
+      try {
+        this.#check(command)
+        const pending = { command, saved, events: [], trace: this.#beginTrace(command, traceId) }
+        // Add it now, so that later commands see it.
+        this.#pending.set(command.id, pending)
+        this.#enqueue(pending)
+        taken.push(command)
+      } catch (thrown) {
+        refusal = SandboxError.from(thrown)
+        if (errnoOf(refusal) !== Errno.EREGION_REPEAT_COMMAND) return { message, refusal }
+      }
+      // A repeated command must also wait until the first one is durable.
+      const failure = await this.#pending.get(command.id)?.saved
+      return { message, refusal: failure ?? refusal }
+    })
+    return Promise.all(answers)
+  }
+
+  /**
+   * Skips the work if the store is stopping.
+   *
+   * @throws the errors of the work
+   */
+  betweenCommands(regionId: number, work: () => Promise<void>): Promise<void> {
+    return this.#queue.run(regionId, async () => {
+      if (!this.#closing.signal.aborted) await work()
+    })
+  }
+
+  /** Stages of work that the store does by itself. Breakpoints must not keep it from stopping. */
+  tracerOf(trace: Tracer | undefined): Tracer | undefined {
+    const stopping = this.#stopping.then(() => ({ kind: 'deliver' }) as const)
+    return (
+      trace && {
+        enter: (stage, describe) => {
+          const open = trace.enter(stage, describe)
+          return { ...open, held: open.held && Promise.race([open.held, stopping]) }
+        },
+      }
+    )
+  }
+
+  /** Whether the region's replica is being created. After a crash, it may already have a log. */
+  isCreating(regionId: number): boolean {
+    return this.#isPending(regionId, ['CMD_CREATE'])
+  }
+
+  /** Whether a command will remove the region's replica. */
+  isLeaving(regionId: number): boolean {
+    return this.#isPending(regionId, REMOVALS)
+  }
+
+  /** Running commands stop at their next step and continue after a restart. */
+  stop(): void {
+    this.#closing.abort()
+    this.failures.stop()
+  }
+
+  async idle(): Promise<void> {
+    await Promise.all([this.#queue.idle(), this.failures.idle()])
+  }
+
+  #isPending(regionId: number, types: readonly CommandType[]): boolean {
+    for (const { command } of this.#pending.values()) {
+      if (command.regionId === regionId && types.includes(command.type)) return true
+    }
+    return false
+  }
+
+  #isLast({ id, regionId }: RegionCommand): boolean {
+    const later = [...this.#pending.values()].reverse().find(({ command }) => command.regionId === regionId)
+    return later?.command.id === id
+  }
+
+  /** @returns the error, if any; the commands are then not accepted */
+  async #save(commands: readonly RegionCommand[]): Promise<SandboxError | undefined> {
+    try {
+      if (commands.length > 0) await this.#journal.begin(commands)
+      return undefined
+    } catch (thrown) {
+      for (const { id } of commands) this.#pending.delete(id)
+      return SandboxError.from(thrown)
+    }
+  }
+
+  /** @throws SandboxError DINGODB_ERROR if the command cannot be accepted */
+  #check(command: RegionCommand): void {
+    const { storeId, report } = this.#context
+    const { id, regionId } = command
+    if (command.storeId !== 0 && command.storeId !== storeId) {
+      const text = `Region command ${String(id)} is for store ${String(command.storeId)}, but this is store ${String(storeId)}.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, text, { details: { commandId: id } })
+    }
+    const finished = this.#journal.finished.get(id)
+    const hasFailed = finished?.status === 'STATUS_FAIL'
+    if (hasFailed && !command.isRetry) {
+      const { errno = Errno.EINTERNAL, message = '' } = finished.error ?? {}
+      const text = `Region command ${String(id)} for region ${String(regionId)} has failed: ${message}`
+      throw dingoError(errno, text, { details: { commandId: id, regionId } })
+    }
+    const isFinished = finished !== undefined && !hasFailed
+    // The sender did not get the result, for example because of a crash.
+    if (isFinished) report(regionId)
+    if (this.#pending.has(id) || isFinished) {
+      markCovered('a command of the coordinators arrives twice')
+      const text = `Region command ${String(id)} for region ${String(regionId)} was already accepted.`
+      throw dingoError(Errno.EREGION_REPEAT_COMMAND, text, { details: { commandId: id, regionId } })
+    }
+    handlerOf(command).validate(command, this.#context)
+  }
+
+  #enqueue(pending: PendingCommand): void {
+    const { regionId, type } = pending.command
+    const run = async (): Promise<void> => {
+      if ((await pending.saved) !== undefined) return
+      const runInSlot = () => this.#slots.run(() => this.#run(pending))
+      if (type === 'CMD_CREATE') await this.#creationSlots.run(runInSlot)
+      else await this.#repeat(runInSlot)
+    }
+    this.#queue.run(regionId, run).catch((thrown: unknown) => {
+      this.#context.onWarning(SandboxError.from(thrown))
+    })
+  }
+
+  /** Repeats a command until the disk has space. Waits outside of the slot, so that other commands can run. */
+  async #repeat(work: () => Promise<RunEnd>): Promise<void> {
+    const { signal } = this.#closing
+    for (let attempt = 1; (await work()) === 'needs-space'; attempt += 1) {
+      markCovered('a replica is removed once the disk has space again')
+      const pauseMs = backOffMs(attempt, FIRST_RETRY_MS, MAX_RETRY_MS)
+      await this.#context.env.clock.sleep(pauseMs, signal).catch(() => undefined)
+    }
+  }
+
+  async #run(pending: PendingCommand): Promise<RunEnd> {
+    const { command } = pending
+    const { signal } = this.#closing
+    if (signal.aborted) return 'ended'
+    assert(this.#pending.get(command.id) === pending, 'a command must not run twice at the same time')
+    const name = command.type
+    await this.#record(pending, `${name} begun`)
+    let failure: SandboxError | undefined
+    try {
+      await handlerOf(command).run(command, this.#context)
+    } catch (thrown) {
+      failure = SandboxError.from(thrown)
+    }
+    this.#leaveStage(pending, failure)
+    // A user who steps through a deletion must see each report counted, although the other stores keep the time paused.
+    if (command.type === 'CMD_DELETE' && this.#probe.isStepping) this.#context.sendDueReport()
+    // The command runs again after the next start.
+    if (signal.aborted) return 'ended'
+    // If the command ended here, the store would forget the replica, but still have it in its log.
+    if (shortageOf(failure) !== undefined && REMOVALS.includes(command.type)) return 'needs-space'
+    // If this fails, the command also runs again after a restart. Until then, it must not block others.
+    const finished = await this.#journal.finish(command, failure).finally(() => this.#pending.delete(command.id))
+    await this.#record(pending, failure === undefined ? `${name} done` : `${name} failed: ${failure.message}`)
+    if (failure !== undefined) this.failures.add(finished)
+    return 'ended'
+  }
+
+  #beginTrace(command: RegionCommand, traceId: string | undefined): RequestTrace | undefined {
+    if (!this.#probe.isOn && traceId === undefined) return undefined
+    const operation = this.#operationOf(command)
+    if (operation === undefined) return undefined
+    const { regionId } = command
+    const mark = traceId === undefined ? undefined : { traceId }
+    return this.#probe.begin({ operation, regionId, key: undefined, mark })
+  }
+
+  #operationOf(command: RegionCommand): OperationName | undefined {
+    if (command.type !== 'CMD_CHANGE_PEER') return operations[command.type]
+    // Another leader may have added the new member as a learner already.
+    const { voters } = membersOf({ peers: this.#context.meta.find(command.regionId)?.peers ?? [] })
+    return peerOperation(voters.length, command.region.peers.length)
+  }
+
+  /** Waits for breakpoints, unless the store stops. */
+  async #stage(command: RegionCommand, stage: RegionStage): Promise<void> {
+    const { signal } = this.#closing
+    const pending = this.#pending.get(command.id)
+    if (pending !== undefined && !signal.aborted) {
+      this.#note(pending, stage)
+      this.#leaveStage(pending)
+      pending.tracedStage = pending.trace?.enter(stage, () => ({
+        before: [
+          bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, regionCommandMessage(command))),
+          ...this.#recordData(command),
+        ],
+        cause: text('causes.region.step', { command: command.type, regionId: command.regionId }),
+      }))
+      const held = pending.tracedStage?.held
+      if (held !== undefined) await Promise.race([held, this.#stopping])
+    }
+    if (!signal.aborted) return
+    throw new SandboxError('CANCELLED', 'The store is stopping. The region command continues after the next start.')
+  }
+
+  #leaveStage({ command, tracedStage }: PendingCommand, error?: SandboxError): void {
+    tracedStage?.leave(() => ({ after: this.#recordData(command), error }))
+  }
+
+  /** The saved record of a replica that is created or deleted, as it is now. Other commands change it through the log. */
+  #recordData(command: RegionCommand): StageDatum[] {
+    if (command.type !== 'CMD_CREATE' && !REMOVALS.includes(command.type)) return []
+    const replica = this.#context.meta.find(command.regionId)
+    const region = command.type === 'CMD_CREATE' ? command.region : replica
+    const record = { storeEngine: region?.storeEngine, state: replica?.state, recordEpoch: replica?.recordEpoch }
+    return [tableDatum('record', record)]
+  }
+
+  /** Notes an event of a command, which {@link #record} writes later. */
+  #note({ events }: PendingCommand, event: string): void {
+    events.push({ atMs: this.#context.env.clock.wallTimeMs(), event })
+  }
+
+  /** An error does not stop the command. */
+  async #record(pending: PendingCommand, event: string): Promise<void> {
+    this.#note(pending, event)
+    const { regionId, jobId, type } = pending.command
+    const change = { regionId, jobId, jobType: type, content: `${type} of region ${String(regionId)}` }
+    try {
+      await this.#context.meta.changes.record(change, pending.events.splice(0))
+    } catch (thrown) {
+      this.#context.onWarning(SandboxError.from(thrown))
+    }
+  }
+}
+
+/** @returns the command, or the error EILLEGAL_PARAMTETERS that refuses it */
+function readCommand(message: RegionCmd): RegionCommand | SandboxError {
+  try {
+    const command = regionCommandOf(message)
+    const { id, regionId } = command
+    if (id <= 0 || regionId <= 0) {
+      const refused = `A region command needs an id and a region id above 0, not ${String(id)} and ${String(regionId)}.`
+      return dingoError(Errno.EILLEGAL_PARAMTETERS, refused, { details: { commandId: id, regionId } })
+    }
+    requireArguments(message)
+    return { ...command, status: 'STATUS_NONE' }
+  } catch (thrown) {
+    return SandboxError.from(thrown)
+  }
+}

@@ -1,0 +1,285 @@
+import { requireOpenFiles } from '../../engine/open-files'
+import { dingoError, errnoOf } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Region } from '../../model/region'
+import { peerOn } from '../../model/region'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import type { Replica } from '../../model/replica'
+import { replicaStateMoves, removableStates, foundingMembers } from '../../model/replica'
+import { isPlaceholder } from '../../model/key-range'
+import { changePeers, mergeRegion, splitRegion } from './propose-region-change'
+import type { RegionCommandContext, RegionCommandHandler } from './command-handler'
+import type { RegionCommand, CommandOf, CommandType } from '../../model/region-command'
+import { requireReplica } from './command-handler'
+import type { Peer } from '../../model/peer'
+
+/** For a region's requests, before it is deleted. */
+const DESTROY_GRACE_MS = 500
+
+const createRegion: RegionCommandHandler<'CMD_CREATE'> = {
+  validate(command, context) {
+    const { regionId } = command
+    if (context.isPending(regionId, 'CMD_CREATE')) {
+      const message = `Region ${String(regionId)} is already being created on this store.`
+      throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
+    }
+    validateCreate(command, context)
+    requireOpenFiles(context.env)
+  },
+
+  async run(command, context) {
+    const { regionId, jobId, isJoining } = command
+    const { meta, storage, stage } = context
+    const state = meta.find(regionId)?.state
+    // Otherwise, the store stopped before the command was recorded as done.
+    if (state !== 'NORMAL') {
+      await stage(command, 'region.validateCreate')
+      const { incarnation } = validateCreate(command, context) // @stage region.validateCreate
+      // The coordinators repeat a creation if they did not get the answer. The replica may have voted since.
+      if (await context.isLost(regionId, incarnation)) return
+      await stage(command, 'region.saveMeta')
+      const region =
+        meta.find(regionId) ??
+        (await meta.regions.add(command.region, { lastChangeJobId: jobId, incarnation, isJoining })) // @stage region.saveMeta
+      // Before a power loss, the deletion may have removed the log. Without it, the replica could vote again.
+      if (context.isPending(regionId, 'CMD_DELETE', 'CMD_PURGE')) return
+      const engine = storage.engineOf(region)
+      if (engine.supports.replicated) await stage(command, 'raft.createPeer')
+      if (engine.status(regionId) === undefined) {
+        await engine.addRegion(region, foundingMembers(region), (step) => stage(command, step)) // @stage raft.createPeer
+      }
+      await stage(command, 'region.updateState')
+      await meta.regions.finishCreation(regionId) // @stage region.updateState
+    }
+    await stage(command, 'region.reportLeader')
+    context.elections.begin(regionId) // @stage region.reportLeader
+    context.report(regionId)
+  },
+}
+
+/** The region must be unknown or still NEW. @returns the peer of this store */
+function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, storage }: RegionCommandContext): Peer {
+  const { regionId, region: definition } = command
+  if (definition.id === 0) throw illegal(regionId, 'has no definition')
+  if (definition.id !== regionId) {
+    throw illegal(regionId, `has the definition of region ${String(definition.id)}`)
+  }
+  const own = peerOn(definition, storeId)
+  if (own === undefined) {
+    throw illegal(regionId, `does not have store ${String(storeId)} as a peer`)
+  }
+  const { supports } = storage.engineOf(definition)
+  if (!supports.replicated && definition.peers.length > 1) {
+    throw illegal(regionId, `has ${String(definition.peers.length)} peers, but its engine supports only one`)
+  }
+  const { epoch } = definition
+  if (epoch.confVersion < 1 || epoch.version < 1) {
+    throw illegal(regionId, 'has no valid epoch: both parts must be at least 1')
+  }
+  const { incarnation } = own
+  const existing = meta.find(regionId)
+  if (existing === undefined) meta.regions.checkAddable(regionId, legalRange(definition), incarnation)
+  else if (existing.state !== 'NEW') {
+    const message = `Region ${String(regionId)} already exists on store ${String(storeId)} in state ${existing.state}.`
+    throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
+  }
+  return own
+}
+
+function legalRange({ id, range }: Region): KeyRange {
+  const { start, end } = range
+  if (start.length === 0 || end.length === 0 || compareBytes(start, end) >= 0) {
+    const message = `Invalid range of region ${String(id)}: it needs a start key and a greater end key.`
+    throw dingoError(Errno.ERANGE_INVALID, message, { details: { regionId: id } })
+  }
+  return range
+}
+
+function illegal(regionId: number, what: string): Error {
+  const message = `Cannot create region ${String(regionId)}: it ${what}.`
+  return dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId } })
+}
+
+const deleteRegion: RegionCommandHandler = {
+  validate(command, context) {
+    const { regionId } = command
+    if (context.isPending(regionId, 'CMD_DELETE', 'CMD_PURGE')) {
+      const message = `Region ${String(regionId)} is already being deleted on store ${String(context.storeId)}.`
+      throw dingoError(Errno.EREGION_DELETING, message, { details: { regionId } })
+    }
+    // A pending creation runs first. After "not found", the coordinator would consider the region deleted.
+    if (!context.isPending(regionId, 'CMD_CREATE')) validateDestroy(command, requireReplica(command, context))
+  },
+  run: destroyRegion,
+}
+
+/** For regions that are no longer served. */
+const purgeRegion: RegionCommandHandler = {
+  validate(command, context) {
+    const region = requireReplica(command, context)
+    if (removableStates.has(region.state)) return
+    const message = `Region ${String(region.id)} is ${region.state}, but only regions in state NEW, DELETED, ORPHAN or TOMBSTONE can be purged. Delete it instead.`
+    throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
+  },
+  run: destroyRegion,
+}
+
+async function destroyRegion(command: RegionCommand, context: RegionCommandContext): Promise<void> {
+  const { regionId } = command
+  const { meta, storage, requests, stage } = context
+  await stage(command, 'region.validateDestroy')
+  const region = meta.find(regionId)
+  const incarnation = command.type === 'CMD_DELETE' ? command.incarnation : undefined
+  // Otherwise, an earlier run removed the region but did not report it, or the region has returned since.
+  if (region !== undefined && region.incarnation <= (incarnation ?? Infinity)) {
+    validateDestroy(command, region) // @stage region.validateDestroy
+    await stage(command, 'region.updateMeta')
+    // This state refuses all requests. NEW, ORPHAN and TOMBSTONE serve none anyway.
+    if (replicaStateMoves[region.state].includes('DELETING')) {
+      await meta.regions.updateState(regionId, 'DELETING') // @stage region.updateMeta
+    }
+    await stage(command, 'region.prepareDestroy')
+    await endRequests(regionId, context) // @stage region.prepareDestroy
+    const engine = storage.engineOf(region)
+    if (engine.supports.replicated) await stage(command, 'raftManager.remove')
+    // An interrupted earlier run may have left files.
+    await engine.removeRegion(regionId, (step) => stage(command, step)) // @stage raftManager.remove
+    await stage(command, 'region.updateMeta')
+    if (region.state === 'DELETING') await meta.regions.updateState(regionId, 'DELETED')
+    // Running reads must not see half of the data.
+    await requests.whenIdle(regionId)
+    // A replica that waits for its group has no data.
+    if (!isPlaceholder(region.range)) await engine.deleteData(region)
+    await meta.regions.remove(regionId)
+    context.forget(regionId)
+  } else if (region === undefined) {
+    // A lost replica is not created again. Without its deletion, the store would have nothing to report.
+    await meta.regions.noteDeletion(regionId, incarnation ?? 0)
+  }
+  await stage(command, 'region.reportDeleted')
+  context.report(regionId) // @stage region.reportDeleted
+}
+
+/**
+ * A store that was absent for the end of a merge never learns of it if the region is dropped then. The coordinators plan
+ * no deletion during a merge, so a later job proves that it has ended.
+ */
+function validateDestroy({ jobId }: RegionCommand, { id, state, lastChangeJobId }: Replica): void {
+  if (state !== 'SPLITTING' && (state !== 'MERGING' || jobId > lastChangeJobId)) return
+  const message = `Region ${String(id)} is ${state}: wait until that has ended, then delete it.`
+  throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: id } })
+}
+
+/** Closes scans and gives accepted requests some time. Writes without a quorum never finish. */
+async function endRequests(regionId: number, { env, requests, scans }: RegionCommandContext): Promise<void> {
+  scans.releaseRegion(regionId)
+  await new Promise<void>((resolve) => {
+    const timer = env.clock.setTimer(DESTROY_GRACE_MS, resolve)
+    void requests.whenIdle(regionId).then(() => {
+      timer.cancel()
+      resolve()
+    })
+  })
+}
+
+const transferLeader: RegionCommandHandler<'CMD_TRANSFER_LEADER'> = {
+  validate(command, context) {
+    const region = requireReplica(command, context)
+    const target = command.peer.storeId
+    const regionId = region.id
+    if (target === context.storeId || peerOn(region, target) === undefined) {
+      const instead = region.peers.length > 1 ? 'choose another of its peers' : 'it has only one replica'
+      const message = `Cannot transfer the leadership of region ${String(regionId)} from store ${String(context.storeId)} to store ${String(target)}: ${instead}.`
+      throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, { details: { regionId, target } })
+    }
+    if (region.leaderStoreId === context.storeId) return
+    const message = `Store ${String(context.storeId)} does not lead region ${String(regionId)}: send the command to its leader.`
+    throw dingoError(Errno.ERAFT_NOTLEADER, message, {
+      details: { regionId },
+      ...(region.leaderStoreId !== 0 && { storeId: region.leaderStoreId }),
+    })
+  },
+  async run(command, context) {
+    await context.stage(command, 'region.validateTransfer')
+    const engine = context.storage.engineOf(requireReplica(command, context))
+    await engine.transferLeader(command.regionId, command.peer.storeId, context.traceOf(command)) // @stage region.validateTransfer
+  },
+}
+
+/** DingoDB defines this command but refuses it. */
+const saveSnapshot: RegionCommandHandler = {
+  validate(command, context) {
+    requireReplica(command, context)
+  },
+  async run(command, context) {
+    try {
+      await context.storage.engineOf(requireReplica(command, context)).saveSnapshot(command.regionId)
+    } catch (thrown) {
+      // Nothing has changed since the last snapshot, or there is no log.
+      if (errnoOf(thrown) !== Errno.ERAFT_NOT_NEED_SNAPSHOT) throw thrown
+    }
+  },
+}
+
+/** For an ORPHAN, which is no longer a member of its group. Its data remains until CMD_PURGE. */
+const stopRegion: RegionCommandHandler = {
+  validate: validateStop,
+  async run(command, context) {
+    validateStop(command, context)
+    await context.storage.engineOf(requireReplica(command, context)).removeRegion(command.regionId)
+  },
+}
+
+function validateStop(command: RegionCommand, context: RegionCommandContext): void {
+  const region = requireReplica(command, context)
+  if (region.state === 'ORPHAN') return
+  const message = `Region ${String(region.id)} is ${region.state}: only the replica of an ORPHAN can be stopped, because its group does not need it.`
+  throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
+}
+
+/** Keeps range, epoch, peers and engines. */
+const updateDefinition: RegionCommandHandler<'CMD_UPDATE_DEFINITION'> = {
+  validate(command, context) {
+    const region = requireReplica(command, context)
+    const { id } = command.region
+    if (id === region.id) return
+    const message = `The new definition for region ${String(region.id)} is ${id === 0 ? 'missing' : `that of region ${String(id)}`}.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId: region.id } })
+  },
+  async run(command, { meta, report }) {
+    await meta.regions.updateDefinition(command.regionId, command.region)
+    report(command.regionId)
+  },
+}
+
+/** Forbids or allows splits, merges and changes of peers. */
+const switchSplit: RegionCommandHandler<'CMD_SWITCH_SPLIT'> = {
+  validate(command, context) {
+    requireReplica(command, context)
+  },
+  run: (command, { meta }) => meta.regions.updateDisableChange(command.regionId, command.isSplitDisabled),
+}
+
+const handlers: Readonly<Partial<Record<CommandType, RegionCommandHandler>>> = {
+  CMD_CREATE: createRegion,
+  CMD_DELETE: deleteRegion,
+  CMD_PURGE: purgeRegion,
+  CMD_STOP: stopRegion,
+  CMD_SPLIT: splitRegion,
+  CMD_MERGE: mergeRegion,
+  CMD_CHANGE_PEER: changePeers,
+  CMD_TRANSFER_LEADER: transferLeader,
+  CMD_SNAPSHOT: saveSnapshot,
+  CMD_UPDATE_DEFINITION: updateDefinition,
+  CMD_SWITCH_SPLIT: switchSplit,
+}
+
+/** @throws SandboxError DINGODB_ERROR ENOT_SUPPORT */
+export function handlerOf(command: RegionCommand): RegionCommandHandler {
+  const handler = handlers[command.type]
+  if (handler !== undefined) return handler
+  const type = command.type.startsWith('CMD_') ? command.type : `region command ${command.type}`
+  const message = `This store does not support ${type} (region ${String(command.regionId)}).`
+  throw dingoError(Errno.ENOT_SUPPORT, message, { details: { commandId: command.id, type } })
+}

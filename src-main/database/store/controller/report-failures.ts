@@ -1,0 +1,72 @@
+import { errnoOf } from '../../rpc/errors/dingo-error'
+import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { StoreContext } from '../store-node-options'
+import type { RegionCommand } from '../../model/region-command'
+import { regionCommandMessage } from '../../rpc/messages/region-command'
+
+/**
+ * Reports commands that failed after they were accepted. Otherwise the coordinators would consider them done, and a
+ * region would lack a replica.
+ */
+export class FailureReports {
+  readonly #context: StoreContext
+  readonly #finished: ReadonlyMap<number, RegionCommand>
+  readonly #closing = new AbortController()
+  readonly #reported = new Set<number>()
+  #running: Promise<void> | undefined
+
+  /** @param finished includes commands from before a restart */
+  constructor(context: StoreContext, finished: ReadonlyMap<number, RegionCommand>) {
+    this.#context = context
+    this.#finished = finished
+  }
+
+  /** A command may fail repeatedly. */
+  add({ id }: RegionCommand): void {
+    this.#reported.delete(id)
+    this.sendAll()
+  }
+
+  /** Call it whenever the coordinators become reachable. */
+  sendAll(): void {
+    this.#running ??= this.#sendAll().finally(() => {
+      this.#running = undefined
+    })
+  }
+
+  stop(): void {
+    this.#closing.abort()
+  }
+
+  async idle(): Promise<void> {
+    await this.#running
+  }
+
+  /** Never rejects. */
+  async #sendAll(): Promise<void> {
+    const { coordinators, onWarning } = this.#context
+    const { signal } = this.#closing
+    for (let command = this.#next(); command !== undefined && !signal.aborted; command = this.#next()) {
+      const { id } = command
+      this.#reported.add(id)
+      try {
+        const { id: regionCmdId, jobId, status, error } = regionCommandMessage(command)
+        const request = { jobId, regionCmdId, status, ...(error && { error }) }
+        await coordinators.call(CoordinatorService.method.updateRegionCmdStatus, request, { signal })
+      } catch (thrown) {
+        // The job has ended, or the region is no longer wanted.
+        if (errnoOf(thrown) === Errno.EREGION_CMD_NOT_FOUND) continue
+        this.#reported.delete(id)
+        if (!signal.aborted) onWarning(SandboxError.from(thrown))
+        return
+      }
+    }
+  }
+
+  #next(): RegionCommand | undefined {
+    const isDue = ({ id, status }: RegionCommand) => status === 'STATUS_FAIL' && !this.#reported.has(id)
+    return [...this.#finished.values()].find(isDue)
+  }
+}

@@ -1,0 +1,125 @@
+import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { RowValue } from '../../model/rows/cells'
+import type { CodeReader } from './code-reader'
+import type { CoprocessorBudget } from './coprocessor-budget'
+import type { Columns, Expression } from './expressions'
+import { readColumn, withType } from './expressions'
+import type { Row } from './operation'
+import { ADD, MAX, MIN, operatorOf } from './operators'
+
+/** Combines a value of each row. */
+export interface Aggregate {
+  readonly type: Schema_Type
+  readonly isSum?: boolean
+  /** The result without rows. */
+  readonly initial: RowValue
+  readonly add: (total: RowValue, row: Row) => RowValue
+}
+
+/** A group takes memory for its values, and for its id, which has them in hex. */
+const COPIES_OF_GROUP = 3
+const COUNT_ROWS = 0x10
+/** Upper half of the other instructions, whose lower half is a type. */
+const COUNT = 0x1
+const operatorsOfAggregates: Readonly<Record<number, number | undefined>> = { 0x2: ADD, 0x3: MAX, 0x4: MIN }
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function readAggregates(code: CodeReader, columns: Columns): readonly Aggregate[] {
+  const aggregates: Aggregate[] = []
+  for (let left = code.size(); left > 0; left -= 1) aggregates.push(readAggregate(code, columns))
+  return aggregates
+}
+
+const next = (count: RowValue) => (count as bigint) + 1n
+
+function readAggregate(code: CodeReader, columns: Columns): Aggregate {
+  const at = code.at
+  const instruction = code.uint8()
+  if (instruction === COUNT_ROWS) return { type: Schema_Type.LONG, initial: 0n, add: next }
+  const type = code.type(instruction, at)
+  const { evaluate } = withType(code, at, readColumn(code, columns), type)
+  const kind = instruction >> 4
+  if (kind === COUNT) {
+    return {
+      type: Schema_Type.LONG,
+      initial: 0n,
+      add: (count, row) => (evaluate(row) === null ? count : next(count)),
+    }
+  }
+  const operator = operatorsOfAggregates[kind] ?? code.fail(at, `aggregate ${String(instruction)} is not supported`)
+  const isSumOfTexts = operator === ADD && type === Schema_Type.STRING
+  const operation = isSumOfTexts ? undefined : operatorOf(operator, type)
+  if (operation === undefined) return code.fail(at, `${Schema_Type[type]} does not have this aggregate`)
+  const combine = operation.compute as (left: RowValue, right: RowValue) => RowValue
+  return {
+    type,
+    isSum: operator === ADD,
+    initial: null,
+    add(total, row) {
+      const value = evaluate(row)
+      if (value === null) return total
+      return total === null ? value : combine(total, value)
+    },
+  }
+}
+
+/** Collects a row for each group: the values of its columns, then the aggregates. Nulls form a group. */
+export class Aggregation {
+  readonly #columns: readonly Expression[]
+  readonly #aggregates: readonly Aggregate[]
+  readonly #countsNone: boolean
+  readonly #budget: CoprocessorBudget
+  readonly #groups = new Map<string, RowValue[]>()
+
+  /**
+   * @param columns that form groups; without any, all rows are one group
+   * @param countsNone whether there is a result without rows
+   */
+  constructor(
+    columns: readonly Expression[],
+    aggregates: readonly Aggregate[],
+    countsNone: boolean,
+    budget: CoprocessorBudget,
+  ) {
+    this.#budget = budget
+    this.#columns = columns
+    this.#aggregates = aggregates
+    this.#countsNone = countsNone
+  }
+
+  put(row: Row): undefined {
+    const values = this.#columns.map(({ evaluate }) => evaluate(row))
+    const group = this.#groupOf(values)
+    let place = values.length
+    for (const { add } of this.#aggregates) {
+      group[place] = add(group[place] ?? null, row)
+      place += 1
+    }
+  }
+
+  finish(): readonly Row[] {
+    if (this.#countsNone) this.#groupOf([])
+    const rows = [...this.#groups.values()]
+    this.#groups.clear()
+    return rows
+  }
+
+  #groupOf(values: readonly RowValue[]): RowValue[] {
+    this.#budget.compute(values)
+    const id = values.map(idOf).join()
+    const known = this.#groups.get(id)
+    if (known !== undefined) return known
+    const group = [...values, ...this.#aggregates.map(({ initial }) => initial)]
+    this.#budget.keep(group, COPIES_OF_GROUP)
+    this.#groups.set(id, group)
+    return group
+  }
+}
+
+/** Equal for equal values of a type. */
+function idOf(value: RowValue): string {
+  if (value === null) return ''
+  if (value instanceof Uint8Array) return `x${bytesToHex(value)}`
+  return typeof value === 'object' ? `[${value.map(idOf).join()}]` : String(value)
+}

@@ -1,0 +1,58 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
+import { ByteReader } from '../../model/rows/byte-reader'
+
+/**
+ * By their code in `rel_expr`. DATE and TIMESTAMP, which only newer releases of dingo-expr send (TypeCoder.java), are ms
+ * since 1970, as in rows.
+ */
+const types: Readonly<Record<number, Schema_Type | undefined>> = {
+  1: Schema_Type.INTEGER,
+  2: Schema_Type.LONG,
+  3: Schema_Type.BOOL,
+  4: Schema_Type.FLOAT,
+  5: Schema_Type.DOUBLE,
+  7: Schema_Type.STRING,
+  8: Schema_Type.LONG,
+  9: Schema_Type.LONG,
+}
+
+const MAX_VARINT_BYTES = 10
+
+/** Reads the instructions of `rel_expr`. */
+export class CodeReader extends ByteReader {
+  get isAtEnd(): boolean {
+    return this.at === this.end
+  }
+
+  /** @param code a type in its lower half */
+  type(code: number, at: number): Schema_Type {
+    return types[code & 0xf] ?? this.fail(at, `type ${String(code & 0xf)} is not supported`)
+  }
+
+  /** An unsigned number of up to 64 bits, in groups of 7 bits, the lowest first. */
+  varint(): bigint {
+    const start = this.at
+    let value = 0n
+    for (let shift = 0n; this.at < start + MAX_VARINT_BYTES; shift += 7n) {
+      const byte = this.uint8()
+      value |= BigInt(byte & 0x7f) << shift
+      if (byte < 0x80) return value
+    }
+    return this.fail(start, 'a number has more than 64 bits')
+  }
+
+  /** A length, count or position. */
+  size(): number {
+    return Number(this.varint())
+  }
+
+  /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+  fail(at: number, reason: string): never {
+    throw invalidRequest(`rel_expr is invalid at byte ${String(at)}: ${reason}`, { byte: at })
+  }
+}
+
+export const invalidRequest = (reason: string, details = {}): Error =>
+  dingoError(Errno.EILLEGAL_PARAMTETERS, `The coprocessor cannot run: ${reason}.`, { details })

@@ -1,0 +1,53 @@
+import { MEBIBYTE } from '../../../base/budget'
+import { invalidRequest } from './code-reader'
+import type { Row } from './operation'
+
+/** Twice the largest answer, because values are counted by their memory. */
+const MOST_RESULT_BYTES = 128 * MEBIBYTE
+/** Enough to change the longest value a few times. */
+const MOST_COMPUTED_BYTES = 32 * MEBIBYTE
+/** Each row that is read allows this much more computing, so that long scans need no larger limit. */
+const COMPUTED_BYTES_PER_ROW = 4_096
+const COMPUTED_BYTES_PER_BYTE = 16
+const BYTES_PER_VALUE = 16
+
+/**
+ * Limits what a coprocessor builds. The limits of a scan count the rows that it reads, but a short `rel_expr` can repeat a
+ * column thousands of times, or double a text in each step.
+ */
+export class CoprocessorBudget {
+  #computable = MOST_COMPUTED_BYTES
+  #resultBytes = 0
+
+  /** Counts a row that was read. */
+  read(row: Row): void {
+    const earned = COMPUTED_BYTES_PER_ROW + COMPUTED_BYTES_PER_BYTE * sizeOf(row)
+    this.#computable = Math.min(MOST_COMPUTED_BYTES, this.#computable + earned)
+  }
+
+  /** Counts a value that is needed only for a moment. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+  compute(value: Row[number] | Row): void {
+    this.#computable -= sizeOf(value)
+    if (this.#computable < 0) throw invalidRequest('rel_expr computes too much text for the rows that it reads')
+  }
+
+  /** Counts a result or a group of the current answer. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+  keep(row: Row, copies = 1): void {
+    this.#resultBytes += copies * sizeOf(row)
+    if (this.#resultBytes <= MOST_RESULT_BYTES) return
+    throw invalidRequest(`the results have more than ${String(MOST_RESULT_BYTES)} bytes; ask for fewer rows at once`)
+  }
+
+  /** Forgets the results so far. */
+  beginAnswer(): void {
+    this.#resultBytes = 0
+  }
+}
+
+function sizeOf(value: unknown): number {
+  if (value instanceof Uint8Array) return BYTES_PER_VALUE + value.length
+  if (!Array.isArray(value)) return BYTES_PER_VALUE
+  let bytes = 0
+  for (const each of value as readonly unknown[]) bytes += sizeOf(each)
+  return bytes
+}

@@ -1,0 +1,200 @@
+import type { CoprocessorV2 } from '../../rpc/generated/dingodb/common_pb'
+import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { counted } from '../../../base/strings/counted'
+import type { Cell, RowValue } from '../../model/rows/cells'
+import { isUnreadable } from '../../model/rows/cells'
+import { decodeRow } from '../../model/rows/decode-row'
+import { encodeRowKey, encodeRowValue } from '../../model/rows/encode-row'
+import type { CodecVersion, RowFormat } from '../../model/rows/row-columns'
+import { storeKeyText, USER_KEY_AT } from '../../model/keys/store-key'
+import { CodeReader, invalidRequest } from './code-reader'
+import { CoprocessorBudget } from './coprocessor-budget'
+import type { Columns } from './expressions'
+import { converted } from './expressions'
+import type { Row } from './operation'
+import { readOperators } from './relational-operators'
+import type { RowSchema } from './row-schema'
+import { rowSchemaOf } from './row-schema'
+
+/** Computes what the SQL layer reads instead of rows. All methods throw SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS. */
+export interface Coprocessor {
+  /**
+   * Processes the next visible row.
+   *
+   * @param key with namespace and partition id
+   * @returns its result; undefined if a filter excludes the row or an aggregate contains it
+   */
+  put(key: Uint8Array, value: Uint8Array): KeyValue | undefined
+  /**
+   * Returns the aggregates of the rows since the last call, and forgets them. Call it at the end of each response, except
+   * for one that reports a lock: then the client repeats the scan from its start.
+   */
+  finish(): readonly KeyValue[]
+}
+
+/**
+ * Compiles the filters, projections and aggregates that DingoDB's SQL layer sends with a scan. Their byte code is that of
+ * dingo-expr (RelOpCoder.java, ExprCoder.java); DingoDB's store executes it with dingo-libexpr.
+ *
+ * @param namespace of the keys of the results. Default: that of keys in transactions
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the request is invalid or not supported, with the position
+ *   in `rel_expr` in `details.byte`
+ */
+export function openCoprocessor(message: CoprocessorV2, namespace = 't'): Coprocessor {
+  const original = rowSchemaOf(message.originalSchema, 'original_schema')
+  const result = rowSchemaOf(message.resultSchema, 'result_schema')
+  const selected = new SelectedColumns(original, message.selectionColumns)
+  const budget = new CoprocessorBudget()
+  const { operators, output } = compile(message, selected, budget)
+  const results = resultsOf(output, result)
+  // Only now are all used columns known.
+  const decode = decoderOf(original.format, selected.used)
+  const encode = encoderOf(result, message, namespace)
+
+  const run = (row: Row, from: number): KeyValue | undefined => {
+    let current: Row | undefined = row
+    for (let place = from; place < operators.length; place += 1) {
+      current = operators[place]?.put(current)
+      if (current === undefined) return undefined
+    }
+    const cells = results.map((evaluate) => evaluate(current))
+    budget.keep(cells)
+    return encode(cells)
+  }
+  return {
+    put(key, value) {
+      const row = decode(key, value)
+      budget.read(row)
+      return run(row, 0)
+    },
+    finish() {
+      const rows = operators.flatMap((operator, place) =>
+        (operator.finish?.() ?? []).flatMap((row) => run(row, place + 1) ?? []),
+      )
+      budget.beginAnswer()
+      return rows
+    },
+  }
+}
+
+/**
+ * Compiles a `rel_expr` that only decides which rows count, so it needs no `result_schema`.
+ *
+ * @returns whether a stored row passes; its key has namespace and partition id
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, also from the returned function
+ */
+export function openRowFilter(message: CoprocessorV2): (key: Uint8Array, value: Uint8Array) => boolean {
+  const { schema, used, passes } = openCondition(message)
+  const decode = decoderOf(schema.format, used)
+  return (key, value) => passes(decode(key, value))
+}
+
+/** As {@link openRowFilter}, for rows that the caller builds. They need values only in the columns that are `used`. */
+export function openCondition(message: CoprocessorV2) {
+  const schema = rowSchemaOf(message.originalSchema, 'original_schema')
+  const selected = new SelectedColumns(schema, message.selectionColumns)
+  const budget = new CoprocessorBudget()
+  const { operators } = compile(message, selected, budget)
+  if (operators.some((operator) => operator.finish !== undefined)) throw invalidRequest('a filter cannot aggregate')
+  const passes = (row: Row): boolean => {
+    budget.read(row)
+    return operators.reduce<Row | undefined>((current, operator) => current && operator.put(current), row) !== undefined
+  }
+  return { schema, used: selected.used as ReadonlySet<number>, passes }
+}
+
+/** The columns that `rel_expr` can use, of which rows are decoded as far as it does. */
+class SelectedColumns implements Columns {
+  readonly used = new Set<number>()
+  readonly #schema: RowSchema
+  readonly #selection: readonly number[]
+
+  constructor(schema: RowSchema, selection: readonly number[]) {
+    const unknown = selection.find((index) => schema.types[index] === undefined)
+    if (unknown !== undefined) throw invalidRequest(`original_schema has no column ${String(unknown)} to select`)
+    this.#schema = schema
+    this.#selection = selection
+  }
+
+  get count(): number {
+    return this.#selection.length
+  }
+
+  at(position: number) {
+    const index = this.#selection[position] as number
+    this.used.add(index)
+    return { type: this.#schema.types[index] as Schema_Type, evaluate: (row: Row) => row[index] ?? null }
+  }
+}
+
+function compile({ relExpr, forAggCount }: CoprocessorV2, columns: Columns, budget: CoprocessorBudget) {
+  if (relExpr.length === 0) throw invalidRequest('rel_expr is empty')
+  try {
+    // DingoDB returns a count of 0 only for for_agg_count (coprocessor_v2.cc).
+    return readOperators(new CodeReader(relExpr), columns, forAggCount, budget)
+  } catch (thrown) {
+    if (!(thrown instanceof RangeError)) throw thrown
+    throw invalidRequest(`rel_expr ends too early, at byte ${String(relExpr.length)}`, { byte: relExpr.length })
+  }
+}
+
+function resultsOf(output: Columns, { types, format }: RowSchema): ReadonlyArray<(row: Row) => RowValue> {
+  if (output.count !== types.length) {
+    const columns = counted(output.count, 'column')
+    throw invalidRequest(`rel_expr returns ${columns}, but result_schema has ${String(types.length)}`)
+  }
+  return types.map((type, position) => {
+    const column = output.at(position)
+    const name = `column ${String(position)} of the result`
+    const { evaluate } = converted(column, type) ?? {}
+    if (evaluate === undefined) {
+      throw invalidRequest(`${name} is ${Schema_Type[column.type]}, but ${Schema_Type[type]} in result_schema`)
+    }
+    if (format.columns[position]?.nullable === true) return evaluate
+    // The SQL layer encodes SUM and $SUM0 alike: only the latter is never null.
+    const sumOfNone = column.isSum === true ? (type === Schema_Type.LONG ? 0n : 0) : null
+    return (row) => {
+      const value = evaluate(row) ?? sumOfNone
+      if (value === null) throw invalidRequest(`${name} is null, which result_schema does not allow`)
+      return value
+    }
+  })
+}
+
+function decoderOf(format: RowFormat, used: ReadonlySet<number>): (key: Uint8Array, value: Uint8Array) => Row {
+  if (used.size === 0) return () => []
+  const needed = { ...format, isSkipped: format.columns.map((_, index) => !used.has(index)) }
+  const indexes = [...used]
+  const isReadable = (cells: readonly Cell[]): cells is Row =>
+    !indexes.some((index) => isUnreadable(cells[index] as Cell))
+  return (key, value) => {
+    const cells = decodeRow(needed, key.subarray(USER_KEY_AT), value)?.cells
+    if (cells !== undefined && isReadable(cells)) return cells
+    throw invalidRequest(`the row ${storeKeyText(key)} does not fit original_schema`)
+  }
+}
+
+/** All results have the same key, as all columns are in the value. */
+function encoderOf(
+  { commonId, format }: RowSchema,
+  message: CoprocessorV2,
+  namespace: string,
+): (cells: readonly Cell[]) => KeyValue {
+  if (format.keyColumns.length > 0) throw invalidRequest('result_schema has key columns')
+  const codecVersion = codecVersionOf(message)
+  const versions = { codecVersion, schemaVersion: message.schemaVersion }
+  const end = encodeRowKey(format, [], codecVersion)
+  const key = new Uint8Array(USER_KEY_AT + end.length)
+  key[0] = namespace.charCodeAt(0)
+  new DataView(key.buffer).setBigInt64(1, commonId)
+  key.set(end, USER_KEY_AT)
+  return (cells) => ({ key, value: encodeRowValue(format, cells, versions) })
+}
+
+/** Older releases of the SQL layer do not set it. */
+function codecVersionOf({ codecVersion }: CoprocessorV2): CodecVersion {
+  if (codecVersion === 0 || codecVersion === 1) return 1
+  if (codecVersion === 2) return 2
+  throw invalidRequest(`codec_version ${String(codecVersion)} is unknown`)
+}

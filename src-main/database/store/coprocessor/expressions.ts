@@ -1,0 +1,203 @@
+import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
+import type { RowValue } from '../../model/rows/cells'
+import { castOf } from './casts'
+import type { CodeReader } from './code-reader'
+import type { CoprocessorBudget } from './coprocessor-budget'
+import { functions } from './functions'
+import type { TypedFunction, Row } from './operation'
+import { isTypedOperator, not, operatorOf } from './operators'
+
+const { BOOL, INTEGER, LONG, FLOAT, DOUBLE, STRING } = Schema_Type
+
+export interface Expression {
+  readonly type: Schema_Type
+  readonly evaluate: Evaluate
+  /** Whether it is the sum of a column, which is null without values. */
+  readonly isSum?: boolean
+  /** Set for a chain of AND or of OR: the operator and its operands. */
+  readonly chain?: { readonly instruction: number; readonly terms: Evaluate[] }
+}
+
+type Evaluate = (row: Row) => RowValue
+
+/** The columns of the rows that an operator receives. */
+export interface Columns {
+  readonly count: number
+  /** @param position from 0, below `count` */
+  at(position: number): Expression
+}
+
+const END = 0x00
+const NOT = 0x51
+const AND = 0x52
+const OR = 0x53
+const CAST = 0xf0
+const CHECKED_CAST = 0xfc
+const FUNCTION = 0xf1
+
+/** Upper half of the instructions that have a type in their lower half. */
+const NULL = 0x0
+const CONSTANT = 0x1
+/** 0x2 is a negative constant, or false. */
+const COLUMN = 0x3
+
+/**
+ * Compiles postfix expressions up to the byte that ends them.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function readExpressions(code: CodeReader, columns: Columns, budget: CoprocessorBudget): readonly Expression[] {
+  const stack: Expression[] = []
+  for (;;) {
+    const at = code.at
+    const instruction = code.uint8()
+    if (instruction === END) return stack
+    if (instruction === AND || instruction === OR) {
+      const [left, right] = takeOperands(code, at, stack, [BOOL, BOOL])
+      stack.push(combine(instruction, left as Expression, right as Expression))
+      continue
+    }
+    const operation = readOperation(code, instruction, at)
+    stack.push(
+      operation === undefined
+        ? readOperand(code, instruction, at, columns)
+        : withinBudget(call(operation, takeOperands(code, at, stack, operation.operands)), budget),
+    )
+  }
+}
+
+/** Only texts can grow. */
+function withinBudget(expression: Expression, budget: CoprocessorBudget): Expression {
+  if (expression.type !== STRING) return expression
+  const evaluate = (row: Row) => {
+    const value = expression.evaluate(row)
+    budget.compute(value)
+    return value
+  }
+  return { type: STRING, evaluate }
+}
+
+function takeOperands(code: CodeReader, at: number, stack: Expression[], types: readonly Schema_Type[]) {
+  if (stack.length < types.length) code.fail(at, `the operator needs ${String(types.length)} operands`)
+  return stack.splice(-types.length).map((each, place) => withType(code, at, each, types[place]))
+}
+
+/**
+ * AND is decided by a false term, OR by a true one; else, a null makes the result null. The SQL layer sends a list of
+ * thousands of values as nested ORs, for which the call stack would be too small.
+ */
+function combine(instruction: number, left: Expression, right: Expression): Expression {
+  const decisive = instruction === OR
+  const terms = left.chain?.instruction === instruction ? left.chain.terms : [left.evaluate]
+  terms.push(right.evaluate)
+  const evaluate = (row: Row) => {
+    let result: boolean | null = !decisive
+    for (const term of terms) {
+      const value = term(row)
+      if (value === decisive) return decisive
+      if (value === null) result = null
+    }
+    return result
+  }
+  return { type: BOOL, evaluate, chain: { instruction, terms } }
+}
+
+/** Undefined for an operand. */
+function readOperation(code: CodeReader, instruction: number, at: number): TypedFunction | undefined {
+  if (isTypedOperator(instruction)) {
+    const type = code.type(code.uint8(), at)
+    return operatorOf(instruction, type) ?? code.fail(at, `${Schema_Type[type]} does not have this operator`)
+  }
+  if (instruction === CAST || instruction === CHECKED_CAST) {
+    const types = code.uint8()
+    const [from, to] = [code.type(types, at), code.type(types >> 4, at)]
+    const compute = castOf(from, to, instruction === CHECKED_CAST)
+    if (compute === undefined) code.fail(at, `${Schema_Type[from]} cannot become ${Schema_Type[to]}`)
+    return { operands: [from], returns: to, compute }
+  }
+  if (instruction === FUNCTION) {
+    const number = code.uint8()
+    return functions[number] ?? code.fail(at, `function ${String(number)} is not supported`)
+  }
+  return instruction === NOT ? not : undefined
+}
+
+function readOperand(code: CodeReader, instruction: number, at: number, columns: Columns): Expression {
+  const kind = instruction >> 4
+  if (kind > COLUMN) code.fail(at, `instruction ${String(instruction)} is not supported`)
+  const type = code.type(instruction, at)
+  if (kind === COLUMN) return withType(code, at, readColumn(code, columns), type)
+  const value = kind === NULL ? null : readConstant(code, type, kind !== CONSTANT, at)
+  return { type, evaluate: () => value }
+}
+
+function readConstant(code: CodeReader, type: Schema_Type, isNegative: boolean, at: number): RowValue {
+  switch (type) {
+    case BOOL:
+      return !isNegative
+    case INTEGER:
+    case LONG: {
+      const value = isNegative ? -code.varint() : code.varint()
+      return type === LONG ? BigInt.asIntN(64, value) : Number(BigInt.asIntN(32, value))
+    }
+    case STRING:
+      return code.take(code.size())
+    default:
+      if (isNegative) code.fail(at, `${Schema_Type[type]} has no negative constants`)
+      return code.value(type === FLOAT ? 'float' : 'double') ?? null
+  }
+}
+
+/** Reads the position of a column. */
+export function readColumn(code: CodeReader, columns: Columns): Expression {
+  const at = code.at
+  const position = code.size()
+  if (position < columns.count) return columns.at(position)
+  return code.fail(at, `there is no column ${String(position)}, only ${String(columns.count)}`)
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the expression cannot have the type */
+export function withType(code: CodeReader, at: number, expression: Expression, type = expression.type): Expression {
+  return (
+    converted(expression, type) ??
+    code.fail(at, `${Schema_Type[type]} is expected, but the operand is ${Schema_Type[expression.type]}`)
+  )
+}
+
+const numbers: ReadonlySet<Schema_Type> = new Set([INTEGER, LONG, FLOAT, DOUBLE])
+
+/**
+ * Converts numbers to another type of number.
+ *
+ * @returns undefined if other types differ; a number that does not fit throws SandboxError DINGODB_ERROR
+ *   EILLEGAL_PARAMTETERS
+ */
+export function converted(expression: Expression, type: Schema_Type): Expression | undefined {
+  if (expression.type === type) return expression
+  const compute = numbers.has(expression.type) && numbers.has(type) ? castOf(expression.type, type, true) : undefined
+  return compute && call({ operands: [expression.type], returns: type, compute }, [expression])
+}
+
+function call({ compute, returns, takesNull }: TypedFunction, operands: readonly Expression[]): Expression {
+  const apply = compute as (...values: readonly RowValue[]) => RowValue
+  const [first, second, ...others] = operands.map(({ evaluate }) => evaluate)
+  if (first === undefined) throw new TypeError('Every operation has operands.')
+  if (takesNull === true) return { type: returns, evaluate: (row) => apply(first(row)) }
+  if (second === undefined) {
+    const evaluate = (row: Row) => {
+      const value = first(row)
+      return value === null ? null : apply(value)
+    }
+    return { type: returns, evaluate }
+  }
+  const evaluate = (row: Row) => {
+    const left = first(row)
+    if (left === null) return null
+    const right = second(row)
+    if (right === null) return null
+    if (others.length === 0) return apply(left, right)
+    const rest = others.map((each) => each(row))
+    return rest.includes(null) ? null : apply(left, right, ...rest)
+  }
+  return { type: returns, evaluate }
+}

@@ -1,0 +1,181 @@
+import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
+import { compareBytes, concatBytes } from '../../../base/bytes/bytes'
+import { castOf, outOfTypeRange } from './casts'
+import type { ByType, TypedFunction } from './operation'
+import { same } from './operation'
+
+const { BOOL, INTEGER, LONG, FLOAT, DOUBLE, STRING } = Schema_Type
+
+interface Operator {
+  readonly operandCount: 1 | 2
+  readonly compute: ByType
+  /** Else, the result has the type of the operands. */
+  readonly returnsBoolean?: boolean
+  readonly takesNull?: boolean
+}
+
+/** JavaScript's operators compare all types but texts. */
+const comparison = (test: (left: number, right: number) => boolean): Operator => ({
+  operandCount: 2,
+  returnsBoolean: true,
+  compute: {
+    [BOOL]: test,
+    [INTEGER]: test,
+    [LONG]: test,
+    [FLOAT]: test,
+    [DOUBLE]: test,
+    [STRING]: (left: Uint8Array, right: Uint8Array) => test(compareBytes(left, right), 0),
+  },
+})
+
+function choice(isRight: (left: number, right: number) => boolean): Operator {
+  const choose = (left: number, right: number) => (isRight(left, right) ? right : left)
+  return {
+    operandCount: 2,
+    compute: {
+      [BOOL]: choose,
+      [INTEGER]: choose,
+      [LONG]: choose,
+      [FLOAT]: choose,
+      [DOUBLE]: choose,
+      [STRING]: (left: Uint8Array, right: Uint8Array) => (isRight(compareBytes(left, right), 0) ? right : left),
+    },
+  }
+}
+
+const test = (ofType: (type: Schema_Type) => (value: never) => boolean): Operator => ({
+  operandCount: 1,
+  returnsBoolean: true,
+  takesNull: true,
+  compute: Object.fromEntries([BOOL, INTEGER, LONG, FLOAT, DOUBLE, STRING].map((type) => [type, ofType(type)])),
+})
+
+/** A text is never true, as in calc/special.cc of dingo-libexpr. */
+const truthOf = (type: Schema_Type) => (castOf(type, BOOL, false) ?? (() => false)) as (value: unknown) => boolean
+
+const int64 = (value: bigint) => BigInt.asIntN(64, value)
+const MIN_INT = -0x80000000
+const MIN_LONG = int64(1n << 63n)
+
+const absolute: ByType = {
+  [INTEGER]: (value: number) => Math.abs(value) | 0,
+  [LONG]: (value: bigint) => int64(value < 0n ? -value : value),
+  [FLOAT]: Math.abs,
+  [DOUBLE]: Math.abs,
+}
+
+export const ADD = 0x83
+export const MIN = 0xb1
+export const MAX = 0xb2
+
+const operators: Readonly<Record<number, Operator | undefined>> = {
+  0x81: { operandCount: 1, compute: { [INTEGER]: same, [LONG]: same, [FLOAT]: same, [DOUBLE]: same } },
+  0x82: {
+    operandCount: 1,
+    compute: {
+      [INTEGER]: (value: number) => -value | 0,
+      [LONG]: (value: bigint) => int64(-value),
+      [FLOAT]: (value: number) => -value,
+      [DOUBLE]: (value: number) => -value,
+    },
+  },
+  [ADD]: {
+    operandCount: 2,
+    compute: {
+      [INTEGER]: (left: number, right: number) => (left + right) | 0,
+      [LONG]: (left: bigint, right: bigint) => int64(left + right),
+      [FLOAT]: (left: number, right: number) => Math.fround(left + right),
+      [DOUBLE]: (left: number, right: number) => left + right,
+      [STRING]: concatBytes,
+    },
+  },
+  0x84: {
+    operandCount: 2,
+    compute: {
+      [INTEGER]: (left: number, right: number) => (left - right) | 0,
+      [LONG]: (left: bigint, right: bigint) => int64(left - right),
+      [FLOAT]: (left: number, right: number) => Math.fround(left - right),
+      [DOUBLE]: (left: number, right: number) => left - right,
+    },
+  },
+  0x85: {
+    operandCount: 2,
+    compute: {
+      [INTEGER]: Math.imul,
+      [LONG]: (left: bigint, right: bigint) => int64(left * right),
+      [FLOAT]: (left: number, right: number) => Math.fround(left * right),
+      [DOUBLE]: (left: number, right: number) => left * right,
+    },
+  },
+  0x86: {
+    operandCount: 2,
+    compute: {
+      [INTEGER]: (left: number, right: number) => (right === 0 ? null : (left / right) | 0),
+      [LONG]: (left: bigint, right: bigint) => (right === 0n ? null : int64(left / right)),
+      [FLOAT]: (left: number, right: number) => (right === 0 ? null : Math.fround(left / right)),
+      [DOUBLE]: (left: number, right: number) => (right === 0 ? null : left / right),
+    },
+  },
+  0x87: {
+    operandCount: 2,
+    compute: {
+      [INTEGER]: (left: number, right: number) => (right === 0 ? null : (left % right) | 0),
+      [LONG]: (left: bigint, right: bigint) => (right === 0n ? null : left % right),
+    },
+  },
+  0x91: comparison((left, right) => left === right),
+  0x92: comparison((left, right) => left >= right),
+  0x93: comparison((left, right) => left > right),
+  0x94: comparison((left, right) => left <= right),
+  0x95: comparison((left, right) => left < right),
+  0x96: comparison((left, right) => left !== right),
+  0xa1: test(() => (value: unknown) => value === null),
+  0xa2: test((type) => {
+    const isTrue = truthOf(type)
+    return (value: unknown) => value !== null && isTrue(value)
+  }),
+  0xa3: test((type) => {
+    const isTrue = truthOf(type)
+    return (value: unknown) => value !== null && !isTrue(value)
+  }),
+  [MIN]: choice((left, right) => right < left),
+  [MAX]: choice((left, right) => right > left),
+  0xb3: { operandCount: 1, compute: absolute },
+  0xb4: {
+    operandCount: 1,
+    compute: {
+      ...absolute,
+      [INTEGER]: (value: number) => {
+        if (value === MIN_INT) throw outOfTypeRange(-value, INTEGER)
+        return Math.abs(value)
+      },
+      [LONG]: (value: bigint) => {
+        if (value === MIN_LONG) throw outOfTypeRange(-value, LONG)
+        return value < 0n ? -value : value
+      },
+    },
+  },
+}
+
+export const not: TypedFunction = { operands: [BOOL], returns: BOOL, compute: (value: boolean) => !value }
+
+export const isTypedOperator = (instruction: number): boolean => instruction in operators
+
+/**
+ * An operator for operands of one type. Whole numbers that are too large lose their higher bits, and a division by zero
+ * returns null, as in calc/arithmetic.h of dingo-libexpr.
+ *
+ * @returns undefined if the type has no such operator; the absolute value with range check throws SandboxError
+ *   DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function operatorOf(instruction: number, type: Schema_Type): TypedFunction | undefined {
+  const operator = operators[instruction]
+  const compute = operator?.compute[type]
+  if (operator === undefined || compute === undefined) return undefined
+  return {
+    operands: operator.operandCount === 1 ? [type] : [type, type],
+    returns: operator.returnsBoolean === true ? BOOL : type,
+    compute,
+    takesNull: operator.takesNull ?? false,
+  }
+}

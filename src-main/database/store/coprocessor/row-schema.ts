@@ -1,0 +1,68 @@
+import type { CoprocessorV2_SchemaWrapper, Schema } from '../../rpc/generated/dingodb/common_pb'
+import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
+import type { ColumnType, RowColumn, RowFormat } from '../../model/rows/row-columns'
+import { TimeZone } from '../../model/rows/time-zone'
+import { invalidRequest } from './code-reader'
+
+const columnTypes: Readonly<Record<Schema_Type, ColumnType>> = {
+  [Schema_Type.BOOL]: { kind: 'boolean', isList: false },
+  [Schema_Type.INTEGER]: { kind: 'int', isList: false },
+  [Schema_Type.FLOAT]: { kind: 'float', isList: false },
+  [Schema_Type.LONG]: { kind: 'long', isList: false },
+  [Schema_Type.DOUBLE]: { kind: 'double', isList: false },
+  [Schema_Type.STRING]: { kind: 'text', isList: false },
+  [Schema_Type.DECIMAL]: { kind: 'decimal', isList: false },
+  [Schema_Type.BOOLLIST]: { kind: 'boolean', isList: true },
+  [Schema_Type.INTEGERLIST]: { kind: 'int', isList: true },
+  [Schema_Type.FLOATLIST]: { kind: 'float', isList: true },
+  [Schema_Type.LONGLIST]: { kind: 'long', isList: true },
+  [Schema_Type.DOUBLELIST]: { kind: 'double', isList: true },
+  [Schema_Type.STRINGLIST]: { kind: 'text', isList: true },
+  [Schema_Type.DECIMALLIST]: { kind: 'decimal', isList: true },
+}
+
+export interface RowSchema {
+  /** Id of the partition or table, which keys contain. */
+  readonly commonId: bigint
+  /** The type of each column. */
+  readonly types: readonly Schema_Type[]
+  readonly format: RowFormat
+}
+
+/**
+ * @param name of the field in the request, for messages
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function rowSchemaOf(wrapper: CoprocessorV2_SchemaWrapper | undefined, name: string): RowSchema {
+  // In the order of the row: key columns first. Their `index` is the position in the table.
+  const inRow = wrapper?.schema ?? []
+  if (wrapper === undefined || inRow.length === 0) throw invalidRequest(`${name} has no columns`)
+  const columns = inRow.toSorted((left, right) => left.index - right.index)
+  for (const [place, { index, type }] of columns.entries()) {
+    if (index !== place) throw invalidRequest(`${name} needs one column with index ${String(place)}`)
+    if (!(type in columnTypes)) throw invalidRequest(`${name} has the unknown type ${String(type)}`)
+  }
+  const indexes = (isKey: boolean) => inRow.filter((each) => each.isKey === isKey).map(({ index }) => index)
+  const format: RowFormat = {
+    columns: columns.map(rowColumnOf),
+    types: columns.map(({ type }) => columnTypes[type]),
+    keyColumns: indexes(true),
+    valueColumns: indexes(false),
+    timeZone: new TimeZone('UTC'),
+    hasStoredValues: true,
+    isSkipped: columns.map(() => false),
+  }
+  return { commonId: wrapper.commonId, types: columns.map(({ type }) => type), format }
+}
+
+const rowColumnOf = ({ index, name, type, isNullable, precision, scale }: Schema): RowColumn => ({
+  name: name === '' ? String(index) : name,
+  sqlType: Schema_Type[type],
+  elementType: undefined,
+  precision: Number(precision),
+  scale: Number(scale),
+  nullable: isNullable,
+  keyPosition: undefined,
+  isHidden: false,
+  defaultValue: undefined,
+})

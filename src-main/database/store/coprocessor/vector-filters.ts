@@ -1,0 +1,116 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type {
+  CoprocessorV2,
+  ScalarField,
+  ScalarValue,
+  VectorScalardata,
+  VectorSearchParameter,
+  VectorTableData,
+} from '../../rpc/generated/dingodb/common_pb'
+import { ScalarFieldType, Schema_Type, VectorFilter, VectorFilterType } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { RowValue } from '../../model/rows/cells'
+import { invalidRequest } from './code-reader'
+import { openCondition, openRowFilter } from './coprocessor'
+
+/** Whether a vector with these scalar values passes. */
+export type ScalarFilter = (data: VectorScalardata | undefined) => boolean
+
+/** Which vectors a search may return. One filter serves all queries of a request. */
+export type SearchFilter =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'ids'; readonly ids: ReadonlySet<bigint>; readonly isNegated: boolean }
+  /** `pre`: search among those that pass. `post`: see {@link POST_FILTER_FACTOR}. */
+  | { readonly kind: 'pre' | 'post'; readonly passes: ScalarFilter }
+  /** As `pre`, by the columns of the SQL layer's row. It throws EILLEGAL_PARAMTETERS for a row that it cannot read. */
+  | { readonly kind: 'table'; readonly passes: (data: VectorTableData | undefined) => boolean }
+
+/** As in DingoDB, a post-filter sees only this many times `top_n` of the nearest, so it may return too few. */
+export const POST_FILTER_FACTOR = 10
+
+/**
+ * Compiles the filter of a search (`VectorReader::SearchVector` in dingo-store).
+ *
+ * @param ofFirstQuery its scalar data, which must be equal unless there is an expression
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_NOT_SUPPORT
+ */
+export function searchFilterOf(
+  parameter: VectorSearchParameter,
+  ofFirstQuery: VectorScalardata | undefined,
+): SearchFilter {
+  const { vectorFilter, vectorCoprocessor: expression } = parameter
+  if (vectorFilter === VectorFilter.VECTOR_ID_FILTER) {
+    return { kind: 'ids', ids: new Set(parameter.vectorIds), isNegated: parameter.isNegation }
+  }
+  if (vectorFilter === VectorFilter.TABLE_FILTER) {
+    if (expression === undefined) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'vector_coprocessor empty not support')
+    const passes = openRowFilter(expression)
+    // VectorAdd may leave it out.
+    return {
+      kind: 'table',
+      passes: (data) => data !== undefined && data.tableKey.length > 0 && passes(data.tableKey, data.tableValue),
+    }
+  }
+  if (parameter.isScalarSpeedUpWithDocument) {
+    const message = 'The sandbox has no full-text index for query_string. Filter with an expression instead.'
+    throw dingoError(Errno.EVECTOR_NOT_SUPPORT, message)
+  }
+  const kind = parameter.vectorFilterType === VectorFilterType.QUERY_PRE ? 'pre' : 'post'
+  if (expression !== undefined) return { kind, passes: scalarExpressionFilter(expression) }
+  if (Object.keys(ofFirstQuery?.scalarData ?? {}).length > 0) return { kind, passes: equalScalarsFilter(ofFirstQuery) }
+  if (kind === 'post') return { kind: 'none' }
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'vector_with_ids[0].scalar_data() empty not support')
+}
+
+/** Passes vectors that have each of the given values, with the same type. */
+export function equalScalarsFilter(wanted: VectorScalardata | undefined): ScalarFilter {
+  const entries = Object.entries(wanted?.scalarData ?? {})
+  return (data) => entries.every(([name, value]) => isSameScalar(value, scalarNamed(data, name)))
+}
+
+/** Names come from clients, and may be those of an object's methods. */
+const scalarNamed = (data: VectorScalardata | undefined, name: string): ScalarValue | undefined =>
+  data !== undefined && Object.hasOwn(data.scalarData, name) ? data.scalarData[name] : undefined
+
+function isSameScalar({ fieldType, fields }: ScalarValue, other: ScalarValue | undefined): boolean {
+  if (other?.fieldType !== fieldType || other.fields.length !== fields.length) return false
+  return fields.every(({ data: { value: left } }, position) => {
+    const right = other.fields[position]?.data.value
+    return left instanceof Uint8Array && right instanceof Uint8Array ? compareBytes(left, right) === 0 : left === right
+  })
+}
+
+/** For each type of a column: the type that a scalar value must have, and its field. */
+const scalarTypes: Readonly<Partial<Record<Schema_Type, readonly [ScalarFieldType, ScalarField['data']['case']]>>> = {
+  [Schema_Type.BOOL]: [ScalarFieldType.BOOL, 'boolData'],
+  [Schema_Type.INTEGER]: [ScalarFieldType.INT32, 'intData'],
+  [Schema_Type.LONG]: [ScalarFieldType.INT64, 'longData'],
+  [Schema_Type.FLOAT]: [ScalarFieldType.FLOAT32, 'floatData'],
+  [Schema_Type.DOUBLE]: [ScalarFieldType.DOUBLE, 'doubleData'],
+  [Schema_Type.STRING]: [ScalarFieldType.STRING, 'stringData'],
+}
+
+const encoder = new TextEncoder()
+
+/**
+ * Columns are found by name. A vector that lacks a selected one, or has it with another type, does not pass, not even under
+ * NOT or OR (coprocessor_scalar.cc in dingo-store).
+ */
+function scalarExpressionFilter(message: CoprocessorV2): ScalarFilter {
+  const { passes } = openCondition(message)
+  const selected = new Set(message.selectionColumns)
+  const columns = (message.originalSchema?.schema ?? []).filter(({ index }) => selected.has(index))
+  if (columns.some(({ name }) => name === '')) throw invalidRequest('original_schema has a column without a name')
+  return (data) => {
+    const row: RowValue[] = []
+    for (const { name, type, index } of columns) {
+      const [fieldType, fieldName] = scalarTypes[type] ?? []
+      const scalar = scalarNamed(data, name)
+      const field = scalar?.fields[0]?.data
+      if (field?.case === undefined || field.case !== fieldName || scalar?.fieldType !== fieldType) return false
+      row[index] = typeof field.value === 'string' ? encoder.encode(field.value) : field.value
+    }
+    return passes(row)
+  }
+}

@@ -1,0 +1,142 @@
+import { timestampAt } from '../model/keys/timestamp'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Timer } from '../../base/env'
+import type { GetGCSafePointResponse } from '../rpc/generated/dingodb/coordinator_pb'
+import { isTransactional } from '../engine/transactions/transaction-records'
+import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { appliesCommands } from '../model/replica'
+import type { Replica } from '../model/replica'
+import { storageContext } from './storage'
+import type { StoreContext } from './store-node-options'
+
+/** A write may be in flight for some seconds after it got its timestamp. */
+const IN_FLIGHT_MS = 10_000
+const CALL_TIMEOUT_MS = 3_000
+/** Relative to the duration of a step, so that requests have priority. */
+const PAUSE_FACTOR = 4
+const MAX_PAUSE_MS = 1_000
+
+/** The last removal from a region. */
+export interface RegionRemoval {
+  /** Wall times. */
+  readonly startedAtMs: number
+  readonly endedAtMs: number
+  readonly safePoint: bigint
+  readonly versions: number
+}
+
+/** Versions removed since the store started, from the regions that it led. */
+export interface GarbageFigures {
+  /** 0 until the coordinators were asked. */
+  readonly safePoint: bigint
+  readonly versions: number
+  /** The estimated size of the removed versions. */
+  readonly bytes: number
+}
+
+/** Removes old versions from the regions that this store leads, up to the coordinators' safe point. */
+export class GarbageCollector {
+  readonly #context: StoreContext
+  readonly #stopping = new AbortController()
+  readonly #removals = new Map<number, RegionRemoval>()
+  #figures: GarbageFigures = { safePoint: 0n, versions: 0, bytes: 0 }
+  #timer: Timer | undefined
+  #round: Promise<void> | undefined
+
+  constructor(context: StoreContext) {
+    this.#context = context
+  }
+
+  get figures(): GarbageFigures {
+    return this.#figures
+  }
+
+  /** By region id. */
+  get removals(): ReadonlyMap<number, RegionRemoval> {
+    return this.#removals
+  }
+
+  /** Starts a round at each interval, unless the last one is still running. */
+  start(intervalMs = 60_000): void {
+    this.#timer = this.#context.env.clock.setRepeatingTimer(intervalMs, () => {
+      this.#round ??= this.#collectAll().finally(() => (this.#round = undefined))
+    })
+  }
+
+  /** Finishes the current step. */
+  stop(): void {
+    this.#timer?.cancel()
+    this.#stopping.abort()
+  }
+
+  idle(): Promise<void> {
+    return this.#round ?? Promise.resolve()
+  }
+
+  /** Never rejects. */
+  async #collectAll(): Promise<void> {
+    const { env, meta } = this.#context
+    for (const id of this.#removals.keys()) if (meta.find(id) === undefined) this.#removals.delete(id)
+    const newest = timestampAt(env.clock.wallTimeMs() - IN_FLIGHT_MS)
+    const mayCollect = () => newest
+    if (this.#regionsToCollect(mayCollect).length === 0) return
+    const asked = await this.#safePoints()
+    if (asked === undefined) return
+    const safePoint = smaller(asked.safePoint, newest)
+    const ofTransactions = smaller(asked.resolveLockSafePoint, safePoint)
+    const safePointOf = ({ range }: Replica) => (isTransactional(range) ? ofTransactions : safePoint)
+    this.#figures = { ...this.#figures, safePoint }
+    for (const region of this.#regionsToCollect(safePointOf)) {
+      if (this.#stopping.signal.aborted) return
+      await this.#collect(region, safePointOf(region))
+    }
+  }
+
+  #regionsToCollect(safePointOf: (region: Replica) => bigint): readonly Replica[] {
+    const { meta, storage } = this.#context
+    return meta.list().filter((region) => {
+      const removableAt = storage.collectorOf(region)?.removableAt
+      const safePoint = safePointOf(region)
+      return appliesCommands(region) && removableAt !== undefined && safePoint > 0n && removableAt <= safePoint
+    })
+  }
+
+  /** Undefined if nothing should be removed now. */
+  async #safePoints(): Promise<Pick<GetGCSafePointResponse, 'safePoint' | 'resolveLockSafePoint'> | undefined> {
+    try {
+      const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopping.signal }
+      const { getGCSafePoint } = CoordinatorService.method
+      const answer = await this.#context.coordinators.call(getGCSafePoint, {}, options)
+      return answer.gcStop || answer.safePoint === 0n ? undefined : answer
+    } catch {
+      // The heartbeat reports the failure.
+      return undefined
+    }
+  }
+
+  async #collect(region: Replica, safePoint: bigint): Promise<void> {
+    const { env, storage, onWarning } = this.#context
+    const { clock } = env
+    const startedAtMs = clock.wallTimeMs()
+    let removed = 0
+    let stepStartedMs = clock.monotonicMs()
+    try {
+      await storage.collectorOf(region)?.collect(storageContext(region), safePoint, async ({ versions, bytes }) => {
+        const { figures } = this
+        this.#figures = { safePoint, versions: figures.versions + versions, bytes: figures.bytes + bytes }
+        removed += versions
+        const workedMs = clock.monotonicMs() - stepStartedMs
+        await clock.sleep(Math.min(MAX_PAUSE_MS, workedMs * PAUSE_FACTOR), this.#stopping.signal)
+        stepStartedMs = clock.monotonicMs()
+      })
+    } catch (thrown) {
+      // The region has changed, is busy, or has a new leader; the next round continues.
+      const error = SandboxError.from(thrown)
+      if (error.code !== 'DINGODB_ERROR' && !this.#stopping.signal.aborted) onWarning(error)
+    }
+    if (removed === 0) return
+    this.#removals.set(region.id, { startedAtMs, endedAtMs: clock.wallTimeMs(), safePoint, versions: removed })
+  }
+}
+
+const smaller = (left: bigint, right: bigint): bigint => (left < right ? left : right)

@@ -1,0 +1,161 @@
+import { encodeRange } from '../../engine/mvcc/version-codec'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Timer } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import { storedBytes } from '../../engine/mvcc/stored-versions'
+import { appliesCommands } from '../../model/replica'
+import type { Replica } from '../../model/replica'
+import { isPlaceholder } from '../../model/key-range'
+import type { ReplicaFigures } from '../../rpc/messages/replica-report'
+import { storedRangeOf } from '../meta/replica-record'
+import type { StoreMetaManager } from '../meta/store-meta-manager'
+import type { StoreContext } from '../store-node-options'
+
+const REFRESH_MS = 60_000
+/** A written region is measured again when it has grown to this multiple. So a growing region is read a few times only. */
+const GROWTH = 1.25
+/** Per region, to count its keys. */
+const COUNTED_BYTES = 512 * 1024
+/** Per round. The next round starts with the remaining regions. */
+const ROUND_BYTES = 64 * 1024 * 1024
+
+/** Regions to check before yielding to the event loop. */
+const REGIONS_IN_A_TURN = 200
+
+/** Pause after reading a region, as a multiple of its duration, so that requests get the thread and the disk. */
+const PAUSE_PER_REGION = 4
+const MAX_PAUSE_MS = 100
+
+/**
+ * Collects sizes and key counts. Skips unchanged regions and reads at most 512 KiB of each, so the cost does not grow
+ * with the data.
+ */
+export class RegionFiguresCollector {
+  readonly #context: StoreContext
+  readonly #figures = new Map<number, ReplicaFigures>()
+  #timer: Timer | undefined
+  #round: Promise<void> | undefined
+  #isStopped = false
+
+  constructor(context: StoreContext) {
+    this.#context = context
+  }
+
+  /** Collects now and then regularly. */
+  start(): void {
+    this.#timer = this.#context.env.clock.setRepeatingTimer(REFRESH_MS, () => void this.refresh())
+    void this.refresh()
+  }
+
+  /** Safe to call twice. */
+  stop(): void {
+    this.#isStopped = true
+    this.#timer?.cancel()
+  }
+
+  idle(): Promise<void> {
+    return this.#round ?? Promise.resolve()
+  }
+
+  find(regionId: number): ReplicaFigures | undefined {
+    return this.#figures.get(regionId)
+  }
+
+  /** Joins a running collection. Never rejects. */
+  refresh(): Promise<void> {
+    this.#round ??= this.#collectAll().finally(() => (this.#round = undefined))
+    return this.#round
+  }
+
+  /** Measures and reports regions that have grown a lot or were split, so that large ones are split soon. */
+  refreshGrown(): void {
+    if (this.#round !== undefined) return
+    const changed = this.#context.storage.takeChanged()
+    if (changed.length === 0) return
+    this.#round = this.#collectGrown(changed).finally(() => (this.#round = undefined))
+  }
+
+  async #collectGrown(regionIds: readonly number[]): Promise<void> {
+    const { meta, storage, report, onWarning } = this.#context
+    for (const regionId of regionIds) {
+      const region = meta.find(regionId)
+      if (this.#isStopped || region === undefined || !isCollected(region, meta)) continue
+      try {
+        const known = this.#figures.get(regionId)
+        const rawEngine = storage.rawEngineOf(region)
+        const sizeBytes = await storedBytes(rawEngine, storedRangeOf(region), region.vectorIndex !== undefined)
+        const isSimilar = known?.epochVersion === region.epoch.version && sizeBytes < GROWTH * known.sizeBytes
+        if (isSimilar) continue
+        await this.#collect(region)
+        report(regionId)
+      } catch (thrown) {
+        if (!this.#isStopped && isCollected(region, meta)) onWarning(SandboxError.from(thrown))
+      }
+    }
+  }
+
+  async #collectAll(): Promise<void> {
+    const { env, meta, onWarning } = this.#context
+    const { clock } = env
+    let leftBytes = ROUND_BYTES
+    for (const regionId of this.#figures.keys()) if (meta.find(regionId) === undefined) this.#figures.delete(regionId)
+    for (const [position, region] of this.#oldestFirst().entries()) {
+      // Unchanged regions need no I/O, so the loop would never yield.
+      if (position % REGIONS_IN_A_TURN === REGIONS_IN_A_TURN - 1) await endOfTurn(clock)
+      if (this.#isStopped || leftBytes <= 0) return
+      const begunMs = clock.monotonicMs()
+      try {
+        leftBytes -= await this.#collect(region)
+      } catch (thrown) {
+        // The region may be removed while it is read.
+        const isGone = this.#isStopped || !isCollected(region, meta)
+        if (!isGone) onWarning(SandboxError.from(thrown))
+      }
+      const pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_PER_REGION * (clock.monotonicMs() - begunMs))
+      if (pauseMs >= 1) await clock.sleep(pauseMs)
+    }
+  }
+
+  #oldestFirst(): readonly Replica[] {
+    const collectedAtMs = ({ id }: Replica) => this.#figures.get(id)?.collectedAtMs ?? 0
+    return [...this.#context.meta.list()].sort((left, right) => collectedAtMs(left) - collectedAtMs(right))
+  }
+
+  /** @returns the approximate number of bytes read */
+  async #collect(region: Replica): Promise<number> {
+    const { env, meta, storage } = this.#context
+    const status = storage.statusOf(region)
+    if (status === undefined || !isCollected(region, meta)) return 0
+    const appliedIndex = status.appliedIndex
+    const epochVersion = region.epoch.version
+    const known = this.#figures.get(region.id)
+    if (known?.appliedIndex === appliedIndex && known.epochVersion === epochVersion) return 0
+    const { id: regionId, epoch, range } = region
+    const hasVectors = region.vectorIndex !== undefined
+    const rawEngine = storage.rawEngineOf(region)
+    const sizeBytes = await storedBytes(rawEngine, storedRangeOf(region), hasVectors)
+    const reader = await storage.engineOf(region).newReader({ regionId, epoch, readMode: 'local' })
+    const { endKey, ...counted } = await reader.measure(range, { maxBytes: COUNTED_BYTES, hasVectors })
+    const countedBytes = endKey && (await storedBytes(rawEngine, encodeRange({ ...range, end: endKey }), hasVectors))
+    const whole = (part: number) => (countedBytes === undefined ? part : extrapolated(part, sizeBytes, countedBytes))
+    this.#figures.set(regionId, {
+      ...counted,
+      keyCount: whole(counted.keyCount),
+      currentBytes: Math.min(sizeBytes || Infinity, whole(counted.currentBytes)),
+      // RocksDB estimates 0 for a few keys.
+      sizeBytes: sizeBytes || counted.currentBytes,
+      appliedIndex,
+      epochVersion,
+      collectedAtMs: env.clock.wallTimeMs(),
+    })
+    return Math.min(sizeBytes, COUNTED_BYTES)
+  }
+}
+
+/** Returns the count unchanged if the size of the part is unknown. */
+function extrapolated(keyCount: number, wholeBytes: number, partBytes: number): number {
+  return partBytes > 0 ? Math.round(keyCount * Math.max(1, wholeBytes / partBytes)) : keyCount
+}
+
+const isCollected = (region: Replica, { regions }: StoreMetaManager): boolean =>
+  regions.find(region.id) === region && appliesCommands(region) && !isPlaceholder(region.range)

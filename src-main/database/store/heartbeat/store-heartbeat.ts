@@ -1,0 +1,197 @@
+import { backOffMs } from '../../../base/back-off'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Clock, Timer } from '../../../base/env'
+import type { ReportScope } from './store-report'
+
+/** Such a report takes a few ms. */
+export const MAX_REPORTED_REGIONS = 200
+
+/** Times in ms. */
+export interface StoreHeartbeatOptions {
+  readonly clock: Clock
+  readonly intervalMs: number
+  readonly maxBackOffMs: number
+  /** All regions are reported with every n-th heartbeat. */
+  readonly reportRegionMultiple: number
+  /** In the order to report them. */
+  readonly regionIds: () => readonly number[]
+  /** Those whose report may differ from the last one. Default: all. */
+  readonly changingIds?: () => readonly number[]
+  /** @throws if the coordinators did not accept the report */
+  readonly send: (scope: ReportScope, signal: AbortSignal) => Promise<void>
+  /** The coordinator that accepted the last report. */
+  readonly receiver?: (() => string | undefined) | undefined
+  readonly onWarning: (error: SandboxError) => void
+}
+
+/**
+ * Reports to the coordinators. Sends one report at a time, regularly and when regions change, and repeats failed ones
+ * with a growing back-off. Coordinators keep reports only in memory, so a new leader first needs all regions, in
+ * several reports if necessary. Otherwise each heartbeat contains the next part.
+ */
+export class StoreHeartbeat {
+  readonly #options: StoreHeartbeatOptions
+  readonly #stopping = new AbortController()
+  /** The regions whose changes have not been reported yet. */
+  readonly #changed = new Set<number>()
+  /** The rest of a full report that is spread over several heartbeats. */
+  #round: readonly number[] = []
+  #timer: { readonly timer: Timer; readonly dueMs: number } | undefined
+  #running: Promise<void> | undefined
+  #isStarted = false
+  /** In ms of the monotonic clock. */
+  #nextRegularMs = 0
+  #regularCount = 0
+  #failures = 0
+  /** In ms of the monotonic clock. */
+  #acceptedAtMs: number | undefined
+  /** The coordinator that has all regions. */
+  #fullyInformed: string | undefined | false = false
+
+  constructor(options: StoreHeartbeatOptions) {
+    this.#options = options
+  }
+
+  /** The time between two regular reports, in ms. */
+  get intervalMs(): number {
+    return this.#options.intervalMs
+  }
+
+  /** The time since the coordinators last accepted a report, in ms; undefined before the first one. */
+  get ageMs(): number | undefined {
+    return this.#acceptedAtMs === undefined ? undefined : this.#options.clock.monotonicMs() - this.#acceptedAtMs
+  }
+
+  /** Reports everything now and then regularly. */
+  start(): void {
+    this.#isStarted = true
+    this.#nextRegularMs = this.#options.clock.monotonicMs()
+    this.#wakeIn(0)
+  }
+
+  /** Together with others that change in the same turn. */
+  report(regionId: number): void {
+    this.#changed.add(regionId)
+    // Changes must not shorten the back-off.
+    if (this.#isStarted && this.#failures === 0) this.#wakeIn(0)
+  }
+
+  /** Begins a report that is due without waiting for its timer, which does not fire while a debugger has paused the clock. */
+  async sendDue(): Promise<void> {
+    await this.idle()
+    if (this.#timer === undefined || this.#timer.dueMs > this.#options.clock.monotonicMs()) return
+    this.#timer.timer.cancel()
+    this.#wake()
+  }
+
+  /** Cancels a running report. */
+  stop(): void {
+    this.#stopping.abort()
+    this.#timer?.timer.cancel()
+    this.#timer = undefined
+  }
+
+  idle(): Promise<void> {
+    return this.#running ?? Promise.resolve()
+  }
+
+  /** Does nothing if an earlier wake-up is scheduled. */
+  #wakeIn(delayMs: number): void {
+    if (this.#stopping.signal.aborted || this.#running !== undefined) return
+    const dueMs = this.#options.clock.monotonicMs() + delayMs
+    if (this.#timer !== undefined) {
+      if (this.#timer.dueMs <= dueMs) return
+      this.#timer.timer.cancel()
+    }
+    const timer = this.#options.clock.setTimer(delayMs, () => {
+      this.#wake()
+    })
+    this.#timer = { timer, dueMs }
+  }
+
+  #wake(): void {
+    this.#timer = undefined
+    this.#running = this.#beat().finally(() => {
+      this.#running = undefined
+      this.#planNext()
+    })
+  }
+
+  #planNext(): void {
+    const { clock, intervalMs, maxBackOffMs } = this.#options
+    if (this.#failures > 0) this.#wakeIn(backOffMs(this.#failures, intervalMs, maxBackOffMs))
+    else if (this.#changed.size > 0) this.#wakeIn(0)
+    else this.#wakeIn(Math.max(0, this.#nextRegularMs - clock.monotonicMs()))
+  }
+
+  /** Changed regions come first, because clients wait for them. Never rejects. */
+  async #beat(): Promise<void> {
+    const { clock, intervalMs } = this.#options
+    try {
+      await this.#sendChanged()
+      if (clock.monotonicMs() >= this.#nextRegularMs) {
+        this.#nextRegularMs = clock.monotonicMs() + intervalMs
+        await (this.#fullyInformed === false ? this.#sendAll() : this.#sendRegular())
+        this.#regularCount += 1
+      }
+      if (this.#fullyInformed !== false && this.#fullyInformed !== this.#options.receiver?.()) await this.#sendAll()
+      this.#failures = 0
+    } catch (thrown) {
+      this.#fullyInformed = false
+      this.#failures += 1
+      // Warn only once per series of failures.
+      if (this.#failures === 1 && !this.#stopping.signal.aborted) this.#options.onWarning(SandboxError.from(thrown))
+    }
+  }
+
+  /** After a failure, the regions remain marked as changed. */
+  async #sendChanged(): Promise<void> {
+    for (let left = this.#changed.size; left > 0; left -= MAX_REPORTED_REGIONS) {
+      const part = new Set([...this.#changed].slice(0, MAX_REPORTED_REGIONS))
+      for (const regionId of part) this.#changed.delete(regionId)
+      try {
+        await this.#send(part)
+      } catch (thrown) {
+        for (const regionId of part) this.#changed.add(regionId)
+        throw thrown
+      }
+    }
+  }
+
+  /** Includes the next part of a full report. */
+  async #sendRegular(): Promise<void> {
+    const { regionIds, changingIds = regionIds, reportRegionMultiple } = this.#options
+    if (this.#round.length === 0 && this.#regularCount % reportRegionMultiple === 0) {
+      if (regionIds().length <= MAX_REPORTED_REGIONS) return this.#sendAll()
+      await this.#send('region-ids')
+      this.#round = changingIds()
+    }
+    const part = this.#round.slice(0, MAX_REPORTED_REGIONS)
+    await this.#send(part.length === 0 ? 'store' : new Set(part))
+    this.#round = this.#round.slice(part.length)
+  }
+
+  async #sendAll(): Promise<void> {
+    const { regionIds, receiver } = this.#options
+    const all = regionIds()
+    if (all.length <= MAX_REPORTED_REGIONS) await this.#send('all-regions')
+    else {
+      let firstReceiver: string | undefined
+      for (let start = 0; start < all.length; start += MAX_REPORTED_REGIONS) {
+        // Clients wait for them.
+        await this.#sendChanged()
+        await this.#send(new Set(all.slice(start, start + MAX_REPORTED_REGIONS)))
+        if (start === 0) firstReceiver = receiver?.()
+        // Another coordinator took over, which lacks the first parts.
+        else if (firstReceiver !== receiver?.()) return this.#sendAll()
+      }
+    }
+    this.#round = []
+    this.#fullyInformed = this.#options.receiver?.()
+  }
+
+  async #send(scope: ReportScope): Promise<void> {
+    await this.#options.send(scope, this.#stopping.signal)
+    this.#acceptedAtMs = this.#options.clock.monotonicMs()
+  }
+}

@@ -1,0 +1,122 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { reportedRaftStatus } from '../../engine/raft-status-message'
+import type { RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
+import {
+  RegionMetricsSchema,
+  StoreOwnMetricsSchema,
+  StoreInState,
+  StoreRegionState,
+  StoreState,
+  StoreType,
+} from '../../rpc/generated/dingodb/common_pb'
+import type { StoreHeartbeatRequestSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
+import type { Replica, ReplicaStateName } from '../../model/replica'
+import type { HostMetrics, StoreContext } from '../store-node-options'
+import type { VectorIndexes } from '../vector-indexes/vector-indexes'
+import type { RegionFiguresCollector } from './region-figures'
+
+/** Only the store, the store with all regions or with their ids, or some changed regions. */
+export type ReportScope = 'store' | 'all-regions' | 'region-ids' | ReadonlySet<number>
+
+type HeartbeatRequest = MessageInitShape<typeof StoreHeartbeatRequestSchema>
+
+/** As in DingoDB, and MERGING: the coordinators wait until a region is frozen everywhere. */
+const statesWithRaftStatus: ReadonlySet<ReplicaStateName> = new Set(['NORMAL', 'STANDBY', 'MERGING', 'TOMBSTONE'])
+
+/** DingoDB's default, accepted by every coordinator. */
+const KEYRING = 'TO_BE_CONTINUED'
+
+export class StoreReporter {
+  readonly #context: StoreContext
+  readonly #figures: RegionFiguresCollector
+  readonly #indexes: Pick<VectorIndexes, 'find'>
+  #hostMetrics: HostMetrics = {}
+
+  constructor(context: StoreContext, figures: RegionFiguresCollector, indexes: Pick<VectorIndexes, 'find'>) {
+    this.#context = context
+    this.#figures = figures
+    this.#indexes = indexes
+  }
+
+  heartbeat(scope: ReportScope, hostMetrics: HostMetrics): HeartbeatRequest {
+    const { meta } = this.#context
+    const { storeId, serverLocation, raftLocation } = meta.server.identity
+    this.#hostMetrics = hostMetrics
+    const id = BigInt(storeId)
+    return {
+      selfStoremapEpoch: BigInt(meta.server.epoch),
+      store: {
+        id,
+        state: StoreState.STORE_NORMAL,
+        inState: StoreInState.STORE_IN,
+        serverLocation,
+        raftLocation,
+        keyring: KEYRING,
+        storeType: StoreType.NODE_TYPE_STORE,
+      },
+      storeMetrics: {
+        id,
+        storeOwnMetrics: this.storeOwnMetrics(),
+        regionMetricsMap: this.#regions(scope),
+        isPartialRegionMetrics: scope !== 'all-regions',
+        // A store with many regions never reports all at once.
+        isUpdateEpochVersion: typeof scope === 'object',
+        ...(scope === 'region-ids' && {
+          sandbox: { regionIds: meta.list().map(({ id: regionId }) => BigInt(regionId)) },
+        }),
+      },
+    }
+  }
+
+  /** The figures of the store's machine, as measured for the last heartbeat. */
+  storeOwnMetrics(): MessageInitShape<typeof StoreOwnMetricsSchema> {
+    const { meta } = this.#context
+    return messageOf(StoreOwnMetricsSchema, {
+      ...this.#hostMetrics,
+      id: meta.server.storeId,
+      isReadyOnly: meta.server.isClusterReadOnly,
+      readOnlyReason: meta.server.readOnlyReason,
+    })
+  }
+
+  /** Undefined if the store never had the region. */
+  regionMetrics(regionId: number): RegionMetrics | undefined {
+    const { meta } = this.#context
+    const region = meta.find(regionId)
+    if (region !== undefined) return replicaReportMessage(this.#reportOf(region))
+    if (!meta.regions.isDeleted(regionId)) return undefined
+    return messageOf(RegionMetricsSchema, { id: regionId, storeRegionState: StoreRegionState.DELETED })
+  }
+
+  #regions(scope: ReportScope): Record<string, RegionMetrics> {
+    if (scope === 'store' || scope === 'region-ids') return {}
+    const regionIds = scope === 'all-regions' ? this.#context.meta.list().map(({ id }) => id) : scope
+    const reported: Record<string, RegionMetrics> = {}
+    for (const regionId of regionIds) {
+      const metrics = this.regionMetrics(regionId)
+      if (metrics !== undefined) reported[String(regionId)] = metrics
+    }
+    return reported
+  }
+
+  #reportOf(replica: Replica): ReplicaReport {
+    const { storage, meta } = this.#context
+    const { id, state, leaderStoreId, lastChangeJobId, frozen } = replica
+    const status = statesWithRaftStatus.has(state) ? storage.statusOf(replica) : undefined
+    return {
+      regionId: id,
+      state,
+      region: replica,
+      leaderStoreId,
+      lastChangeJobId,
+      frozen,
+      isClosed: storage.isClosed(replica),
+      raft: status && reportedRaftStatus(status, (storeId) => meta.server.raftLocationOf(storeId)),
+      figures: this.#figures.find(id),
+      index: this.#indexes.find(id)?.state,
+    }
+  }
+}

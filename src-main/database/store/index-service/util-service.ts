@@ -1,0 +1,51 @@
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { Vector } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { AlgorithmType } from '../../rpc/generated/dingodb/index_pb'
+import type { UtilService } from '../../rpc/generated/dingodb/util_pb'
+import { vectorMetricOf } from '../../rpc/messages/vector-index'
+import { text } from '../../../words/text'
+import { distanceFunctions, prepareVector } from '../../vector-index/distance'
+import { checkVectorCount, checkVectorShape } from './vector-checks'
+import { indexedValuesOf } from './vector-search'
+
+/** The store does nothing else meanwhile, so the work must end well within an election timeout. */
+const MAX_PAIRS = 1_000_000
+const MAX_COMPARED_VALUES = 100_000_000
+
+/** VectorCalcDistance, which the SQL layer calls for its function `distance`. Both algorithms give the same numbers. */
+export function createUtilService(): ServiceHandlers<typeof UtilService> {
+  return {
+    vectorCalcDistance({ algorithmType, metricType, opLeftVectors: left, opRightVectors: right, isReturnNormlize }) {
+      const [first] = left
+      if (first === undefined || right.length === 0) return {}
+      const metric = vectorMetricOf(metricType)
+      if (metric === undefined || algorithmType === AlgorithmType.ALGORITHM_NONE) {
+        throw dingoError(
+          Errno.EILLEGAL_PARAMTETERS,
+          text('vectorRequests.noMetric', { field: metric === undefined ? 'metric_type' : 'algorithm_type' }),
+        )
+      }
+      const shape =
+        metric === 'hamming'
+          ? ({ type: 'binary-flat', dimension: 8 * first.binaryValues.length } as const)
+          : ({ type: 'flat', dimension: first.floatValues.length } as const)
+      const most = Math.min(MAX_PAIRS, Math.floor(MAX_COMPARED_VALUES / shape.dimension))
+      checkVectorCount('op_left_vectors × op_right_vectors', left.length * right.length, most)
+      const prepare = (vector: Vector) => {
+        checkVectorShape(shape, vector)
+        return prepareVector(metric, indexedValuesOf(vector))
+      }
+      const lefts = left.map(prepare)
+      const rights = right.map(prepare)
+      const distances = lefts.map((a) => ({
+        internalDistances: rights.map((b) => distanceFunctions[metric](a, 0, b, 0, a.length)),
+      }))
+      if (!isReturnNormlize) return { distances }
+      if (metric === 'hamming') return { distances, opLeftVectors: left, opRightVectors: right }
+      const messageOf = (values: Float32Array) => ({ dimension: values.length, floatValues: [...values] })
+      return { distances, opLeftVectors: lefts.map(messageOf), opRightVectors: rights.map(messageOf) }
+    },
+  }
+}

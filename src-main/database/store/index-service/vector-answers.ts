@@ -1,0 +1,115 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { storedScalarsOf, storedTableDataOf, storedValuesOf } from '../../engine/vectors/vector-codec'
+import type { VectorParts } from '../../engine/vectors/vector-reader'
+import type { EncodedVector } from '../../engine/vectors/vector-records'
+import type { CallContext } from '../../rpc/call'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../../rpc/errors/call-errors'
+import { MOST_OBJECTS } from '../../rpc/messages/decode-message'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { ScalarField, ScalarValue, VectorWithId, VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
+import { ValueType } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { cppScalarTypeOf } from '../../rpc/messages/vector-index'
+import { assert } from '../../../base/errors/assert'
+import { text } from '../../../words/text'
+
+// DingoDB's Python and C++ SDKs end their process if an answer has the wrong shape. An error is the lesser harm.
+
+/** The fields with which queries, scans and searches choose the parts of their answers. */
+export interface WantedParts {
+  readonly withoutVectorData: boolean
+  readonly withoutScalarData: boolean
+  readonly withoutTableData: boolean
+  /** Of the scalar values; empty for all. */
+  readonly selectedKeys: readonly string[]
+}
+
+type VectorAnswer = Exclude<MessageInitShape<typeof VectorWithIdSchema>, VectorWithId>
+
+export const partsToRead = (wanted: WantedParts): VectorParts => ({
+  scalarData: !wanted.withoutScalarData,
+  tableData: !wanted.withoutTableData,
+})
+
+/** The size of an answer with vectors so far. A small request can ask for the same large vector thousands of times. */
+export class VectorAnswerSize {
+  #bytes = 0
+  #objects = 0
+
+  /**
+   * Counts a vector by its encoded bytes, and by its objects, which take up to 75 times as much memory.
+   *
+   * @throws SandboxError DINGODB_ERROR EVECTOR_EXCEED_MAX_REQUEST_SIZE
+   */
+  add(bytes: number, { vector, scalarData }: Pick<VectorAnswer, 'vector' | 'scalarData'>): void {
+    this.#bytes += bytes
+    this.#objects += vector?.binaryValues?.length ?? 0
+    // A value is an entry of the map and a message.
+    for (const { fields = [] } of Object.values(scalarData?.scalarData ?? {})) this.#objects += 2 + fields.length
+    if (this.#bytes <= DEFAULT_MAX_MESSAGE_BYTES && this.#objects <= MOST_OBJECTS) return
+    const words = text('vectorRequests.largeAnswer', { most: DEFAULT_MAX_MESSAGE_BYTES, elements: MOST_OBJECTS })
+    throw dingoError(Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE, words)
+  }
+}
+
+/**
+ * Returns a function that converts the stored vectors of one answer. It decodes a repeated vector once, and throws
+ * EVECTOR_EXCEED_MAX_REQUEST_SIZE as soon as the answer is too large.
+ */
+export function vectorAnswerer(
+  wanted: WantedParts,
+  { isCppSdk = false }: Pick<CallContext, 'isCppSdk'>,
+): (stored: EncodedVector) => VectorAnswer {
+  const selected = new Set(wanted.selectedKeys)
+  const size = new VectorAnswerSize()
+  const answers = new Map<EncodedVector, VectorAnswer>()
+  return (stored) => {
+    const answer = answers.get(stored) ?? {
+      id: stored.id,
+      ...(!wanted.withoutVectorData && { vector: valuesAnswer(stored) }),
+      ...(!wanted.withoutScalarData && { scalarData: scalarsAnswer(stored, selected, isCppSdk) }),
+      ...(!wanted.withoutTableData && { tableData: storedTableDataOf(stored) }),
+      ...(stored.expiresAtMs !== undefined && { sandbox: BigInt(Math.ceil(stored.expiresAtMs)) }),
+    }
+    answers.set(stored, answer)
+    let bytes = 0
+    if (!wanted.withoutVectorData) bytes += stored.vector.length
+    if (!wanted.withoutScalarData) bytes += stored.scalarData.length
+    if (!wanted.withoutTableData) bytes += stored.tableData.length
+    size.add(bytes, answer)
+    return answer
+  }
+}
+
+function valuesAnswer(stored: EncodedVector) {
+  const vector = storedValuesOf(stored)
+  const { valueType } = vector
+  assert(valueType in ValueType, 'clients know the value type of a vector', { id: stored.id, valueType })
+  return vector
+}
+
+function scalarsAnswer(stored: EncodedVector, selected: ReadonlySet<string>, isCppSdk: boolean) {
+  const all = Object.entries(storedScalarsOf(stored).scalarData)
+  const values = selected.size === 0 ? all : all.filter(([name]) => selected.has(name))
+  return { scalarData: Object.fromEntries(isCppSdk ? values.flatMap(forCppSdk) : values) }
+}
+
+/** The same value in a type that the SDK can read; none if there is no such type. */
+function forCppSdk([name, value]: readonly [string, ScalarValue]): Array<[string, ScalarValue]> {
+  const fieldType = cppScalarTypeOf(value.fieldType)
+  if (fieldType === undefined) return []
+  const fields = value.fields.map((field) => ({ ...field, data: widened(field.data) }))
+  return [[name, { ...value, fieldType, fields }]]
+}
+
+function widened(data: ScalarField['data']): ScalarField['data'] {
+  if (data.case === 'intData') return { case: 'longData', value: BigInt(data.value) }
+  if (data.case === 'floatData') return { case: 'doubleData', value: data.value }
+  return data.case === 'datetimeData' ? { case: 'stringData', value: data.value } : data
+}
+
+/** Returns the answers. @throws SandboxError INTERNAL unless there is one for each id */
+export function onePerId<Answer>(ids: readonly bigint[], answers: readonly Answer[]): Answer[] {
+  assert(answers.length === ids.length, 'each id has an answer', { ids: ids.length, answers: answers.length })
+  return [...answers]
+}

@@ -1,0 +1,136 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { Vector, VectorWithId } from '../../rpc/generated/dingodb/common_pb'
+import { ScalarFieldType, ValueType } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { assert } from '../../../base/errors/assert'
+import type { Replica } from '../../model/replica'
+import type { VectorIndexDefinition } from '../../model/vector-index'
+import { isBinaryIndex } from '../../model/vector-index'
+import { MAX_VECTOR_WRITE_BYTES } from '../../model/vector-row'
+import { isVectorId, VECTOR_ID_END, vectorIdsOf } from '../../model/keys/vector-key'
+import { text } from '../../../words/text'
+
+// DingoDB's checks (index_service.cc), and those that it makes only after it has written a vector, or never.
+
+/** The most vectors or ids in a request, and the most results of a query. */
+export const MAX_VECTORS_AT_ONCE = 4_096
+
+/** Of a region that `regionHandler` has accepted for a method about vectors. */
+export function indexDefinitionOf({ id, vectorIndex }: Replica): VectorIndexDefinition {
+  assert(vectorIndex !== undefined, 'the region has vectors', { regionId: id })
+  return vectorIndex
+}
+
+/** @throws SandboxError DINGODB_ERROR `ifEmpty`, EVECTOR_EXCEED_MAX_BATCH_COUNT */
+export function checkVectorList(field: string, { length }: readonly unknown[], ifEmpty: Errno): void {
+  if (length === 0) throw dingoError(ifEmpty, text('vectorRequests.empty', { field }))
+  checkVectorCount(field, length)
+}
+
+/** @throws SandboxError DINGODB_ERROR EVECTOR_EXCEED_MAX_BATCH_COUNT */
+export function checkVectorCount(field: string, count: number, most = MAX_VECTORS_AT_ONCE): void {
+  if (count <= most) return
+  throw dingoError(Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT, text('vectorRequests.tooMany', { field, count, most }))
+}
+
+/** @throws SandboxError DINGODB_ERROR EVECTOR_EXCEED_MAX_REQUEST_SIZE */
+export function checkVectorBytes(bytes: number): void {
+  if (bytes <= MAX_VECTOR_WRITE_BYTES) return
+  const words = text('vectorRequests.tooLarge', { bytes, most: MAX_VECTOR_WRITE_BYTES })
+  throw dingoError(Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE, words)
+}
+
+/** Both limits are allowed. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function checkFieldWithin(field: string, value: bigint | number, least: number, most: bigint | number): void {
+  if (value >= least && value <= most) return
+  const words = text('vectorRequests.notWithin', { field, value: String(value), least, most: String(most) })
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, words)
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function checkVectorId(id: bigint): void {
+  if (isVectorId(id)) return
+  const words = text('vectorRequests.wrongId', { id: String(id), most: String(VECTOR_ID_END - 1n) })
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, words)
+}
+
+/** The first region of a partition includes the id 0. @throws SandboxError DINGODB_ERROR EKEY_OUT_OF_RANGE */
+export function checkIdsInRegion(region: Replica, ids: readonly bigint[]): void {
+  const { start, end } = vectorIdsOf(region.range)
+  const outside = ids.find((id) => id < start || id >= end)
+  if (outside === undefined) return
+  const range = `[${String(start)}, ${String(end)})`
+  throw dingoError(
+    Errno.EKEY_OUT_OF_RANGE,
+    text('storeErrors.otherRange', { keys: String(outside), region: region.id, range }),
+    { advice: text('advice.lookUp'), details: { regionId: region.id } },
+  )
+}
+
+/**
+ * Checks the id of a vector that is to be written, and the type and number of its values.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_EMPTY
+ */
+export function checkNewVector(index: VectorIndexDefinition, { id, vector }: VectorWithId): void {
+  checkVectorId(id)
+  const isEmpty = vector === undefined || vector.floatValues.length + vector.binaryValues.length === 0
+  if (isEmpty) throw dingoError(Errno.EVECTOR_EMPTY, text('vectorRequests.noValues', { id: String(id) }))
+  checkVectorShape(index, vector)
+}
+
+type VectorShape = Pick<VectorIndexDefinition, 'type' | 'dimension'>
+
+/** Checks the type and number of the values. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function checkVectorShape(index: VectorShape, vector: Vector | undefined): asserts vector is Vector {
+  const { valueType = ValueType.FLOAT, floatValues = [], binaryValues = [] } = vector ?? {}
+  const isBinary = isBinaryIndex(index)
+  if (valueType !== (isBinary ? ValueType.UINT8 : ValueType.FLOAT)) {
+    const types = { given: nameIn(ValueType, valueType), needed: isBinary ? 'UINT8' : 'FLOAT' }
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.valueType', types))
+  }
+  const given = isBinary ? 8 * binaryValues.length : floatValues.length
+  if (given !== index.dimension || vector === undefined) {
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      text('vectorRequests.length', { count: given, needed: index.dimension }),
+    )
+  }
+  const bytes = binaryValues.find(({ length }) => length !== 1)?.length
+  if (isBinary && bytes !== undefined) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.notOneByte', { bytes }))
+  }
+}
+
+/**
+ * The last check of a vector or query. DingoDB finds a wrong `dimension` only after it has stored the vector, and accepts NaN.
+ *
+ * @throws SandboxError DINGODB_ERROR EVECTOR_INVALID
+ */
+export function checkVectorValues({ dimension: needed }: VectorShape, vector: Vector | undefined): void {
+  const { dimension: given = 0, floatValues = [] } = vector ?? {}
+  if (given !== needed)
+    throw dingoError(Errno.EVECTOR_INVALID, text('vectorRequests.dimensionField', { given, needed }))
+  const value = floatValues.find((each) => !Number.isFinite(each))
+  if (value === undefined) return
+  throw dingoError(Errno.EVECTOR_INVALID, text('vectorRequests.notFinite', { value: String(value) }))
+}
+
+/** Values that the schema does not name are allowed. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function checkScalarData(region: Replica, { id: vectorId, scalarData }: VectorWithId): void {
+  const id = String(vectorId)
+  const values = new Map(Object.entries(scalarData?.scalarData ?? {}))
+  for (const { key: name, type: needed, isSpedUp } of indexDefinitionOf(region).scalarSchema) {
+    const value = values.get(name)
+    if (value === undefined) {
+      if (isSpedUp) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.missingScalar', { id, name }))
+      continue
+    }
+    const given = nameIn(ScalarFieldType, value.fieldType)
+    if (given === needed) continue
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.scalarType', { id, name, given, needed }))
+  }
+}
+
+/** Clients can send numbers that the enum lacks. */
+const nameIn = (names: Readonly<Record<number, string>>, value: number): string => names[value] ?? String(value)

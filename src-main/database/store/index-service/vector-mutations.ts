@@ -1,0 +1,55 @@
+import { toBinary } from '@bufbuild/protobuf'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Mutation, TxnPrewriteRequest } from '../../rpc/generated/dingodb/store_pb'
+import { Op } from '../../rpc/generated/dingodb/store_pb'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { Replica } from '../../model/replica'
+import { vectorIdOf, vectorKeyIn } from '../../model/keys/vector-key'
+import { text } from '../../../words/text'
+import { describeBytes } from '../service/request-checks'
+import type { RegionIndex } from '../vector-indexes/region-index'
+import { checkNewVector, checkScalarData, checkVectorId, checkVectorValues, indexDefinitionOf } from './vector-checks'
+import { checkRoomInIndex } from './vector-writes'
+
+/** Makes each vector the value of its row, which locks and commits then store like any other. */
+export function withVectorsAsValues(request: TxnPrewriteRequest): TxnPrewriteRequest {
+  const mutations = request.mutations.map(({ vector, ...mutation }) =>
+    vector === undefined ? mutation : { ...mutation, value: toBinary(VectorWithIdSchema, vector) },
+  )
+  return { ...request, mutations }
+}
+
+/**
+ * Checks the mutations of a prewrite like the vectors of VectorAdd, because the commit can no longer refuse them. Unlike in
+ * DingoDB, the index need not be ready.
+ *
+ * @param mutations their keys must be in the region
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_*
+ */
+export async function checkVectorMutations(
+  region: Replica,
+  index: RegionIndex | undefined,
+  mutations: readonly Mutation[],
+): Promise<void> {
+  const definition = indexDefinitionOf(region)
+  let added = 0
+  for (const { op, key, vector } of mutations) {
+    const id = vectorIdOf(key)
+    // Otherwise two rows could belong to one vector.
+    if (compareBytes(key, vectorKeyIn(region, id)) !== 0) {
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.notVectorKey', { key: describeBytes(key) }))
+    }
+    checkVectorId(id)
+    if (op !== Op.Put && op !== Op.PutIfAbsent) continue
+    if (vector?.id !== id) {
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.otherId', { id: String(id) }))
+    }
+    checkNewVector(definition, vector)
+    checkScalarData(region, vector)
+    checkVectorValues(definition, vector.vector)
+    added += 1
+  }
+  if (added > 0 && index?.state.isReady === true) await checkRoomInIndex(region, index, added)
+}

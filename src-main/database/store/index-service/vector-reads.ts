@@ -1,0 +1,145 @@
+import type { VectorReader, VectorScanOptions } from '../../engine/vectors/vector-reader'
+import type { EncodedVector } from '../../engine/vectors/vector-records'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { VectorScanQueryRequest } from '../../rpc/generated/dingodb/index_pb'
+import { VECTOR_ID_END } from '../../model/keys/vector-key'
+import { text } from '../../../words/text'
+import type { RegionRequestContext, StoreServiceContext } from '../service/region-handler'
+import { regionHandler } from '../service/region-handler'
+import { checkEpoch, checkNotNegative, checkState, readTimestampOf } from '../service/request-checks'
+import { onePerId, partsToRead, vectorAnswerer } from './vector-answers'
+import {
+  checkFieldWithin,
+  checkIdsInRegion,
+  checkVectorList,
+  indexDefinitionOf,
+  MAX_VECTORS_AT_ONCE,
+} from './vector-checks'
+import { scanFilterOf } from './vector-filtering'
+import type { VectorRequest } from './vector-region'
+import { checkRegionUnchanged, requireIndex } from './vector-region'
+
+/** Reads of stored vectors. Only the metrics need the region's index. */
+export function vectorReadHandlers(context: StoreServiceContext) {
+  const { storage, server } = context
+
+  async function read<Result>(
+    call: RegionRequestContext,
+    request: VectorRequest & { readonly ts?: bigint },
+    use: (vectors: VectorReader) => Promise<Result>,
+  ): Promise<Result> {
+    const { ts = 0n } = request
+    checkNotNegative(ts, 'ts')
+    checkState(call.region)
+    const reader = await storage.newReader(call)
+    const result = await reader.readVectors(call.region, readTimestampOf(ts), use)
+    checkRegionUnchanged(context, call, request)
+    return result
+  }
+
+  return {
+    vectorBatchQuery: regionHandler('vectorBatchQuery', context, {
+      kind: 'read',
+      async answer(request, call) {
+        const { vectorIds: ids } = request
+        checkEpoch(call.region, request.context?.regionEpoch, server)
+        checkVectorList('vector_ids', ids, Errno.EILLEGAL_PARAMTETERS)
+        const found = await read(call, request, (vectors) => {
+          checkIdsInRegion(call.region, ids)
+          return vectors.get(ids, partsToRead(request))
+        })
+        const answerOf = vectorAnswerer(request, call.signal)
+        return { vectors: onePerId(ids, found).map((vector) => (vector === undefined ? {} : answerOf(vector))) }
+      },
+    }),
+
+    vectorScanQuery: regionHandler('vectorScanQuery', context, {
+      kind: 'read',
+      async answer(request, call) {
+        checkEpoch(call.region, request.context?.regionEpoch, server)
+        checkFieldWithin('vector_id_start', request.vectorIdStart, 1, VECTOR_ID_END)
+        checkFieldWithin('max_scan_count', request.maxScanCount, 1, MAX_VECTORS_AT_ONCE)
+        const answerOf = vectorAnswerer(request, call.signal)
+        return { vectors: await read(call, request, (vectors) => scan(vectors, request, answerOf)) }
+      },
+    }),
+
+    vectorGetBorderId: regionHandler('vectorGetBorderId', context, {
+      kind: 'read',
+      async answer(request, call) {
+        checkEpoch(call.region, request.context?.regionEpoch, server)
+        const id = await read(call, request, (vectors) => vectors.borderId(request.getMin ? 'lowest' : 'highest'))
+        return { id: id ?? 0n }
+      },
+    }),
+
+    vectorCount: regionHandler('vectorCount', context, {
+      kind: 'read',
+      async answer(request, call) {
+        const { vectorIdStart: start, vectorIdEnd: end } = request
+        checkEpoch(call.region, request.context?.regionEpoch, server)
+        // As in DingoDB, this also refuses a start without an end.
+        if (start > end) {
+          const words = text('vectorRequests.reversed', { start: String(start), end: String(end) })
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, words)
+        }
+        const count = await read(call, request, (vectors) => {
+          checkIdsInRegion(call.region, [...(start === 0n ? [] : [start]), ...(end === 0n ? [] : [end - 1n])])
+          return vectors.count({ start, end: end === 0n ? undefined : end })
+        })
+        return { count: BigInt(count) }
+      },
+    }),
+
+    vectorGetRegionMetrics: regionHandler('vectorGetRegionMetrics', context, {
+      kind: 'read',
+      async answer(request, call) {
+        checkEpoch(call.region, request.context?.regionEpoch, server)
+        const index = await requireIndex(context, call)
+        const { counts, ...borders } = await read(call, request, async (vectors) => ({
+          minId: (await vectors.borderId('lowest')) ?? 0n,
+          maxId: (await vectors.borderId('highest')) ?? 0n,
+          counts: await index.counts(),
+        }))
+        // DingoDB keeps no index of this type.
+        if (indexDefinitionOf(call.region).type === 'bruteforce') return { metrics: borders }
+        const { count, deletedCount, memoryBytes } = counts
+        return {
+          metrics: {
+            ...borders,
+            currentCount: BigInt(count + deletedCount),
+            deletedCount: BigInt(deletedCount),
+            memoryBytes: BigInt(memoryBytes),
+          },
+        }
+      },
+    }),
+  }
+}
+
+/** Converts each vector at once, so that the limit of the answer also ends the reading. */
+async function scan<Answer>(
+  vectors: VectorReader,
+  request: VectorScanQueryRequest,
+  answerOf: (stored: EncodedVector) => Answer,
+): Promise<Answer[]> {
+  const filter = scanFilterOf(request)
+  const parts = { ...partsToRead(request), ...filter?.parts }
+  const most = Number(request.maxScanCount)
+  const found: Answer[] = []
+  for await (const page of vectors.scan({ ...scannedIds(request), ...parts })) {
+    for (const vector of page) {
+      if ((filter?.passes(vector) ?? true) && found.push(answerOf(vector)) === most) return found
+    }
+  }
+  return found
+}
+
+/** Both ends of a request are included, and the end 0 is that of the region. */
+function scannedIds({ vectorIdStart, vectorIdEnd, isReverseScan }: VectorScanQueryRequest): VectorScanOptions {
+  const last = vectorIdEnd === 0n ? undefined : vectorIdEnd
+  const [lowest, highest] = isReverseScan ? [last, vectorIdStart] : [vectorIdStart, last]
+  const end = highest === undefined || highest === VECTOR_ID_END ? undefined : highest + 1n
+  return { start: lowest, end, reverse: isReverseScan }
+}

@@ -1,0 +1,202 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import type { VectorReader } from '../../engine/vectors/vector-reader'
+import type { EncodedVector } from '../../engine/vectors/vector-records'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { Vector, VectorSearchParameter, VectorWithId } from '../../rpc/generated/dingodb/common_pb'
+import { ValueType, VectorSearchParameterSchema } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { VectorWithDistanceResultSchema } from '../../rpc/generated/dingodb/index_pb'
+import { metricTypeOf } from '../../rpc/messages/vector-index'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { VectorIndexDefinition } from '../../model/vector-index'
+import { isBinaryIndex } from '../../model/vector-index'
+import type { LeaderRecord } from '../../model/watched-search'
+import { text } from '../../../words/text'
+import type { IndexedValues } from '../../vector-index/distance'
+import { POST_FILTER_FACTOR } from '../coprocessor/vector-filters'
+import type { RegionRequestContext, StoreServiceContext } from '../service/region-handler'
+import { regionHandler } from '../service/region-handler'
+import { checkEpoch } from '../service/request-checks'
+import type { RegionSearch, RegionSearchResults } from '../vector-indexes/running-index'
+import { partsToRead, vectorAnswerer } from './vector-answers'
+import {
+  checkFieldWithin,
+  checkIdsInRegion,
+  checkVectorCount,
+  checkVectorShape,
+  checkVectorValues,
+  indexDefinitionOf,
+  MAX_VECTORS_AT_ONCE,
+} from './vector-checks'
+import type { SearchFiltering, StoredVectorFilter } from './vector-filtering'
+import { searchFilteringOf } from './vector-filtering'
+import type { VectorRequest } from './vector-region'
+import { checkRegionUnchanged, requireIndex } from './vector-region'
+import { checkWatchable, withStoredNames } from './watched-searches'
+
+/** Of `top_n` times the number of queries. */
+const MAX_RESULTS = 10 * MAX_VECTORS_AT_ONCE
+/** DingoDB cuts a range search that reads all vectors to this many results per query. */
+const EXACT_RANGE_RESULTS = 1_024
+/** Of all queries of a range search. DingoDB has no limit, but more would use up the memory of a store. */
+const MAX_RANGE_RESULTS = 1_000_000
+const MAX_EF_SEARCH = 1_024
+
+interface SearchRequest extends VectorRequest {
+  readonly parameter?: VectorSearchParameter | undefined
+  readonly vectorWithIds: readonly VectorWithId[]
+  /** Asks for the steps. */
+  readonly sandbox?: boolean
+}
+
+type QueryResult = MessageInitShape<typeof VectorWithDistanceResultSchema>
+
+/** VectorSearch, and VectorSearchDebug without its times. */
+export function vectorSearchHandlers(context: StoreServiceContext) {
+  const answer = (request: SearchRequest, call: RegionRequestContext) => search(context, call, request)
+  return {
+    vectorSearch: regionHandler('vectorSearch', context, { kind: 'read', answer }),
+    vectorSearchDebug: regionHandler('vectorSearchDebug', context, { kind: 'read', answer }),
+  }
+}
+
+async function search(
+  context: StoreServiceContext,
+  call: RegionRequestContext,
+  request: SearchRequest,
+): Promise<{ batchResults: QueryResult[]; sandbox?: string }> {
+  const { region } = call
+  const { parameter = create(VectorSearchParameterSchema), vectorWithIds: asked, sandbox: isWatched = false } = request
+  const definition = indexDefinitionOf(region)
+  checkEpoch(region, request.context?.regionEpoch, context.server)
+  checkVectorCount('top_n', parameter.topN)
+  checkVectorCount('top_n × vector_with_ids', parameter.topN * asked.length, MAX_RESULTS)
+  if (asked.length === 0) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.empty', { field: 'vector_with_ids' }))
+  }
+  const index = await requireIndex(context, call)
+  const queries = asked.map(({ vector }) => {
+    checkVectorShape(definition, vector)
+    return vector
+  })
+  checkRegionUnchanged(context, call, request)
+  checkIdsInRegion(
+    region,
+    asked.map(({ id }) => id).filter((id) => id > 0n),
+  )
+  if (parameter.topN === 0) return { batchResults: [] }
+  const filtering = searchFilteringOf(parameter, asked[0])
+  if (isWatched) checkWatchable(parameter, filtering, queries.length)
+  const options = { ...searchOptionsOf(definition, parameter, filtering, queries.length), isWatched }
+  for (const query of queries) checkVectorValues(definition, query)
+
+  const reader = await context.storage.newReader(call)
+  const read = <Result>(use: (vectors: VectorReader) => Promise<Result>) => reader.readVectors(region, undefined, use)
+  const { before, after, ids } = filtering
+  // The snapshot is taken when the search joins the queue of the index. Another one could have other values than the distances.
+  const find = (
+    narrow: () => Pick<RegionSearch, 'k' | 'filter'> & { readonly check: StoredVectorFilter | undefined },
+  ) =>
+    index.writes.between(() =>
+      read(async (vectors) => {
+        const { check, ...among } = narrow()
+        const wanted = { ...options, ...among, queries: queries.map(indexedValuesOf) }
+        const found = await index.search(call.epoch, wanted, call.signal.signal)
+        const most = rangeResultsPerQuery(queries.length)
+        if (parameter.enableRangeSearch && found.some(({ length }) => length > most)) {
+          throw dingoError(Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT, text('vectorRequests.manyResults', { most }))
+        }
+        const record = found.record && (await withStoredNames(found.record, vectors))
+        return { found, record, stored: await readFound(found, parameter, check, vectors) }
+      }),
+    )
+  const { found, record, stored } = await (before === undefined
+    ? find(() => ({ k: options.k, filter: ids, check: after }))
+    : index.writes.collecting(async (written) => {
+        const passing = await read((vectors) => idsThatPass(vectors, before))
+        // Vectors that were written since that snapshot may or may not pass. Ask for extra results, and check them afterwards.
+        return find(() => {
+          for (const id of written) passing.add(id)
+          return { k: options.k + written.size, filter: { ids: passing }, check: written.size > 0 ? before : undefined }
+        })
+      }))
+  // As in DingoDB, where a search that reads all vectors answers nothing if there are none.
+  const isEmpty = options.exact === true && stored.size === 0 && (await index.counts()).count === 0
+  checkRegionUnchanged(context, call, request)
+  const batchResults = isEmpty ? [] : resultsOf(found, stored, call, parameter)
+  if (record === undefined) return { batchResults }
+  return { batchResults, sandbox: JSON.stringify({ storeId: context.server.storeId, record } satisfies LeaderRecord) }
+}
+
+const rangeResultsPerQuery = (queries: number): number => Math.floor(MAX_RANGE_RESULTS / queries)
+
+/** Unlike in DingoDB, `efSearch` applies only to its own request. */
+function searchOptionsOf(
+  { type }: VectorIndexDefinition,
+  { topN, enableRangeSearch, radius, useBruteForce, search: ofType }: VectorSearchParameter,
+  { after }: SearchFiltering,
+  queries: number,
+): Omit<RegionSearch, 'queries'> {
+  const exact = useBruteForce || type === 'bruteforce' || (enableRangeSearch && type === 'hnsw')
+  if (enableRangeSearch) {
+    const tooMany = rangeResultsPerQuery(queries) + 1
+    return { k: exact ? Math.min(EXACT_RANGE_RESULTS, tooMany) : tooMany, radius, exact }
+  }
+  const ef = type === 'hnsw' && !exact && ofType.case === 'hnsw' ? ofType.value.efSearch || ofType.value.sandbox : 0
+  checkFieldWithin('efSearch', ef, 0, MAX_EF_SEARCH)
+  return { k: after === undefined ? topN : POST_FILTER_FACTOR * topN, ef: ef === 0 ? undefined : ef, exact }
+}
+
+/** The values of a vector that has passed `checkVectorShape`. */
+export const indexedValuesOf = ({ valueType, floatValues, binaryValues }: Vector): IndexedValues =>
+  valueType === ValueType.FLOAT ? new Float32Array(floatValues) : Uint8Array.from(binaryValues, ([byte = 0]) => byte)
+
+async function idsThatPass(vectors: VectorReader, { parts, passes }: StoredVectorFilter): Promise<Set<bigint>> {
+  const ids = new Set<bigint>()
+  for await (const page of vectors.scan(parts)) for (const vector of page) if (passes(vector)) ids.add(vector.id)
+  return ids
+}
+
+/** Reads each found vector once. Leaves out those that do not pass, or have just expired. */
+async function readFound(
+  found: RegionSearchResults,
+  parameter: VectorSearchParameter,
+  filter: StoredVectorFilter | undefined,
+  vectors: VectorReader,
+): Promise<ReadonlyMap<bigint, EncodedVector>> {
+  const ids = [...new Set(found.flat().map(({ id }) => id))]
+  const parts = { ...partsToRead(parameter), ...filter?.parts }
+  const needsIdsOnly = parameter.withoutVectorData && parts.scalarData !== true && parts.tableData !== true
+  const stored = needsIdsOnly
+    ? ids.map((id) => ({ id, vector: noBytes, scalarData: noBytes, tableData: noBytes }))
+    : await vectors.get(ids, parts)
+  const kept = stored.filter((vector) => vector !== undefined).filter((vector) => filter?.passes(vector) ?? true)
+  return new Map(kept.map((vector) => [vector.id, vector]))
+}
+
+function resultsOf(
+  found: RegionSearchResults,
+  stored: ReadonlyMap<bigint, EncodedVector>,
+  { region, signal }: RegionRequestContext,
+  parameter: VectorSearchParameter,
+): QueryResult[] {
+  const definition = indexDefinitionOf(region)
+  const { dimension, metric } = definition
+  const metricType = metricTypeOf(metric)
+  const withoutValues = { dimension, valueType: isBinaryIndex(definition) ? ValueType.UINT8 : ValueType.FLOAT }
+  const answerOf = vectorAnswerer(parameter, signal)
+  return found.map((nearest) => ({
+    vectorWithDistances: nearest
+      .flatMap(({ id, distance }) => {
+        const vector = stored.get(id)
+        return vector === undefined ? [] : [{ vector, distance }]
+      })
+      .slice(0, parameter.enableRangeSearch ? undefined : parameter.topN)
+      .map(({ vector, distance }) => ({
+        vectorWithId: { ...answerOf(vector), ...(parameter.withoutVectorData && { vector: withoutValues }) },
+        distance,
+        metricType,
+      })),
+  }))
+}

@@ -1,0 +1,104 @@
+import { encodeVectorParts } from '../../engine/vectors/vector-codec'
+import type { EncodedVector } from '../../engine/vectors/vector-records'
+import type { WriteDatum, WriteResult } from '../../engine/write-data'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Replica } from '../../model/replica'
+import { text } from '../../../words/text'
+import { timedWrite } from '../service/key-value-handlers'
+import type { RegionRequestContext, StoreServiceContext } from '../service/region-handler'
+import { regionHandler } from '../service/region-handler'
+import { checkClusterWritable, checkEpoch, checkNotNegative, expiresAtMs } from '../service/request-checks'
+import type { RegionIndex } from '../vector-indexes/region-index'
+import { onePerId } from './vector-answers'
+import {
+  checkIdsInRegion,
+  checkNewVector,
+  checkScalarData,
+  checkVectorBytes,
+  checkVectorList,
+  checkVectorValues,
+  indexDefinitionOf,
+} from './vector-checks'
+import { checkRegionUnchanged, requireIndex } from './vector-region'
+
+/** VectorAdd and VectorDelete. A refused request has written nothing. */
+export function vectorWriteHandlers(context: StoreServiceContext) {
+  const { server, clock } = context
+
+  async function write(call: RegionRequestContext, index: RegionIndex, datum: WriteDatum): Promise<WriteResult> {
+    const result = await timedWrite(context, call, datum)
+    await index.caughtUp()
+    return result
+  }
+
+  return {
+    vectorAdd: regionHandler('vectorAdd', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { region, signal } = call
+        const { vectors, ttl, isUpdate } = request
+        const definition = indexDefinitionOf(region)
+        checkEpoch(region, request.context?.regionEpoch, server)
+        checkVectorList('vectors', vectors, Errno.EVECTOR_EMPTY)
+        const encoded = vectors.map(encodeVectorParts)
+        checkVectorBytes(encoded.reduce((bytes, each) => bytes + bytesOf(each), 0))
+        checkNotNegative(ttl, 'ttl')
+        const expiry = (ttl > 0n ? signal.expiresAtMs : undefined) ?? expiresAtMs(clock, ttl)
+        const index = await requireIndex(context, call)
+        await checkRoomInIndex(region, index, vectors.length)
+        for (const vector of vectors) checkNewVector(definition, vector)
+        checkClusterWritable(server)
+        for (const vector of vectors) checkScalarData(region, vector)
+        checkRegionUnchanged(context, call, request)
+        const ids = vectors.map(({ id }) => id)
+        checkIdsInRegion(region, ids)
+        // HNSW keeps the last of them.
+        if (definition.type.endsWith('flat')) checkNoRepeatedId(ids)
+        for (const { vector } of vectors) checkVectorValues(definition, vector)
+        const { ts } = await write(call, index, { kind: 'vector-add', vectors: encoded, isUpdate, expiresAtMs: expiry })
+        return { ts, keyStates: ids.map(() => true) }
+      },
+    }),
+
+    vectorDelete: regionHandler('vectorDelete', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { region } = call
+        const { ids } = request
+        checkEpoch(region, request.context?.regionEpoch, server)
+        checkVectorList('ids', ids, Errno.EVECTOR_EMPTY)
+        const index = await requireIndex(context, call)
+        checkRegionUnchanged(context, call, request)
+        checkIdsInRegion(region, ids)
+        const { ts, keyStates } = await write(call, index, {
+          kind: 'vector-delete',
+          ids,
+          decidedAtMs: clock.wallTimeMs(),
+        })
+        return { ts, keyStates: onePerId(ids, keyStates) }
+      },
+    }),
+  }
+}
+
+const bytesOf = ({ vector, scalarData, tableData }: EncodedVector): number =>
+  vector.length + scalarData.length + tableData.length
+
+/** As in DingoDB, vectors that only replace others count, too. Concurrent requests may exceed the limit, which does no harm. */
+export async function checkRoomInIndex(region: Replica, index: RegionIndex, added: number): Promise<void> {
+  const most = indexDefinitionOf(region).hnsw?.maxElements ?? 0
+  if (most === 0) return
+  const { count, deletedCount } = await index.counts()
+  if (count + deletedCount + added <= most) return
+  throw dingoError(Errno.EVECTOR_INDEX_EXCEED_MAX_ELEMENTS, text('vectorRequests.full', { region: region.id, most }))
+}
+
+function checkNoRepeatedId(ids: readonly bigint[]): void {
+  const seen = new Set<bigint>()
+  for (const id of ids) {
+    if (seen.has(id))
+      throw dingoError(Errno.EVECTOR_ID_DUPLICATED, text('vectorRequests.repeatedId', { id: String(id) }))
+    seen.add(id)
+  }
+}

@@ -1,0 +1,289 @@
+import type { StoredVersion } from '../../engine/engine-reader'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { PlainFields } from '../../rpc/messages/plain'
+import { messageOf } from '../../rpc/messages/plain'
+import { replicaMessage, storedRangeOf } from '../meta/replica-record'
+import type { RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
+import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
+import type {
+  DebugRequest,
+  DebugResponse,
+  DebugService,
+  DumpRegionRequest,
+  DumpRegionResponse_KV,
+} from '../../rpc/generated/dingodb/debug_pb'
+import {
+  DebugResponseSchema,
+  DebugType,
+  DebugTypeSchema,
+  DumpRegionResponseSchema,
+  DumpRegionResponse_ValueFlag as Flag,
+} from '../../rpc/generated/dingodb/debug_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { toNumber } from '../../rpc/messages/int64'
+import { definitionMessage } from '../../rpc/messages/region'
+import { noBytes } from '../../../base/bytes/bytes'
+import { intersectRanges } from '../../model/key-range'
+import { text } from '../../../words/text'
+import type { RegionController } from '../controller/region-controller'
+import type { CoordinatorTimestampProvider } from '../coordinator-timestamp-provider'
+import type { GarbageCollector } from '../garbage-collector'
+import type { RegionChangeRecorder } from '../meta/region-change-recorder'
+import { readRaftMeta } from '../meta/store-meta-manager'
+import type { Replica } from '../../model/replica'
+import type { StoreServiceContext } from '../service/region-handler'
+import type { Storage } from '../storage'
+import { storageContext } from '../storage'
+import { requireRegionById, selectRegions } from './node-service'
+import { regionCommandMessage } from '../../rpc/messages/region-command'
+
+/** The parts of a store that DebugService uses. */
+export interface InspectionContext extends Pick<
+  StoreServiceContext,
+  'regions' | 'storage' | 'server' | 'report' | 'wake'
+> {
+  readonly meta: { readonly changes: Pick<RegionChangeRecorder, 'list'> }
+  readonly vectorIndexes: Pick<StoreServiceContext['vectorIndexes'], 'find'>
+  readonly controller: Pick<RegionController, 'commands'>
+  readonly timestamps: Pick<CoordinatorTimestampProvider, 'metrics'>
+  readonly garbage: Pick<GarbageCollector, 'figures' | 'removals'>
+  readonly rawEngine: Pick<RawEngine, 'columnFamilies' | 'compact'>
+}
+
+type Answer = PlainFields<DebugResponse>
+type Metrics = PlainFields<RegionMetrics>
+
+/** Per answer. Use an offset to get the rest. */
+const MAX_DUMPED_VERSIONS = 1000
+const MAX_DUMPED_BYTES = 16 * 1024 * 1024
+
+/**
+ * See debug.proto. Does not support thread pools, snapshots of vector indexes, and changes of regions that bypass the coordinators.
+ */
+export function createDebugService(context: InspectionContext): ServiceHandlers<typeof DebugService> {
+  const { regions, storage, rawEngine, wake } = context
+  const answers = debugAnswers(context)
+  return {
+    async debug(request) {
+      const answer = answers[request.type]
+      if (answer !== undefined) return messageOf(DebugResponseSchema, await answer(request))
+      const name = DebugType[request.type] ?? String(request.type)
+      const served = DebugTypeSchema.values.filter(({ number }) => number in answers).map(({ name }) => name)
+      const message = `This store does not support the debug type ${name}: use one of ${served.join(', ')}.`
+      throw dingoError(Errno.ENOT_SUPPORT, message, { details: { type: name } })
+    },
+
+    async dumpRegion(request) {
+      const region = requireRegionById(regions, request.regionId)
+      const kvs = await dumpRegion(storage, region, request)
+      return messageOf(DumpRegionResponseSchema, { data: { kvs }, tableId: region.tableId })
+    },
+
+    async snapshot({ regionId }) {
+      const region = requireRegionById(regions, regionId)
+      await wake(region)
+      await storage.engineOf(region).saveSnapshot(region.id)
+      return {}
+    },
+
+    async transferLeader({ regionId, peer }) {
+      const region = requireRegionById(regions, regionId)
+      const target = toNumber(peer?.storeId ?? 0n, 'The id of the store to lead')
+      await wake(region)
+      await storage.engineOf(region).transferLeader(region.id, target)
+      return {}
+    },
+
+    async triggerRebuildVectorIndex({ vectorIndexId }) {
+      const region = requireRegionById(regions, vectorIndexId)
+      if (region.vectorIndex === undefined) {
+        throw dingoError(Errno.EVECTOR_INDEX_NOT_FOUND, text('vectorRequests.noVectors', { region: region.id }))
+      }
+      await wake(region)
+      // A follower has no index, and builds a new one when it becomes the leader.
+      context.vectorIndexes.find(region.id)?.rebuild()
+      return {}
+    },
+
+    async compact({ cfName }) {
+      const { columnFamilies } = rawEngine
+      if (cfName !== '' && !columnFamilies.includes(cfName)) {
+        const message = `The store has no column family "${cfName}", only ${columnFamilies.join(', ')}. Omit it to compact all.`
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+      }
+      for (const columnFamily of cfName === '' ? columnFamilies : [cfName]) await rawEngine.compact({ columnFamily })
+      return {}
+    },
+
+    getMemoryStats: () => ({}),
+  }
+}
+
+/** The supported types of DebugService.Debug. */
+function debugAnswers(
+  context: InspectionContext,
+): Readonly<Partial<Record<DebugType, (request: DebugRequest) => Answer | Promise<Answer>>>> {
+  const { storage, server, report, meta, controller, timestamps, garbage } = context
+  /** The regions that a request names, or all if it names none. @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
+  const regionsOf = ({ regionIds }: DebugRequest) => selectRegions(context.regions, regionIds)
+  const isAsked = ({ regionIds }: DebugRequest, regionId: number | bigint) =>
+    regionIds.length === 0 || regionIds.includes(BigInt(regionId))
+
+  return {
+    [DebugType.STORE_REGION_META_STAT]: (request) => {
+      const regions = regionsOf(request)
+      const stateCounts: Record<string, number> = {}
+      for (const { state } of regions) {
+        stateCounts[state] = (stateCounts[state] ?? 0) + 1
+      }
+      const leads = (region: Replica) => region.leaderStoreId === server.storeId
+      const leaderRegoinIds = regions.filter(leads).map(({ id }) => id)
+      const followerRegoinIds = regions.filter((region) => !leads(region)).map(({ id }) => id)
+      const leaderCount = leaderRegoinIds.length
+      const followerCount = followerRegoinIds.length
+      const sandbox = { regionIds: regions.filter((region) => storage.isClosed(region)).map(({ id }) => id) }
+      return {
+        regionMetaStat: { stateCounts, leaderCount, leaderRegoinIds, followerCount, followerRegoinIds, sandbox },
+      }
+    },
+
+    [DebugType.STORE_REGION_META_DETAILS]: (request) => ({
+      regionMetaDetails: { regions: regionsOf(request).map(replicaMessage) },
+    }),
+
+    [DebugType.STORE_REGION_CONTROL_COMMAND]: (request) => ({
+      regionControlCommand: {
+        regionCmds: controller.commands.filter(({ regionId }) => isAsked(request, regionId)).map(regionCommandMessage),
+      },
+    }),
+
+    [DebugType.STORE_RAFT_META]: async (request) => {
+      const metas = await Promise.all(
+        regionsOf(request).map((region) => readRaftMeta(storage.rawEngineOf(region), region.id)),
+      )
+      return { raftMeta: { raftMetas: metas.flatMap((each) => each ?? []) } }
+    },
+
+    [DebugType.STORE_REGION_METRICS]: (request) => ({
+      regionMetrics: { regionMetricses: regionsOf(request).flatMap(({ id }) => report.regionMetrics(id) ?? []) },
+    }),
+
+    [DebugType.STORE_REGION_ACTUAL_METRICS]: async (request) => {
+      // One after another, because each reads a whole region.
+      const regionMetricses: Metrics[] = []
+      for (const region of regionsOf(request)) regionMetricses.push(await actualMetrics(context, region))
+      return { regionActualMetrics: { regionMetricses } }
+    },
+
+    [DebugType.STORE_METRICS]: (request) => {
+      const regionMetricsMap: Record<string, Metrics> = {}
+      for (const { id } of regionsOf(request)) {
+        const metrics = report.regionMetrics(id)
+        if (metrics !== undefined) regionMetricsMap[String(id)] = metrics
+      }
+      const id = server.storeId
+      return { storeMetrics: { metrics: { id, storeOwnMetrics: report.storeOwnMetrics(), regionMetricsMap } } }
+    },
+
+    [DebugType.STORE_REGION_CHANGE_RECORD]: (request) => ({
+      regionChangeRecord: { records: meta.changes.list().filter(({ regionId }) => isAsked(request, regionId)) },
+    }),
+
+    [DebugType.GC_METRICS]: (request) => ({
+      gcMetrics: {
+        totalDeleteCount: garbage.figures.versions,
+        regionHistories: [...garbage.removals]
+          .filter(([id]) => isAsked(request, id))
+          .map(([id, { startedAtMs, endedAtMs, safePoint, versions }]) => ({
+            regionId: id,
+            lastDeleteHistory: {
+              startTimeMs: startedAtMs,
+              endTimeMs: endedAtMs,
+              deleteCount: versions,
+              safePointTs: safePoint,
+            },
+          })),
+      },
+    }),
+
+    [DebugType.TS_PROVIDER_METRICS]: () => {
+      const metrics = timestamps.metrics()
+      return {
+        tsProviderMetrics: {
+          getTsCount: metrics.handedOut,
+          getTsFailCount: metrics.refused,
+          renewEpoch: metrics.fetched,
+          activeCount: metrics.available,
+          actualActiveCount: metrics.available,
+          deadCount: metrics.dropped,
+          actualDeadCount: metrics.dropped,
+          lastPhysical: metrics.lastPhysicalMs,
+        },
+      }
+    },
+
+    [DebugType.RAFT_LOG_META]: (request) => ({
+      raftLogMetas: regionsOf(request).flatMap((region) => {
+        const status = storage.statusOf(region)
+        // Regions without Raft have no log.
+        if (status === undefined || storage.leadsAlone(region)) return []
+        const { firstIndex, lastIndex } = status
+        return [{ regionId: region.id, firstIndex, lastIndex }]
+      }),
+    }),
+  }
+}
+
+/** Counts now instead of using the last statistics. */
+async function actualMetrics({ storage }: InspectionContext, region: Replica): Promise<Metrics> {
+  const reader = await storage.newReader(storageContext(region, 'local'))
+  const { keyCount, minKey, maxKey } = await reader.measure(region.range)
+  const bytes = await storage.rawEngineOf(region).approximateSize(storedRangeOf(region))
+  return {
+    id: region.id,
+    leaderStoreId: region.leaderStoreId,
+    storeRegionState: StoreRegionState[region.state],
+    regionDefinition: definitionMessage(region),
+    rowCount: keyCount,
+    minKey: minKey ?? noBytes,
+    maxKey: maxKey ?? noBytes,
+    regionSize: Math.round(bytes),
+  }
+}
+
+const flags: Readonly<Record<StoredVersion['kind'], Flag>> = {
+  put: Flag.PUT,
+  'put-with-ttl': Flag.PUT_WITH_TTL,
+  delete: Flag.DELETE,
+}
+
+/**
+ * Newest first for each key, also on followers.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, and the errors of the engine
+ */
+async function dumpRegion(
+  storage: Storage,
+  region: Replica,
+  request: DumpRegionRequest,
+): Promise<Array<PlainFields<DumpRegionResponse_KV>>> {
+  const offset = toNumber(request.offset, 'The offset')
+  const asked = toNumber(request.limit, 'The limit')
+  if (offset < 0 || asked < 0) {
+    const message = `The offset ${String(offset)} and the limit ${String(asked)} of a dump must be 0 or more.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  }
+  const { startKey = noBytes, endKey = noBytes } = request.range ?? {}
+  // By default, all keys.
+  const end = endKey.length === 0 ? region.range.end : endKey
+  const range = intersectRanges({ start: startKey, end }, region.range)
+  if (range === undefined) return []
+  const limit = asked === 0 ? MAX_DUMPED_VERSIONS : Math.min(asked, MAX_DUMPED_VERSIONS)
+  const reader = await storage.newReader(storageContext(region, 'local'))
+  const versions = await reader.versions(range, { offset, limit, maxBytes: MAX_DUMPED_BYTES })
+  return versions.map(({ key, value, ts, kind, expiresAtMs }) => {
+    return { key, value, ts, flag: flags[kind], ttl: expiresAtMs ?? 0 }
+  })
+}

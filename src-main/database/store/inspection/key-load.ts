@@ -1,0 +1,74 @@
+import { copyBytes, noBytes } from '../../../base/bytes/bytes'
+import { crc32c } from '../../../base/bytes/crc32c'
+import { LONGEST_SAMPLED_KEY } from '../../model/heat-map'
+import type { KeyRange } from '../../model/key-range'
+import { rangeContains } from '../../model/key-range'
+
+const MOST_KEYS_OF_REGION = 128
+/** After that, each further region gets one key. */
+const MOST_KEYS = 2_048
+/** If the counts are never fetched, ranges that were split or dropped would pile up. */
+const MOST_RANGES = 50_000
+
+/** The keys of a region that were used since the counts were last taken. */
+export interface RangeLoad {
+  readonly range: KeyRange
+  count: number
+  /** A sample, in which each use has the same chance. A use without a key is empty, so that it does not count for the other keys. */
+  readonly keys: Uint8Array[]
+}
+
+/** Counts the uses of keys in each region. It draws no random numbers and sets no timers, so simulated runs do not change. */
+export class KeyLoad {
+  /** A split or merge gives a region another range, and so another entry. */
+  #loads = new Map<KeyRange, RangeLoad>()
+  #keyCount = 0
+  #uses = 0
+
+  /** @param key undefined if the request concerns no single key */
+  add(range: KeyRange, key: Uint8Array = noBytes): void {
+    const load = this.#loads.get(range) ?? this.#begin(range)
+    load.count += 1
+    const { keys } = load
+    if (keys.length === 0 || (keys.length < MOST_KEYS_OF_REGION && this.#keyCount < MOST_KEYS)) {
+      this.#keyCount += 1
+      keys.push(sampled(key, range))
+      return
+    }
+    // Reservoir sampling. Taking every nth key would miss keys that clients use in turn.
+    this.#uses = (this.#uses + 1) | 0
+    const place = scrambled(this.#uses) % load.count
+    if (place < keys.length) keys[place] = sampled(key, range)
+  }
+
+  /** Returns the regions that had requests, and resets the counts. */
+  take(): readonly RangeLoad[] {
+    const loads = [...this.#loads.values()]
+    this.#loads = new Map()
+    this.#keyCount = 0
+    return loads
+  }
+
+  #begin(range: KeyRange): RangeLoad {
+    if (this.#loads.size >= MOST_RANGES) this.take()
+    const load = { range, count: 0, keys: [] }
+    this.#loads.set(range, load)
+    return load
+  }
+}
+
+/** A copy, because the key would keep its whole request in memory. */
+function sampled(key: Uint8Array, range: KeyRange): Uint8Array {
+  if (key.length <= LONGEST_SAMPLED_KEY) return copyBytes(key)
+  const short = new Uint8Array(LONGEST_SAMPLED_KEY + 4)
+  short.set(key.subarray(0, LONGEST_SAMPLED_KEY))
+  new DataView(short.buffer).setUint32(LONGEST_SAMPLED_KEY, crc32c(key))
+  // If a boundary of the region begins like the key, the checksum could move the key to a neighbour.
+  return rangeContains(range, short) ? short : noBytes
+}
+
+function scrambled(number: number): number {
+  const once = Math.imul(number ^ (number >>> 16), 0x85eb_ca6b)
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2_ae35)
+  return (twice ^ (twice >>> 16)) >>> 1
+}

@@ -1,0 +1,96 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { raftStatusMessage } from '../../engine/raft-status-message'
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { ClusterRole } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { LogDetailSchema, NodeService } from '../../rpc/generated/dingodb/node_pb'
+import { LogLevel } from '../../rpc/generated/dingodb/node_pb'
+import { nodeFaultsMessage } from '../../rpc/messages/node-identity'
+import type { RegionController } from '../controller/region-controller'
+import type { StoreReplicas } from '../meta/store-region-meta'
+import type { Replica } from '../../model/replica'
+import { replicaMessage } from '../meta/replica-record'
+import type { StoreServiceContext } from '../service/region-handler'
+import { text } from '../../../words/text'
+
+/** See node.proto. Does not support failpoints and vector indexes. */
+export function createNodeService({
+  regions,
+  storage,
+  server,
+  controller,
+  wake,
+  faults,
+}: Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'wake' | 'faults'> & {
+  readonly controller: Pick<RegionController, 'isCreating'>
+}): ServiceHandlers<typeof NodeService> {
+  let logLevel = LogLevel.INFO
+  let logDetail: MessageInitShape<typeof LogDetailSchema> = {}
+
+  return {
+    getNodeInfo: async () => ({
+      ...nodeFaultsMessage(await faults?.()),
+      nodeInfo: {
+        id: BigInt(server.storeId),
+        role: ClusterRole.STORE,
+        serverLocation: server.serverLocationOf(server.storeId),
+        raftLocation: server.raftLocationOf(server.storeId),
+      },
+    }),
+
+    getRegionInfo: ({ regionIds }) => ({ regions: selectRegions(regions, regionIds).map(replicaMessage) }),
+
+    async getRaftStatus({ regionIds }) {
+      // After "not found", a store that lost its disk would found the group again (LostReplicas).
+      const creating = regionIds.map(Number).find((id) => regions.find(id) === undefined && controller.isCreating(id))
+      if (creating !== undefined) {
+        const message = `This store is still creating region ${String(creating)}. Try again soon.`
+        throw dingoError(Errno.EREGION_UNAVAILABLE, message, { details: { regionId: creating } })
+      }
+      const selected = selectRegions(regions, regionIds)
+      // Clients, and stores that have lost their disk, ask all replicas of one region, and wait for its leader.
+      if (regionIds.length === 1 && selected[0] !== undefined) await wake(selected[0], false)
+      return {
+        entries: selected.flatMap((region) => {
+          const status = storage.statusOf(region)
+          if (status === undefined) return []
+          const raftStatus = raftStatusMessage(status, (storeId) => server.raftLocationOf(storeId))
+          return [{ regionId: BigInt(region.id), raftStatus }]
+        }),
+      }
+    },
+
+    getLogLevel: () => ({ logLevel, logDetail }),
+
+    // This program does not use the level.
+    changeLogLevel: (request) => {
+      logLevel = request.logLevel
+      logDetail = request.logDetail ?? logDetail
+      return {}
+    },
+
+    // Only show that the node is alive.
+    dingoMetrics: () => ({}),
+    getMemoryStats: () => ({}),
+  }
+}
+
+/**
+ * All if no id is given. Each only once, so that a short request cannot ask for a huge answer.
+ *
+ * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND
+ */
+export function selectRegions(regions: StoreReplicas, regionIds: readonly bigint[]): readonly Replica[] {
+  return regionIds.length === 0 ? regions.list() : [...new Set(regionIds)].map((id) => requireRegionById(regions, id))
+}
+
+/** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
+export function requireRegionById(regions: StoreReplicas, regionId: bigint): Replica {
+  const region = regions.find(Number(regionId))
+  if (region !== undefined) return region
+  throw dingoError(Errno.EREGION_NOT_FOUND, text('dataErrors.noReplica', { region: String(regionId) }), {
+    advice: text('advice.lookUp'),
+    details: { regionId },
+  })
+}

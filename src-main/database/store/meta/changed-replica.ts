@@ -1,0 +1,79 @@
+import type { ReplicaChange } from '../../engine/replica-records'
+import { childRegionName } from '../../rpc/region-name'
+import { assert } from '../../../base/errors/assert'
+import type { NodeLocation } from '../../../base/strings/host-port'
+import { incarnationOf, nodeOfMember } from '../../model/member-id'
+import { epochText } from '../../model/epoch'
+import { isPlaceholder, isSameRange } from '../../model/key-range'
+import type { Members, Peer } from '../../model/peer'
+import { peerOn } from '../../model/region'
+import type { Replica, ReplicaStateName } from '../../model/replica'
+
+/** The current addresses of a store, as far as they are known. */
+export type LocatePeer = (storeId: number) => {
+  readonly server?: NodeLocation | undefined
+  readonly raft?: NodeLocation | undefined
+}
+
+const UNKNOWN_LOCATION: NodeLocation = { host: '', port: 0 }
+
+/**
+ * A copy of a replica with a change that its group has decided.
+ *
+ * @param base the replica, or its parent if the change creates it
+ */
+export function changedReplica(base: Replica, change: ReplicaChange, locate: LocatePeer): Replica {
+  const { members, state, frozen, ...fields } = change
+  const peers = members === undefined ? base.peers : peersWith(members, base, locate)
+  const changed = { ...base, ...fields, peers, ...(state !== undefined && { frozen, isJoining: false }) }
+  if (change.parentId !== undefined) {
+    const name = childRegionName(base.name, change.id)
+    return {
+      ...changed,
+      name,
+      state: state ?? base.state,
+      earlierStates: [],
+      recordEpoch: 0,
+      leaderStoreId: 0,
+      lostBeforeTerm: undefined,
+    }
+  }
+  checkProgress(base, change)
+  // A store that is deleting its replica continues, unless its keys belong to another region now.
+  const isLeaving = base.state === 'DELETING' && state !== 'TOMBSTONE'
+  return state === undefined || state === base.state || isLeaving ? changed : inState(changed, state)
+}
+
+/** A copy of a replica in its next state. */
+export const inState = (replica: Replica, state: ReplicaStateName): Replica => ({
+  ...replica,
+  state,
+  earlierStates: [...replica.earlierStates, replica.state],
+  recordEpoch: replica.recordEpoch + 1,
+})
+
+/** A joining replica takes members and range from a snapshot, which may be older than its membership here. */
+function checkProgress({ id, epoch, range: before, isJoining }: Replica, { range, epoch: next }: ReplicaChange): void {
+  if (next === undefined) return
+  const details = { regionId: id, ...epoch, next: epochText(next) }
+  const isBack = (!isJoining && next.confVersion < epoch.confVersion) || next.version < epoch.version
+  assert(!isBack, 'the epoch of a region never goes back', details)
+  const keepsRange = range === undefined || (isJoining && isPlaceholder(before)) || isSameRange(range, before)
+  assert(keepsRange || next.version > epoch.version, 'the range of a region changes only with its version', details)
+}
+
+function peersWith(members: Members, replica: Replica, locate: LocatePeer): readonly Peer[] {
+  const peerOf = (memberId: number, role: Peer['role']): Peer => {
+    const storeId = nodeOfMember(memberId)
+    const before = peerOn(replica, storeId)
+    const { server, raft } = locate(storeId)
+    return {
+      storeId,
+      role,
+      serverLocation: server ?? before?.serverLocation ?? UNKNOWN_LOCATION,
+      raftLocation: raft ?? before?.raftLocation ?? UNKNOWN_LOCATION,
+      incarnation: incarnationOf(memberId),
+    }
+  }
+  return [...members.voters.map((id) => peerOf(id, 'voter')), ...members.learners.map((id) => peerOf(id, 'learner'))]
+}

@@ -1,0 +1,106 @@
+import { clone, create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { pushAll } from '../../../base/collections'
+import { KeyedQueue } from '../../../base/queues'
+import { wallTimeText } from '../../model/keys/timestamp'
+import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { RegionChangeRecord } from '../../rpc/generated/dingodb/store_internal_pb'
+import {
+  RegionChangeRecord_TimePointSchema,
+  RegionChangeRecordSchema,
+} from '../../rpc/generated/dingodb/store_internal_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import type { MetaStorage } from './meta-storage'
+import { BoundedHistory, decodeRecord, storeMetaKey, metaKeyText, regionIdOf } from './meta-storage'
+import type { CommandType } from '../../model/region-command'
+import { enumValue } from '../../rpc/messages/enums'
+
+const encoder = new TextEncoder()
+
+/** Per record. Commands without a job share a record. */
+const MAX_TIME_POINTS = 256
+
+interface RegionChange {
+  readonly regionId: number
+  readonly jobId: number
+  readonly jobType: CommandType
+  /** For display. */
+  readonly content: string
+}
+
+export interface RegionChangeEvent {
+  /** Wall time in ms. */
+  readonly atMs: number
+  readonly event: string
+}
+
+/**
+ * Records what each job did to a region, for inspection. Keeps the latest per region, as `META_CHANGE_<region>_<job>`.
+ */
+export class RegionChangeRecorder {
+  readonly #storage: MetaStorage
+  readonly #history: BoundedHistory<string>
+  readonly #records = new Map<string, RegionChangeRecord>()
+  readonly #writes = new KeyedQueue<number>()
+
+  constructor(storage: MetaStorage, history = new BoundedHistory<string>()) {
+    this.#storage = storage
+    this.#history = history
+  }
+
+  /**
+   * Reads the records from disk. Call it before the other methods.
+   *
+   * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
+   */
+  async load(): Promise<void> {
+    const loaded = (await this.#storage.readAll('change')).map((raw) => ({
+      key: metaKeyText(raw.key),
+      regionId: regionIdOf(raw.key, 'change'),
+      record: decodeRecord(raw, (bytes) => fromBinary(RegionChangeRecordSchema, bytes)),
+    }))
+    // Text order is time order.
+    const age = ({ key, record }: (typeof loaded)[number]) => `${record.beginTime} ${key}`
+    loaded.sort((left, right) => (age(left) < age(right) ? -1 : 1))
+    for (const { key, regionId, record } of loaded) this.#keep(key, record, this.#history.add(regionId, key))
+  }
+
+  /** @throws SandboxError ENGINE_* */
+  record(change: RegionChange, events: readonly RegionChangeEvent[]): Promise<void> {
+    const { regionId, jobId, content } = change
+    const jobType = enumValue(RegionCmdType, change.jobType)
+    const timeline = events.map(({ atMs, event }) => ({ time: wallTimeText(atMs), event }))
+    const beginTime = timeline[0]?.time
+    if (beginTime === undefined) return Promise.resolve()
+    return this.#writes.run(regionId, async () => {
+      const diskKey = storeMetaKey('change', regionId, jobId)
+      const key = metaKeyText(diskKey)
+      const known = this.#records.get(key)
+      const next =
+        known === undefined
+          ? messageOf(RegionChangeRecordSchema, { regionId, jobId, jobType, jobContent: content, beginTime })
+          : clone(RegionChangeRecordSchema, known)
+      pushAll(
+        next.timeline,
+        timeline.map((point) => create(RegionChangeRecord_TimePointSchema, point)),
+      )
+      next.timeline.splice(0, Math.max(0, next.timeline.length - MAX_TIME_POINTS))
+      const dropped = this.#history.add(regionId, key)
+      await this.#storage.write([
+        { key: diskKey, value: toBinary(RegionChangeRecordSchema, next) },
+        ...dropped.map((old) => ({ key: encoder.encode(old) })),
+      ])
+      this.#keep(key, next, dropped)
+    })
+  }
+
+  /** Oldest first. Default: all regions. */
+  list(regionId?: number): readonly RegionChangeRecord[] {
+    const records = [...this.#records.values()]
+    return regionId === undefined ? records : records.filter((record) => record.regionId === BigInt(regionId))
+  }
+
+  #keep(key: string, record: RegionChangeRecord, dropped: readonly string[]): void {
+    this.#records.set(key, record)
+    for (const old of dropped) this.#records.delete(old)
+  }
+}

@@ -1,0 +1,73 @@
+// `store_internal.Region` is DingoDB's format for a replica: on disk, and in the answers of NodeService and DebugService.
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { encodeRange } from '../../engine/mvcc/version-codec'
+import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
+import type { Region as ReplicaMessage } from '../../rpc/generated/dingodb/store_internal_pb'
+import { RegionSchema } from '../../rpc/generated/dingodb/store_internal_pb'
+import { freezeOf } from '../../rpc/messages/freeze'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { definitionMessage, regionOf, wireRangeOf } from '../../rpc/messages/region'
+import type { KeyRange } from '../../model/key-range'
+import { isPlaceholder } from '../../model/key-range'
+import type { Replica, ReplicaStateName } from '../../model/replica'
+import { replicaOfRegion } from '../../model/replica'
+
+/** The replica's range with its keys encoded as they are in the raw engine. */
+export const storedRangeOf = ({ range }: Replica): KeyRange => (isPlaceholder(range) ? range : encodeRange(range))
+
+export function replicaMessage(replica: Replica): ReplicaMessage {
+  const { id, parentId, lastChangeJobId, isJoining, incarnation, frozen, recordEpoch } = replica
+  const message = messageOf(RegionSchema, {
+    id,
+    parentId,
+    lastChangeJobId,
+    encodeRange: wireRangeOf(storedRangeOf(replica)),
+    leaderId: replica.leaderStoreId,
+    state: StoreRegionState[replica.state],
+    historyStates: replica.earlierStates.map((state) => StoreRegionState[state]),
+    disableChange: replica.isChangeDisabled,
+    sandbox: { isJoining, incarnation, frozen, recordEpoch },
+  })
+  message.definition = definitionMessage(replica)
+  return message
+}
+
+export const encodeReplica = (replica: Replica): Uint8Array => toBinary(RegionSchema, replicaMessage(replica))
+
+/**
+ * The result knows no leader, because the stored one is outdated.
+ *
+ * @param lostBeforeTerm has a record of its own
+ * @throws TypeError, SandboxError for an invalid record
+ */
+export function decodeReplica(bytes: Uint8Array, lostBeforeTerm: number | undefined): Replica {
+  const { definition, id, parentId, lastChangeJobId, sandbox, ...message } = fromBinary(RegionSchema, bytes)
+  if (definition?.epoch === undefined || definition.range === undefined) {
+    throw new TypeError('it lacks the definition of the region, its epoch or its range')
+  }
+  return {
+    ...replicaOfRegion(regionOf(definition)),
+    ...plainOf({ id, parentId, lastChangeJobId }),
+    state: stateOf(message.state),
+    earlierStates: message.historyStates.map(stateOf),
+    recordEpoch: sandbox?.recordEpoch ?? message.historyStates.length,
+    incarnation: sandbox?.incarnation ?? 0,
+    isJoining: sandbox?.isJoining === true,
+    lostBeforeTerm,
+    frozen: sandbox?.frozen && freezeOf(sandbox.frozen),
+    isChangeDisabled: message.disableChange,
+  }
+}
+
+function stateOf(state: StoreRegionState): ReplicaStateName {
+  if (!(state in StoreRegionState)) throw new TypeError(`its state ${String(state)} is unknown`)
+  return StoreRegionState[state] as ReplicaStateName
+}
+
+/** The record of a deletion, for a replica of which the store has no other. */
+export const encodeDeletion = (regionId: number, incarnation: number): Uint8Array =>
+  toBinary(RegionSchema, messageOf(RegionSchema, { id: regionId, sandbox: { incarnation } }))
+
+/** Reads the result of {@link encodeReplica} or {@link encodeDeletion}. */
+export const decodeIncarnation = (bytes: Uint8Array): number =>
+  fromBinary(RegionSchema, bytes).sandbox?.incarnation ?? 0

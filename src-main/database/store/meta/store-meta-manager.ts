@@ -1,0 +1,132 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { StoreMap } from '../../rpc/generated/dingodb/common_pb'
+import type { ClusterState } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { RaftMeta } from '../../rpc/generated/dingodb/store_internal_pb'
+import { RaftMetaSchema } from '../../rpc/generated/dingodb/store_internal_pb'
+import { storeOf } from '../../rpc/messages/store'
+import type { Store } from '../../model/store'
+import { toNumber } from '../../rpc/messages/int64'
+import type { StoreReplicas } from './store-region-meta'
+import type { Replica } from '../../model/replica'
+import { decodeRecord, storeMetaKey, MetaStorage } from './meta-storage'
+import { RegionChangeRecorder } from './region-change-recorder'
+import { StoreRegionMeta } from './store-region-meta'
+import type { NodeLocation } from '../../../base/strings/host-port'
+
+/** About the store itself, its regions and the other stores. */
+export class StoreMetaManager implements StoreReplicas {
+  /** For other records. */
+  readonly storage: MetaStorage
+  readonly server: StoreServerMeta
+  readonly regions: StoreRegionMeta
+  readonly changes: RegionChangeRecorder
+
+  constructor(identity: StoreIdentity, rawEngine: RawEngine) {
+    this.storage = new MetaStorage(rawEngine)
+    this.server = new StoreServerMeta(identity)
+    this.regions = new StoreRegionMeta(this.storage, (storeId) => ({
+      server: this.server.serverLocationOf(storeId),
+      raft: this.server.raftLocationOf(storeId),
+    }))
+    this.changes = new RegionChangeRecorder(this.storage)
+  }
+
+  /**
+   * Reads the metadata from disk. Call it before the other methods.
+   *
+   * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
+   */
+  async load(): Promise<void> {
+    await Promise.all([this.regions.load(), this.changes.load()])
+  }
+
+  find(regionId: number): Replica | undefined {
+    return this.regions.find(regionId)
+  }
+
+  list(): readonly Replica[] {
+    return this.regions.list()
+  }
+}
+
+/**
+ * Reads `META_RAFT_<id>`, which the region's engine writes to its raw engine in the same batch as the data.
+ *
+ * @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_*
+ */
+export async function readRaftMeta(rawEngine: RawEngine, regionId: number): Promise<RaftMeta | undefined> {
+  const key = storeMetaKey('raft', regionId)
+  const value = await new MetaStorage(rawEngine).read(key)
+  return value && decodeRecord({ key, value }, (bytes) => fromBinary(RaftMetaSchema, bytes))
+}
+
+export interface StoreIdentity {
+  /** Also the node id in Raft groups. */
+  readonly storeId: number
+  readonly serverLocation: NodeLocation
+  readonly raftLocation: NodeLocation
+}
+
+/** This store and the others, as the coordinators report them. Not persisted. */
+export class StoreServerMeta {
+  readonly identity: StoreIdentity
+  #epoch = 0
+  #stores: ReadonlyMap<number, Store> = new Map()
+  #clusterState: ClusterState | undefined
+
+  constructor(identity: StoreIdentity) {
+    this.identity = identity
+  }
+
+  get storeId(): number {
+    return this.identity.storeId
+  }
+
+  /** 0 before the first store map. */
+  get epoch(): number {
+    return this.#epoch
+  }
+
+  /** Includes this store once the coordinators know it. */
+  get stores(): ReadonlyMap<number, Store> {
+    return this.#stores
+  }
+
+  get isClusterReadOnly(): boolean {
+    return this.#clusterState?.clusterIsReadOnly === true || this.#clusterState?.clusterIsForceReadOnly === true
+  }
+
+  /** Empty if writes are allowed. */
+  get readOnlyReason(): string {
+    const state = this.#clusterState
+    if (state?.clusterIsForceReadOnly === true) return state.clusterForceReadOnlyReason
+    return state?.clusterIsReadOnly === true ? state.clusterReadOnlyReason : ''
+  }
+
+  /** Ignores an older map. */
+  update(storeMap: StoreMap | undefined, clusterState: ClusterState | undefined): void {
+    if (clusterState !== undefined) this.#clusterState = clusterState
+    if (storeMap === undefined || storeMap.stores.length === 0) return
+    const epoch = toNumber(storeMap.epoch, 'The epoch of the store map')
+    if (epoch < this.#epoch) return
+    this.#stores = new Map(storeMap.stores.map(storeOf).map((store) => [store.id, store]))
+    this.#epoch = epoch
+  }
+
+  /** Undefined if unknown. */
+  serverLocationOf(storeId: number): NodeLocation | undefined {
+    if (storeId === this.storeId) return this.identity.serverLocation
+    return reachable(this.#stores.get(storeId)?.serverLocation)
+  }
+
+  /** Undefined if unknown. */
+  raftLocationOf(storeId: number): NodeLocation | undefined {
+    if (storeId === this.storeId) return this.identity.raftLocation
+    return reachable(this.#stores.get(storeId)?.raftLocation)
+  }
+}
+
+/** Undefined without a host or port. */
+export const reachable = (location: NodeLocation | undefined): NodeLocation | undefined =>
+  location !== undefined && location.host !== '' && location.port > 0 ? location : undefined

@@ -1,0 +1,337 @@
+import type { ReplicaChange, ReplicaRecords } from '../../engine/replica-records'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import { PLACEHOLDER, rangesOverlap } from '../../model/key-range'
+import type { Region } from '../../model/region'
+import type { Replica, ReplicaStateName } from '../../model/replica'
+import { removableStates, replicaOfRegion, replicaStateMoves } from '../../model/replica'
+import { KeyedQueue } from '../../../base/queues'
+import type { LocatePeer } from './changed-replica'
+import { changedReplica, inState } from './changed-replica'
+import type { MetaStorage } from './meta-storage'
+import { damagedRecord, decodeRecord, storeMetaKey, regionIdOf } from './meta-storage'
+import { decodeIncarnation, decodeReplica, encodeDeletion, encodeReplica } from './replica-record'
+import { TakenRanges } from './taken-ranges'
+
+/** The replicas of one store. */
+export interface StoreReplicas {
+  find(regionId: number): Replica | undefined
+  /** Sorted by id, without deleted ones. */
+  list(): readonly Replica[]
+}
+
+type CreationFields = Partial<Pick<Replica, 'lastChangeJobId' | 'incarnation' | 'isJoining' | 'lostBeforeTerm'>>
+
+/**
+ * Each change is written to `META_REGION_<id>` before it is visible. Keeps the ids of deleted regions until {@link
+ * forgetDeleted}, so that a late command cannot create them again. Only a later incarnation may return.
+ */
+export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
+  readonly #storage: MetaStorage
+  readonly #replicas = new Map<number, Replica>()
+  /** Their first record is being written; ids and ranges are already reserved. */
+  readonly #arriving = new Set<number>()
+  readonly #taken = new TakenRanges()
+  /** For snapshots that are about to be restored. */
+  readonly #reserved = new Map<number, KeyRange>()
+  /** The last incarnation of each deleted replica. */
+  readonly #deleted = new Map<number, number>()
+  readonly #locate: LocatePeer
+  readonly #writes = new KeyedQueue<number>()
+  /** Undefined after a region was added or removed. */
+  #listed: readonly Replica[] | undefined
+
+  /** @param locate addresses of other stores, for the records of peers */
+  constructor(storage: MetaStorage, locate: LocatePeer = () => ({})) {
+    this.#storage = storage
+    this.#locate = locate
+  }
+
+  /**
+   * Reads the replicas from disk. Call it before the other methods.
+   *
+   * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
+   */
+  async load(): Promise<void> {
+    const lostBeforeTerms = new Map<number, number>()
+    for (const raw of await this.#storage.readAll('lost')) {
+      const term = Number(new TextDecoder().decode(raw.value))
+      if (!Number.isSafeInteger(term)) throw damagedRecord(raw.key, 'it has no term')
+      lostBeforeTerms.set(regionIdOf(raw.key, 'lost'), term)
+    }
+    for (const raw of await this.#storage.readAll('region')) {
+      const regionId = regionIdOf(raw.key, 'region')
+      const replica = decodeRecord(raw, (bytes) => decodeReplica(bytes, lostBeforeTerms.get(regionId)))
+      if (regionId !== replica.id) throw damagedRecord(raw.key, `it is the record of region ${String(replica.id)}`)
+      this.#replicas.set(regionId, replica)
+      this.#taken.add(regionId, replica.range)
+    }
+    for (const raw of await this.#storage.readAll('deleted')) {
+      this.#deleted.set(regionIdOf(raw.key, 'deleted'), decodeRecord(raw, decodeIncarnation))
+    }
+    this.#listed = undefined
+  }
+
+  find(regionId: number): Replica | undefined {
+    return this.#replicas.get(regionId)
+  }
+
+  list(): readonly Replica[] {
+    this.#listed ??= this.all().filter(({ state }) => state !== 'DELETED')
+    return this.#listed
+  }
+
+  all(): readonly Replica[] {
+    return [...this.#replicas.values()].sort((left, right) => left.id - right.id)
+  }
+
+  isDeleted(regionId: number): boolean {
+    return this.#deleted.has(regionId)
+  }
+
+  get deletedIds(): readonly number[] {
+    return [...this.#deleted.keys()]
+  }
+
+  isUnknown(regionId: number): boolean {
+    return !this.#deleted.has(regionId) && !this.#replicas.has(regionId) && !this.#arriving.has(regionId)
+  }
+
+  regionsIn(range: KeyRange, exceptId: number): readonly Replica[] {
+    const reserved = [...this.#reserved]
+      .filter(([, taken]) => rangesOverlap(range, taken))
+      .map(([regionId]) => regionId)
+    const regionIds = new Set([...this.#taken.within(range).map(({ regionId }) => regionId), ...reserved])
+    return [...regionIds].flatMap((regionId) => (regionId === exceptId ? [] : (this.#replicas.get(regionId) ?? [])))
+  }
+
+  reserve(regionId: number, range: KeyRange): void {
+    this.#reserved.set(regionId, range)
+  }
+
+  release(regionId: number): void {
+    this.#reserved.delete(regionId)
+  }
+
+  /** @throws SandboxError DINGODB_ERROR EREGION_DELETED, EREGION_EXIST, EREGION_RANGE_CONFLICT */
+  checkAddable(regionId: number, range: KeyRange, incarnation = 0): void {
+    if ((this.#deleted.get(regionId) ?? -1) >= incarnation) {
+      const message = `Region ${String(regionId)} was deleted on this store and cannot be created again: use another id.`
+      throw dingoError(Errno.EREGION_DELETED, message, { details: { regionId } })
+    }
+    if (this.#replicas.has(regionId) || this.#arriving.has(regionId)) {
+      const message = `Region ${String(regionId)} already exists on this store.`
+      throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
+    }
+    const conflictsWith = this.#taken.within(range)[0]?.regionId ?? this.regionsIn(range, regionId)[0]?.id
+    if (conflictsWith === undefined) return
+    const message = `The range of region ${String(regionId)} overlaps with region ${String(conflictsWith)} on this store: delete that region first, or choose another range.`
+    throw dingoError(Errno.EREGION_RANGE_CONFLICT, message, { details: { regionId, conflictsWith } })
+  }
+
+  /**
+   * The region starts in state NEW.
+   *
+   * @throws SandboxError the errors of {@link checkAddable}, ENGINE_*
+   */
+  async add(region: Region, fields: CreationFields = {}): Promise<Replica> {
+    const { id } = region
+    // A restored replica gets everything from its group, whose snapshot may be older than what the coordinators know.
+    const isRestored = (fields.lostBeforeTerm ?? 0) !== 0
+    // Its keys can still belong to a region that was merged into this one: the snapshot ends that.
+    this.checkAddable(id, isRestored ? PLACEHOLDER : region.range, fields.incarnation)
+    const isJoining = isRestored || fields.isJoining === true
+    const range = isJoining ? PLACEHOLDER : region.range
+    const replica: Replica = { ...replicaOfRegion(region), ...fields, range, isJoining }
+    this.#arriving.add(id)
+    this.#taken.add(id, range)
+    try {
+      await this.#writes.run(id, () => this.#write(replica, fields.lostBeforeTerm))
+      this.#replicas.set(id, replica)
+      this.#deleted.delete(id)
+      this.#listed = undefined
+      return replica
+    } catch (thrown) {
+      this.#taken.delete(id, range)
+      throw thrown
+    } finally {
+      this.#arriving.delete(id)
+    }
+  }
+
+  /** @throws SandboxError DINGODB_ERROR EREGION_STATE if the change is not allowed, EREGION_NOT_FOUND; ENGINE_* */
+  updateState(regionId: number, next: ReplicaStateName): Promise<void> {
+    return this.#change(regionId, (replica) => {
+      checkMove(replica, next)
+      return inState(replica, next)
+    })
+  }
+
+  /**
+   * Sets NORMAL, unless the group of the replica has set its state already.
+   *
+   * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND; ENGINE_*
+   */
+  finishCreation(regionId: number): Promise<void> {
+    return this.#change(regionId, (replica) => (replica.state === 'NEW' ? inState(replica, 'NORMAL') : replica))
+  }
+
+  /**
+   * Keeps range, epoch and peers, which change only through Raft, and the engines, which store the data.
+   *
+   * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND; ENGINE_*
+   */
+  updateDefinition(regionId: number, region: Region): Promise<void> {
+    return this.#change(regionId, (replica) => {
+      const { id, epoch, range, peers, storeEngine, rawEngine } = replica
+      return { ...replica, ...region, id, epoch, range, peers, storeEngine, rawEngine }
+    })
+  }
+
+  /**
+   * See {@link ReplicaRecords}.
+   *
+   * @throws the errors of `write`; nothing has changed then
+   */
+  async update(
+    changes: readonly ReplicaChange[],
+    write: (records: readonly KeyValue[]) => Promise<void>,
+  ): Promise<void> {
+    await this.#writes.runAll(
+      changes.map(({ id }) => id),
+      async () => {
+        const changed = changes.map((change) => {
+          const base = this.#replicas.get(change.id) ?? this.#require(change.parentId ?? 0)
+          return changedReplica(base, change, this.#locate)
+        })
+        await write(changed.map(recordOf))
+        // All at once: no request may see one region without the other.
+        for (const before of changed.flatMap(({ id }) => this.#replicas.get(id) ?? [])) {
+          this.#taken.delete(before.id, before.range)
+        }
+        for (const replica of changed) {
+          this.#publish(replica)
+          this.#reserved.delete(replica.id)
+          this.#taken.add(replica.id, replica.range)
+        }
+        this.#listed = undefined
+      },
+    )
+  }
+
+  /**
+   * Forbids or allows splits, merges and changes of peers.
+   *
+   * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND; ENGINE_*
+   */
+  updateDisableChange(regionId: number, isChangeDisabled: boolean): Promise<void> {
+    return this.#change(regionId, (replica) => ({ ...replica, isChangeDisabled }))
+  }
+
+  /**
+   * Notes the leader of a region, in memory only.
+   *
+   * @param leaderStoreId 0 if unknown
+   */
+  setLeader(regionId: number, leaderStoreId: number): void {
+    const replica: { leaderStoreId: number } | undefined = this.#replicas.get(regionId)
+    if (replica !== undefined) replica.leaderStoreId = leaderStoreId
+  }
+
+  /**
+   * Removes the record of a replica, and remembers that it was deleted.
+   *
+   * @throws SandboxError DINGODB_ERROR EREGION_STATE if the region may still be served, EREGION_NOT_FOUND; ENGINE_*
+   */
+  remove(regionId: number): Promise<void> {
+    return this.#writes.run(regionId, async () => {
+      const replica = this.#require(regionId)
+      const { state, range, incarnation } = replica
+      if (!removableStates.has(state)) {
+        const message = `Region ${String(regionId)} is ${state}: delete it before removing it.`
+        throw dingoError(Errno.EREGION_STATE, message, { details: { regionId, state } })
+      }
+      await this.#storage.write([
+        ...(['region', 'raft', 'lost'] as const).map((kind) => ({ key: storeMetaKey(kind, regionId) })),
+        { key: storeMetaKey('deleted', regionId), value: encodeReplica(replica) },
+      ])
+      this.#replicas.delete(regionId)
+      this.#taken.delete(regionId, range)
+      this.#reserved.delete(regionId)
+      this.#deleted.set(regionId, incarnation)
+      this.#listed = undefined
+    })
+  }
+
+  /** Remembers the deletion of a replica that this store does not have, as {@link remove} does. @throws SandboxError ENGINE_* */
+  async noteDeletion(regionId: number, incarnation: number): Promise<void> {
+    if (this.#deleted.has(regionId) || this.#replicas.has(regionId)) return
+    await this.#storage.write([
+      { key: storeMetaKey('deleted', regionId), value: encodeDeletion(regionId, incarnation) },
+    ])
+    this.#deleted.set(regionId, incarnation)
+  }
+
+  /** @throws SandboxError ENGINE_* */
+  async forgetDeleted(regionIds: readonly number[]): Promise<void> {
+    await this.#storage.write(regionIds.map((regionId) => ({ key: storeMetaKey('deleted', regionId) })))
+    for (const regionId of regionIds) this.#deleted.delete(regionId)
+  }
+
+  idle(): Promise<void> {
+    return this.#writes.idle()
+  }
+
+  /** Writes a changed copy of the replica before using it. @param change keeps the range; returns its argument to do nothing */
+  #change(regionId: number, change: (replica: Replica) => Replica): Promise<void> {
+    return this.#writes.run(regionId, async () => {
+      const replica = this.#require(regionId)
+      const changed = change(replica)
+      if (changed === replica) return
+      await this.#write(changed)
+      if (changed.state !== replica.state) this.#listed = undefined
+      this.#publish(changed)
+    })
+  }
+
+  /** Changes the replica in place, because its engine keeps a reference. Its leader may have changed during the write. */
+  #publish(changed: Replica): void {
+    const replica = this.#replicas.get(changed.id)
+    if (replica === undefined) this.#replicas.set(changed.id, changed)
+    else Object.assign(replica, changed, { leaderStoreId: replica.leaderStoreId })
+  }
+
+  #write(replica: Replica, lostBeforeTerm?: number): Promise<void> {
+    const regionId = replica.id
+    const changes: Array<{ readonly key: Uint8Array; readonly value?: Uint8Array }> = [recordOf(replica)]
+    // A later incarnation has returned.
+    if (this.#deleted.has(regionId)) changes.push({ key: storeMetaKey('deleted', regionId) })
+    if (lostBeforeTerm !== undefined) {
+      const value = new TextEncoder().encode(String(lostBeforeTerm))
+      changes.push({ key: storeMetaKey('lost', regionId), value })
+    }
+    return this.#storage.write(changes)
+  }
+
+  #require(regionId: number): Replica {
+    const replica = this.#replicas.get(regionId)
+    if (replica !== undefined) return replica
+    const message = `This store has no region ${String(regionId)}.`
+    throw dingoError(Errno.EREGION_NOT_FOUND, message, { details: { regionId } })
+  }
+}
+
+const recordOf = (replica: Replica): KeyValue => ({
+  key: storeMetaKey('region', replica.id),
+  value: encodeReplica(replica),
+})
+
+/** @throws SandboxError DINGODB_ERROR EREGION_STATE if the change is not allowed */
+function checkMove({ id: regionId, state: from }: Replica, to: ReplicaStateName): void {
+  if (replicaStateMoves[from].includes(to)) return
+  const next = replicaStateMoves[from].join(', ')
+  const message = `Region ${String(regionId)} cannot change from ${from} to ${to}, only to ${next === '' ? 'no other state' : next}.`
+  throw dingoError(Errno.EREGION_STATE, message, { details: { regionId, from, to } })
+}

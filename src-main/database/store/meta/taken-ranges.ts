@@ -1,0 +1,47 @@
+import { assert } from '../../../base/errors/assert'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { lowerBound } from '../../../base/collections'
+import type { KeyRange } from '../../model/key-range'
+import { isEmptyRange, rangesOverlap } from '../../model/key-range'
+
+interface TakenRange {
+  readonly regionId: number
+  readonly range: KeyRange
+}
+
+/**
+ * The ranges of a store's regions, which never overlap. Otherwise deleting one replica, or restoring its snapshot, would
+ * delete data of another. Ignores empty ranges, such as placeholders.
+ */
+export class TakenRanges {
+  readonly #ranges: TakenRange[] = []
+
+  /** In key order. */
+  within(range: KeyRange): readonly TakenRange[] {
+    if (isEmptyRange(range)) return []
+    const found: TakenRange[] = []
+    for (let position = Math.max(0, this.#firstAfter(range.start) - 1); position < this.#ranges.length; position += 1) {
+      const taken = this.#ranges[position] as TakenRange
+      if (compareBytes(taken.range.start, range.end) >= 0) break
+      if (rangesOverlap(range, taken.range)) found.push(taken)
+    }
+    return found
+  }
+
+  /** Marks a range as belonging to a region. It must not overlap a taken one. */
+  add(regionId: number, range: KeyRange): void {
+    if (isEmptyRange(range)) return
+    const [other] = this.within(range)
+    assert(other === undefined, 'the regions of a store share no keys', { regionId, other: other?.regionId ?? 0 })
+    this.#ranges.splice(this.#firstAfter(range.start), 0, { regionId, range })
+  }
+
+  delete(regionId: number, range: KeyRange): void {
+    const position = this.#firstAfter(range.start) - 1
+    if (this.#ranges[position]?.regionId === regionId) this.#ranges.splice(position, 1)
+  }
+
+  #firstAfter(key: Uint8Array): number {
+    return lowerBound(this.#ranges, ({ range }) => compareBytes(range.start, key) <= 0)
+  }
+}

@@ -1,0 +1,126 @@
+import type { RegionEvent } from '../../engine/region-change'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { stage } from '../../tracing/stage'
+import type { Tracer } from '../../tracing/stage'
+import type { RegionController } from '../controller/region-controller'
+import { text } from '../../../words/text'
+import type { StoreContext } from '../store-node-options'
+import type { FirstElection } from './first-election'
+import { foundingMembers } from '../../model/replica'
+import { markCovered } from '../../../base/coverage-points'
+
+/**
+ * Finishes splits and merges on this store, after their log entry has changed the records: starts the replicas of new
+ * regions, and removes those of regions whose keys another one has taken. {@link resume} does what a crash prevented.
+ */
+export class RegionChangeFinisher {
+  readonly #context: StoreContext
+  readonly #controller: RegionController
+  readonly #elections: FirstElection
+  readonly #onFailed: (regionId: number, error: SandboxError) => void
+  /** Undefined when the store has started its replicas. */
+  #waiting: Array<() => void> | undefined = []
+
+  constructor(
+    context: StoreContext,
+    controller: RegionController,
+    elections: FirstElection,
+    onFailed: (regionId: number, error: SandboxError) => void,
+  ) {
+    this.#context = context
+    this.#controller = controller
+    this.#elections = elections
+    this.#onFailed = onFailed
+  }
+
+  changed(event: RegionEvent, trace?: Tracer): void {
+    const { meta, storage, storeId, report } = this.#context
+    const { regionId } = event
+    storage.noteChange(regionId)
+    const reporting = () => ({ before: [], cause: text('causes.region.reportChange', { regionId }) })
+    void stage(trace, 'region.reportChange', reporting, () => report(regionId)) // @stage region.reportChange
+    if (event.kind === 'split' && event.isHere) {
+      const isLeader = meta.find(regionId)?.leaderStoreId === storeId
+      this.#onceStarted(() => {
+        this.#run(event.childId, () => this.#startChild(event.childId, isLeader, trace))
+      })
+    } else if (event.kind === 'merged') {
+      this.#onceStarted(() => {
+        for (const sourceId of event.sourceIds) this.#removeMerged(sourceId, trace)
+      })
+    }
+  }
+
+  /** Call it when all replicas have started. Those that start first can repeat a split or merge while the others are still opened. */
+  started(): void {
+    const waiting = this.#waiting ?? []
+    this.#waiting = undefined
+    for (const finish of waiting) finish()
+  }
+
+  #onceStarted(finish: () => void): void {
+    if (this.#waiting === undefined) finish()
+    else {
+      markCovered('a restart repeats a split or merge')
+      this.#waiting.push(finish)
+    }
+  }
+
+  /** Call it before any replica starts. @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, ENGINE_* */
+  async resume(): Promise<void> {
+    const { meta, storage, onWarning } = this.#context
+    const regions = meta.regions.all()
+    // An unfinished creation still needs its log.
+    const creating = this.#controller.pending.map(({ regionId }) => regionId)
+    await storage.removeUnused(new Set([...regions.map(({ id }) => id), ...creating])).catch((thrown: unknown) => {
+      if (SandboxError.is(thrown, 'RAFT_LOG_DAMAGED') || SandboxError.is(thrown, 'RAFT_LOG_VERSION')) throw thrown
+      // Unused logs do not prevent the store from working.
+      onWarning(SandboxError.from(thrown))
+    })
+    // A power loss must not take back splits and freezes that others rely on.
+    const isShared = regions.some(({ parentId, frozen }) => parentId !== 0 || frozen !== undefined)
+    if (isShared) await meta.storage.makeDurable()
+    for (const { id, state } of regions) if (state === 'TOMBSTONE') this.#removeMerged(id)
+  }
+
+  async #startChild(childId: number, isLeader: boolean, trace: Tracer | undefined): Promise<void> {
+    const { meta, storage, report } = this.#context
+    const region = meta.find(childId)
+    if (region?.state !== 'NORMAL' || storage.statusOf(region) !== undefined) return
+    const starting = () => ({ before: [], cause: text('causes.region.startChild', { regionId: childId }) })
+    await stage(trace, 'region.startChild', starting, async () => {
+      // Both sync the disk, so they take less time together.
+      const durable = meta.storage.makeDurable()
+      durable.catch(() => undefined)
+      await storage.engineOf(region).addRegion(region, foundingMembers(region), async (step) => {
+        // Otherwise a power loss could take back the region, but not its votes.
+        if (step === 'raftManager.add') await durable // @stage region.startChild
+      })
+    })
+    storage.noteChange(childId)
+    const campaigning = () => ({ before: [], cause: text('causes.region.campaign', { regionId: childId }) })
+    const campaign = () => this.#elections.begin(childId, { isPreferred: isLeader }) // @stage raft.campaign
+    await stage(isLeader ? trace : undefined, 'raft.campaign', campaigning, campaign)
+    report(childId)
+  }
+
+  #removeMerged(regionId: number, trace?: Tracer): void {
+    this.#run(regionId, async () => {
+      const { meta, storage, report } = this.#context
+      const region = meta.regions.find(regionId)
+      if (region?.state !== 'TOMBSTONE') return
+      // The log has the freeze, which must not be lost before the merge is durable.
+      await meta.storage.makeDurable()
+      const removing = () => ({ before: [], cause: text('causes.region.removeSource', { regionId }) })
+      await stage(trace, 'region.removeSource', removing, () => storage.engineOf(region).removeRegion(regionId)) // @stage region.removeSource
+      await meta.regions.remove(regionId)
+      report(regionId)
+    })
+  }
+
+  #run(regionId: number, work: () => Promise<void>): void {
+    this.#controller.betweenCommands(regionId, work).catch((thrown: unknown) => {
+      this.#onFailed(regionId, SandboxError.from(thrown))
+    })
+  }
+}

@@ -1,0 +1,100 @@
+import type { Timer } from '../../../base/env'
+import { peerOn } from '../../model/region'
+import type { StoreContext } from '../store-node-options'
+import { membersOf, memberIdOfPeer } from '../../model/peer'
+
+/** Until the others have started their replicas. */
+const RETRY_MS = 10
+const STEADY_RETRIES = 20
+/** Beyond this time, the normal election timeout takes over. */
+const MAX_RETRY_MS = 800
+/** Others campaign only if the preferred replica has not started yet. */
+const OTHERS_WAIT_MS = 100
+
+interface ElectionOptions {
+  /** Default: the first voter is. */
+  readonly isPreferred?: boolean
+  /** No replica is preferred, because a client has asked all of them. They campaign in short turns. Default false. */
+  readonly isOneOfAll?: boolean
+}
+
+/** The last campaign of a replica. */
+interface Attempt {
+  readonly number: number
+  readonly retryMs: number
+  readonly term: number
+}
+
+/** More at once would all take too long, and then time out. */
+const MOST_AT_ONCE = 16
+
+/**
+ * Elects the first leader of a group without waiting for an election timeout: one replica campaigns until the others
+ * are ready. Pre-votes protect a group that already has a leader.
+ */
+export class FirstElection {
+  readonly #context: StoreContext
+  readonly #waiting = new Map<number, ElectionOptions>()
+  readonly #timers = new Map<number, Timer>()
+  #isStopped = false
+
+  constructor(context: StoreContext) {
+    this.#context = context
+  }
+
+  begin(regionId: number, options: ElectionOptions = {}): void {
+    this.#timers.get(regionId)?.cancel()
+    this.#timers.delete(regionId)
+    this.#waiting.set(regionId, options)
+    this.#beginWaiting()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#waiting.clear()
+    for (const timer of this.#timers.values()) timer.cancel()
+    this.#timers.clear()
+  }
+
+  #beginWaiting(): void {
+    for (const [regionId, options] of this.#waiting) {
+      if (this.#timers.size >= MOST_AT_ONCE) return
+      this.#waiting.delete(regionId)
+      this.#attempt(regionId, options, undefined)
+    }
+  }
+
+  #attempt(regionId: number, options: ElectionOptions, last: Attempt | undefined): void {
+    const { env, storeId, meta, storage } = this.#context
+    const { isPreferred } = options
+    const region = meta.find(regionId)
+    if (this.#isStopped || region === undefined) return
+    const own = peerOn(region, storeId)
+    const { voters } = membersOf(region)
+    const position = own === undefined ? -1 : voters.indexOf(memberIdOfPeer(own))
+    // Without a preference, the first voter is enough: a new group starts on all its stores.
+    if (position < 0 || (isPreferred === undefined && position > 0)) return
+    const status = storage.statusOf(region)
+    if (status?.leaderPeerId !== 0) return
+    const mayWait = isPreferred === false && last === undefined
+    // With a new term, the others already vote. Another campaign would begin again.
+    const isElection = last !== undefined && status.term !== last.term
+    if (!mayWait && !isElection) storage.engineOf(region).campaign(regionId)
+    const turnMs = options.isOneOfAll === true ? RETRY_MS : OTHERS_WAIT_MS
+    const firstMs = mayWait ? turnMs * (position + 1) : RETRY_MS
+    const next =
+      last === undefined ? { number: 1, retryMs: firstMs, term: status.term } : nextAttempt(last, status.term)
+    if (next.retryMs > MAX_RETRY_MS) return
+    const retry = (): void => {
+      this.#timers.delete(regionId)
+      this.#attempt(regionId, options, next)
+      this.#beginWaiting()
+    }
+    this.#timers.set(regionId, env.clock.setTimer(next.retryMs, retry))
+  }
+}
+
+function nextAttempt(last: Attempt, term: number): Attempt {
+  const isSteady = last.retryMs === RETRY_MS && last.number < STEADY_RETRIES && term === last.term
+  return { number: last.number + 1, retryMs: isSteady ? RETRY_MS : last.retryMs * 2, term }
+}

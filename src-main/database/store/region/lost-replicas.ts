@@ -1,0 +1,364 @@
+import { setMaxListeners } from 'node:events'
+import { Slots } from '../../../base/queues'
+import { backOffMs } from '../../../base/back-off'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { GroupOfOthers, VoterStatus } from '../../raft/node/elect-without'
+import { canElectWithout, electWithout } from '../../raft/node/elect-without'
+import { GROUP_START } from '../../raft/node/node-recovery'
+import { regionEntryOf } from '../../rpc/messages/region'
+import type { Peer } from '../../model/peer'
+import type { Region, RegionEntry } from '../../model/region'
+import { ALL_TENANTS, peerOn } from '../../model/region'
+import { reachable } from '../meta/store-meta-manager'
+import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { nodeAddress } from '../../rpc/node-address'
+import { askRaftPosition } from '../../rpc/raft-position'
+import type { RpcChannels } from '../../rpc/rpc-channel'
+import { decodeRecord, lostRegionsKey } from '../meta/meta-storage'
+import type { RegionController } from '../controller/region-controller'
+import type { StoreContext } from '../store-node-options'
+import { isAssignedTo, isWithoutData } from './data-elsewhere'
+import { foundingMembers } from '../../model/replica'
+import { markCovered } from '../../../base/coverage-points'
+import type { RegionCommand } from '../../model/region-command'
+import { jobOf } from '../../rpc/messages/job'
+import { commandsOf } from '../../model/job'
+
+/** The pause before the first retry. It doubles with each failure. */
+const FIRST_RETRY_MS = 1_000
+const MAX_RETRY_MS = 30_000
+const MAX_AT_A_TIME = 16
+const CALL_TIMEOUT_MS = 3_000
+
+interface OpenCommand {
+  readonly command: RegionCommand
+  /** The next step of the command's job. */
+  readonly nextStep: number
+}
+
+/** Incarnations by region. */
+type LostRegions = ReadonlyMap<number, number>
+
+/**
+ * Recovers replicas whose data this store has lost. An empty replica must not simply rejoin its group, because it has
+ * forgotten its votes and acknowledged entries (src-main/database/raft/node/node-recovery.ts). First, a majority of the others must
+ * elect a leader without it; that leader then sends all data. With fewer than three replicas, the data is lost, which
+ * is reported.
+ *
+ * This includes regions that the coordinators are still creating: the store may have created them before the loss.
+ */
+export class LostReplicas {
+  readonly #context: StoreContext
+  readonly #stores: RpcChannels
+  readonly #controller: RegionController
+  readonly #closing = new AbortController()
+  /** The regions that have already been reported as unrecoverable. */
+  readonly #unrecoverable = new Set<number>()
+  /** For regions that are not started yet. The terms remain valid while the replica does not take part. */
+  readonly #terms = new Map<number, number>()
+  readonly #slots = new Slots(MAX_AT_A_TIME)
+  /** Undefined on a new disk, until the coordinators have listed them. */
+  #recorded: LostRegions | undefined
+  #lost: Promise<LostRegions> = Promise.resolve(new Map<number, number>())
+  #running: Promise<void> | undefined
+  #isRestoring = false
+
+  constructor(context: StoreContext, stores: RpcChannels, controller: RegionController) {
+    this.#context = context
+    this.#stores = stores
+    this.#controller = controller
+    // Each call in flight listens to it; Node would warn of a leak.
+    setMaxListeners(0, this.#closing.signal)
+  }
+
+  /**
+   * Reads which replicas were recorded as lost. Call it before the other methods.
+   *
+   * @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_*
+   */
+  async load(): Promise<void> {
+    const { regions, storage } = this.#context.meta
+    const value = await storage.read(lostRegionsKey)
+    if (value !== undefined) {
+      this.#recorded = new Map(decodeRecord({ key: lostRegionsKey, value }, decodeLost))
+    } else if (regions.all().length > 0) {
+      // An older version did not record it.
+      await this.#record([])
+      this.#recorded = new Map()
+    }
+  }
+
+  /** Works in the background. Resolves when the lost replicas are known, or the store stops. */
+  async start(): Promise<void> {
+    this.#lost = this.#recorded === undefined ? this.#search() : Promise.resolve(this.#recorded)
+    this.#running = this.#takeAllUp()
+    await this.#lost
+  }
+
+  /** Waits until the lost replicas are known. A later incarnation is a new member, which has nothing to remember. */
+  async has(regionId: number, incarnation: number): Promise<boolean> {
+    const isLost = ((await this.#lost).get(regionId) ?? -1) >= incarnation
+    // The coordinators may not have listed it before.
+    if (isLost && !this.#isRestoring) this.#running = this.#takeAllUp()
+    return isLost
+  }
+
+  stop(): void {
+    this.#closing.abort()
+  }
+
+  async idle(): Promise<void> {
+    await this.#running
+  }
+
+  /** All regions that this store should have. Those that are created later are new. */
+  async #search(): Promise<LostRegions> {
+    // The store has not registered yet, so do not pause for longer.
+    const missing = await this.#retry(FIRST_RETRY_MS, async () => {
+      // A job that ends meanwhile has its effect in the list of regions.
+      const commands = await this.#openCommands()
+      const regions = await this.#listRegions()
+      const found = [
+        ...this.#movingReplicas(commands),
+        ...this.#splitReplicas(commands, regions),
+        ...this.#missingOf(regions).map((region) => [region.id, this.#incarnationOf(region)] as const),
+      ]
+      await this.#record(found)
+      // Before the store creates regions: after a crash, these must not be taken for lost ones.
+      await this.#context.meta.storage.makeDurable()
+      return found
+    })
+    return new Map(missing)
+  }
+
+  async #takeAllUp(): Promise<void> {
+    this.#isRestoring = true
+    const lost = await this.#lost
+    if (lost.size > 0) await this.#retry(MAX_RETRY_MS, () => this.#restore(lost))
+    this.#isRestoring = false
+  }
+
+  async #restore(lost: LostRegions): Promise<void> {
+    const isLost = (region: Region) => (lost.get(region.id) ?? -1) >= this.#incarnationOf(region)
+    const commands = await this.#openCommands()
+    const regions = await this.#listRegions()
+    const missing = this.#missingOf(regions).filter(isLost)
+    const waiting = missing.filter((region) => isMergeTarget(region, commands, regions))
+    const ready = missing.filter((region) => !waiting.includes(region))
+    const outcomes = await Promise.allSettled(ready.map((region) => this.#slots.run(() => this.#takeUp(region))))
+    const failed = outcomes.find((outcome) => outcome.status === 'rejected')
+    if (failed !== undefined) throw failed.reason
+    if (waiting[0] !== undefined) {
+      markCovered('a lost replica waits for a merge')
+      throw waitsForMerge(waiting[0].id)
+    }
+    // The others still count as lost after a restart.
+    await this.#record([...lost].filter(([regionId]) => this.#context.meta.find(regionId) === undefined))
+  }
+
+  #record(regions: ReadonlyArray<readonly [regionId: number, incarnation: number]>): Promise<void> {
+    const value = new TextEncoder().encode(JSON.stringify(regions))
+    return this.#context.meta.storage.write([{ key: lostRegionsKey, value }])
+  }
+
+  /** Repeats work until it succeeds. Resolves to undefined if the store closes first, and never rejects. */
+  async #retry<Result>(maxPauseMs: number, work: () => Promise<Result>): Promise<Result | undefined> {
+    const { env, onWarning } = this.#context
+    const { signal } = this.#closing
+    for (let attempt = 1; !signal.aborted; attempt += 1) {
+      try {
+        return await work()
+      } catch (thrown) {
+        // Warn only once per series of failures.
+        if (attempt === 1 && !signal.aborted) onWarning(SandboxError.from(thrown))
+      }
+      await env.clock.sleep(backOffMs(attempt, FIRST_RETRY_MS, maxPauseMs), signal).catch(() => {
+        // Closed; the loop ends by itself.
+      })
+    }
+    return undefined
+  }
+
+  async #listRegions(): Promise<readonly RegionEntry[]> {
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
+    const { regionmap } = await this.#context.coordinators.call(
+      CoordinatorService.method.getRegionMap,
+      { tenantId: BigInt(ALL_TENANTS) },
+      options,
+    )
+    return (regionmap?.regions ?? []).map(regionEntryOf)
+  }
+
+  /** Assigned to this store, but not here. */
+  #missingOf(listed: readonly RegionEntry[]): readonly RegionEntry[] {
+    const { storeId, meta } = this.#context
+    const { regions } = meta
+    return listed.filter((entry) => {
+      const replica = regions.find(entry.id)
+      const isHere = replica !== undefined && !(replica.state === 'NEW' && replica.lostBeforeTerm !== undefined)
+      // During a merge, too: otherwise the replica would be forgotten, or created as if it had never voted.
+      return (
+        isAssignedTo(entry, storeId) && !isHere && !regions.isDeleted(entry.id) && !this.#unrecoverable.has(entry.id)
+      )
+    })
+  }
+
+  /** Of all stores, with whether their job has come further than to create replicas. */
+  async #openCommands(): Promise<readonly OpenCommand[]> {
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
+    const { jobList } = await this.#context.coordinators.call(CoordinatorService.method.getJobList, {}, options)
+    return jobList.map(jobOf).flatMap((job) => commandsOf(job).map((command) => ({ command, nextStep: job.nextStep })))
+  }
+
+  /**
+   * Replicas that open jobs add to their groups, or remove from them. Such a replica may have voted before the coordinators
+   * listed it.
+   */
+  #movingReplicas(commands: readonly OpenCommand[]): ReadonlyArray<readonly [regionId: number, incarnation: number]> {
+    const { storeId } = this.#context
+    return commands.flatMap(({ command, nextStep }) => {
+      if (command.storeId !== storeId) return []
+      if (command.type === 'CMD_DELETE') return [[command.regionId, command.incarnation ?? 0] as const]
+      // Its group learns of a new replica after the first two steps.
+      if (command.type !== 'CMD_CREATE' || nextStep < 2) return []
+      return [[command.regionId, this.#incarnationOf(command.region)] as const]
+    })
+  }
+
+  /** Of new regions whose split the coordinators do not know to be complete. They have the members of the old region. */
+  #splitReplicas(
+    commands: readonly OpenCommand[],
+    regions: readonly RegionEntry[],
+  ): ReadonlyArray<readonly [regionId: number, incarnation: number]> {
+    const { storeId } = this.#context
+    return commands.flatMap(({ command }) => {
+      if (command.type !== 'CMD_SPLIT') return []
+      const parent = regions.find(({ id }) => id === command.regionId)
+      const own = parent && peerOn(parent, storeId)
+      return own === undefined ? [] : [[command.childId, own.incarnation] as const]
+    })
+  }
+
+  #incarnationOf(region: Region): number {
+    return peerOn(region, this.#context.storeId)?.incarnation ?? 0
+  }
+
+  async #takeUp(region: RegionEntry): Promise<void> {
+    const regionId = region.id
+    const known = this.#context.meta.find(regionId)?.lostBeforeTerm ?? this.#terms.get(regionId)
+    const lostBeforeTerm = known ?? (await this.#termOfLoss(region))
+    if (lostBeforeTerm === undefined) return
+    this.#terms.set(regionId, lostBeforeTerm)
+    await this.#controller.betweenCommands(regionId, () => this.#bringUp(region, lostBeforeTerm))
+  }
+
+  /** @returns `lostBeforeTerm`; undefined if the region cannot be recovered, which is reported */
+  async #termOfLoss(region: RegionEntry): Promise<number | undefined> {
+    const { storeId, env, coordinators, onWarning } = this.#context
+    const { signal } = this.#closing
+    // The disk had none of its rows, so it begins again, as after any restart.
+    if (region.storeEngine === 'STORE_ENG_MEMORY') return 0
+    const regionId = region.id
+    const voters = region.peers.filter(({ role }) => role === 'voter')
+    const others = voters.filter((peer) => peer.storeId !== storeId)
+    const isNew = isWithoutData(region)
+    if (isNew && (await this.#isUnused(regionId, others))) {
+      markCovered('a new group begins again after a store has lost its disk')
+      return 0
+    }
+    const isReplicated = region.storeEngine === 'STORE_ENG_RAFT_STORE'
+    if (!isNew && !(isReplicated && canElectWithout(voters.length))) {
+      this.#unrecoverable.add(regionId)
+      onWarning(lostForGood(regionId))
+      return undefined
+    }
+    const group: GroupOfOthers = {
+      name: text('dataErrors.region', { region: regionId }),
+      voterCount: voters.length,
+      statuses: async () => (await this.#statuses(regionId, others)).filter(({ lastIndex }) => lastIndex > 0),
+      transferLeadership: async (to) => {
+        const request = { regionId: BigInt(regionId), leaderStoreId: BigInt(to) }
+        await coordinators.call(CoordinatorService.method.transferLeaderRegion, request, { signal })
+      },
+    }
+    return electWithout(group, env.clock, signal)
+  }
+
+  /**
+   * Whether all others are as empty as this replica. They have not voted since the loss or before, so none of them relies
+   * on anything that this replica has forgotten, and all can found the group together. Without this, a group would never
+   * start if a majority lost their disks before.
+   */
+  async #isUnused(regionId: number, others: readonly Peer[]): Promise<boolean> {
+    const statuses = await this.#statuses(regionId, others)
+    const areUnused = statuses.every(
+      ({ term, lastIndex }) => term <= GROUP_START.term && lastIndex <= GROUP_START.index,
+    )
+    return areUnused && statuses.length === others.length
+  }
+
+  /** Of all peers that answer. Those without a replica have no entries. */
+  async #statuses(regionId: number, peers: readonly Peer[]): Promise<readonly VoterStatus[]> {
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
+    const statuses = await Promise.all(
+      peers.map(async ({ storeId, serverLocation }) => {
+        if (reachable(serverLocation) === undefined) return undefined
+        const channel = this.#stores.to(nodeAddress(serverLocation))
+        const position = await askRaftPosition(channel, regionId, options)
+        return position && { id: storeId, ...position }
+      }),
+    )
+    return statuses.filter((status) => status !== undefined)
+  }
+
+  async #bringUp(region: Region, lostBeforeTerm: number): Promise<void> {
+    const regionId = region.id
+    const { meta, storage, report } = this.#context
+    const { regions } = meta
+    const before = regions.find(regionId)
+    // A command may have created it in the meantime.
+    if (before !== undefined && before.lostBeforeTerm === undefined) return
+    const engine = storage.engineOf(region)
+    markCovered('a store restores a replica that was on its lost disk')
+    // A log without its data is useless.
+    if (before === undefined) await engine.removeRegion(regionId)
+    const replica = before ?? (await regions.add(region, { lostBeforeTerm, incarnation: this.#incarnationOf(region) }))
+    // Before the replica acknowledges anything: after a power loss, its loss would not be noticed again.
+    await meta.storage.makeDurable()
+    if (engine.status(regionId) === undefined) await engine.addRegion(replica, foundingMembers(replica))
+    await regions.finishCreation(regionId)
+    report(regionId)
+  }
+}
+
+/**
+ * Whether a neighbour is still to be merged into the region. A replica that is restored now could get the merge as a log
+ * entry, but lacks the neighbour's keys. Later, a snapshot has them, and the replica refuses older ones by their epoch.
+ */
+const isMergeTarget = ({ id }: Region, commands: readonly OpenCommand[], regions: readonly RegionEntry[]): boolean =>
+  commands.some(
+    ({ command }) =>
+      command.type === 'CMD_MERGE' &&
+      command.targetId === id &&
+      regions.some((region) => region.id === command.sourceId),
+  )
+
+function waitsForMerge(regionId: number): SandboxError {
+  const message = `Region ${String(regionId)} is restored on this store as soon as it is merged with its neighbour.`
+  return dingoError(Errno.ERETRY_LATER, message, { details: { regionId } })
+}
+
+/** Older versions wrote only the ids of the regions. */
+function decodeLost(bytes: Uint8Array): ReadonlyArray<readonly [number, number]> {
+  const regions = JSON.parse(new TextDecoder().decode(bytes)) as ReadonlyArray<number | readonly [number, number]>
+  return regions.map((region) => (typeof region === 'number' ? [region, 0] : region))
+}
+
+const lostForGood = (regionId: number): SandboxError =>
+  new SandboxError('REPLICA_LOST', text('dataErrors.replicaLost', { region: regionId }), {
+    advice: text('error.known.REPLICA_LOST.next'),
+    details: { regionId },
+  })

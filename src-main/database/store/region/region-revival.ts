@@ -1,0 +1,149 @@
+import { shortageOf } from '../../engine/engine-errors'
+import type { Timer } from '../../../base/env'
+import { errnoOf } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { backOffMs } from '../../../base/back-off'
+import { Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { RegionController } from '../controller/region-controller'
+import type { StoreContext } from '../store-node-options'
+import type { Replica, ReplicaStateName } from '../../model/replica'
+import { foundingMembers } from '../../model/replica'
+
+/** In these states, the replica runs, and starts with its store. */
+const runningStates: ReadonlySet<ReplicaStateName> = new Set(['NORMAL', 'MERGING'])
+
+const MAX_STARTING = 16
+/** The pause before the first restart. It doubles with each failure. */
+const FIRST_RETRY_MS = 1_000
+const MAX_RETRY_MS = 30_000
+
+interface RestartState {
+  /** The number of failures in a row. */
+  failures: number
+  timer: Timer | undefined
+  /** Last successful restart, on the monotonic clock. */
+  revivedAtMs: number | undefined
+}
+
+/**
+ * Starts the replicas with their store (Recover in dingo-store). Restarts those that stop because the disk is full or no
+ * more files can be opened, as soon as the shortage is over. They cannot continue their log after a failed write, but
+ * can read it from disk again. After any other failure, a user must act.
+ */
+export class RegionRevival {
+  readonly #context: StoreContext
+  readonly #controller: RegionController
+  readonly #onRevived: (regionId: number) => void
+  readonly #restarts = new Map<number, RestartState>()
+  /** After a failed write to their common log, all replicas are due at the same time. */
+  readonly #slots = new Slots(MAX_STARTING)
+  #isStopped = false
+
+  constructor(context: StoreContext, controller: RegionController, onRevived: (regionId: number) => void) {
+    this.#context = context
+    this.#controller = controller
+    this.#onRevived = onRevived
+  }
+
+  /** @returns the regions that are running */
+  async startAll(): Promise<readonly Replica[]> {
+    const started: Replica[] = []
+    const start = async (region: Replica): Promise<void> => {
+      try {
+        await this.#context.storage.engineOf(region).addRegion(region, foundingMembers(region))
+        started.push(region)
+      } catch (thrown) {
+        this.failed(region.id, SandboxError.from(thrown))
+      }
+    }
+    const due = this.#context.meta.regions
+      .all()
+      .filter(({ id, state }) => runningStates.has(state) && !this.#controller.isLeaving(id))
+    const { openAtStart = Infinity } = this.#context.settings ?? {}
+    const mayWait = due.slice(openAtStart).filter(({ state }) => state === 'NORMAL')
+    // If the records cannot be read, each replica fails by itself, and may be restarted later.
+    const closed = await this.#context.storage.leaveClosed(mayWait).catch(() => new Set<number>())
+    const opened = due.filter(({ id }) => !closed.has(id))
+    await Promise.all(opened.map((region) => this.#slots.run(() => start(region))))
+    return started
+  }
+
+  /** The replica has failed or did not start. */
+  failed(regionId: number, error: SandboxError): void {
+    if (this.#isStopped) return
+    if (shortageOf(error) === undefined) {
+      this.#restarts.delete(regionId)
+      this.#context.onFailure(error)
+      return
+    }
+    const restart = this.#restarts.get(regionId)
+    // Warn only once per series of attempts.
+    if (restart === undefined) this.#context.onWarning(error)
+    this.#plan(regionId, restart)
+  }
+
+  forget(regionId: number): void {
+    this.#restarts.get(regionId)?.timer?.cancel()
+    this.#restarts.delete(regionId)
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    for (const regionId of this.#restarts.keys()) this.forget(regionId)
+  }
+
+  #plan(regionId: number, before: RestartState | undefined): void {
+    const { clock } = this.#context.env
+    const { revivedAtMs } = before ?? {}
+    // If the replica fails again soon, the shortage is not over.
+    const hasLasted = revivedAtMs !== undefined && clock.monotonicMs() - revivedAtMs > 2 * MAX_RETRY_MS
+    const failures = before === undefined || hasLasted ? 1 : before.failures + 1
+    before?.timer?.cancel()
+    const timer = clock.setTimer(backOffMs(failures, FIRST_RETRY_MS, MAX_RETRY_MS), () => {
+      void this.#attempt(regionId)
+    })
+    this.#restarts.set(regionId, { failures, timer, revivedAtMs })
+  }
+
+  /** Never rejects. */
+  async #attempt(regionId: number): Promise<void> {
+    const { meta, env } = this.#context
+    const before = this.#restarts.get(regionId)
+    if (before !== undefined) before.timer = undefined
+    try {
+      await this.#controller.betweenCommands(regionId, () => this.#slots.run(() => this.#revive(regionId)))
+    } catch (thrown) {
+      this.failed(regionId, SandboxError.from(thrown))
+      return
+    }
+    const restart = this.#restarts.get(regionId)
+    // It has already failed again.
+    if (this.#isStopped || restart === undefined || restart.timer !== undefined) return
+    if (!this.#shouldRun(meta.find(regionId))) {
+      this.#restarts.delete(regionId)
+      return
+    }
+    restart.revivedAtMs = env.clock.monotonicMs()
+    this.#onRevived(regionId)
+  }
+
+  async #revive(regionId: number): Promise<void> {
+    const region = this.#context.meta.find(regionId)
+    if (this.#isStopped || !this.#shouldRun(region)) return
+    // The first start may have failed before the region was durable. Its votes must not outlive it.
+    await this.#context.meta.storage.makeDurable()
+    try {
+      await this.#context.storage.engineOf(region).addRegion(region, foundingMembers(region))
+    } catch (thrown) {
+      // A command has started it in the meantime.
+      if (errnoOf(thrown) !== Errno.EREGION_EXIST) throw thrown
+    }
+  }
+
+  /** A region that is still NEW may have a replica, too. */
+  #shouldRun(region: Replica | undefined): region is Replica {
+    if (region === undefined || this.#controller.isLeaving(region.id)) return false
+    return runningStates.has(region.state) || region.state === 'NEW'
+  }
+}

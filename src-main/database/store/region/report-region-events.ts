@@ -1,0 +1,33 @@
+import type { EngineListener } from '../../engine/engine-listener'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { StoreMetaManager } from '../meta/store-meta-manager'
+
+interface RegionEventHandlers {
+  readonly report: (regionId: number) => void
+  readonly onChanged: NonNullable<EngineListener['regionsChanged']>
+  readonly onFailed: (regionId: number, error: SandboxError) => void
+}
+
+/** Follows the leaders, and reports the regions. */
+export function reportRegionEvents(
+  { server, regions }: StoreMetaManager,
+  { report, onChanged, onFailed }: RegionEventHandlers,
+): EngineListener {
+  return {
+    leaderStarted(regionId) {
+      regions.setLeader(regionId, server.storeId)
+      report(regionId)
+    },
+    leaderStopped(regionId) {
+      if (regions.find(regionId)?.leaderStoreId === server.storeId) regions.setLeader(regionId, 0)
+    },
+    leaderChanged(regionId, leaderStoreId) {
+      regions.setLeader(regionId, leaderStoreId)
+    },
+    regionsChanged: onChanged,
+    failed(regionId, error) {
+      report(regionId)
+      onFailed(regionId, SandboxError.from(error))
+    },
+  }
+}

@@ -1,0 +1,264 @@
+import type { EngineReader } from '../../engine/engine-reader'
+import type { WriteDatum, WriteResult } from '../../engine/write-data'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Context } from '../../rpc/generated/dingodb/store_pb'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { noBytes } from '../../../base/bytes/bytes'
+import { counted } from '../../../base/strings/counted'
+import { intersectRanges } from '../../model/key-range'
+import type { RegionRequestContext, StoreServiceContext } from './region-handler'
+import { regionHandler } from './region-handler'
+import {
+  checkAnswerBytes,
+  checkEpoch,
+  checkRequestKey,
+  checkKeyInRange,
+  checkNotNegative,
+  checkRequestRange,
+  checkRangeInRegion,
+  checkState,
+  checkRequestValue,
+  checkClusterWritable,
+  checkWriteBytes,
+  expiresAtMs,
+  plainRangeOf,
+  readTimestampOf,
+} from './request-checks'
+
+interface SetRequest {
+  readonly context?: Context | undefined
+  readonly ttl: bigint
+}
+
+/** Handles reads. As in DingoDB, clients cannot distinguish a missing key from an empty value. */
+export function readHandlers(context: StoreServiceContext) {
+  const { storage, server } = context
+
+  async function newReader(
+    call: RegionRequestContext,
+    request: { readonly context?: Context | undefined; readonly ts: bigint },
+    keys: readonly Uint8Array[],
+  ): Promise<EngineReader> {
+    const { region } = call
+    checkEpoch(region, request.context?.regionEpoch, server)
+    for (const key of keys) checkRequestKey(key)
+    checkNotNegative(request.ts, 'ts')
+    checkState(region)
+    for (const key of keys) checkKeyInRange(region, key)
+    call.serviceTrace?.validated(region)
+    return storage.newReader(call)
+  }
+
+  /** Call it after reading: the data of a region that was split, moved or deleted meanwhile may be gone. */
+  function checkIsStillHere(
+    { region }: RegionRequestContext,
+    { context: asked }: { readonly context?: Context | undefined },
+  ): void {
+    checkEpoch(region, asked?.regionEpoch, server)
+    checkState(region)
+  }
+
+  return {
+    kvGet: regionHandler('kvGet', context, {
+      kind: 'read',
+      async answer(request, call) {
+        const reader = await newReader(call, request, [request.key])
+        const value = await reader.kvGet(request.key, readTimestampOf(request.ts))
+        checkIsStillHere(call, request)
+        return value === undefined ? {} : { value }
+      },
+    }),
+
+    kvBatchGet: regionHandler('kvBatchGet', context, {
+      kind: 'read',
+      isEmpty: (request) => request.keys.length === 0,
+      async answer(request, call) {
+        const reader = await newReader(call, request, request.keys)
+        const values = await reader.kvBatchGet(request.keys, readTimestampOf(request.ts))
+        checkIsStillHere(call, request)
+        const kvs = request.keys.flatMap((key, i) => (values[i] === undefined ? [] : [{ key, value: values[i] }]))
+        checkAnswerBytes(kvs)
+        return { kvs }
+      },
+    }),
+  }
+}
+
+/** Ends the checks of a request, writes, and keeps the times for the response. */
+export async function timedWrite(
+  { storage, clock }: StoreServiceContext,
+  call: RegionRequestContext,
+  datum: WriteDatum,
+): Promise<WriteResult> {
+  call.writeStartedMs = clock.monotonicMs()
+  call.serviceTrace?.validated(call.region)
+  const result = await storage.writeToRegion(call, datum)
+  call.times.write = result.moments
+  return result
+}
+
+export function writeHandlers(context: StoreServiceContext) {
+  const { server, settings, clock } = context
+
+  /** Checks a request that writes pairs, in the same order as DingoDB does. @returns when the entries expire */
+  function checkSet(
+    { region, signal }: RegionRequestContext,
+    request: SetRequest,
+    entries: readonly KeyValue[],
+    expected: readonly Uint8Array[] = [],
+  ): number | undefined {
+    checkEpoch(region, request.context?.regionEpoch, server)
+    let bytes = 0
+    for (const { key, value } of entries) {
+      checkRequestKey(key)
+      checkRequestValue(value)
+      bytes += key.length + value.length
+    }
+    for (const value of expected) bytes += value.length
+    checkWriteBytes(bytes, settings.maxWriteBytes)
+    checkNotNegative(request.ttl, 'ttl')
+    const expiry = (request.ttl > 0n ? signal.expiresAtMs : undefined) ?? expiresAtMs(clock, request.ttl)
+    checkState(region)
+    for (const { key } of entries) checkKeyInRange(region, key)
+    return expiry
+  }
+
+  async function putIfAbsent(
+    call: RegionRequestContext,
+    request: SetRequest,
+    entries: readonly KeyValue[],
+    isAtomic: boolean,
+  ): Promise<WriteResult> {
+    const expiresAtMs = checkSet(call, request, entries)
+    checkClusterWritable(server)
+    const decidedAtMs = clock.wallTimeMs()
+    return timedWrite(context, call, { kind: 'put-if-absent', entries, isAtomic, expiresAtMs, decidedAtMs })
+  }
+
+  /** As in DingoDB, it fails with EKEY_NOT_FOUND if a value is expected but the key is missing. */
+  async function compareAndSet(
+    call: RegionRequestContext,
+    request: SetRequest,
+    entries: readonly KeyValue[],
+    expectedValues: readonly Uint8Array[],
+    isAtomic: boolean,
+  ): Promise<WriteResult> {
+    const expiresAtMs = checkSet(call, request, entries, expectedValues)
+    if (entries.length !== expectedValues.length) {
+      const message = `The request has ${counted(entries.length, 'key')} but ${counted(expectedValues.length, 'expected value')}. Send one per key; an empty one means that the key must not exist.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    }
+    const decidedAtMs = clock.wallTimeMs()
+    return timedWrite(context, call, {
+      kind: 'compare-and-set',
+      entries,
+      expectedValues,
+      isAtomic,
+      expiresAtMs,
+      decidedAtMs,
+    })
+  }
+
+  return {
+    kvPut: regionHandler('kvPut', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const entries = [request.kv ?? absentKeyValue]
+        const expiresAtMs = checkSet(call, request, entries)
+        checkClusterWritable(server)
+        const { ts } = await timedWrite(context, call, { kind: 'put', entries, expiresAtMs })
+        return { ts }
+      },
+    }),
+
+    kvBatchPut: regionHandler('kvBatchPut', context, {
+      kind: 'write',
+      isEmpty: (request) => request.kvs.length === 0,
+      async answer(request, call) {
+        const expiresAtMs = checkSet(call, request, request.kvs)
+        checkClusterWritable(server)
+        const { ts } = await timedWrite(context, call, { kind: 'put', entries: request.kvs, expiresAtMs })
+        return { ts }
+      },
+    }),
+
+    kvPutIfAbsent: regionHandler('kvPutIfAbsent', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { ts, keyStates } = await putIfAbsent(call, request, [request.kv ?? absentKeyValue], true)
+        return { ts, keyState: keyStates[0] ?? false }
+      },
+    }),
+
+    kvBatchPutIfAbsent: regionHandler('kvBatchPutIfAbsent', context, {
+      kind: 'write',
+      isEmpty: (request) => request.kvs.length === 0,
+      async answer(request, call) {
+        const { ts, keyStates } = await putIfAbsent(call, request, request.kvs, request.isAtomic)
+        return { ts, keyStates: [...keyStates] }
+      },
+    }),
+
+    kvCompareAndSet: regionHandler('kvCompareAndSet', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const entries = [request.kv ?? absentKeyValue]
+        const { ts, keyStates } = await compareAndSet(call, request, entries, [request.expectValue], true)
+        return { ts, keyState: keyStates[0] ?? false }
+      },
+    }),
+
+    kvBatchCompareAndSet: regionHandler('kvBatchCompareAndSet', context, {
+      kind: 'write',
+      isEmpty: (request) => request.kvs.length === 0,
+      async answer(request, call) {
+        const { kvs, expectValues, isAtomic } = request
+        const { ts, keyStates } = await compareAndSet(call, request, kvs, expectValues, isAtomic)
+        return { ts, keyStates: [...keyStates] }
+      },
+    }),
+
+    kvBatchDelete: regionHandler('kvBatchDelete', context, {
+      kind: 'write',
+      isEmpty: (request) => request.keys.length === 0,
+      async answer(request, call) {
+        const { region } = call
+        const { keys } = request
+        checkEpoch(region, request.context?.regionEpoch, server)
+        for (const key of keys) checkRequestKey(key)
+        checkWriteBytes(
+          keys.reduce((bytes, key) => bytes + key.length, 0),
+          settings.maxWriteBytes,
+        )
+        checkState(region)
+        for (const key of keys) checkKeyInRange(region, key)
+        const { ts, keyStates } = await timedWrite(context, call, {
+          kind: 'delete-batch',
+          keys,
+          decidedAtMs: clock.wallTimeMs(),
+        })
+        return { ts, keyStates: [...keyStates] }
+      },
+    }),
+
+    kvDeleteRange: regionHandler('kvDeleteRange', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { region } = call
+        const asked = plainRangeOf(request.range)
+        checkEpoch(region, request.context?.regionEpoch, server)
+        if (!checkRequestRange(asked)) return {}
+        checkRangeInRegion(region, asked)
+        checkState(region)
+        const range = intersectRanges(asked, region.range)
+        if (range !== undefined) await timedWrite(context, call, { kind: 'delete-range', ranges: [range] })
+        // Like DingoDB, return no number: ranges are deleted without reading them.
+        return {}
+      },
+    }),
+  }
+}
+
+/** As proto3 does. The empty key is refused after the epoch check. */
+const absentKeyValue: KeyValue = { key: noBytes, value: noBytes }

@@ -1,0 +1,78 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { Clock } from '../../../base/env/time/clock'
+import type { TxnResultInfoSchema } from '../../rpc/generated/dingodb/store_pb'
+
+/** Clients that wait ask again after at most 2 s (`PollPace`). */
+const FORGET_AFTER_MS = 3_000
+/** Readers often pass a lock after a look at its transaction. They do not wait. */
+const LEAST_MS = 100
+const MOST_WAITS = 200
+
+/** A transaction that waits for another one. */
+export interface LockWait {
+  /** Identifies the transaction that waits. */
+  readonly startTs: bigint
+  /** Identifies the transaction that holds the lock. */
+  readonly lockTs: bigint
+  readonly key: Uint8Array
+  readonly waitingMs: number
+}
+
+interface Refusals extends Omit<LockWait, 'waitingMs'> {
+  readonly firstMs: number
+  readonly lastMs: number
+}
+
+type Conflict = MessageInitShape<typeof TxnResultInfoSchema>
+
+/**
+ * Remembers which transactions wait for which. The store has no queue for them: a client that meets a lock repeats its request
+ * until the lock is gone.
+ */
+export class LockWaits {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  /** By both transactions. The one that asked last is the last. */
+  readonly #waits = new Map<string, Refusals>()
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock
+  }
+
+  /** Call it with each answer. Costs nothing unless the request has met a lock. */
+  answered(request: object, response: object): void {
+    const { txnResult } = response as { readonly txnResult?: Conflict | readonly Conflict[] }
+    if (txnResult === undefined) return
+    const { startTs } = request as { readonly startTs?: bigint }
+    const nowMs = this.#clock.monotonicMs()
+    this.#forgetOld(nowMs)
+    for (const { locked } of [txnResult].flat()) {
+      // A transaction can also meet its own locks.
+      if (locked?.key === undefined || locked.lockTs === undefined || locked.lockTs === startTs) continue
+      if (startTs !== undefined) this.#add(startTs, locked.lockTs, locked.key, nowMs)
+    }
+  }
+
+  /** At most 200. Some locks may be gone already. */
+  list(): readonly LockWait[] {
+    const nowMs = this.#clock.monotonicMs()
+    this.#forgetOld(nowMs)
+    return [...this.#waits.values()]
+      .filter(({ firstMs, lastMs }) => lastMs - firstMs >= LEAST_MS)
+      .map(({ startTs, lockTs, key, firstMs }) => ({ startTs, lockTs, key, waitingMs: nowMs - firstMs }))
+  }
+
+  #add(startTs: bigint, lockTs: bigint, key: Uint8Array, nowMs: number): void {
+    const name = `${String(startTs)} ${String(lockTs)}`
+    const known = this.#waits.get(name)
+    if (known === undefined && this.#waits.size >= MOST_WAITS) return
+    this.#waits.delete(name)
+    this.#waits.set(name, { startTs, lockTs, key, firstMs: known?.firstMs ?? nowMs, lastMs: nowMs })
+  }
+
+  #forgetOld(nowMs: number): void {
+    for (const [name, { lastMs }] of this.#waits) {
+      if (nowMs - lastMs <= FORGET_AFTER_MS) return
+      this.#waits.delete(name)
+    }
+  }
+}

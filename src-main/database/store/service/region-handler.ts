@@ -1,0 +1,195 @@
+import type { DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import type { EngineTimes } from '../../engine/engine-context'
+import type { Clock } from '../../../base/env/time/clock'
+import type { CallContext, UnaryHandler } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { isTransactional } from '../../engine/transactions/transaction-records'
+import { IndexService } from '../../rpc/generated/dingodb/index_pb'
+import type { Context } from '../../rpc/generated/dingodb/store_pb'
+import { StoreService } from '../../rpc/generated/dingodb/store_pb'
+import type { TraceProbe } from '../../tracing/trace-probe'
+import type { StoreReporter } from '../heartbeat/store-report'
+import type { StoreMetrics } from '../inspection/store-metrics'
+import type { StoreServerMeta } from '../meta/store-meta-manager'
+import type { StoreReplicas } from '../meta/store-region-meta'
+import type { Replica } from '../../model/replica'
+import { isPlaceholder } from '../../model/key-range'
+import type { Storage, StorageContext } from '../storage'
+import type { StoreContext, StoreNodeOptions } from '../store-node-options'
+import type { VectorIndexes } from '../vector-indexes/vector-indexes'
+import type { StoreLocations } from './region-hints'
+import { withHints } from './region-hints'
+import type { LockWaits } from './lock-waits'
+import type { ServiceSettings } from './request-checks'
+import { requireRequestRegion } from './request-checks'
+import type { ReadThrottle, RequestKind, RequestsInFlight } from './requests-in-flight'
+import type { ScanSessions } from './scan-sessions'
+import type { ServiceTrace } from './service-trace'
+import { beginRequestTrace } from './service-trace'
+import { timeInfoOf } from './time-info'
+import type { TransactionStreams } from './transaction-streams'
+import { usedKeysCounter } from './used-keys'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+
+/** The parts of a store that its services use. */
+export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | 'onDataError'> {
+  readonly clock: Clock
+  readonly regions: StoreReplicas
+  readonly storage: Storage
+  readonly wake: StoreContext['wake']
+  readonly server: StoreLocations & Pick<StoreServerMeta, 'isClusterReadOnly'>
+  readonly report: Pick<StoreReporter, 'regionMetrics' | 'storeOwnMetrics'>
+  readonly requests: RequestsInFlight
+  readonly reads: ReadThrottle
+  readonly scans: ScanSessions
+  readonly streams: TransactionStreams
+  readonly lockWaits: Pick<LockWaits, 'answered'>
+  readonly vectorIndexes: Pick<VectorIndexes, 'find' | 'ready'>
+  readonly metrics: StoreMetrics
+  readonly probe: TraceProbe
+  /** Read for every request. ControlConfig changes them. */
+  readonly settings: ServiceSettings
+}
+
+/** Wall time continues while the debugger stops the node's clock. A smaller difference may be rounding. */
+const SHORTEST_PAUSE_MS = 20
+
+/** A request whose region was found. Its epoch is the one that was checked, so a split refuses what follows. */
+export interface RegionRequestContext extends StorageContext {
+  readonly signal: Pick<CallContext, 'aborted' | 'signal' | 'expiresAtMs' | 'isCppSdk'>
+  /** Undefined if not traced. */
+  readonly serviceTrace: ServiceTrace | undefined
+  /** Monotonic; undefined for reads. */
+  writeStartedMs: number | undefined
+  readonly times: EngineTimes
+}
+
+/** IndexService has the methods of transactions, too, with the same messages. */
+type StoreMethods = (typeof StoreService)['method'] & Pick<IndexMethods, Extract<keyof IndexMethods, `vector${string}`>>
+type IndexMethods = (typeof IndexService)['method']
+type RegionMethodName = {
+  [Name in keyof StoreMethods]: StoreMethods[Name] extends DescMethodUnary
+    ? MessageShape<StoreMethods[Name]['input']> extends { context?: Context | undefined }
+      ? Name
+      : never
+    : never
+}[keyof StoreMethods]
+
+type Request<Name extends RegionMethodName> = MessageShape<StoreMethods[Name]['input']>
+type Response<Name extends RegionMethodName> = MessageInitShape<StoreMethods[Name]['output']>
+
+interface RegionHandlerOptions<Name extends RegionMethodName> {
+  readonly kind: RequestKind
+  /** Skips the remaining checks, as in DingoDB. */
+  readonly isEmpty?: (request: Request<Name>) => boolean
+  readonly answer: (request: Request<Name>, call: RegionRequestContext) => Promise<Response<Name>>
+}
+
+/**
+ * Creates the handler of one method: finds the region, limits requests in flight, records metrics, and adds hints for
+ * clients to errors.
+ */
+export function regionHandler<Name extends RegionMethodName>(
+  name: Name,
+  context: StoreServiceContext,
+  { kind, isEmpty, answer }: RegionHandlerOptions<Name>,
+): UnaryHandler<StoreMethods[Name]> {
+  const { regions, server, clock, requests, reads, settings, probe, lockWaits } = context
+  const metrics = context.metrics.method(name)
+  const countKeys = usedKeysCounter(name, context.metrics.keyLoads[kind])
+  const method = { ...IndexService.method, ...StoreService.method }[name]
+
+  return async function handle(request: Request<Name>, signal: CallContext): Promise<Response<Name>> {
+    const isTraced = probe.isOn || signal.traceId !== undefined
+    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, signal) : undefined
+    const arrivedMs = clock.monotonicMs()
+    const wallLeadMs = probe.isStepping ? clock.wallTimeMs() - arrivedMs : undefined
+    if (kind === 'read') await reads.turn()
+    const startedMs = kind === 'read' ? clock.monotonicMs() : arrivedMs
+    let region: Replica | undefined
+    try {
+      if (serviceTrace !== undefined) await serviceTrace.validate()
+      const { context: requested } = request as { context?: Context }
+      region = requireRequestRegion(regions, requested, server.storeId)
+      // A replica that knows its leader is open.
+      const waking = region.leaderStoreId === 0 ? context.wake(region) : undefined
+      if (waking !== undefined) {
+        await waking
+        region = requireRequestRegion(regions, requested, server.storeId)
+      }
+      checkKind(region, name, kind)
+      if (isEmpty?.(request) === true) {
+        const response = {} as Response<Name>
+        if (serviceTrace !== undefined) await serviceTrace.respond(region, response, 0)
+        return response
+      }
+      const { range } = region
+      requests.enter(region.id, kind, settings.maxPendingRequests)
+      try {
+        const call: RegionRequestContext = {
+          region,
+          regionId: region.id,
+          epoch: region.epoch,
+          readMode: kind === 'read' ? settings.readMode : undefined,
+          signal,
+          trace: serviceTrace?.trace,
+          serviceTrace,
+          writeStartedMs: undefined,
+          times: { write: undefined, confirmMs: 0 },
+        }
+        const response = await answer(request, call)
+        lockWaits.answered(request, response)
+        countKeys(range, request, response)
+        const endedMs = clock.monotonicMs()
+        const wasFrozen = wallLeadMs !== undefined && clock.wallTimeMs() - endedMs - wallLeadMs > SHORTEST_PAUSE_MS
+        const wasPaused = wasFrozen || (serviceTrace?.heldMs ?? 0) > 0
+        const moments = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs, wasPaused }
+        Object.assign(response, { responseInfo: { timeInfo: timeInfoOf(moments, call.times) } }) // @stage service.respond
+        if (serviceTrace !== undefined) await serviceTrace.respond(region, response, clock.monotonicMs() - startedMs)
+        return response
+      } finally {
+        requests.leave(region.id, kind)
+      }
+    } catch (thrown) {
+      metrics.errors++
+      if (SandboxError.is(thrown, 'ENGINE_CORRUPTION')) context.onDataError?.(thrown)
+      const error = region === undefined ? thrown : withHints(thrown, region, server) // @stage service.respond:respondError
+      if (serviceTrace !== undefined) await serviceTrace.respondError(region, error, clock.monotonicMs() - startedMs)
+      throw error
+    } finally {
+      metrics.latency.record(clock.monotonicMs() - startedMs - (serviceTrace?.heldMs ?? 0))
+    }
+  }
+}
+
+/**
+ * Transactions and raw pairs do not see each other, so a region has either of them. DingoDB does not check it: raw reads find
+ * nothing in a table with transactions, and its SQL layer repeats those that fail, for a minute.
+ *
+ * A raw pair among vectors would be read as a vector.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_INDEX_NOT_FOUND
+ */
+function checkKind({ id, range, vectorIndex }: Replica, method: RegionMethodName, kind: RequestKind): void {
+  if (method.startsWith('vector')) {
+    if (vectorIndex !== undefined) return
+    throw dingoError(Errno.EVECTOR_INDEX_NOT_FOUND, text('vectorRequests.noVectors', { region: id }), {
+      details: { regionId: id, method },
+    })
+  }
+  if (vectorIndex !== undefined && kind === 'write' && method.startsWith('kv')) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.onlyVectors', { region: id, method }), {
+      details: { regionId: id, method },
+    })
+  }
+  // A joining or merged replica has no keys. The next checks say so, and clients then look for the region elsewhere.
+  if (isPlaceholder(range)) return
+  const hasTransactions = isTransactional(range)
+  if (hasTransactions === method.startsWith('txn') || (hasTransactions && kind === 'read')) return
+  const refused = hasTransactions
+    ? text('storeErrors.onlyTransactions', { region: id, method })
+    : text('storeErrors.noTransactions', { region: id })
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused, { details: { regionId: id, method } })
+}

@@ -1,0 +1,65 @@
+import { messageOf } from '../../rpc/messages/plain'
+import { peerOn } from '../../model/region'
+import { peerMessage, wireRangeOf } from '../../rpc/messages/region'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { dingoError, dingoErrorHints, errnoOf } from '../../rpc/errors/dingo-error'
+import type { StoreRegionInfo } from '../../rpc/generated/dingodb/error_pb'
+import { Errno, StoreRegionInfoSchema } from '../../rpc/generated/dingodb/error_pb'
+import type { NodeLocation } from '../../../base/strings/host-port'
+import type { StoreServerMeta } from '../meta/store-meta-manager'
+import { reachable } from '../meta/store-meta-manager'
+import type { Replica } from '../../model/replica'
+import { formatHostPort } from '../../../base/strings/host-port'
+import { text } from '../../../words/text'
+
+export type StoreLocations = Pick<StoreServerMeta, 'storeId' | 'serverLocationOf' | 'raftLocationOf'>
+
+/** Describes the region for clients, which need every peer to have a valid location. */
+export function storeRegionInfo(region: Replica, locations: StoreLocations): StoreRegionInfo {
+  const peers = region.peers.flatMap((peer) => {
+    const serverLocation = reachable(peer.serverLocation) ?? locations.serverLocationOf(peer.storeId)
+    // Without the peer, the client looks up the region; without its location, it exits.
+    return serverLocation === undefined ? [] : [peerMessage({ ...peer, serverLocation })]
+  })
+  const { id: regionId, epoch: currentRegionEpoch, range } = region
+  return messageOf(StoreRegionInfoSchema, { regionId, currentRegionEpoch, currentRange: wireRangeOf(range), peers })
+}
+
+/** Returns a store's address from the region's peers, otherwise from the cluster map. */
+function serverLocationOfPeer(region: Replica, storeId: number, locations: StoreLocations): NodeLocation | undefined {
+  const own = peerOn(region, storeId)?.serverLocation
+  return reachable(own) ?? locations.serverLocationOf(storeId)
+}
+
+/** Adds hints for clients: the leader's address to ERAFT_NOTLEADER, the current region to EREGION_VERSION. */
+export function withHints(thrown: unknown, region: Replica, locations: StoreLocations): unknown {
+  const errno = errnoOf(thrown)
+  if (errno === Errno.ERAFT_NOTLEADER) return notLeader(thrown, region, locations)
+  if (errno !== Errno.EREGION_VERSION || dingoErrorHints(thrown).storeRegionInfo !== undefined) return thrown
+  const { words, details } = thrown as SandboxError
+  const info = storeRegionInfo(region, locations)
+  return dingoError(errno, words, { details, cause: thrown, storeRegionInfo: info })
+}
+
+function notLeader(thrown: unknown, region: Replica, locations: StoreLocations): SandboxError {
+  const { storeId } = locations
+  const reportedId = dingoErrorHints(thrown).storeId ?? 0
+  const leaderId = reportedId > 0 ? reportedId : region.leaderStoreId
+  // A former leader may still be recorded as leader. It must not redirect clients to itself.
+  const isKnown = leaderId > 0 && leaderId !== storeId
+  const leaderLocation = isKnown ? serverLocationOfPeer(region, leaderId, locations) : undefined
+  const refused =
+    leaderLocation === undefined
+      ? text('storeErrors.unknownLeader', { region: region.id })
+      : text('storeErrors.otherLeader', {
+          region: region.id,
+          store: `${String(leaderId)} (${formatHostPort(leaderLocation)})`,
+        })
+  return dingoError(Errno.ERAFT_NOTLEADER, refused, {
+    cause: thrown,
+    details: { regionId: region.id },
+    leaderLocation,
+    // Like DingoDB: its own id means that the leader is unknown.
+    storeId: leaderLocation === undefined ? storeId : leaderId,
+  })
+}

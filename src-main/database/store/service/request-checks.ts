@@ -1,0 +1,362 @@
+import { epochText } from '../../model/epoch'
+import { rangeContains, prefixRange, isEmptyRange } from '../../model/key-range'
+import type { KeyRange } from '../../model/key-range'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../../rpc/errors/call-errors'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { RegionEpoch as WireEpoch, RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Context } from '../../rpc/generated/dingodb/store_pb'
+import type { StoreServerMeta } from '../meta/store-meta-manager'
+import type { StoreReplicas } from '../meta/store-region-meta'
+import type { Replica, ReplicaStateName } from '../../model/replica'
+import { storeRegionInfo } from './region-hints'
+import type { StoreLocations } from './region-hints'
+import type { ReadMode } from '../../engine/engine-context'
+import { rawEngineLimits } from '../../raw-engines/limits'
+import { compareBytes, keyAfter, noBytes } from '../../../base/bytes/bytes'
+import type { Clock } from '../../../base/env/time/clock'
+import { counted } from '../../../base/strings/counted'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { text } from '../../../words/text'
+
+/** Settings of a running store; changes apply to the next request. */
+export interface ServiceSettings {
+  /** Set by ControlConfig as `read_mode`. Default undefined: the engine's setting. */
+  readMode: ReadMode | undefined
+  /** Most reads, and most writes, in flight per region. Default 1,024. */
+  maxPendingRequests: number
+  /** Keys and values of one write. Default 64 MiB, the limit of a gRPC message. */
+  maxWriteBytes: number
+}
+
+export const defaultServiceSettings: Readonly<ServiceSettings> = {
+  readMode: undefined,
+  maxPendingRequests: 1024,
+  maxWriteBytes: 64 * 1024 * 1024,
+}
+
+/** The length of the timestamp that is appended to each stored key. */
+const TIMESTAMP_BYTES = 8
+/** Expiry time and flag, appended to each value. */
+const VALUE_SUFFIX_BYTES = 16
+/** Each group is followed by a marker, and the last is never full. */
+const KEY_GROUP_BYTES = 8
+
+/** Longest key that the raw engines can store. */
+export const MAX_KEY_BYTES =
+  Math.floor((rawEngineLimits.maxKeyBytes - TIMESTAMP_BYTES) / (KEY_GROUP_BYTES + 1)) * KEY_GROUP_BYTES - 1
+
+/** Longest value that the raw engines can store. */
+export const MAX_VALUE_BYTES = rawEngineLimits.maxValueBytes - VALUE_SUFFIX_BYTES
+
+/** A check of requests, as shown in traces. */
+export interface RequestCheck {
+  /** The name of the function that makes the check. */
+  readonly name: string
+  readonly refusals: readonly Errno[]
+  readonly question: string
+}
+
+const stateRefusals: Readonly<Partial<Record<ReplicaStateName, Errno>>> = {
+  NEW: Errno.EREGION_NEW,
+  STANDBY: Errno.EREGION_STANDBY,
+  DELETING: Errno.EREGION_DELETING,
+  DELETED: Errno.EREGION_DELETED,
+  MERGING: Errno.EREGION_MERGEING,
+  ORPHAN: Errno.EREGION_ORPHAN,
+  TOMBSTONE: Errno.EREGION_TOMBSTONE,
+}
+
+/** The checks of key requests in DingoDB's order. {@link rangeRequestChecks} has those for ranges. */
+export const keyRequestChecks: readonly RequestCheck[] = [
+  { name: 'requireRegion', refusals: [Errno.EREGION_NOT_FOUND], question: 'Does this store have the region?' },
+  { name: 'enter', refusals: [Errno.EREQUEST_FULL], question: 'Has the region room for one more request?' },
+  {
+    name: 'checkEpoch',
+    refusals: [Errno.EREGION_VERSION],
+    question: 'Has the region been neither split nor merged since the client looked it up?',
+  },
+  {
+    name: 'checkKey',
+    refusals: [Errno.EKEY_EMPTY, Errno.EKEY_INVALID],
+    question: 'Is there a key, and is it short enough to be stored?',
+  },
+  {
+    name: 'checkNotNegative',
+    refusals: [Errno.EILLEGAL_PARAMTETERS],
+    question: 'Are the timestamp of a read and the time to live of a write 0 or more?',
+  },
+  { name: 'checkState', refusals: Object.values(stateRefusals), question: 'Does the region serve in its state?' },
+  { name: 'checkKeyInRange', refusals: [Errno.EKEY_OUT_OF_RANGE], question: 'Does the key belong to the region?' },
+  { name: 'checkWritable', refusals: [Errno.ESYSTEM_CLUSTER_READ_ONLY], question: 'Does the cluster take new data?' },
+]
+
+const [find, enter, epoch, key, , state, keyInRange, writable] = keyRequestChecks
+
+/** Of requests that change rows and locks of transactions. */
+export const transactionRequestChecks: readonly RequestCheck[] = [
+  find,
+  enter,
+  epoch,
+  {
+    name: 'checkTransaction',
+    refusals: [Errno.EILLEGAL_PARAMTETERS],
+    question: 'Are all timestamps and other fields valid?',
+  },
+  writable,
+  key,
+  state,
+  keyInRange,
+].filter((check) => check !== undefined)
+
+/** Of VectorAdd and VectorDelete. Several checks of vectors have the same error, so they are shown as one. */
+export const vectorRequestChecks: readonly RequestCheck[] = [
+  find,
+  enter,
+  epoch,
+  {
+    name: 'requireIndex',
+    refusals: [Errno.ERAFT_NOTLEADER, Errno.EVECTOR_INDEX_NOT_FOUND, Errno.EVECTOR_INDEX_NOT_READY],
+    question: 'Does this store lead the region, and is its index ready?',
+  },
+  {
+    name: 'checkVectors',
+    refusals: [
+      Errno.EILLEGAL_PARAMTETERS,
+      Errno.EVECTOR_EMPTY,
+      Errno.EVECTOR_INVALID,
+      Errno.EVECTOR_ID_DUPLICATED,
+      Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT,
+      Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE,
+      Errno.EVECTOR_INDEX_EXCEED_MAX_ELEMENTS,
+    ],
+    question: 'Do the ids and vectors fit the index and the limits?',
+  },
+  writable,
+  state,
+  { name: 'checkIdsInRegion', refusals: [Errno.EKEY_OUT_OF_RANGE], question: 'Do the ids belong to the region?' },
+].filter((check) => check !== undefined)
+
+/** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
+export function requireRequestRegion(regions: StoreReplicas, context: Context | undefined, storeId: number): Replica {
+  // An id too large for a number is simply not found.
+  const regionId = Number(context?.regionId ?? 0n)
+  const region = regions.find(regionId)
+  if (region !== undefined) return region
+  throw dingoError(Errno.EREGION_NOT_FOUND, text('dataErrors.noReplica', { region: String(context?.regionId ?? 0n) }), {
+    advice: text('advice.lookUp'),
+    details: { regionId, storeId },
+  })
+}
+
+/**
+ * Ignores conf_version. A store of DingoDB compares it, but never raises it: clients do not expect that a moved replica
+ * ends their requests, and the SQL layer then returns rows twice.
+ *
+ * @throws SandboxError DINGODB_ERROR EREGION_VERSION with the current region
+ */
+export function checkEpoch(region: Replica, asked: WireEpoch | undefined, locations: StoreLocations): void {
+  const { confVersion, version } = region.epoch
+  if (asked !== undefined && Number(asked.version) === version) return // @stage service.validate
+  const given = epochText(asked)
+  const epoch = epochText({ confVersion, version })
+  throw dingoError(Errno.EREGION_VERSION, text('storeErrors.otherEpoch', { region: region.id, epoch, given }), {
+    advice: text('advice.lookUp'),
+    details: { regionId: region.id, confVersion, version },
+    storeRegionInfo: storeRegionInfo(region, locations),
+  })
+}
+
+/** @throws SandboxError DINGODB_ERROR EKEY_EMPTY, EKEY_INVALID */
+export function checkRequestKey(key: Uint8Array): void {
+  if (key.length === 0)
+    throw dingoError(Errno.EKEY_EMPTY, text('requestErrors.emptyKey'), { advice: text('advice.oneByte') })
+  if (key.length <= MAX_KEY_BYTES) return
+  throw dingoError(
+    Errno.EKEY_INVALID,
+    text('storeErrors.longKey', { key: describeBytes(key), bytes: key.length, most: MAX_KEY_BYTES }),
+    { details: { bytes: key.length, maxBytes: MAX_KEY_BYTES } },
+  )
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function checkRequestValue(value: Uint8Array): void {
+  if (value.length <= MAX_VALUE_BYTES) return
+  throw dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('storeErrors.longValue', { bytes: value.length, most: MAX_VALUE_BYTES }),
+    { details: { bytes: value.length, maxBytes: MAX_VALUE_BYTES } },
+  )
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function checkWriteBytes(bytes: number, maxBytes: number): void {
+  if (bytes <= maxBytes) return
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeErrors.longWrite', { bytes, most: maxBytes }), {
+    details: { bytes, maxBytes },
+  })
+}
+
+/**
+ * Call it before an answer is encoded: a small request can name the same large value thousands of times.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function checkAnswerBytes(pairs: ReadonlyArray<{ readonly value?: Uint8Array | undefined }>): void {
+  const bytes = pairs.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
+  if (bytes <= DEFAULT_MAX_MESSAGE_BYTES) return
+  throw dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('storeErrors.longAnswer', { bytes, most: DEFAULT_MAX_MESSAGE_BYTES }),
+  )
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+export function checkNotNegative(value: bigint, what: string): void {
+  if (value >= 0n) return
+  const message = `The request has a negative ${what}: ${String(value)}. Use 0 or more.`
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}
+
+/** @throws SandboxError DINGODB_ERROR */
+export function checkState(region: Replica): void {
+  const refusal = stateRefusals[region.state]
+  if (refusal === undefined) return
+  const { state } = region
+  throw dingoError(refusal, text('storeErrors.state', { region: region.id, state }), {
+    advice: text('advice.lookUp'),
+    details: { regionId: region.id, state },
+  })
+}
+
+/** @throws SandboxError DINGODB_ERROR EKEY_OUT_OF_RANGE */
+export function checkKeyInRange(region: Replica, key: Uint8Array): void {
+  if (rangeContains(region.range, key)) return
+  throw dingoError(
+    Errno.EKEY_OUT_OF_RANGE,
+    text('storeErrors.otherRange', { keys: describeBytes(key), region: region.id, range: describeRange(region.range) }),
+    { advice: text('advice.lookUp'), details: { regionId: region.id } },
+  )
+}
+
+/** @throws SandboxError DINGODB_ERROR ESYSTEM_CLUSTER_READ_ONLY */
+export function checkClusterWritable({ isClusterReadOnly }: Pick<StoreServerMeta, 'isClusterReadOnly'>): void {
+  if (!isClusterReadOnly) return
+  throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, text('storeErrors.readOnly'))
+}
+
+/** Additional checks of ranges, made between those of epoch and state. */
+export const rangeRequestChecks: readonly RequestCheck[] = [
+  {
+    name: 'checkRange',
+    refusals: [Errno.EILLEGAL_PARAMTETERS, Errno.EKEY_INVALID, Errno.ERANGE_INVALID],
+    question: 'Has the range two ends, the first before the second?',
+  },
+  {
+    name: 'checkRangeInRegion',
+    refusals: [Errno.EKEY_OUT_OF_RANGE],
+    question: 'Is the range in the region, or does it reach beyond it by a prefix only?',
+  },
+]
+
+/**
+ * Converts a range to start inclusive, end exclusive. Without its start, all keys with that prefix are excluded; with
+ * its end, all keys with that prefix are included.
+ */
+export function plainRangeOf(request: RangeWithOptions | undefined): KeyRange {
+  const startKey = request?.range?.startKey ?? noBytes
+  const endKey = request?.range?.endKey ?? noBytes
+  return {
+    start: request?.withStart === false ? keyBehindPrefix(startKey) : startKey,
+    end: request?.withEnd === true ? keyBehindPrefix(endKey) : endKey,
+  }
+}
+
+/** A prefix of only 0xff bytes has no end; then the key right after the prefix. */
+function keyBehindPrefix(prefix: Uint8Array): Uint8Array {
+  if (prefix.length === 0) return prefix
+  return prefixRange(prefix).end ?? keyAfter(prefix)
+}
+
+/**
+ * @returns false for an empty or inverted range: like DingoDB, no ERANGE_INVALID
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_INVALID
+ */
+export function checkRequestRange(range: KeyRange): boolean {
+  if (range.start.length === 0 || range.end.length === 0) {
+    const message = `The range ${describeRange(range)} has an empty start or end. Set both to at least one byte.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  }
+  checkRequestKey(range.start)
+  checkRequestKey(range.end)
+  return !isEmptyRange(range)
+}
+
+/**
+ * Checks that a range is in a region. Compares only as many bytes as the shorter end has, like DingoDB
+ * (service_helper.cc, ValidateRangeInRange), so that a client can ask each region for all keys with a short prefix.
+ *
+ * @throws SandboxError DINGODB_ERROR EKEY_OUT_OF_RANGE
+ */
+export function checkRangeInRegion(region: Replica, range: KeyRange): void {
+  if (startsInside(range.start, region.range.start) && endsInside(range.end, region.range.end)) return
+  throw dingoError(
+    Errno.EKEY_OUT_OF_RANGE,
+    text('storeErrors.otherRange', {
+      keys: describeRange(range),
+      region: region.id,
+      range: describeRange(region.range),
+    }),
+    { advice: text('advice.lookUp'), details: { regionId: region.id } },
+  )
+}
+
+function startsInside(start: Uint8Array, regionStart: Uint8Array): boolean {
+  const length = Math.min(start.length, regionStart.length)
+  return compareBytes(start.subarray(0, length), regionStart.subarray(0, length)) >= 0
+}
+
+/** A truncated end means all keys with that prefix. */
+function endsInside(end: Uint8Array, regionEnd: Uint8Array): boolean {
+  const { length } = regionEnd
+  if (end.length > length) return compareBytes(endOfPrefix(end.subarray(0, length)), regionEnd) <= 0
+  if (end.length < length) return compareBytes(end, endOfPrefix(regionEnd.subarray(0, end.length))) <= 0
+  return compareBytes(end, regionEnd) <= 0
+}
+
+/** As long as the prefix; the prefix itself if there is none. */
+function endOfPrefix(prefix: Uint8Array): Uint8Array {
+  const end = new Uint8Array(prefix.length)
+  end.set(prefixRange(prefix).end ?? prefix)
+  return end
+}
+
+/**
+ * Converts a time to live to the wall time of expiry; undefined for 0, which means never.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if it is too large
+ */
+export function expiresAtMs(clock: Clock, ttlMs: bigint): number | undefined {
+  if (ttlMs === 0n) return undefined
+  const expiry = clock.wallTimeMs() + Number(ttlMs)
+  if (Number.isSafeInteger(expiry)) return expiry
+  const message = `The ttl of ${String(ttlMs)} ms is too large. Use 0 for entries that never expire.`
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}
+
+const SHOWN_BYTES = 64
+
+/** Formats bytes in hexadecimal for messages; long ones are truncated. */
+export function describeBytes(bytes: Uint8Array): string {
+  if (bytes.length === 0) return '(empty)'
+  const shown = bytesToHex(bytes.subarray(0, SHOWN_BYTES))
+  const left = bytes.length - SHOWN_BYTES
+  return left > 0 ? `${shown}… (${counted(left, 'byte')} more)` : shown
+}
+
+export function describeRange(range: KeyRange): string {
+  return `[${describeBytes(range.start)}, ${describeBytes(range.end)})`
+}
+
+/** Converts a timestamp of the protocol, where 0 means the newest version. */
+export const readTimestampOf = (ts: bigint): bigint | undefined => (ts === 0n ? undefined : ts)

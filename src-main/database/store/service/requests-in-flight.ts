@@ -1,0 +1,94 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Clock } from '../../../base/env/time/clock'
+import { TurnThrottle } from '../../../base/env/time/turn-throttle'
+import { text } from '../../../words/text'
+
+/** Reads and writes each have their own limit of requests in flight. */
+export type RequestKind = 'read' | 'write'
+
+interface RegionLoad {
+  read: number
+  write: number
+  waiters: Array<() => void> | undefined
+}
+
+/**
+ * Counts requests in flight per region: a region that hangs must not use up memory, and deleting one waits for its
+ * requests.
+ */
+export class RequestsInFlight {
+  readonly #loads = new Map<number, RegionLoad>()
+
+  count(regionId: number): number {
+    const load = this.#loads.get(regionId)
+    return load === undefined ? 0 : load.read + load.write
+  }
+
+  /** Stop new requests first; this does not. */
+  whenIdle(regionId: number): Promise<void> {
+    const load = this.#loads.get(regionId)
+    if (load === undefined || load.read + load.write === 0) return Promise.resolve()
+    return new Promise((resolve) => {
+      load.waiters ??= []
+      load.waiters.push(resolve)
+    })
+  }
+
+  /** Has no effect while requests are in flight. */
+  forget(regionId: number): void {
+    if (this.count(regionId) === 0) this.#loads.delete(regionId)
+  }
+
+  /**
+   * Call {@link leave} when the request is answered.
+   *
+   * @throws SandboxError DINGODB_ERROR EREQUEST_FULL
+   */
+  enter(regionId: number, kind: RequestKind, limit: number): void {
+    let load = this.#loads.get(regionId)
+    if (load === undefined) {
+      load = { read: 0, write: 0, waiters: undefined }
+      this.#loads.set(regionId, load)
+    }
+    if (load[kind] >= limit) throw full(regionId, kind, limit)
+    load[kind]++
+  }
+
+  leave(regionId: number, kind: RequestKind): void {
+    const load = this.#loads.get(regionId)
+    if (load === undefined) return
+    load[kind]--
+    if (load.waiters === undefined || load.read + load.write > 0) return
+    const { waiters } = load
+    load.waiters = undefined
+    for (const resolve of waiters) resolve()
+  }
+}
+
+function full(regionId: number, kind: RequestKind, limit: number): Error {
+  return dingoError(Errno.EREQUEST_FULL, text('storeErrors.full', { region: regionId }), {
+    advice: text('advice.soon'),
+    details: { regionId, kind, limit },
+  })
+}
+
+/**
+ * Starts a quarter of the waiting reads per turn of the event loop. With larger batches, slower clients often had
+ * nothing to do. Writes need no batches, because they share log entries.
+ */
+export class ReadThrottle {
+  readonly #batches: TurnThrottle
+
+  constructor(clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#batches = new TurnThrottle(clock, (waiting) => waiting / 4)
+  }
+
+  /** Resolves when the next read may begin; undefined if at once. */
+  turn(): Promise<void> | undefined {
+    if (this.#batches.take()) return undefined
+    return new Promise((resolve) => {
+      this.#batches.wait(resolve)
+    })
+  }
+}

@@ -1,0 +1,192 @@
+import { intersectRanges } from '../../model/key-range'
+import type { KeyRange } from '../../model/key-range'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import type { RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Context } from '../../rpc/generated/dingodb/store_pb'
+import type { Coprocessor } from '../coprocessor/coprocessor'
+import { openCoprocessor } from '../coprocessor/coprocessor'
+import type { ScanPage, ScanSession, ScanId } from './scan-sessions'
+import {
+  checkRequestRange,
+  checkRangeInRegion,
+  plainRangeOf,
+  readTimestampOf,
+  checkEpoch,
+  checkNotNegative,
+  checkState,
+} from './request-checks'
+import type { RegionRequestContext, StoreServiceContext } from './region-handler'
+import { regionHandler } from './region-handler'
+
+interface BeginRequest {
+  readonly context?: Context | undefined
+  readonly range?: RangeWithOptions | undefined
+  readonly maxFetchCnt: bigint
+  readonly keyOnly: boolean
+  readonly disableAutoRelease: boolean
+  readonly ts: bigint
+}
+
+/** Handles scans. Later requests read from the first one's snapshot until the region is split or merged. */
+export function scanHandlers(context: StoreServiceContext) {
+  const { storage, server, scans } = context
+
+  /** @returns the part of the range in the region; undefined if empty */
+  function checkBegin({ region }: RegionRequestContext, request: BeginRequest): KeyRange | undefined {
+    const asked = plainRangeOf(request.range)
+    checkEpoch(region, request.context?.regionEpoch, server)
+    checkNotNegative(request.ts, 'ts')
+    checkNotNegative(request.maxFetchCnt, 'max_fetch_cnt')
+    if (!checkRequestRange(asked)) return undefined
+    checkRangeInRegion(region, asked)
+    checkState(region)
+    return intersectRanges(asked, region.range)
+  }
+
+  async function fetch(
+    call: RegionRequestContext,
+    session: ScanSession,
+    id: ScanId,
+    maxRows: bigint,
+    looksAhead: boolean,
+  ) {
+    const page = await session.fetch(Number(maxRows), looksAhead)
+    // The caller never gets these rows, so continuing would skip them.
+    if (call.signal.aborted) scans.discard(id, session)
+    const { coprocessor } = session
+    if (coprocessor === undefined || maxRows === 0n) return page
+    const results = page.kvs.flatMap(({ key, value }) => coprocessor.put(key, value) ?? [])
+    return { ...page, kvs: [...results, ...coprocessor.finish()] }
+  }
+
+  async function begin(
+    call: RegionRequestContext,
+    request: BeginRequest,
+    id: ScanId,
+    range: KeyRange,
+    coprocessor?: Coprocessor,
+  ): Promise<ScanPage> {
+    const { regionId, epoch } = call
+    const session = scans.open(id, { regionId, version: epoch.version, releasesItself: !request.disableAutoRelease })
+    session.coprocessor = coprocessor
+    try {
+      const reader = await storage.newReader(call)
+      const keysOnly = request.keyOnly && coprocessor === undefined
+      await session.attach(reader.scan({ range, ts: readTimestampOf(request.ts), keysOnly }))
+      return await fetch(call, session, id, request.maxFetchCnt, false)
+    } catch (thrown) {
+      scans.discard(id, session)
+      throw thrown
+    }
+  }
+
+  function findForContinue(
+    { region }: RegionRequestContext,
+    request: { readonly context?: Context | undefined; readonly maxFetchCnt: bigint },
+    id: ScanId,
+  ): ScanSession {
+    checkEpoch(region, request.context?.regionEpoch, server)
+    checkScanId(id)
+    checkFetchCount(request.maxFetchCnt)
+    checkState(region)
+    return scans.find(region, id)
+  }
+
+  function release(
+    { region }: RegionRequestContext,
+    request: { readonly context?: Context | undefined },
+    id: ScanId,
+  ): void {
+    checkEpoch(region, request.context?.regionEpoch, server)
+    checkScanId(id)
+    scans.release(region.id, id)
+  }
+
+  return {
+    kvScanBegin: regionHandler('kvScanBegin', context, {
+      kind: 'read',
+      async answer(request, call) {
+        const range = checkBegin(call, request)
+        if (request.coprocessor !== undefined && !request.disableCoprocessor) throw noCoprocessor()
+        if (range === undefined) return {}
+        const scanId = scans.makeId()
+        const { kvs } = await begin(call, request, scanId, range)
+        return { scanId, kvs: [...kvs] }
+      },
+    }),
+
+    kvScanContinue: regionHandler('kvScanContinue', context, {
+      kind: 'read',
+      async answer(request, call) {
+        const session = findForContinue(call, request, request.scanId)
+        const { kvs } = await fetch(call, session, request.scanId, request.maxFetchCnt, false)
+        return { kvs: [...kvs] }
+      },
+    }),
+
+    kvScanRelease: regionHandler('kvScanRelease', context, {
+      kind: 'read',
+      answer(request, call) {
+        release(call, request, request.scanId)
+        return Promise.resolve({})
+      },
+    }),
+
+    kvScanBeginV2: regionHandler('kvScanBeginV2', context, {
+      kind: 'read',
+      async answer(request, call) {
+        const { scanId } = request
+        const range = checkBegin(call, request)
+        checkScanId(scanId)
+        const namespace = String.fromCharCode(call.region.range.start[0] ?? 0)
+        const coprocessor = request.coprocessor && openCoprocessor(request.coprocessor, namespace)
+        if (range === undefined) return { scanId }
+        const { kvs } = await begin(call, request, scanId, range, coprocessor)
+        return { scanId, kvs: [...kvs] }
+      },
+    }),
+
+    kvScanContinueV2: regionHandler('kvScanContinueV2', context, {
+      kind: 'read',
+      async answer(request, call) {
+        const session = findForContinue(call, request, request.scanId)
+        const { kvs, hasMore } = await fetch(call, session, request.scanId, request.maxFetchCnt, true)
+        return { kvs: [...kvs], hasMore }
+      },
+    }),
+
+    kvScanReleaseV2: regionHandler('kvScanReleaseV2', context, {
+      kind: 'read',
+      answer(request, call) {
+        release(call, request, request.scanId)
+        return Promise.resolve({})
+      },
+    }),
+  }
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+function checkScanId(id: ScanId): void {
+  if (typeof id === 'bigint' ? id > 0n : id.length > 0) return
+  const message =
+    typeof id === 'bigint'
+      ? `The request has the invalid scan_id ${String(id)}. Choose one above 0.`
+      : 'The request has no scan_id. Use the one from KvScanBegin.'
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+}
+
+/** @throws SandboxError DINGODB_ERROR EKEY_EMPTY for 0, like DingoDB; EILLEGAL_PARAMTETERS if negative */
+function checkFetchCount(count: bigint): void {
+  if (count === 0n) {
+    const message = 'The request has max_fetch_cnt 0. Request at least one row.'
+    throw dingoError(Errno.EKEY_EMPTY, message)
+  }
+  checkNotNegative(count, 'max_fetch_cnt')
+}
+
+function noCoprocessor(): Error {
+  const message =
+    'This store supports coprocessors only in KvScanBeginV2 and TxnScan. Set disable_coprocessor and filter the rows in the client.'
+  return dingoError(Errno.ENOT_SUPPORT, message)
+}

@@ -1,0 +1,294 @@
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { Clock, Timer } from '../../../base/env/time/clock'
+import type { Random } from '../../../base/env/random'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { Coprocessor } from '../coprocessor/coprocessor'
+import type { EngineScan } from '../../engine/engine-reader'
+import type { Replica } from '../../model/replica'
+
+/** As in DingoDB, except for `maxSessions`. */
+const defaultLimits = {
+  maxRowsPerFetch: 1000,
+  /** A fetch ends at about this size. */
+  maxBytesPerFetch: 4 * 1024 * 1024,
+  /** Limited, because each scan keeps a snapshot open. */
+  maxSessions: 1000,
+}
+export type ScanLimits = Readonly<typeof defaultLimits>
+
+/** A scan idle for longer is released. */
+const IDLE_TIMEOUT_MS = 300_000
+const SWEEP_PERIOD_MS = 30_000
+/** A scan idle for longer may be released to make room, so that crashed clients do not block others. */
+const GIVES_WAY_AFTER_MS = 30_000
+
+/** V1: bytes, chosen by the server. V2: a number, chosen by the client and unique within a region. */
+export type ScanId = Uint8Array | bigint
+
+const SERVER_ID_BYTES = 16
+const endedOrUnknown = 'it was released, idle for too long, cancelled, or never started'
+
+/**
+ * The open scans of a store. A scan ends when it is released or idle for too long, or when its region is removed, split
+ * or merged.
+ */
+export class ScanSessions {
+  readonly limits: ScanLimits
+  readonly #clock: Clock
+  readonly #random: Random
+  readonly #sessions = new Map<string, ScanSession>()
+  #sweep: Timer | undefined
+  #isClosed = false
+
+  constructor(options: {
+    readonly clock: Clock
+    /** For V1 ids: one from before a restart must match no other scan. */
+    readonly random: Random
+    readonly limits?: Partial<ScanLimits>
+  }) {
+    this.#clock = options.clock
+    this.#random = options.random
+    this.limits = { ...defaultLimits, ...options.limits }
+  }
+
+  /** The number of open sessions, including those whose scan has finished. */
+  get count(): number {
+    return this.#sessions.size
+  }
+
+  makeId(): Uint8Array {
+    return this.#random.bytes(SERVER_ID_BYTES)
+  }
+
+  /**
+   * Registers a scan. The caller must then {@link ScanSession.attach} the engine's scan, or {@link discard} the
+   * session.
+   *
+   * @throws SandboxError DINGODB_ERROR EREQUEST_FULL, or EILLEGAL_PARAMTETERS if the id is in use
+   */
+  open(id: ScanId, options: Omit<ScanSessionOptions, 'limits'>): ScanSession {
+    const key = keyOf(options.regionId, id)
+    if (this.#sessions.has(key)) {
+      const message = `Region ${String(options.regionId)} already has a scan ${nameOf(id)}. Choose another id, or release that scan.`
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    }
+    if (this.#isClosed || !this.#hasRoom()) {
+      const message = `The store already has ${String(this.#sessions.size)} open scans, its limit. Release some, then try again.`
+      throw dingoError(Errno.EREQUEST_FULL, message)
+    }
+    const session = new ScanSession({ ...options, limits: this.limits })
+    session.lastUsedMs = this.#clock.monotonicMs()
+    this.#sessions.set(key, session)
+    this.#sweep ??= this.#clock.setRepeatingTimer(SWEEP_PERIOD_MS, () => {
+      this.#releaseIdle(IDLE_TIMEOUT_MS)
+    })
+    return session
+  }
+
+  /**
+   * Returns a scan. Releases it instead if the region was split or merged: its rows may belong to another region.
+   *
+   * @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND
+   */
+  find({ id: regionId, epoch }: Pick<Replica, 'id' | 'epoch'>, id: ScanId): ScanSession {
+    const key = keyOf(regionId, id)
+    const session = this.#sessions.get(key)
+    if (session === undefined) throw notFound(regionId, id, endedOrUnknown)
+    if (session.version !== epoch.version) {
+      this.#release(key, session)
+      throw notFound(regionId, id, 'the region has changed since the scan began')
+    }
+    session.lastUsedMs = this.#clock.monotonicMs()
+    return session
+  }
+
+  /** @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND */
+  release(regionId: number, id: ScanId): void {
+    const key = keyOf(regionId, id)
+    const session = this.#sessions.get(key)
+    if (session === undefined) throw notFound(regionId, id, endedOrUnknown)
+    this.#release(key, session)
+  }
+
+  /** Has no effect if the scan has ended. */
+  discard(id: ScanId, session: ScanSession): void {
+    const key = keyOf(session.regionId, id)
+    if (this.#sessions.get(key) === session) this.#release(key, session)
+  }
+
+  releaseRegion(regionId: number): void {
+    for (const [key, session] of this.#sessions) if (session.regionId === regionId) this.#release(key, session)
+  }
+
+  /** Resolves when the engine's scans are closed. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    const sessions = [...this.#sessions.values()]
+    for (const [key, session] of this.#sessions) this.#release(key, session)
+    await Promise.all(sessions.map((session) => session.close()))
+  }
+
+  /** Releases finished scans first, then idle ones. */
+  #hasRoom(): boolean {
+    if (this.#sessions.size < this.limits.maxSessions) return true
+    for (const [key, session] of this.#sessions) {
+      if (session.isFinished && session.releasesItself) this.#release(key, session)
+    }
+    if (this.#sessions.size >= this.limits.maxSessions) this.#releaseIdle(GIVES_WAY_AFTER_MS)
+    return this.#sessions.size < this.limits.maxSessions
+  }
+
+  #releaseIdle(idleMs: number): void {
+    const usedBeforeMs = this.#clock.monotonicMs() - idleMs
+    for (const [key, session] of this.#sessions) {
+      if (!session.isBusy && session.lastUsedMs <= usedBeforeMs) this.#release(key, session)
+    }
+  }
+
+  #release(key: string, session: ScanSession): void {
+    this.#sessions.delete(key)
+    session.close().catch(() => {
+      // The engine releases its iterators when it closes.
+    })
+    if (this.#sessions.size > 0) return
+    this.#sweep?.cancel()
+    this.#sweep = undefined
+  }
+}
+
+function keyOf(regionId: number, id: ScanId): string {
+  return typeof id === 'bigint' ? `2/${String(regionId)}/${String(id)}` : `1/${String(regionId)}/${bytesToHex(id)}`
+}
+
+function nameOf(id: ScanId): string {
+  return typeof id === 'bigint' ? String(id) : bytesToHex(id)
+}
+
+function notFound(regionId: number, id: ScanId, reason: string): Error {
+  const message = `Region ${String(regionId)} has no scan ${nameOf(id)}: ${reason}. Start a new scan.`
+  return dingoError(Errno.ESCAN_NOTFOUND, message, { details: { regionId } })
+}
+
+export interface ScanSessionOptions {
+  readonly regionId: number
+  /** The version in the region's epoch when the scan began. */
+  readonly version: number
+  /** Whether the server may release the finished scan. */
+  readonly releasesItself: boolean
+  readonly limits: { readonly maxRowsPerFetch: number; readonly maxBytesPerFetch: number }
+}
+
+export interface ScanPage {
+  readonly kvs: readonly KeyValue[]
+  readonly hasMore: boolean
+}
+
+const noRows: readonly KeyValue[] = []
+
+/**
+ * One scan of a client. After the last row it returns empty pages until it is released: clients recognise the end by
+ * them.
+ */
+export class ScanSession {
+  readonly regionId: number
+  readonly version: number
+  readonly releasesItself: boolean
+  /** Monotonic; set by {@link ScanSessions}. */
+  lastUsedMs = 0
+  /** Computes what the client gets instead of rows. */
+  coprocessor: Coprocessor | undefined
+  readonly #limits: ScanSessionOptions['limits']
+  #scan: EngineScan | undefined
+  /** Read in advance to know whether there are more rows. */
+  #ahead: KeyValue | undefined
+  #isFinished = false
+  #isBusy = false
+  #isClosed = false
+  #closed: Promise<void> | undefined
+
+  constructor(options: ScanSessionOptions) {
+    this.regionId = options.regionId
+    this.version = options.version
+    this.releasesItself = options.releasesItself
+    this.#limits = options.limits
+  }
+
+  get isFinished(): boolean {
+    return this.#isFinished
+  }
+
+  get isBusy(): boolean {
+    return this.#isBusy
+  }
+
+  /** @param scan undefined for an empty range */
+  async attach(scan: EngineScan | undefined): Promise<void> {
+    if (scan === undefined) this.#isFinished = true
+    else if (this.#isClosed) await scan.close()
+    else this.#scan = scan
+  }
+
+  /**
+   * @param looksAhead whether `hasMore` must be exact; otherwise it is true until an empty page
+   * @throws SandboxError DINGODB_ERROR EREQUEST_FULL during another fetch, ESCAN_NOTFOUND if the scan was released
+   */
+  async fetch(maxRows: number, looksAhead: boolean): Promise<ScanPage> {
+    if (this.#isBusy) {
+      const message = `The scan of region ${String(this.regionId)} is still fetching rows. Wait for the response before the next request.`
+      throw dingoError(Errno.EREQUEST_FULL, message)
+    }
+    this.#isBusy = true
+    try {
+      return await this.#fetch(Math.min(maxRows, this.#limits.maxRowsPerFetch), looksAhead)
+    } catch (thrown) {
+      // Continuing could skip rows that were read but not returned.
+      this.#isClosed = true
+      throw thrown
+    } finally {
+      this.#isBusy = false
+      if (this.#isClosed || this.#isFinished) await this.#closeScan()
+    }
+  }
+
+  /** Waits for the current fetch. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    if (!this.#isBusy) await this.#closeScan()
+  }
+
+  async #fetch(maxRows: number, looksAhead: boolean): Promise<ScanPage> {
+    this.#checkOpen()
+    const scan = this.#scan
+    const ahead = this.#ahead
+    this.#ahead = undefined
+    if (scan === undefined || maxRows === 0) {
+      this.#ahead = ahead
+      return { kvs: noRows, hasMore: !this.#isFinished }
+    }
+    const wanted = ahead === undefined ? maxRows : maxRows - 1
+    const rows = wanted === 0 ? noRows : await scan.next(wanted, this.#limits.maxBytesPerFetch)
+    const kvs = ahead === undefined ? rows : [ahead, ...rows]
+    if (wanted > 0 && rows.length === 0) this.#isFinished = true
+    else if (looksAhead) {
+      ;[this.#ahead] = await scan.next(1, 1)
+      if (this.#ahead === undefined) this.#isFinished = true
+    }
+    this.#checkOpen()
+    return { kvs, hasMore: !this.#isFinished }
+  }
+
+  #checkOpen(): void {
+    if (!this.#isClosed) return
+    const message = `The scan of region ${String(this.regionId)} was released, or its last fetch failed. Start a new scan.`
+    throw dingoError(Errno.ESCAN_NOTFOUND, message)
+  }
+
+  #closeScan(): Promise<void> {
+    const scan = this.#scan
+    this.#scan = undefined
+    if (scan !== undefined) this.#closed = scan.close()
+    return this.#closed ?? Promise.resolve()
+  }
+}

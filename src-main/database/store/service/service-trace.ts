@@ -1,0 +1,216 @@
+import type { DescMethodUnary, Message } from '@bufbuild/protobuf'
+import { create, toBinary } from '@bufbuild/protobuf'
+import { epochText } from '../../model/epoch'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { TraceProbe, OpenStage, RequestTrace } from '../../tracing/trace-probe'
+import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
+import { operationNames } from '../../tracing/common/stages'
+import type { CallContext } from '../../rpc/call'
+import { toErrorMessage, errnoOf } from '../../rpc/errors/dingo-error'
+import type { Replica } from '../../model/replica'
+import { text } from '../../../words/text'
+import { counted } from '../../../base/strings/counted'
+import { keyRangeOf } from '../../rpc/messages/region'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
+import type { Context } from '../../rpc/generated/dingodb/store_pb'
+import {
+  describeBytes,
+  describeRange,
+  keyRequestChecks,
+  rangeRequestChecks,
+  transactionRequestChecks,
+  vectorRequestChecks,
+} from './request-checks'
+import type { RequestCheck } from './request-checks'
+
+/** Starts to trace a request if the sender, a rule or a breakpoint asks for it. */
+export function beginRequestTrace(
+  probe: TraceProbe,
+  method: DescMethodUnary,
+  request: Message,
+  call: CallContext,
+): ServiceTrace | undefined {
+  const operation = operationNames.find((name) => name === method.name)
+  if (operation === undefined) return undefined
+  const traced = request as TracedRequest
+  const { traceId } = call
+  const trace = probe.begin({
+    operation,
+    regionId: Number(traced.context?.regionId ?? 0n),
+    key: firstKeyOf(traced),
+    mark: traceId === undefined ? undefined : { traceId },
+  })
+  return trace && new ServiceTrace(trace, method, traced)
+}
+
+/** The first key, or the start of a range. */
+function firstKeyOf(request: TracedRequest): Uint8Array | undefined {
+  return keysOf(request)[0] ?? request.range?.range?.startKey
+}
+
+/** Traces the service's stages: `service.validate` and `service.respond`. */
+export class ServiceTrace {
+  readonly trace: RequestTrace
+  readonly #method: DescMethodUnary
+  readonly #request: TracedRequest
+  #validation: OpenStage | undefined
+
+  constructor(trace: RequestTrace, method: DescMethodUnary, request: TracedRequest) {
+    this.trace = trace
+    this.#method = method
+    this.#request = request
+  }
+
+  /** Time to exclude from metrics. */
+  get heldMs(): number {
+    return this.trace.heldMs
+  }
+
+  /** Resolves when the checks may begin. */
+  async validate(): Promise<void> {
+    const { input, name } = this.#method
+    const request = this.#request
+    this.#validation = this.trace.enter('service.validate', () => ({
+      before: [bytesDatum('request', input.typeName, toBinary(input, request))],
+      cause: text('causes.service.validate', { method: name, regionId: Number(request.context?.regionId ?? 0n) }),
+    }))
+    if (this.#validation.held !== undefined) await this.#validation.held
+  }
+
+  /** Ends the checks. @param refusal undefined if all have passed */
+  validated(region: Replica | undefined, refusal?: unknown): void {
+    this.#validation?.leave(() => {
+      const report = checkReport(this.#method, this.#request, region, refusal)
+      return { error: refusal, after: [jsonDatum('checks', 'checks', report)] }
+    })
+  }
+
+  /** Resolves when the response may be sent. */
+  async respond(region: Replica, response: Readonly<Record<string, unknown>>, totalMs: number): Promise<void> {
+    // An empty request passes no further code.
+    this.validated(region)
+    await this.#respond(response, totalMs)
+  }
+
+  /** @param region undefined if this store does not have it */
+  async respondError(region: Replica | undefined, error: unknown, totalMs: number): Promise<void> {
+    // If the checks had passed, this stage has already ended.
+    this.validated(region, error)
+    await this.#respond({ error: toErrorMessage(SandboxError.from(error)) }, totalMs, error)
+  }
+
+  async #respond(response: Readonly<Record<string, unknown>>, totalMs: number, error?: unknown): Promise<void> {
+    const { output } = this.#method
+    const ms = Math.round(totalMs * 1000) / 1000
+    const stage = this.trace.enter('service.respond', () => ({
+      before: [],
+      after: [bytesDatum('response', output.typeName, toBinary(output, create(output, response)))],
+      cause:
+        error === undefined
+          ? text('causes.service.respond', { totalMs: ms })
+          : text('causes.service.respondError', { totalMs: ms, reason: SandboxError.from(error).words }),
+    }))
+    await stage.held
+    stage.leave(() => ({ error }))
+  }
+}
+
+interface TracedRequest extends Message {
+  readonly context?: Context | undefined
+  readonly kv?: KeyValue | undefined
+  readonly kvs?: readonly KeyValue[]
+  readonly key?: Uint8Array
+  readonly keys?: readonly Uint8Array[]
+  /** Of transactions, as the primary key. */
+  readonly mutations?: ReadonlyArray<{ readonly key: Uint8Array }>
+  readonly primaryKey?: Uint8Array
+  readonly range?: RangeWithOptions | undefined
+  readonly ts?: bigint
+  readonly ttl?: bigint
+}
+
+export interface RequestCheckResult {
+  readonly name: string
+  readonly question: string
+  readonly result: 'passed' | 'refused' | 'not reached'
+  /** Empty if there is nothing to compare. */
+  readonly compared: string
+}
+
+const setMethods = new Set(['kvPut', 'kvBatchPut', 'kvPutIfAbsent', 'kvBatchPutIfAbsent'])
+
+/**
+ * @param region undefined if this store does not have it
+ * @param refusal undefined if the request passed
+ */
+function checkReport(
+  method: DescMethodUnary,
+  request: TracedRequest,
+  region: Replica | undefined,
+  refusal: unknown,
+): readonly RequestCheckResult[] {
+  const checks = checksOf(method)
+  const code = refusal === undefined ? undefined : errnoOf(refusal)
+  const refusing = code === undefined ? checks.length : checks.findIndex(({ refusals }) => refusals.includes(code))
+  return checks.map(({ name, question }, position) => ({
+    name,
+    question,
+    result: position < refusing ? 'passed' : position === refusing ? 'refused' : 'not reached',
+    compared: compared(name, request, region),
+  }))
+}
+
+/** As in DingoDB, a read-only cluster allows deletions and compare-and-set. */
+function checksOf({ localName }: DescMethodUnary): readonly RequestCheck[] {
+  if (localName.startsWith('txn')) return transactionRequestChecks
+  if (localName.startsWith('vector')) {
+    return vectorRequestChecks.filter(({ name }) => name !== 'checkWritable' || localName === 'vectorAdd')
+  }
+  if (localName !== 'kvDeleteRange') {
+    return keyRequestChecks.filter(({ name }) => name !== 'checkWritable' || setMethods.has(localName))
+  }
+  const [find, enter, epoch, ...rest] = keyRequestChecks
+  const ofRange = rest.filter(({ name }) => name === 'checkState')
+  return [find, enter, epoch, ...rangeRequestChecks, ...ofRange].filter((check) => check !== undefined)
+}
+
+function compared(check: string, request: TracedRequest, region: Replica | undefined): string {
+  switch (check) {
+    case 'requireRegion':
+      return `region ${String(request.context?.regionId ?? 0n)}`
+    case 'checkEpoch': {
+      const asked = request.context?.regionEpoch
+      const known = asked === undefined ? 'none' : epochText(asked)
+      return `request ${known}, region ${region === undefined ? '' : epochText(region.epoch)}`
+    }
+    case 'checkKey':
+      return keysOf(request)
+        .map((key) => `${describeBytes(key)} (${counted(key.length, 'byte')})`)
+        .join(', ')
+    case 'checkNotNegative':
+      return request.ttl === undefined ? `ts ${String(request.ts ?? 0n)}` : `ttl ${String(request.ttl)}`
+    case 'checkState':
+      return region === undefined ? '' : region.state
+    case 'checkKeyInRange':
+      return region === undefined
+        ? ''
+        : `${keysOf(request).map(describeBytes).join(', ')} in ${describeRange(region.range)}`
+    case 'checkRange':
+    case 'checkRangeInRegion': {
+      const range = keyRangeOf(request.range?.range ?? { startKey: noBytes, endKey: noBytes })
+      return `${describeRange(range)}${region === undefined ? '' : ` in ${describeRange(region.range)}`}`
+    }
+    default:
+      return ''
+  }
+}
+
+const MAX_KEYS = 8
+
+function keysOf({ kv, kvs, key, keys, mutations, primaryKey }: TracedRequest): readonly Uint8Array[] {
+  const single = kv?.key ?? key ?? primaryKey
+  if (single !== undefined) return [single]
+  return (keys ?? (kvs ?? mutations ?? []).map((each) => each.key)).slice(0, MAX_KEYS)
+}

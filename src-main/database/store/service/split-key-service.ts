@@ -1,0 +1,28 @@
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { SplitKeyService } from '../../rpc/generated/sandbox/scheduling_pb'
+import { plainOf } from '../../rpc/messages/plain'
+import { storageContext } from '../storage'
+import type { StoreServiceContext } from './region-handler'
+
+/** Finds out where a region can be split. */
+export function createSplitKeyService({
+  regions,
+  storage,
+  server,
+}: Pick<StoreServiceContext, 'regions' | 'storage' | 'server'>): ServiceHandlers<typeof SplitKeyService> {
+  return {
+    async findSplitKey(request) {
+      const { regionId, ...position } = plainOf(request)
+      const region = regions.find(regionId)
+      const mayAnswer = region !== undefined && (region.leaderStoreId === server.storeId || storage.isClosed(region))
+      if (!mayAnswer) {
+        throw dingoError(Errno.ERAFT_NOTLEADER, `This store does not lead region ${String(regionId)}.`)
+      }
+      const reader = await storage.newReader(storageContext(region, 'local'))
+      const key = await reader.findSplitKey(region.range, position)
+      return key === undefined ? {} : { key }
+    },
+  }
+}

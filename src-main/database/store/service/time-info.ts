@@ -1,0 +1,55 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { EngineTimes } from '../../engine/engine-context'
+import type { TimeInfoSchema } from '../../rpc/generated/dingodb/common_pb'
+import { nodeOfMember } from '../../model/member-id'
+
+/** Monotonic times of a request in a service, in ms. */
+export interface ServiceMoments {
+  readonly arrivedMs: number
+  /** After the wait in the queue. */
+  readonly startedMs: number
+  /** Undefined for reads. */
+  readonly writeStartedMs: number | undefined
+  readonly endedMs: number
+  readonly wasPaused: boolean
+}
+
+/** The field `time_info` of a response, with the meanings of DingoDB's common/tracker.h. Without a log, a write is all store write time. */
+export function timeInfoOf(
+  { arrivedMs, startedMs, writeStartedMs, endedMs, wasPaused }: ServiceMoments,
+  { write, confirmMs }: EngineTimes,
+): MessageInitShape<typeof TimeInfoSchema> {
+  const totalRpcTimeNs = nanoseconds(endedMs - arrivedMs)
+  if (writeStartedMs === undefined) {
+    return {
+      totalRpcTimeNs,
+      serviceQueueWaitTimeNs: nanoseconds(startedMs - arrivedMs),
+      sandbox: { confirmTimeNs: nanoseconds(confirmMs), wasPaused },
+    }
+  }
+  if (write === undefined) {
+    return {
+      totalRpcTimeNs,
+      prepairCommitTimeNs: nanoseconds(writeStartedMs - startedMs),
+      storeWriteTimeNs: nanoseconds(endedMs - writeStartedMs),
+      sandbox: { wasPaused },
+    }
+  }
+  const { proposedMs, commit, applyBeganMs, storeWriteMs, appliedMs } = write
+  const committedMs = commit?.atMs ?? applyBeganMs
+  return {
+    totalRpcTimeNs,
+    prepairCommitTimeNs: nanoseconds(proposedMs - startedMs),
+    raftCommitTimeNs: nanoseconds(committedMs - proposedMs),
+    raftQueueWaitTimeNs: nanoseconds(applyBeganMs - committedMs),
+    raftApplyTimeNs: nanoseconds(appliedMs - applyBeganMs),
+    storeWriteTimeNs: nanoseconds(appliedMs - storeWriteMs),
+    sandbox: {
+      commitStoreId: commit === undefined ? 0n : BigInt(nodeOfMember(commit.completedBy)),
+      commitStoreLeads: commit?.isOwnDisk === true,
+      wasPaused,
+    },
+  }
+}
+
+const nanoseconds = (ms: number): bigint => (ms === 0 ? 0n : BigInt(Math.round(ms * 1e6)))

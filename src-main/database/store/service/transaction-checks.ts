@@ -1,0 +1,104 @@
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Context, TxnPessimisticLockRequest, TxnPrewriteRequest } from '../../rpc/generated/dingodb/store_pb'
+import {
+  IsolationLevel,
+  Op,
+  TxnPrewriteRequest_PessimisticCheck as PessimisticCheck,
+} from '../../rpc/generated/dingodb/store_pb'
+import type { TransactionalRead } from '../../engine/transactions/read-rule'
+import { MAX_TS } from '../../engine/transactions/transaction-records'
+import { isTransactionalKey } from '../../model/keys/store-key'
+import { checkRequestKey, describeBytes } from './request-checks'
+
+/** Keys or mutations of a request. */
+export const MAX_KEYS = 4_096
+/** Rows or locks of a response. */
+export const MAX_ROWS = 40_960
+/** The approximate limit of a response. */
+export const MAX_RESPONSE_BYTES = 60 * 1024 * 1024
+const MAX_EXTRA_DATA_BYTES = 8_192
+
+// All of these throw SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, unless noted.
+
+export function checkSet(values: Readonly<Record<string, bigint | Uint8Array>>): void {
+  for (const [name, value] of Object.entries(values)) {
+    const isSet = typeof value === 'bigint' ? value > 0n : value.length > 0
+    if (!isSet) throw illegal(`The request has no ${name}.`)
+    // Some requests have unsigned fields, but locks do not.
+    if (typeof value !== 'bigint' || value <= MAX_TS) continue
+    throw illegal(`The ${name} ${String(value)} is too large. Use at most ${String(MAX_TS)}.`)
+  }
+}
+
+export function checkCount(count: number, what: string): void {
+  if (count === 0) throw illegal(`The request has no ${what}.`)
+  if (count > MAX_KEYS) throw illegal(`The request has ${String(count)} ${what}. Use at most ${String(MAX_KEYS)}.`)
+}
+
+/** @returns the rows of a response */
+export function checkRowLimit(limit: number, streamLimit = 0): number {
+  const rows = limit > 0 ? limit : streamLimit
+  if (rows > 0 && limit <= MAX_ROWS && streamLimit <= MAX_ROWS) return rows
+  throw illegal(`The request has the limit ${String(rows)}. Use 1 to ${String(MAX_ROWS)}.`)
+}
+
+export function checkCommitTs(startTs: bigint, commitTs: bigint): void {
+  if (commitTs > startTs) return
+  throw illegal(`The commit_ts ${String(commitTs)} is not greater than the start_ts ${String(startTs)}.`)
+}
+
+/** Clients that meet the lock look for its transaction at these keys. If they cannot, the lock stays for ever. */
+function checkNamedKeys(keys: readonly Uint8Array[]): void {
+  for (const key of keys) {
+    checkRequestKey(key)
+    if (isTransactionalKey(key)) continue
+    throw illegal(
+      `The lock names the key ${describeBytes(key)}, which has no transactions. Use keys that begin with t or x.`,
+    )
+  }
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVALUE_EMPTY, EKEY_INVALID */
+export function checkPrewrite({ mutations, pessimisticChecks, primaryLock, secondaries }: TxnPrewriteRequest): void {
+  checkNamedKeys([primaryLock, ...secondaries])
+  if (pessimisticChecks.length > 0 && pessimisticChecks.length !== mutations.length) {
+    const counts = `${String(pessimisticChecks.length)} pessimistic_checks and ${String(mutations.length)} mutations`
+    throw illegal(`The request has ${counts}. Send one check for each mutation, or none.`)
+  }
+  for (const [position, { op, value }] of mutations.entries()) {
+    if (op !== Op.Put && op !== Op.Delete && op !== Op.PutIfAbsent && op !== Op.CheckNotExists) {
+      throw illegal(
+        `Mutation ${String(position + 1)} has the operation ${Op[op] ?? String(op)}, which a prewrite cannot do.`,
+      )
+    }
+    if ((op === Op.Put || op === Op.PutIfAbsent) && value.length === 0) {
+      const message = `Mutation ${String(position + 1)} puts an empty value. Use at least one byte, or delete the key.`
+      throw dingoError(Errno.EVALUE_EMPTY, message)
+    }
+    if (op === Op.CheckNotExists && pessimisticChecks[position] === PessimisticCheck.DO_PESSIMISTIC_CHECK) {
+      throw illegal(`Mutation ${String(position + 1)} only checks a key, so it cannot have a pessimistic lock.`)
+    }
+  }
+}
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_INVALID */
+export function checkPessimisticLock({ mutations, primaryLock }: TxnPessimisticLockRequest): void {
+  checkNamedKeys([primaryLock])
+  for (const { op, value } of mutations) {
+    if (op !== Op.Lock) throw illegal(`A mutation has the operation ${Op[op] ?? String(op)}. Use Lock.`)
+    if (value.length <= MAX_EXTRA_DATA_BYTES) continue
+    throw illegal(`The data of a lock has ${String(value.length)} bytes. Use at most ${String(MAX_EXTRA_DATA_BYTES)}.`)
+  }
+}
+
+export function readOf(context: Context | undefined, startTs: bigint): TransactionalRead {
+  const level = context?.isolationLevel
+  if (level !== IsolationLevel.SnapshotIsolation && level !== IsolationLevel.ReadCommitted) {
+    throw illegal('The request has no isolation_level. Use SnapshotIsolation or ReadCommitted.')
+  }
+  const isolation = level === IsolationLevel.SnapshotIsolation ? 'snapshot' : 'read-committed'
+  return { startTs, isolation, resolvedLocks: new Set(context?.resolvedLocks) }
+}
+
+const illegal = (message: string): Error => dingoError(Errno.EILLEGAL_PARAMTETERS, message)

@@ -1,0 +1,247 @@
+import { create } from '@bufbuild/protobuf'
+import { notLeader } from '../../engine/engine-errors'
+import type { RequestOf, TransactionAnswers, TransactionKind } from '../../engine/transactions/transaction-request'
+import type { Context, Mutation } from '../../rpc/generated/dingodb/store_pb'
+import { TxnResolveLockRequestSchema } from '../../rpc/generated/dingodb/store_pb'
+import { groupBy } from '../../../base/collections'
+import { keyAfter } from '../../../base/bytes/bytes'
+import { intersectRanges } from '../../model/key-range'
+import { timestampAt } from '../../model/keys/timestamp'
+import { checkVectorMutations, withVectorsAsValues } from '../index-service/vector-mutations'
+import type { RegionRequestContext, StoreServiceContext } from './region-handler'
+import { regionHandler } from './region-handler'
+import {
+  checkAnswerBytes,
+  checkEpoch,
+  checkRequestKey,
+  checkKeyInRange,
+  checkRequestRange,
+  checkRangeInRegion,
+  checkState,
+  checkClusterWritable,
+  checkWriteBytes,
+} from './request-checks'
+import {
+  checkCommitTs,
+  checkCount,
+  checkPessimisticLock,
+  checkPrewrite,
+  checkSet,
+  MAX_KEYS,
+} from './transaction-checks'
+
+type SimpleKind = Exclude<
+  TransactionKind,
+  'prewrite' | 'pessimisticLock' | 'resolveLock' | 'deleteRange' | 'removeRecords'
+>
+
+const keysOf = ({ keys }: { readonly keys: readonly Uint8Array[] }) => keys
+const keysOfMutations = ({ mutations }: { readonly mutations: readonly Mutation[] }) => mutations.map(({ key }) => key)
+
+/**
+ * Changes rows and locks of transactions. Conflicts with other transactions are answers, in `txn_result`; errors say that the
+ * region could not serve the request.
+ */
+export function transactionWriteHandlers(context: StoreServiceContext) {
+  const { storage, server, settings, clock, vectorIndexes } = context
+
+  /** @param check parameters, before the keys */
+  function checkRequest(
+    { region }: RegionRequestContext,
+    { context: asked }: { readonly context?: Context | undefined },
+    keys: readonly Uint8Array[],
+    check: () => void,
+  ): void {
+    checkEpoch(region, asked?.regionEpoch, server)
+    check()
+    checkClusterWritable(server)
+    for (const key of keys) checkRequestKey(key)
+    checkState(region)
+    for (const key of keys) checkKeyInRange(region, key)
+  }
+
+  function transact<Kind extends TransactionKind>(
+    call: RegionRequestContext,
+    request: RequestOf<Kind>,
+  ): Promise<TransactionAnswers[Kind]> {
+    call.serviceTrace?.validated(call.region)
+    call.writeStartedMs = context.clock.monotonicMs()
+    const answer = storage.transact(call, request)
+    const index = vectorIndexes.find(call.regionId)
+    // Clients must not commit faster than the index follows.
+    return index === undefined ? answer : answer.finally(() => index.caughtUp())
+  }
+
+  /**
+   * A request that one log entry answers.
+   *
+   * @param check parameters, before the keys
+   */
+  function handler<Kind extends SimpleKind>(
+    name: `txn${Capitalize<Kind>}`,
+    kind: Kind,
+    toKeys: (request: RequestOf<Kind>['value']) => readonly Uint8Array[],
+    check: (request: RequestOf<Kind>['value']) => void,
+  ) {
+    const answer = (request: RequestOf<Kind>['value'], call: RegionRequestContext) => {
+      checkRequest(call, request, toKeys(request), () => {
+        check(request)
+      })
+      return transact(call, { case: kind, value: request } as RequestOf<Kind>)
+    }
+    // The compiler cannot see that both names belong to the same messages.
+    return regionHandler(name, context, { kind: 'write', answer: answer as never })
+  }
+
+  return {
+    txnPrewrite: regionHandler('txnPrewrite', context, {
+      kind: 'write',
+      async answer(asked, call) {
+        const { region } = call
+        const hasVectors = region.vectorIndex !== undefined
+        const request = hasVectors ? withVectorsAsValues(asked) : asked
+        const { mutations, primaryLock, startTs, lockTtl, txnSize } = request
+        checkRequest(call, request, keysOfMutations(request), () => {
+          checkCount(mutations.length, 'mutations')
+          checkSet({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, txn_size: txnSize })
+          checkPrewrite(request)
+          const bytes = mutations.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
+          checkWriteBytes(bytes, settings.maxWriteBytes)
+        })
+        if (hasVectors) await checkVectorMutations(region, vectorIndexes.find(region.id), asked.mutations)
+        return transact(call, { case: 'prewrite', value: request })
+      },
+    }),
+
+    txnCommit: handler('txnCommit', 'commit', keysOf, ({ startTs, commitTs, keys }) => {
+      checkSet({ start_ts: startTs, commit_ts: commitTs })
+      checkCount(keys.length, 'keys')
+      checkCommitTs(startTs, commitTs)
+    }),
+
+    txnBatchRollback: handler('txnBatchRollback', 'batchRollback', keysOf, ({ startTs, keys }) => {
+      checkSet({ start_ts: startTs })
+      checkCount(keys.length, 'keys')
+    }),
+
+    txnCheckTxnStatus: handler(
+      'txnCheckTxnStatus',
+      'checkTxnStatus',
+      ({ primaryKey }) => [primaryKey],
+      ({ lockTs, callerStartTs, currentTs }) => {
+        checkSet({ lock_ts: lockTs, caller_start_ts: callerStartTs, current_ts: currentTs })
+      },
+    ),
+
+    txnResolveLock: regionHandler('txnResolveLock', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { startTs, commitTs, keys, txnInfos } = request
+        const infos = keys.length === 0 && txnInfos.length > 0 ? txnInfos : [{ startTs, commitTs }]
+        checkRequest(call, request, keys, () => {
+          for (const info of infos) {
+            checkSet({ start_ts: info.startTs })
+            if (info.commitTs !== 0n) checkCommitTs(info.startTs, info.commitTs)
+          }
+          if (keys.length > 0) checkCount(keys.length, 'keys')
+        })
+        const ends = new Map(infos.map((info) => [info.startTs, info.commitTs]))
+        for await (const [ts, locked] of keys.length > 0 ? [[startTs, keys] as const] : locksOf(call, ends)) {
+          const value = create(TxnResolveLockRequestSchema, {
+            startTs: ts,
+            commitTs: ends.get(ts) ?? 0n,
+            keys: [...locked],
+          })
+          await transact(call, { case: 'resolveLock', value })
+        }
+        return {}
+      },
+    }),
+
+    txnPessimisticLock: regionHandler('txnPessimisticLock', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { mutations, primaryLock, startTs, lockTtl, forUpdateTs } = request
+        checkRequest(call, request, keysOfMutations(request), () => {
+          checkCount(mutations.length, 'mutations')
+          checkSet({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, for_update_ts: forUpdateTs })
+          checkPessimisticLock(request)
+        })
+        const answer = await transact<'pessimisticLock'>(call, { case: 'pessimisticLock', value: request })
+        checkAnswerBytes(answer.kvs ?? [])
+        return answer
+      },
+    }),
+
+    txnPessimisticRollback: handler('txnPessimisticRollback', 'pessimisticRollback', keysOf, (request) => {
+      checkSet({ start_ts: request.startTs, for_update_ts: request.forUpdateTs })
+      checkCount(request.keys.length, 'keys')
+    }),
+
+    txnHeartBeat: handler(
+      'txnHeartBeat',
+      'heartBeat',
+      ({ primaryLock }) => [primaryLock],
+      ({ startTs, adviseLockTtl }) => {
+        checkSet({ start_ts: startTs, advise_lock_ttl: adviseLockTtl })
+      },
+    ),
+
+    txnCheckSecondaryLocks: handler('txnCheckSecondaryLocks', 'checkSecondaryLocks', keysOf, ({ startTs, keys }) => {
+      checkSet({ start_ts: startTs })
+      checkCount(keys.length, 'keys')
+    }),
+
+    txnGc: regionHandler('txnGc', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { region } = call
+        checkRequest(call, request, [], () => {
+          checkSet({ safe_point_ts: request.safePointTs })
+        })
+        // No transaction can read or lock below it.
+        const now = timestampAt(clock.wallTimeMs())
+        const safePoint = request.safePointTs < now ? request.safePointTs : now
+        const collector = storage.collectorOf(region)
+        if (collector === undefined) throw notLeader(region.id, storage.statusOf(region)?.leaderPeerId ?? 0)
+        await collector.collect(call, safePoint, () => Promise.resolve())
+        return {}
+      },
+    }),
+
+    txnDeleteRange: regionHandler('txnDeleteRange', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const asked = { start: request.startKey, end: request.endKey }
+        checkRequest(call, request, [], () => {
+          checkSet({ start_key: asked.start, end_key: asked.end })
+          if (checkRequestRange(asked)) checkRangeInRegion(call.region, asked)
+        })
+        const range = intersectRanges(asked, call.region.range)
+        if (range === undefined) return {}
+        return transact(call, { case: 'deleteRange', value: { ...request, startKey: range.start, endKey: range.end } })
+      },
+    }),
+  }
+
+  /** All locks of some transactions in the region, by transaction, in parts that one request may have. */
+  async function* locksOf(
+    call: RegionRequestContext,
+    transactions: ReadonlyMap<bigint, bigint>,
+  ): AsyncGenerator<readonly [bigint, readonly Uint8Array[]]> {
+    const { region } = call
+    const engine = storage.engineOf(region)
+    const newest = [...transactions.keys()].reduce((greatest, ts) => (ts > greatest ? ts : greatest), 0n)
+    let rest = region.range
+    for (let hasMore = true; hasMore;) {
+      const found = await engine.readTransactions(call, { range: rest }, (reader) =>
+        reader.locks(rest, newest + 1n, MAX_KEYS),
+      )
+      const asked = found.locks.filter(({ lockTs }) => transactions.has(lockTs))
+      for (const [ts, locks] of groupBy(asked, ({ lockTs }) => lockTs)) yield [ts, locks.map(({ key }) => key)]
+      const last = found.locks.at(-1)?.key
+      hasMore = found.hasMore && last !== undefined
+      if (last !== undefined) rest = { start: keyAfter(last), end: rest.end }
+    }
+  }
+}

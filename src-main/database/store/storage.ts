@@ -1,0 +1,197 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Engine, EngineKind } from '../engine/engine'
+import type { EngineContext, ReadMode } from '../engine/engine-context'
+import type { EngineReader } from '../engine/engine-reader'
+import type { Collector } from '../engine/mvcc/region-collector'
+import type { RequestOf, TransactionAnswers, TransactionKind } from '../engine/transactions/transaction-request'
+import type { WriteDatum, WriteResult } from '../engine/write-data'
+import { stage, stageOfAnswer } from '../tracing/stage'
+import { jsonDatum } from '../tracing/stage-data'
+import type { RaftNodeStatus } from '../raft/node/raft-node-status'
+import type { RawEngine } from '../raw-engines/raw-engine'
+import { dingoError } from '../rpc/errors/dingo-error'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { Region } from '../model/region'
+import type { Replica } from '../model/replica'
+import { classOfEngine } from '../tracing/common/request-engine'
+import { text } from '../../words/text'
+
+const engineKinds: Readonly<Partial<Record<Region['storeEngine'], EngineKind>>> = {
+  STORE_ENG_RAFT_STORE: 'raft-kv',
+  STORE_ENG_MONO_STORE: 'rocks',
+  STORE_ENG_MEMORY: 'memory',
+}
+
+function engineClassOf({ storeEngine }: Pick<Region, 'storeEngine'>): string {
+  const kind = engineKinds[storeEngine]
+  return kind === undefined ? storeEngine : classOfEngine[kind]
+}
+
+type RegionOfEngine = Pick<Region, 'id' | 'storeEngine'>
+
+export interface StorageContext extends EngineContext {
+  readonly region: Replica
+}
+
+/** @param readMode undefined for the engine's setting */
+export function storageContext(region: Replica, readMode?: ReadMode): StorageContext {
+  return { region, regionId: region.id, epoch: region.epoch, readMode }
+}
+
+/** Passes requests to the engine of their region. Calls throw the engine's errors and EENGINE_NOT_FOUND. */
+export class Storage {
+  readonly #engines = new Map<EngineKind | undefined, Engine>()
+  readonly #changed = new Set<number>()
+
+  /** @param engines at most one of each kind */
+  constructor(engines: readonly Engine[]) {
+    for (const engine of engines) this.#engines.set(engine.kind, engine)
+  }
+
+  /** @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND */
+  engineOf(region: RegionOfEngine): Engine {
+    const engine = this.#findEngine(region) // @stage storage.kvPut storage.kvGet
+    if (engine !== undefined) return engine
+    const name = region.storeEngine
+    const served = Object.entries(engineKinds).filter(([, kind]) => this.#engines.has(kind))
+    const names = served.map(([storeEngine]) => storeEngine).join(' and ')
+    const message = `Region ${String(region.id)} needs the engine ${name}, but this store only has ${names}. Create the region with one of these.`
+    throw dingoError(Errno.EENGINE_NOT_FOUND, message, { details: { regionId: region.id, storeEngine: name } })
+  }
+
+  /** Returns the raw engine that has the rows of a region. @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND */
+  rawEngineOf(region: RegionOfEngine): RawEngine {
+    return this.engineOf(region).rawEngine
+  }
+
+  /** Returns the raw engines of all engines, each once. */
+  rawEngines(): readonly RawEngine[] {
+    return [...new Set([...this.#engines.values()].map(({ rawEngine }) => rawEngine))]
+  }
+
+  /** Undefined if the replica or its engine is not here. */
+  statusOf(region: RegionOfEngine): RaftNodeStatus | undefined {
+    return this.#findEngine(region)?.status(region.id)
+  }
+
+  /** Undefined unless this store leads the region. */
+  collectorOf(region: RegionOfEngine): Collector | undefined {
+    return this.#findEngine(region)?.collector(region.id)
+  }
+
+  /** See `Engine.leaveClosed`. */
+  async leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>> {
+    const closed = [...this.#engines.values()].map((engine) =>
+      engine.leaveClosed(regions.filter((region) => this.#findEngine(region) === engine)),
+    )
+    return new Set((await Promise.all(closed)).flatMap((ids) => [...ids]))
+  }
+
+  /** See `Engine.isClosed`. */
+  isClosed(region: RegionOfEngine): boolean {
+    return this.#findEngine(region)?.isClosed(region.id) === true
+  }
+
+  /** See `Engine.wake`. */
+  wake(region: RegionOfEngine, beginElection: () => void): Promise<void> | undefined {
+    return this.#findEngine(region)?.wake(region.id, beginElection)
+  }
+
+  /** Whether the region runs here without Raft. Then this store leads it. */
+  leadsAlone(region: RegionOfEngine): boolean {
+    const engine = this.#findEngine(region)
+    return engine?.supports.replicated === false && engine.status(region.id) !== undefined
+  }
+
+  /** Call it when a region has other keys after a split or merge. */
+  noteChange(regionId: number): void {
+    this.#changed.add(regionId)
+  }
+
+  /** The regions that were written through this store since the last call, or that {@link noteChange} named. */
+  takeChanged(): readonly number[] {
+    const changed = [...this.#changed]
+    this.#changed.clear()
+    return changed
+  }
+
+  /** See `Engine.removeUnused`. */
+  async removeUnused(regionIds: ReadonlySet<number>): Promise<void> {
+    for (const engine of this.#engines.values()) await engine.removeUnused(regionIds)
+  }
+
+  /** Closes all engines. @throws SandboxError of the first one that fails */
+  async close(): Promise<void> {
+    const ends = await Promise.allSettled([...this.#engines.values()].map((engine) => engine.close()))
+    const failed = ends.find((end) => end.status === 'rejected')
+    if (failed !== undefined) throw SandboxError.from(failed.reason)
+  }
+
+  /** See `RegionWrites.write`. */
+  async writeToRegion(context: StorageContext, datum: WriteDatum): Promise<WriteResult> {
+    const { region, trace } = context
+    this.#changed.add(region.id)
+    const datums = [datum]
+    const writes = await stage(
+      trace,
+      'storage.kvPut',
+      () => ({
+        before: [requestDatum(datum)],
+        cause: text('causes.storage.write', { engine: engineClassOf(region) }),
+      }),
+      () => this.engineOf(region).writesOf(region.id),
+      () => ({ after: [jsonDatum('write data', 'write-data', { datums })] }),
+    )
+    return stageOfAnswer(
+      trace,
+      'storage.writeCallback',
+      (result) => ({
+        before: result === undefined ? [] : [jsonDatum('result', 'write-result', result)],
+        cause: text('causes.storage.writeCallback'),
+      }),
+      writes.write(context, datums), // @stage storage.writeCallback
+    )
+  }
+
+  /** See `Engine.transact`. */
+  transact<Kind extends TransactionKind>(
+    context: StorageContext,
+    request: RequestOf<Kind>,
+  ): Promise<TransactionAnswers[Kind]> {
+    this.#changed.add(context.region.id)
+    return this.engineOf(context.region).transact(context, request)
+  }
+
+  /**
+   * See `Engine.newReader`.
+   *
+   * @throws SandboxError DINGODB_ERROR EREGION_VERSION if the region was split or merged meanwhile
+   */
+  async newReader(context: StorageContext): Promise<EngineReader> {
+    const { region, epoch, trace } = context
+    const engine = await stage(
+      trace,
+      'storage.kvGet',
+      () => ({
+        before: [],
+        cause: text('causes.storage.read', { engine: engineClassOf(region) }),
+      }),
+      () => this.engineOf(region),
+    )
+    const reader = await engine.newReader(context)
+    // After a split, the key may belong to another group, whose data may be outdated on this store.
+    if (region.epoch.version !== epoch.version) {
+      const message = `Region ${String(region.id)} was split or merged during the read. Look up the region again and retry.`
+      throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId: region.id } })
+    }
+    return reader
+  }
+
+  #findEngine({ storeEngine }: RegionOfEngine): Engine | undefined {
+    return this.#engines.get(engineKinds[storeEngine])
+  }
+}
+
+function requestDatum({ kind, ...request }: WriteDatum) {
+  return jsonDatum(kind, 'storage-request', request)
+}

@@ -1,0 +1,82 @@
+import type { Engine, TimestampProvider } from '../engine/engine'
+import type { EngineListener } from '../engine/engine-listener'
+import type { RawEngine } from '../raw-engines/raw-engine'
+import type { ReplicaRecords } from '../engine/replica-records'
+
+import type { Env } from '../../base/env'
+import type { CoordinatorChannel } from '../rpc/coordinator-channel'
+import type { StoreOwnMetrics } from '../rpc/generated/dingodb/common_pb'
+import type { Plain } from '../rpc/messages/plain'
+import type { RpcChannels } from '../rpc/rpc-channel'
+import type { SandboxError } from '../../base/errors/sandbox-error'
+import type { TraceProbe } from '../tracing/trace-probe'
+import type { StoreIdentity, StoreMetaManager } from './meta/store-meta-manager'
+import type { NodeFault } from '../model/node-fault'
+import type { Replica } from '../model/replica'
+import type { Storage } from './storage'
+import type { OpenIndex } from './vector-indexes/running-index'
+
+/** Metrics of the machine and the process; unknown ones are missing. */
+export type HostMetrics = Partial<Omit<Plain<StoreOwnMetrics>, 'id'>>
+
+/** Calls the leading coordinator. */
+export type CoordinatorCalls = Pick<CoordinatorChannel, 'call'> & Partial<Pick<CoordinatorChannel, 'leaderAddress'>>
+
+interface EngineDependencies {
+  readonly rawEngine: RawEngine
+  readonly records: ReplicaRecords
+  readonly listener: EngineListener
+  readonly timestamps: TimestampProvider
+}
+
+export interface StoreSettings {
+  /** Default: a second. */
+  readonly heartbeatIntervalMs?: number
+  /** Default: a minute. */
+  readonly gcIntervalMs?: number
+  /** Further replicas that have nothing to do stay closed, see `Engine.leaveClosed`. Default: all are opened. */
+  readonly openAtStart?: number
+}
+
+export interface StoreNodeOptions extends StoreIdentity {
+  readonly env: Env
+  /** Needs the column families `default`, `meta`, `data`, `lock` and `write`, and `VECTOR_FAMILIES` for vectors. The owner closes it. */
+  readonly rawEngine: RawEngine
+  /** Called once. The node closes the engines. */
+  readonly createEngines: (dependencies: EngineDependencies) => readonly Engine[]
+  readonly coordinators: CoordinatorCalls
+  /** To restore lost replicas. Default: they are not restored. */
+  readonly stores?: RpcChannels | undefined
+  readonly settings?: StoreSettings | undefined
+  /** Default: none. */
+  readonly hostMetrics?: (() => HostMetrics | Promise<HostMetrics>) | undefined
+  /** Where vector indexes run. Default: in the store's thread, in slices. */
+  readonly openIndex?: OpenIndex | undefined
+  /** The faults that the node reports about itself. Default: none. */
+  readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
+  /** Called when a request finds a stored key or value that cannot be decoded. */
+  readonly onDataError?: ((error: SandboxError) => void) | undefined
+  /** Default: no tracing. */
+  readonly probe?: TraceProbe | undefined
+  /** A part of the node has failed until a restart. The error's details name the region. */
+  readonly onFailure: (error: SandboxError) => void
+  /** Reports a problem that does not stop the node. */
+  readonly onWarning: (error: SandboxError) => void
+}
+
+/** Shared by all parts of a store. */
+export interface StoreContext extends Pick<
+  StoreNodeOptions,
+  'env' | 'storeId' | 'rawEngine' | 'coordinators' | 'settings' | 'onFailure' | 'onWarning'
+> {
+  readonly meta: StoreMetaManager
+  readonly storage: Storage
+  /** Reports a region to the coordinators soon. */
+  readonly report: (regionId: number) => void
+  /**
+   * See `Engine.wake`.
+   *
+   * @param isPreferred false if other stores are asked at the same time. Default true
+   */
+  readonly wake: (region: Replica, isPreferred?: boolean) => Promise<void> | undefined
+}

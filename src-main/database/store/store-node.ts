@@ -1,0 +1,299 @@
+import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { EngineListener } from '../engine/engine-listener'
+import type { RawEngine } from '../raw-engines/raw-engine'
+import { isPlaceholder, rangeContains } from '../model/key-range'
+import { noProbe } from '../tracing/trace-probe'
+import { RegionController } from './controller/region-controller'
+import { CoordinatorTimestampProvider } from './coordinator-timestamp-provider'
+import { GarbageCollector } from './garbage-collector'
+import { RegionFiguresCollector } from './heartbeat/region-figures'
+import { StoreHeartbeat } from './heartbeat/store-heartbeat'
+import type { ReportScope } from './heartbeat/store-report'
+import { StoreReporter } from './heartbeat/store-report'
+import { StoreMetrics } from './inspection/store-metrics'
+import { StoreMetaManager } from './meta/store-meta-manager'
+import { withDataElsewhere } from './region/data-elsewhere'
+import { RegionChangeFinisher } from './region/finish-region-change'
+import { FirstElection } from './region/first-election'
+import { ForgottenRegions } from './region/forgotten-regions'
+import { LostReplicas } from './region/lost-replicas'
+import { reportRegionEvents } from './region/report-region-events'
+import { RegionRevival } from './region/region-revival'
+import type { StoreReplicas } from './meta/store-region-meta'
+import type { Replica } from '../model/replica'
+import { LockWaits } from './service/lock-waits'
+import { defaultServiceSettings } from './service/request-checks'
+import { ReadThrottle, RequestsInFlight } from './service/requests-in-flight'
+import { ScanSessions } from './service/scan-sessions'
+import { TransactionStreams } from './service/transaction-streams'
+import { Storage } from './storage'
+import type { StoreContext, StoreNodeOptions } from './store-node-options'
+import type { StorePorts } from './store-services'
+import { registerStoreServices, ServiceGuard } from './store-services'
+import { SlicedIndex } from './vector-indexes/sliced-index'
+import type { OpenIndex } from './vector-indexes/running-index'
+import { VectorIndexes } from './vector-indexes/vector-indexes'
+
+/** Serves replicas of regions, executes the coordinators' commands, and sends heartbeats. */
+export class StoreNode {
+  readonly meta: StoreMetaManager
+  readonly storage: Storage
+  readonly controller: RegionController
+  readonly metrics = new StoreMetrics()
+  readonly garbage: GarbageCollector
+  readonly lockWaits: LockWaits
+  readonly vectorIndexes: VectorIndexes
+  readonly options: StoreNodeOptions
+  readonly #context: StoreContext
+  readonly #guard = new ServiceGuard()
+  readonly #timestamps: CoordinatorTimestampProvider
+  readonly #requests = new RequestsInFlight()
+  readonly #scans: ScanSessions
+  readonly #streams: TransactionStreams
+  readonly #elections: FirstElection
+  readonly #revival: RegionRevival
+  readonly #finisher: RegionChangeFinisher
+  readonly #figures: RegionFiguresCollector
+  readonly #report: StoreReporter
+  readonly #heartbeat: StoreHeartbeat
+  readonly #forgotten: ForgottenRegions
+  readonly #lost: LostReplicas | undefined
+  readonly #asking = new AbortController()
+  /** When the last regular report of all regions began, in wall time. */
+  #lastRoundMs = 0
+  #starting: Promise<void> | undefined
+  #stopping: Promise<void> | undefined
+
+  constructor(options: StoreNodeOptions) {
+    const { env, rawEngine, coordinators, stores, onWarning } = options
+    const { clock, random } = env
+    const report = (regionId: number): void => {
+      this.#heartbeat.report(regionId)
+    }
+    const onFailed = (regionId: number, error: SandboxError): void => {
+      this.#revival.failed(regionId, error)
+    }
+    this.options = options
+    this.meta = new StoreMetaManager(options, rawEngine)
+    this.#timestamps = new CoordinatorTimestampProvider(coordinators, clock)
+    const onChanged: EngineListener['regionsChanged'] = (event, trace) => {
+      this.#finisher.changed(event, this.controller.tracerOf(trace))
+    }
+    const openIndex: OpenIndex = options.openIndex ?? ((definition, seed) => new SlicedIndex(definition, seed, clock))
+    const { probe = noProbe } = options
+    const rawEngineOf = (region: Replica) => this.storage.rawEngineOf(region)
+    this.vectorIndexes = new VectorIndexes({ env, rawEngineOf, openIndex, probe, report, onWarning }, (id) =>
+      this.meta.find(id),
+    )
+    const listener = this.vectorIndexes.listenBefore(reportRegionEvents(this.meta, { report, onChanged, onFailed }))
+    const records = this.meta.regions
+    this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
+    const wake = (region: Replica, isPreferred = true) =>
+      this.storage.wake(region, () => {
+        this.#elections.begin(region.id, { isPreferred, isOneOfAll: !isPreferred })
+      })
+    this.#context = { ...options, meta: this.meta, storage: this.storage, report, wake }
+    const context = this.#context
+
+    this.#scans = new ScanSessions({ clock, random: random.fork('scans') })
+    this.#streams = new TransactionStreams({ clock, random: random.fork('streams') })
+    this.lockWaits = new LockWaits(clock)
+    this.#elections = new FirstElection(context)
+    this.#figures = new RegionFiguresCollector(context)
+    this.garbage = new GarbageCollector(context)
+    this.#report = new StoreReporter(context, this.#figures, this.vectorIndexes)
+    this.#forgotten = new ForgottenRegions(context)
+    this.#heartbeat = new StoreHeartbeat({
+      clock,
+      intervalMs: options.settings?.heartbeatIntervalMs ?? 1_000,
+      maxBackOffMs: 5_000,
+      reportRegionMultiple: 5,
+      regionIds: () => this.#regionsToReport().map(({ id }) => id),
+      changingIds: () => this.#changingRegions().map(({ id }) => id),
+      send: (scope, signal) => this.#sendHeartbeat(scope, signal),
+      receiver: () => coordinators.leaderAddress,
+      onWarning,
+    })
+    const forget = (regionId: number): void => {
+      this.#requests.forget(regionId)
+      this.#revival.forget(regionId)
+    }
+    const isLost = async (regionId: number, incarnation: number) =>
+      (await this.#lost?.has(regionId, incarnation)) ?? false
+    const sendDueReport = () => void this.#heartbeat.sendDue()
+    const parts = {
+      requests: this.#requests,
+      scans: this.#scans,
+      elections: this.#elections,
+      forget,
+      isLost,
+      sendDueReport,
+    }
+    this.controller = new RegionController({ ...context, ...parts }, probe)
+    this.#revival = new RegionRevival(context, this.controller, (regionId) => {
+      this.#elections.begin(regionId)
+      report(regionId)
+    })
+    this.#finisher = new RegionChangeFinisher(context, this.controller, this.#elections, onFailed)
+    this.#lost = stores && new LostReplicas(context, stores, this.controller)
+  }
+
+  get regions(): StoreReplicas {
+    return this.meta.regions
+  }
+
+  /** How often the store reports to the coordinators, and when it last did. */
+  get reports(): Pick<StoreHeartbeat, 'intervalMs' | 'ageMs'> {
+    return this.#heartbeat
+  }
+
+  /** Regions in an engine without Raft. This store leads them. */
+  regionsWithoutRaft(): ReadonlySet<number> {
+    const alone = this.meta.list().filter((region) => this.storage.leadsAlone(region))
+    return new Set(alone.map(({ id }) => id))
+  }
+
+  /** Returns the raw engine of the region with this key; the store's own if no region here has the key. */
+  rawEngineOfKey(key: Uint8Array): RawEngine {
+    const region = this.meta.list().find(({ range }) => !isPlaceholder(range) && rangeContains(range, key))
+    return region === undefined ? this.options.rawEngine : this.storage.rawEngineOf(region)
+  }
+
+  /** Call once. Until the node has started, the services return EREGION_UNAVAILABLE. */
+  registerServices(ports: StorePorts): void {
+    const { meta, storage, controller, metrics, garbage } = this
+    const { env, rawEngine, probe = noProbe } = this.options
+    const { clock } = env
+    const context = {
+      ...{ clock, meta, regions: meta, server: meta.server, storage, controller, metrics, garbage, rawEngine, probe },
+      wake: this.#context.wake,
+      faults: this.options.faults,
+      onDataError: this.options.onDataError,
+      requests: this.#requests,
+      reads: new ReadThrottle(clock),
+      scans: this.#scans,
+      streams: this.#streams,
+      lockWaits: this.lockWaits,
+      vectorIndexes: this.vectorIndexes,
+      report: this.#report,
+      timestamps: this.#timestamps,
+      settings: { ...defaultServiceSettings },
+    }
+    registerStoreServices(ports, this.#guard, context)
+  }
+
+  /**
+   * Starts the node. If a region fails to start, `onFailure` is called and the others are served.
+   *
+   * @throws SandboxError RAFT_LOG_DAMAGED (see `withDataElsewhere`), RAFT_LOG_VERSION, STORE_RECORD_DAMAGED, ENGINE_*,
+   * CANCELLED if the node is stopped meanwhile
+   */
+  start(): Promise<void> {
+    this.#starting ??= this.#start()
+    return this.#starting
+  }
+
+  /** Stops the node after answering requests in flight. Can be called twice. @throws SandboxError of an engine */
+  stop(): Promise<void> {
+    this.#stopping ??= this.#stop()
+    return this.#stopping
+  }
+
+  /** A store with a damaged log stops asking the others, so its start fails at once. */
+  endWaitingCalls(): void {
+    this.#asking.abort()
+  }
+
+  /** Behaves as if the process had died. {@link stop} resolves when the engines are closed. */
+  silence(): void {
+    this.#guard.set('silent')
+    // The caller of stop() gets the error.
+    this.stop().catch(() => undefined)
+  }
+
+  async #start(): Promise<void> {
+    const { controller, meta } = this
+    await meta.load()
+    await controller.load()
+    this.#checkNotStopped()
+    await this.#finisher.resume().catch(async (thrown: unknown) => {
+      if (!SandboxError.is(thrown, 'RAFT_LOG_DAMAGED')) throw thrown
+      const store = { ...this.options, hasRegions: this.regions.list().length > 0 }
+      throw await withDataElsewhere(thrown, store, this.#asking.signal)
+    })
+    const started = await this.#revival.startAll()
+    this.#finisher.started()
+    await this.#lost?.load()
+    this.#checkNotStopped()
+    const lostAreKnown = this.#lost?.start()
+    this.#guard.set('open')
+    for (const { id } of started) this.#elections.begin(id)
+    controller.resume()
+    // The coordinators may not have recorded these deletions.
+    for (const regionId of meta.regions.deletedIds) this.#heartbeat.report(regionId)
+    // The first heartbeat registers the store, which then gets new regions. They must not count as lost.
+    void Promise.resolve(lostAreKnown).then(() => {
+      this.#heartbeat.start()
+    })
+    this.#figures.start()
+    this.garbage.start(this.options.settings?.gcIntervalMs)
+  }
+
+  async #stop(): Promise<void> {
+    this.#guard.set('stopped')
+    const parts = [this.#heartbeat, this.#figures, this.garbage, this.#lost, this.controller, this.vectorIndexes]
+    for (const part of [...parts, this.#elections, this.#revival]) part?.stop()
+    this.#timestamps.close()
+    try {
+      // Close both, even if one fails.
+      await this.#scans.close().finally(() => this.storage.close())
+    } finally {
+      // The caller of start() gets the error.
+      await this.#starting?.catch(() => undefined)
+      await Promise.all([...parts, this.meta.regions].map(async (part) => part?.idle()))
+    }
+  }
+
+  #checkNotStopped(): void {
+    if (this.#stopping === undefined) return
+    throw new SandboxError(
+      'CANCELLED',
+      text('clusterErrors.stoppedAtStart', { node: `Store ${String(this.options.storeId)}` }),
+    )
+  }
+
+  /** Regions led by this store first: clients need to know the leaders. */
+  #regionsToReport(): readonly Replica[] {
+    const leads = ({ leaderStoreId }: { readonly leaderStoreId: number }) => leaderStoreId === this.options.storeId
+    const all = this.meta.list()
+    return [...all.filter(leads), ...all.filter((region) => !leads(region))]
+  }
+
+  /** Closed replicas change only when they are measured. */
+  #changingRegions(): readonly Replica[] {
+    const measuredSinceMs = this.#lastRoundMs
+    this.#lastRoundMs = this.options.env.clock.wallTimeMs()
+    return this.#regionsToReport().filter(
+      (region) =>
+        !this.storage.isClosed(region) || (this.#figures.find(region.id)?.collectedAtMs ?? 0) >= measuredSinceMs,
+    )
+  }
+
+  async #sendHeartbeat(scope: ReportScope, signal: AbortSignal): Promise<void> {
+    const { coordinators, hostMetrics, onWarning } = this.options
+    this.#figures.refreshGrown()
+    const request = this.#report.heartbeat(scope, (await hostMetrics?.()) ?? {})
+    const response = await coordinators.call(CoordinatorService.method.storeHeartbeat, request, { signal })
+    if (signal.aborted) return
+    this.meta.server.update(response.storemap, response.clusterState)
+    for (const regionId of response.sandbox?.regionIds ?? []) this.#heartbeat.report(Number(regionId))
+    this.controller.failures.sendAll()
+    if (typeof scope === 'object') this.#forgotten.reported(scope)
+    await this.#forgotten.sweep().catch((thrown: unknown) => {
+      // The heartbeat itself succeeded.
+      onWarning(SandboxError.from(thrown))
+    })
+  }
+}

@@ -1,0 +1,124 @@
+import type { DescService } from '@bufbuild/protobuf'
+import type { ServiceHandlers } from '../rpc/call'
+import { dingoError, toErrorMessage } from '../rpc/errors/dingo-error'
+import { DebugService } from '../rpc/generated/dingodb/debug_pb'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { IndexService } from '../rpc/generated/dingodb/index_pb'
+import { NodeService } from '../rpc/generated/dingodb/node_pb'
+import { PushService } from '../rpc/generated/dingodb/push_pb'
+import { StoreService } from '../rpc/generated/dingodb/store_pb'
+import { UtilService } from '../rpc/generated/dingodb/util_pb'
+import { SplitKeyService } from '../rpc/generated/sandbox/scheduling_pb'
+import type { ServiceRegistry } from '../rpc/service-registry'
+import type { RegionController } from './controller/region-controller'
+import { createIndexService } from './index-service/index-service'
+import { createUtilService } from './index-service/util-service'
+import type { InspectionContext } from './inspection/debug-service'
+import { createDebugService } from './inspection/debug-service'
+import { createNodeService } from './inspection/node-service'
+import type { StoreServerMeta } from './meta/store-meta-manager'
+import type { StoreServiceContext } from './service/region-handler'
+import { createSplitKeyService } from './service/split-key-service'
+import { createStoreService } from './service/store-service'
+import { text } from '../../words/text'
+
+export interface StorePorts {
+  readonly server: ServiceRegistry
+  readonly raft: ServiceRegistry
+}
+
+/** Registers a store's services. The transport serves the Raft messages of peers. */
+export function registerStoreServices(
+  ports: StorePorts,
+  guard: ServiceGuard,
+  context: StoreServiceContext &
+    InspectionContext & { readonly controller: RegionController; readonly server: StoreServerMeta },
+): void {
+  const nodeService = guard.guard<typeof NodeService>(createNodeService(context))
+  ports.server
+    .add(StoreService, guard.guard<typeof StoreService>(createStoreService(context)))
+    .add(IndexService, guard.guard<typeof IndexService>(createIndexService(context)))
+    .add(UtilService, guard.guard<typeof UtilService>(createUtilService()))
+    .add(NodeService, nodeService)
+    .add(DebugService, guard.guard<typeof DebugService>(createDebugService(context)))
+    .add(SplitKeyService, guard.guard<typeof SplitKeyService>(createSplitKeyService(context)))
+    .add(PushService, guard.guard<typeof PushService>(createPushService(context.controller, context.server)))
+  ports.raft.add(NodeService, nodeService)
+}
+
+/** Handles calls of coordinators to a store (push.proto). An accepted command is on disk but not finished. */
+function createPushService(controller: RegionController, server: StoreServerMeta): ServiceHandlers<typeof PushService> {
+  return {
+    async pushStoreOperation({ storeOperation }, { traceId }) {
+      if (storeOperation === undefined) {
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The push to this store has no store operation. Add one.')
+      }
+      const { storeId, regionCmds } = storeOperation
+      if (storeId !== 0n && storeId !== BigInt(server.storeId)) {
+        const message = `The pushed operation is for store ${String(storeId)}, but this is store ${String(server.storeId)}.`
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { storeId: server.storeId } })
+      }
+      const answers = await controller.take(regionCmds, traceId)
+      return {
+        regionCmdResults: answers.map(({ message, refusal }) => ({
+          regionCmdId: message.id,
+          regionCmdType: message.regionCmdType,
+          ...(refusal && { error: toErrorMessage(refusal) }),
+        })),
+      }
+    },
+
+    pushHeartbeat({ heartbeatResponse }) {
+      server.update(heartbeatResponse?.storemap, heartbeatResponse?.clusterState)
+      return {}
+    },
+  }
+}
+
+/** `silent` never answers, as if the process had died. */
+type ServiceState = 'starting' | 'open' | 'stopped' | 'silent'
+
+type AnyHandler = (request: unknown, call: unknown) => unknown
+
+/** A new one each time, because a promise keeps all that wait for it. */
+const never = () => new Promise<never>(() => undefined)
+
+/** Guards a node's handlers. Without it, a store that is still loading would answer "region not found". */
+export class ServiceGuard {
+  #state: ServiceState = 'starting'
+
+  get state(): ServiceState {
+    return this.#state
+  }
+
+  /** Changes the state, unless it is `silent`, which is final. */
+  set(state: ServiceState): void {
+    if (this.#state !== 'silent') this.#state = state
+  }
+
+  /** Unless the state is `open`, the handlers return EREGION_UNAVAILABLE, or never answer if it is `silent`. */
+  guard<Service extends DescService>(handlers: ServiceHandlers<Service>): ServiceHandlers<Service> {
+    const guarded: Record<string, AnyHandler> = {}
+    for (const [name, handler] of Object.entries(handlers as Readonly<Record<string, AnyHandler | undefined>>)) {
+      if (handler !== undefined) guarded[name] = (request, call) => this.#handle(() => handler(request, call))
+    }
+    return guarded as ServiceHandlers<Service>
+  }
+
+  #handle(handle: () => unknown): unknown {
+    if (this.#state === 'silent') return never()
+    if (this.#state !== 'open') throw closed()
+    const answer = handle()
+    if (!(answer instanceof Promise)) return answer
+    return answer.then(
+      (value: unknown) => (this.#state === 'silent' ? never() : value),
+      (thrown: unknown) => {
+        if (this.#state === 'silent') return never()
+        throw thrown
+      },
+    )
+  }
+}
+
+const closed = (): Error =>
+  dingoError(Errno.EREGION_UNAVAILABLE, text('storeErrors.closed'), { advice: text('advice.soonOrOther') })

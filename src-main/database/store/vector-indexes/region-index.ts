@@ -1,0 +1,370 @@
+import type { Env, Timer } from '../../../base/env'
+import { COLOUR_SEED, isColourIndex } from '../../client/common/colour-vector'
+import { measureRange } from '../../engine/mvcc/measure-range'
+import type { RawReader } from '../../raw-engines/raw-engine'
+import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { backOffMs } from '../../../base/back-off'
+import type { Epoch } from '../../model/epoch'
+import { epochText } from '../../model/epoch'
+import type { IndexCounts, IndexEvent, RegionIndexState } from '../../model/index-state'
+import type { KeyRange } from '../../model/key-range'
+import { isEmptyRange, isSameRange, rangeCovers } from '../../model/key-range'
+import type { Replica } from '../../model/replica'
+import type { VectorIndexDefinition } from '../../model/vector-index'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { vectorIdsOf } from '../../model/keys/vector-key'
+import { text } from '../../../words/text'
+import { jsonDatum } from '../../tracing/stage-data'
+import type { TraceProbe } from '../../tracing/trace-probe'
+import { IndexWrites } from './index-writes'
+import type { OpenIndex, RegionSearch, RegionSearchResults, RunningIndex, VectorChange } from './running-index'
+import { readVectorVersions, versionChangesOf } from './vector-versions'
+
+/** Between the parts of a build. It lets simulated time pass, so that other events can meet a build. */
+const BUILD_PAUSE_MS = 1
+/** More deletes often follow, and one build should cover them all. */
+const REBUILD_DELAY_MS = 10_000
+const FIRST_RETRY_MS = 1_000
+const LONGEST_RETRY_MS = 60_000
+
+/** The parts of a store that the index of a region uses. */
+export interface RegionIndexContext {
+  readonly env: Pick<Env, 'clock' | 'random'>
+  readonly rawEngineOf: (region: Replica) => RawReader
+  readonly openIndex: OpenIndex
+  readonly probe: Pick<TraceProbe, 'enterBackground'>
+  /** Reports a region to the coordinators soon. */
+  readonly report: (regionId: number) => void
+  readonly onWarning: (error: SandboxError) => void
+  /** Called when the state may have changed. */
+  readonly onChange?: (regionId: number, event?: IndexEvent) => void
+}
+
+/** The result of one build, kept up to date from the start of that build. */
+interface Generation {
+  readonly index: RunningIndex
+  readonly range: KeyRange
+  readonly epochVersion: number
+  counts: IndexCounts
+}
+
+interface Build {
+  readonly generation: Generation
+  /** The index has a version of these ids that is at least as new as the one that the build reads. */
+  readonly writtenIds: Set<bigint>
+  readonly cancel: AbortController
+  done: number
+  total: number | undefined
+  /** At breakpoints. */
+  pausedMs: number
+}
+
+/**
+ * The index of one region during one leadership. Only this class decides which index answers and which is being built.
+ * After every `await`, it checks that the generation it worked for is still one of these two.
+ */
+export class RegionIndex {
+  readonly writes = new IndexWrites()
+  readonly #region: Replica
+  readonly #definition: VectorIndexDefinition
+  readonly #context: RegionIndexContext
+  /** The region's range when {@link followRange} last looked. */
+  #range: KeyRange
+  #serving: Generation | undefined
+  #build: Build | undefined
+  #nextBuild: Timer | undefined
+  /** In a row. */
+  #failures = 0
+  #failure: SandboxError | undefined
+  /** Includes builds that were cancelled. Never rejects. */
+  #reading: Promise<unknown> = Promise.resolve()
+  readonly #waiting = new Set<() => void>()
+  #isEnded = false
+
+  /** Begins to build. */
+  constructor(region: Replica, definition: VectorIndexDefinition, context: RegionIndexContext) {
+    this.#region = region
+    this.#definition = definition
+    this.#context = context
+    this.#range = region.range
+    this.#beginBuild()
+  }
+
+  /** For reports; the counts may lack the latest writes. */
+  get state(): RegionIndexState {
+    const serving = this.#serving
+    const build = this.#build
+    const { range, epoch } = this.#region
+    return {
+      isReady: serving !== undefined,
+      counts: serving?.counts,
+      builtForVersion: serving && (isSameRange(serving.range, range) ? epoch.version : serving.epochVersion),
+      build: build && { done: build.done, total: build.total },
+      failure: this.#failure?.message,
+    }
+  }
+
+  /** Waits for a running build. @throws SandboxError DINGODB_ERROR EVECTOR_INDEX_NOT_READY */
+  async untilReady(timeoutMs: number): Promise<void> {
+    this.followRange()
+    if (this.#serving === undefined && this.#build !== undefined) {
+      await new Promise<void>((resolve) => {
+        const end = () => {
+          timer.cancel()
+          this.#waiting.delete(end)
+          resolve()
+        }
+        const timer = this.#context.env.clock.setTimer(timeoutMs, end)
+        this.#waiting.add(end)
+      })
+    }
+    this.#requireServing()
+  }
+
+  /**
+   * Searches among the vectors of all writes that were applied before this call, except expired ones.
+   *
+   * @param epoch of the request
+   * @throws SandboxError DINGODB_ERROR EVECTOR_INDEX_NOT_READY, EREGION_VERSION; CANCELLED
+   */
+  async search(epoch: Epoch, search: RegionSearch, signal?: AbortSignal): Promise<RegionSearchResults> {
+    const { id, range, epoch: current } = this.#region
+    if (epoch.version !== current.version) {
+      const words = text('storeErrors.otherEpoch', { region: id, epoch: epochText(current), given: epochText(epoch) })
+      throw dingoError(Errno.EREGION_VERSION, words, { advice: text('advice.lookUp'), details: { regionId: id } })
+    }
+    const serving = this.#requireServing()
+    // After a split, the index still has the vectors of both regions.
+    const within = isSameRange(serving.range, range) ? undefined : vectorIdsOf(range)
+    const [isChanged, found] = await Promise.allSettled([
+      this.#change(serving, []),
+      serving.index.search(search, within, signal),
+    ])
+    if (isChanged.status === 'rejected' || !isChanged.value) throw this.#notReady()
+    if (found.status === 'fulfilled') return found.value
+    throw this.#serving === serving ? found.reason : this.#notReady()
+  }
+
+  /** The counts after all writes that were applied before this call. @throws as {@link untilReady} */
+  async counts(): Promise<IndexCounts> {
+    const serving = this.#requireServing()
+    if (!(await this.#change(serving, []))) throw this.#notReady()
+    return serving.counts
+  }
+
+  /**
+   * Resolves when the index has all applied writes, or was dropped. Wait for it before answering a write, so that clients
+   * cannot write faster than the index follows. Never rejects.
+   */
+  async caughtUp(): Promise<void> {
+    if (this.#serving !== undefined) await this.#change(this.#serving, [])
+  }
+
+  /** Call it with each batch that the region has written, in order. */
+  written(operations: readonly RawWriteOperation[]): void {
+    this.followRange()
+    const changes = versionChangesOf(operations)
+    this.#pass(changes)
+    this.writes.end(changes === 'unknown' ? [] : changes)
+  }
+
+  #pass(changes: ReturnType<typeof versionChangesOf>): void {
+    if (changes === 'unknown') {
+      this.#dropServing()
+      this.#beginBuild()
+      return
+    }
+    if (changes.length === 0) return
+    if (this.#serving !== undefined) void this.#change(this.#serving, changes)
+    if (this.#build === undefined) return
+    for (const { id } of changes) this.#build.writtenIds.add(id)
+    void this.#change(this.#build.generation, changes)
+  }
+
+  /** Builds again if the region was split or merged. After a split, the old index answers meanwhile. */
+  followRange(): void {
+    const { range } = this.#region
+    if (isSameRange(range, this.#range)) return
+    if (isEmptyRange(range) || !rangeCovers(this.#range, range)) this.#dropServing()
+    this.#range = range
+    this.#beginBuild()
+  }
+
+  /** Builds again, also after a failure. The old index answers meanwhile. */
+  rebuild(): void {
+    this.followRange()
+    this.#failure = undefined
+    this.#beginBuild()
+    this.#context.report(this.#region.id)
+  }
+
+  /** Drops the index. Resolves when no build reads the raw engine. */
+  async end(): Promise<void> {
+    this.#isEnded = true
+    this.#dropServing()
+    this.#cancelBuild()
+    this.#wake()
+    this.writes.end([])
+    await this.#reading
+  }
+
+  #requireServing(): Generation {
+    this.followRange()
+    if (this.#serving === undefined) throw this.#notReady()
+    return this.#serving
+  }
+
+  #notReady(): SandboxError {
+    return indexNotReady(this.#region.id, this.#failure)
+  }
+
+  /** Never rejects. @returns false if the index has failed or was dropped */
+  async #change(generation: Generation, changes: readonly VectorChange[]): Promise<boolean> {
+    const { clock } = this.#context.env
+    try {
+      generation.counts = await generation.index.change(changes, clock.wallTimeMs())
+    } catch (thrown) {
+      this.#failed(generation, thrown)
+      return false
+    }
+    if (changes.length > 0) this.#context.onChange?.(this.#region.id)
+    const { count, deletedCount } = generation.counts
+    if (generation === this.#serving && deletedCount > count) this.#buildLater(REBUILD_DELAY_MS)
+    return true
+  }
+
+  #buildLater(delayMs: number): void {
+    if (this.#build !== undefined) return
+    this.#nextBuild ??= this.#context.env.clock.setTimer(delayMs, () => {
+      this.#beginBuild()
+    })
+  }
+
+  #beginBuild(): void {
+    this.#cancelBuild()
+    const range = this.#range
+    if (this.#isEnded || isEmptyRange(range)) return
+    const { env, openIndex } = this.#context
+    const { id, epoch } = this.#region
+    const drawn = env.random.fork(`index of region ${String(id)}`).integer(0, 2 ** 31)
+    const index = openIndex(this.#definition, isColourIndex(this.#definition) ? COLOUR_SEED : drawn)
+    const counts = { count: 0, deletedCount: 0, memoryBytes: 0 }
+    const generation = { index, range, epochVersion: epoch.version, counts }
+    const cancel = new AbortController()
+    const build: Build = { generation, writtenIds: new Set(), cancel, done: 0, total: undefined, pausedMs: 0 }
+    this.#build = build
+    const reading = this.#fill(build).catch((thrown: unknown) => {
+      this.#failed(generation, thrown)
+    })
+    this.#reading = this.#reading.then(() => reading)
+  }
+
+  async #fill(build: Build): Promise<void> {
+    const { env, rawEngineOf } = this.#context
+    const rawEngine = rawEngineOf(this.#region)
+    const { generation, writtenIds, cancel } = build
+    const startedMs = env.clock.monotonicMs()
+    const measured = await measureRange(rawEngine, generation.range, {
+      maxBytes: Infinity,
+      nowMs: env.clock.wallTimeMs(),
+    })
+    build.total = measured.keyCount
+    if (this.#build === build) this.#context.onChange?.(this.#region.id, { kind: 'building', count: build.total })
+    for await (const part of readVectorVersions(rawEngine, generation.range, env.clock.wallTimeMs())) {
+      const paused = this.#passBreakpoint(build)
+      if (paused !== undefined) await paused
+      if (this.#build !== build) return
+      const unchanged = part.filter(({ id }) => !writtenIds.has(id))
+      await Promise.all([this.#change(generation, unchanged), env.clock.sleep(BUILD_PAUSE_MS, cancel.signal)]) // @stage index.build
+      build.done += part.length
+      build.total = Math.max(build.total, build.done)
+    }
+    // An index that cannot be opened must fail here, also in an empty region.
+    await this.#change(generation, [])
+    if (this.#build !== build) return
+    this.#serve(generation)
+    const durationMs = env.clock.monotonicMs() - startedMs - build.pausedMs
+    this.#context.onChange?.(this.#region.id, { kind: 'built', count: generation.counts.count, durationMs })
+  }
+
+  /** Undefined unless a breakpoint pauses the build. Then it resolves when the build is resumed or cancelled. */
+  #passBreakpoint(build: Build): Promise<void> | undefined {
+    if (this.#build !== build) return undefined
+    const { env, probe, report, onChange } = this.#context
+    const { done, total = 0, cancel } = build
+    const stage = probe.enterBackground(this.#region.id, 'index.build', () => ({
+      before: [jsonDatum('build', 'index-build', { done, total })],
+      cause: text('causes.index.build', { done, total }),
+    }))
+    const held = stage?.held
+    if (held === undefined) return void stage?.leave()
+    report(this.#region.id)
+    onChange?.(this.#region.id)
+    const pausedAtMs = env.clock.monotonicMs()
+    const cancelled = new Promise((resolve) => cancel.signal.addEventListener('abort', resolve, { once: true }))
+    return Promise.race([held, cancelled]).then(() => {
+      build.pausedMs += env.clock.monotonicMs() - pausedAtMs
+      stage?.leave()
+    })
+  }
+
+  #serve(generation: Generation): void {
+    const replaced = this.#serving
+    this.#serving = generation
+    this.#build = undefined
+    this.#failures = 0
+    this.#failure = undefined
+    // The old index first answers the searches that wait for it.
+    if (replaced !== undefined) void this.#change(replaced, []).then(() => replaced.index.close())
+    void this.#change(generation, [])
+    this.#wake()
+    this.#context.report(this.#region.id)
+  }
+
+  #failed(generation: Generation, thrown: unknown): void {
+    if (generation === this.#serving) this.#dropServing()
+    else if (generation === this.#build?.generation) this.#cancelBuild()
+    else return
+    const { id } = this.#region
+    const cause = SandboxError.from(thrown)
+    this.#failure = cause
+    this.#failures += 1
+    this.#nextBuild?.cancel()
+    this.#nextBuild = undefined
+    this.#buildLater(backOffMs(this.#failures, FIRST_RETRY_MS, LONGEST_RETRY_MS))
+    this.#wake()
+    this.#context.onWarning(indexNotReady(id, cause))
+    this.#context.report(id)
+    this.#context.onChange?.(id, { kind: 'failed' })
+  }
+
+  #dropServing(): void {
+    this.#serving?.index.close()
+    this.#serving = undefined
+  }
+
+  #cancelBuild(): void {
+    this.#nextBuild?.cancel()
+    this.#nextBuild = undefined
+    const build = this.#build
+    this.#build = undefined
+    build?.cancel.abort()
+    build?.generation.index.close()
+  }
+
+  #wake(): void {
+    for (const end of [...this.#waiting]) end()
+  }
+}
+
+/** EVECTOR_INDEX_NOT_READY, which clients retry. @param cause why the last build failed */
+export function indexNotReady(regionId: number, cause?: SandboxError): SandboxError {
+  const words =
+    cause === undefined
+      ? text('storeErrors.indexNotReady', { region: regionId })
+      : text('storeErrors.indexFailed', { region: regionId, reason: cause.words })
+  const advice = cause === undefined ? text('advice.soon') : undefined
+  return dingoError(Errno.EVECTOR_INDEX_NOT_READY, words, { advice, details: { regionId }, cause })
+}

@@ -1,0 +1,56 @@
+import type { IndexCounts } from '../../model/index-state'
+import type { VectorIndexDefinition } from '../../model/vector-index'
+import type { RecordedSearch } from '../../model/watched-search'
+import type { IndexedValues } from '../../vector-index/distance'
+import type { FoundVector, IndexSearch } from '../../vector-index/vector-index'
+
+// All arguments and results are plain data, because the index may be in another thread.
+
+/** A vector that was written or deleted. */
+export interface VectorChange {
+  readonly id: bigint
+  /** An encoded `Vector` of common.proto; undefined if it is deleted. */
+  readonly vector: Uint8Array | undefined
+  /** Wall time; undefined for never. */
+  readonly expiresAtMs: number | undefined
+}
+
+/** A search in one region. All queries see the same vectors. */
+export interface RegionSearch extends Pick<IndexSearch, 'k' | 'ef' | 'radius' | 'exact'> {
+  /** Each must have the dimension of the index. */
+  readonly queries: readonly IndexedValues[]
+  /** Records the search. Only for one query without a radius. */
+  readonly isWatched?: boolean | undefined
+  /** Finds only these ids, or with `isNegated` all others. */
+  readonly filter?: { readonly ids: ReadonlySet<bigint>; readonly isNegated?: boolean | undefined } | undefined
+}
+
+/** The ids from `start` (included) to `end` (excluded). */
+export interface IndexedIds {
+  readonly start: bigint
+  readonly end: bigint
+}
+
+/** The results of a {@link RegionSearch}, one list per query. With `isWatched`, also the record, without names. */
+export type RegionSearchResults = ReadonlyArray<readonly FoundVector[]> & { readonly record?: RecordedSearch }
+
+/** An index that works on one call at a time, in the order of the calls, without blocking the store. */
+export interface RunningIndex {
+  /**
+   * Applies the changes, then deletes the vectors that have expired.
+   *
+   * @param nowMs wall time
+   * @throws if the index is closed or broken. It is then of no further use
+   */
+  change(changes: readonly VectorChange[], nowMs: number): Promise<IndexCounts>
+  /**
+   * @param within default: all ids
+   * @param signal ends the search before its next query, with CANCELLED
+   */
+  search(search: RegionSearch, within?: IndexedIds, signal?: AbortSignal): Promise<RegionSearchResults>
+  /** Frees the memory. Calls that have not ended fail. */
+  close(): void
+}
+
+/** Opens an empty index. Never throws: its first call does. @param seed decides the levels of HNSW */
+export type OpenIndex = (definition: VectorIndexDefinition, seed: number) => RunningIndex

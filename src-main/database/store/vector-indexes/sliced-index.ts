@@ -1,0 +1,148 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import type { Clock } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import { VectorSchema } from '../../rpc/generated/dingodb/common_pb'
+import type { IndexCounts } from '../../model/index-state'
+import type { VectorIndexDefinition } from '../../model/vector-index'
+import { isBinaryIndex } from '../../model/vector-index'
+import type { RecordedSearch } from '../../model/watched-search'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { createVectorIndex } from '../../vector-index/create-index'
+import type { IndexedValues } from '../../vector-index/distance'
+import { recordSearch } from '../../vector-index/record-search'
+import type { FoundVector, VectorIndex } from '../../vector-index/vector-index'
+import type { OpenFastMemory } from '../../vector-index/vector-values'
+import type { IndexedIds, RegionSearch, RegionSearchResults, RunningIndex, VectorChange } from './running-index'
+
+/** Other work of the thread waits at most this long, plus the time for one vector or query. */
+const SLICE_MS = 2
+/** For clocks that do not move meanwhile: simulated ones, and those that a debugger has paused. */
+const SLICE_ITEMS = 256
+
+type SliceClock = Pick<Clock, 'monotonicMs' | 'atEndOfTurn'>
+
+/** An index in the calling thread. Where a slice ends has no effect on any result. */
+export class SlicedIndex implements RunningIndex {
+  readonly #definition: VectorIndexDefinition
+  readonly #seed: number
+  readonly #clock: SliceClock
+  readonly #openFastMemory: OpenFastMemory | undefined
+  #index: VectorIndex | undefined
+  /** Wall time, by id. */
+  readonly #expiries = new Map<bigint, number>()
+  /** No vector expires before this. */
+  #nextExpiryMs = Infinity
+  /** Ends with the last call. Never rejects. */
+  #queue: Promise<unknown> = Promise.resolve()
+  /** Across calls, because many short ones can wait in the queue. */
+  readonly #slice = { endsAtMs: 0, items: 0 }
+  #ended: SandboxError | undefined
+
+  constructor(definition: VectorIndexDefinition, seed: number, clock: SliceClock, openFastMemory?: OpenFastMemory) {
+    this.#definition = definition
+    this.#seed = seed
+    this.#clock = clock
+    this.#openFastMemory = openFastMemory
+  }
+
+  change(changes: readonly VectorChange[], nowMs: number): Promise<IndexCounts> {
+    return this.#inOrder(async (index) => {
+      try {
+        await this.#inSlices(changes, (change) => this.#apply(index, change))
+      } catch (thrown) {
+        // The searches that wait must not see an index that lacks a change.
+        this.#ended ??= SandboxError.from(thrown)
+        throw thrown
+      }
+      this.#deleteExpired(index, nowMs)
+      return { count: index.count, deletedCount: index.deletedCount, memoryBytes: index.memoryBytes }
+    })
+  }
+
+  search(
+    { queries, filter, isWatched, ...options }: RegionSearch,
+    within?: IndexedIds,
+    signal?: AbortSignal,
+  ): Promise<RegionSearchResults> {
+    const accepts = (id: bigint) =>
+      (within === undefined || (id >= within.start && id < within.end)) &&
+      (filter === undefined || filter.ids.has(id) !== (filter.isNegated === true))
+    const search = { ...options, filter: (filter ?? within) && accepts }
+    return this.#inOrder(async (index) => {
+      const results: FoundVector[][] & { record?: RecordedSearch } = []
+      await this.#inSlices(queries, (query) => {
+        if (signal?.aborted === true) throw new SandboxError('CANCELLED', 'The search was cancelled.')
+        const watched = isWatched === true ? recordSearch(index, query, search) : undefined
+        results.push(watched?.found ?? index.search(query, search))
+        if (watched !== undefined) results.record = watched.record
+      })
+      return results
+    })
+  }
+
+  close(): void {
+    this.#ended ??= new SandboxError('CANCELLED', 'The vector index was closed.')
+    this.#index = undefined
+    this.#expiries.clear()
+  }
+
+  #inOrder<Result>(work: (index: VectorIndex) => Promise<Result>): Promise<Result> {
+    const result = this.#queue.then(() => {
+      if (this.#ended !== undefined) throw this.#ended
+      return work((this.#index ??= this.#create()))
+    })
+    this.#queue = result.catch(() => undefined)
+    return result
+  }
+
+  #create(): VectorIndex {
+    const { metric, dimension, hnsw } = this.#definition
+    // DingoDB accepts a single link.
+    const links = hnsw && { ...hnsw, nlinks: Math.max(2, hnsw.nlinks) }
+    return createVectorIndex({ metric, dimension, hnsw: links, seed: this.#seed, openFastMemory: this.#openFastMemory })
+  }
+
+  async #inSlices<Item>(items: readonly Item[], each: (item: Item) => unknown): Promise<void> {
+    const slice = this.#slice
+    for (const item of items) {
+      if (slice.items >= SLICE_ITEMS || this.#clock.monotonicMs() >= slice.endsAtMs) {
+        await endOfTurn(this.#clock)
+        if (this.#ended !== undefined) throw this.#ended
+        slice.endsAtMs = this.#clock.monotonicMs() + SLICE_MS
+        slice.items = 0
+      }
+      slice.items += 1
+      each(item)
+    }
+  }
+
+  #apply(index: VectorIndex, { id, vector, expiresAtMs }: VectorChange): void {
+    const values = vector && valuesOf(vector, this.#definition)
+    if (values === undefined) index.delete(id)
+    else index.add(id, values)
+    if (expiresAtMs === undefined) this.#expiries.delete(id)
+    else this.#expiries.set(id, expiresAtMs)
+    this.#nextExpiryMs = Math.min(this.#nextExpiryMs, expiresAtMs ?? Infinity)
+  }
+
+  #deleteExpired(index: VectorIndex, nowMs: number): void {
+    if (nowMs < this.#nextExpiryMs) return
+    this.#nextExpiryMs = Infinity
+    for (const [id, expiresAtMs] of this.#expiries) {
+      if (expiresAtMs > nowMs) this.#nextExpiryMs = Math.min(this.#nextExpiryMs, expiresAtMs)
+      else if (this.#expiries.delete(id)) index.delete(id)
+    }
+  }
+}
+
+/** Undefined if it is no vector of this index. The service refuses those; one that is stored anyway must not hide others. */
+function valuesOf(stored: Uint8Array, definition: VectorIndexDefinition): IndexedValues | undefined {
+  try {
+    const { floatValues, binaryValues } = fromBinary(VectorSchema, stored)
+    const isBinary = isBinaryIndex(definition)
+    const values = isBinary ? Uint8Array.from(binaryValues, (byte) => byte[0] ?? 0) : new Float32Array(floatValues)
+    return values.length * (isBinary ? 8 : 1) === definition.dimension ? values : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,99 @@
+import type { EngineListener } from '../../engine/engine-listener'
+import { Emitter } from '../../../base/emitter'
+import type { IndexSummary } from '../../model/index-summary'
+import { summarizeIndex } from '../../model/index-summary'
+import type { IndexEvent } from '../../model/index-state'
+import type { Replica } from '../../model/replica'
+import type { RegionIndexContext } from './region-index'
+import { indexNotReady, RegionIndex } from './region-index'
+
+/** A small region is built within this time, so a request need not fail after it has woken the region. */
+const READY_WAIT_MS = 500
+
+/** The indexes of the vector regions that a store leads. They are only in memory. */
+export class VectorIndexes {
+  readonly #context: RegionIndexContext
+  readonly #findRegion: (regionId: number) => Replica | undefined
+  readonly #indexes = new Map<number, RegionIndex>()
+  readonly #ending = new Set<Promise<void>>()
+  readonly #changes = new Emitter<{ readonly regionId: number; readonly event: IndexEvent | undefined }>()
+  /** Fires when the state of an index may have changed. */
+  readonly onChange = this.#changes.event
+  #isStopped = false
+
+  constructor(context: RegionIndexContext, findRegion: (regionId: number) => Replica | undefined) {
+    this.#context = { ...context, onChange: (regionId, event) => this.#changes.fire({ regionId, event }) }
+    this.#findRegion = findRegion
+  }
+
+  /** Undefined unless this store leads the region, and the region has vectors. */
+  find(regionId: number): RegionIndex | undefined {
+    return this.#indexes.get(regionId)
+  }
+
+  /** Undefined unless this store leads the region, and the region has vectors. */
+  summaryOf(regionId: number): IndexSummary | undefined {
+    const state = this.find(regionId)?.state
+    return state && summarizeIndex(state, this.#findRegion(regionId)?.epoch.version ?? 0)
+  }
+
+  /**
+   * The index of a region, after a short wait if it is being built. Check the leadership first, with `Storage.newReader`.
+   *
+   * @throws SandboxError DINGODB_ERROR EVECTOR_INDEX_NOT_READY
+   */
+  async ready(regionId: number): Promise<RegionIndex> {
+    const index = this.find(regionId)
+    if (index === undefined) throw indexNotReady(regionId)
+    await index.untilReady(READY_WAIT_MS)
+    return index
+  }
+
+  /** Adds the events that indexes follow to the listener of the engines. */
+  listenBefore(next: EngineListener): EngineListener {
+    return {
+      ...next,
+      leaderStarted: (regionId, term) => {
+        this.#begin(regionId)
+        next.leaderStarted?.(regionId, term)
+      },
+      leaderStopped: (regionId) => {
+        this.#end(regionId)
+        next.leaderStopped?.(regionId)
+      },
+      writing: (regionId) => this.find(regionId)?.writes.begin(),
+      written: (regionId, operations) => this.find(regionId)?.written(operations),
+      regionsChanged: (event, trace) => {
+        this.find(event.regionId)?.followRange()
+        next.regionsChanged?.(event, trace)
+      },
+    }
+  }
+
+  /** Drops all indexes. Safe to call twice. */
+  stop(): void {
+    this.#isStopped = true
+    for (const regionId of this.#indexes.keys()) this.#end(regionId)
+  }
+
+  /** Resolves when no build of a dropped index reads the raw engine. */
+  async idle(): Promise<void> {
+    await Promise.all(this.#ending)
+  }
+
+  #begin(regionId: number): void {
+    this.#end(regionId)
+    const region = this.#findRegion(regionId)
+    if (this.#isStopped || region?.vectorIndex === undefined) return
+    this.#indexes.set(regionId, new RegionIndex(region, region.vectorIndex, this.#context))
+  }
+
+  #end(regionId: number): void {
+    const ending = this.find(regionId)?.end()
+    if (ending === undefined) return
+    this.#indexes.delete(regionId)
+    this.#changes.fire({ regionId, event: undefined })
+    this.#ending.add(ending)
+    void ending.then(() => this.#ending.delete(ending))
+  }
+}

@@ -1,0 +1,67 @@
+import { NewestVersions } from '../../engine/mvcc/newest-versions'
+import {
+  decodeValue,
+  decodeVersionKey,
+  encodeRange,
+  isRangeOfOneKey,
+  TOMBSTONE,
+  versionTimestamp,
+} from '../../engine/mvcc/version-codec'
+import { ONLY_VERSION_TS } from '../../engine/vectors/vector-records'
+import { defaultColumnFamily } from '../../raw-engines/column-family'
+import type { RawReader } from '../../raw-engines/raw-engine'
+import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../model/key-range'
+import { vectorIdOf } from '../../model/keys/vector-key'
+import type { VectorChange } from './running-index'
+
+// An index follows the column family `default`, not the commands. So it cannot differ from a later build.
+
+/** A build reports its progress in steps of this many vectors. */
+const PART_VECTORS = 128
+
+/** The vectors that a batch writes and deletes, in order; `unknown` if it deletes a range of them. */
+export function versionChangesOf(operations: readonly RawWriteOperation[]): readonly VectorChange[] | 'unknown' {
+  const changes: VectorChange[] = []
+  for (const operation of operations) {
+    if (operation.columnFamily !== defaultColumnFamily) continue
+    if (operation.kind === 'put') changes.push(changeOf(operation))
+    else if (operation.kind === 'delete' && versionTimestamp(operation.key) === ONLY_VERSION_TS) {
+      changes.push(changeOf({ key: operation.key, value: TOMBSTONE }))
+    }
+    // Otherwise the garbage collector removes versions that are overwritten, deleted or expired.
+    else if (operation.kind === 'delete-range' && !isRangeOfOneKey(operation.range)) return 'unknown'
+  }
+  return changes
+}
+
+/** Reads the vectors that are neither deleted nor expired, in parts. @throws SandboxError ENGINE_* */
+export async function* readVectorVersions(
+  reader: RawReader,
+  range: KeyRange,
+  nowMs: number,
+): AsyncGenerator<readonly VectorChange[]> {
+  const walk = reader.iterate({ range: encodeRange(range) })
+  const versions = new NewestVersions(walk)
+  let part: VectorChange[] = []
+  try {
+    for (let page = await versions.nextPage(); page.length > 0; page = await versions.nextPage()) {
+      for (const version of page) {
+        const change = versions.isNewest(version) ? changeOf(version) : undefined
+        if (change?.vector === undefined || (change.expiresAtMs ?? Infinity) <= nowMs) continue
+        if (part.push(change) < PART_VECTORS) continue
+        yield part
+        part = []
+      }
+    }
+  } finally {
+    await walk.close()
+  }
+  if (part.length > 0) yield part
+}
+
+function changeOf({ key, value: stored }: KeyValue): VectorChange {
+  const { kind, value, expiresAtMs } = decodeValue(stored)
+  return { id: vectorIdOf(decodeVersionKey(key)), vector: kind === 'delete' ? undefined : value, expiresAtMs }
+}

@@ -1,0 +1,155 @@
+import type { OperationName, StageName } from './stages'
+import type { Text } from '../../../words/text'
+
+export const changePhases = ['plan', 'check', 'replicate', 'apply', 'report'] as const
+export type ChangePhase = (typeof changePhases)[number]
+
+/** The steps in which users see a change of regions. Each has several stages. `table-steps.ts` has those of whole tables. */
+const steps = {
+  'plan-change': { phase: 'plan', rank: 1 },
+  'send-command': { phase: 'check', rank: 2 },
+  'check-command': { phase: 'check', rank: 3 },
+  'leave-joint': { phase: 'replicate', rank: 4 },
+  'replicate-change': { phase: 'replicate', rank: 4 },
+  'save-change': { phase: 'replicate', rank: 5 },
+  'catch-up': { phase: 'replicate', rank: 6 },
+  'hand-over': { phase: 'replicate', rank: 6 },
+  'take-over': { phase: 'replicate', rank: 6 },
+  commit: { phase: 'replicate', rank: 7 },
+  split: { phase: 'apply', rank: 8 },
+  freeze: { phase: 'apply', rank: 8 },
+  unfreeze: { phase: 'apply', rank: 8 },
+  merge: { phase: 'apply', rank: 8 },
+  members: { phase: 'apply', rank: 8 },
+  lead: { phase: 'apply', rank: 8 },
+  'create-replica': { phase: 'apply', rank: 10 },
+  campaign: { phase: 'apply', rank: 11 },
+  'remove-replica': { phase: 'apply', rank: 12 },
+  'report-change': { phase: 'report', rank: 9 },
+  'decide-merge': { phase: 'report', rank: 13 },
+  'update-map': { phase: 'report', rank: 13 },
+  'finish-change': { phase: 'report', rank: 14 },
+} as const satisfies Readonly<Record<string, { readonly phase: ChangePhase; readonly rank: number }>>
+
+export type ChangeStepKind = keyof typeof steps
+
+/** All replicas do these together, as one step. */
+const common: ReadonlySet<ChangeStepKind> = new Set<ChangeStepKind>([
+  'catch-up',
+  'save-change',
+  'freeze',
+  'unfreeze',
+  'merge',
+  'members',
+  'lead',
+  'report-change',
+])
+
+const kindOfStage: Readonly<Partial<Record<StageName, ChangeStepKind>>> = {
+  'coordinator.pushRegionCmd': 'send-command',
+  'coordinator.decideMerge': 'decide-merge',
+  'coordinator.applyReport': 'update-map',
+  'coordinator.finishJob': 'finish-change',
+  'region.reportChange': 'report-change',
+  'region.unfreeze': 'unfreeze',
+  'raftNode.commit': 'commit',
+  'raft.receive': 'save-change',
+  'raft.ack': 'save-change',
+  'raft.catchUp': 'catch-up',
+  'snapshot.save': 'catch-up',
+  'snapshot.install': 'catch-up',
+  'raft.leaveJoint': 'leave-joint',
+  'raft.handOver': 'hand-over',
+  'raft.campaign': 'campaign',
+  'region.validateDestroy': 'remove-replica',
+  'region.updateMeta': 'remove-replica',
+  'region.prepareDestroy': 'remove-replica',
+  'raftManager.remove': 'remove-replica',
+  'raft.closePeer': 'remove-replica',
+  'region.reportDeleted': 'remove-replica',
+  'region.removeSource': 'remove-replica',
+  'region.validateCreate': 'create-replica',
+  'region.saveMeta': 'create-replica',
+  'raft.createPeer': 'create-replica',
+  'raft.initPeer': 'create-replica',
+  'raftManager.add': 'create-replica',
+  'region.updateState': 'create-replica',
+  'region.reportLeader': 'create-replica',
+  'region.startChild': 'create-replica',
+}
+
+/** In which a replica applies a log entry. */
+export const applyingStages: ReadonlySet<string> = new Set<StageName>([
+  'stateMachine.onApply',
+  'region.split',
+  'region.freeze',
+  'region.merge',
+  'region.peersChanged',
+  'rawEngine.write',
+  'rawEngine.columnFamily',
+])
+
+const isLogStage = (stage: string): boolean => stage.startsWith('log.') || stage === 'raft.send'
+
+/** The step in which a replica applies the log entry of a change. */
+const effects: Readonly<Partial<Record<OperationName, ChangeStepKind>>> = {
+  SplitRegion: 'split',
+  AddPeer: 'members',
+  RemovePeer: 'members',
+  MigratePeer: 'members',
+  TransferLeaderRegion: 'lead',
+}
+
+/** The leader has asked this node to lead. */
+const isTakeOver = ({ stage, cause }: StepStage): boolean =>
+  stage === 'raft.receive' && cause?.id === 'causes.raft.campaign'
+
+/** Whether an operation changes tables or regions, not rows. */
+export const isChange = (operation: string | undefined): boolean =>
+  operation !== undefined && !/^(Kv|Vector|T(xn|ransaction$))/.test(operation)
+
+/** The part of a traced stage that decides its step. */
+export interface StepStage {
+  /** A name of database/tracing/common/stages.ts. */
+  readonly stage: string
+  readonly nodeId: number
+  readonly regionId?: number | undefined
+  readonly operation?: string | undefined
+  readonly entry?: { readonly index: number } | undefined
+  readonly cause?: Text
+}
+
+/** @param passed the stages of the operation so far */
+export function changeStepOf(event: StepStage, passed: readonly StepStage[]) {
+  const kind = kindOf(event, passed)
+  return { kind, phase: steps[kind].phase, number: steps[kind].rank, nodeId: common.has(kind) ? 0 : event.nodeId }
+}
+
+function kindOf(event: StepStage, passed: readonly StepStage[]): ChangeStepKind {
+  const { nodeId, regionId } = event
+  const stage = event.stage as StageName
+  const operation = event.operation as OperationName
+  const known = kindOfStage[stage]
+  // Some messages are no entries, but are sent and received like them.
+  const cause = event.cause?.id ?? ''
+  if (/Snapshot$/.test(cause)) return 'catch-up'
+  if (cause === 'causes.raft.askToLead') return 'hand-over'
+  if (isTakeOver(event)) return 'take-over'
+  if (known !== undefined) return known
+  if (stage.startsWith('coordinator.')) return 'plan-change'
+  if (stage.startsWith('region.validate')) return 'check-command'
+  if (applyingStages.has(stage)) {
+    // A merge has an entry in the log of each region, first of the source.
+    const source = passed.find((each) => each.stage === 'region.validateMerge')
+    return effects[operation] ?? (source?.regionId === regionId ? 'freeze' : 'merge')
+  }
+  // The leader sends the commit index to the followers.
+  const last = passed.findLast((each) => each.nodeId === nodeId && !isLogStage(each.stage))
+  if (stage === 'raft.send' && last?.stage === 'raftNode.commit') return 'commit'
+  // The log of a follower, which has received the entry. It can lead the other region of a merge.
+  const hasReceived = passed.some(
+    (each) =>
+      each.stage === 'raft.receive' && each.nodeId === nodeId && each.regionId === regionId && !isTakeOver(each),
+  )
+  return hasReceived ? 'save-change' : 'replicate-change'
+}

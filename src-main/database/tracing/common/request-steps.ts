@@ -1,0 +1,277 @@
+import type { ChangePhase, ChangeStepKind, StepStage } from './change-steps'
+import type { TablePhase, TableStepKind } from './table-steps'
+import { tableJobKindOf, tableStepsOf } from './table-steps'
+import type { TextId } from '../../../words/text'
+import { applyingStages, changePhases, changeStepOf, isChange } from './change-steps'
+
+export const writePhases = ['find-leader', 'check', 'log', 'replicate', 'commit', 'apply', 'answer'] as const
+export const readPhases = ['find-leader', 'check', 'prove', 'read', 'answer'] as const
+/** A transaction consists of several calls, each with the steps of a write. */
+export const transactionPhases = ['read-rows', 'lock', 'commit-rows', 'answer', 'unlock'] as const
+export type RequestPhase =
+  | (typeof writePhases)[number]
+  | (typeof readPhases)[number]
+  | (typeof transactionPhases)[number]
+  | ChangePhase
+  | TablePhase
+
+export const isRead = (operation: string | undefined): boolean => /^(Kv|KvBatch|Txn)Get$/.test(operation ?? '')
+
+export function phasesOf(operation: string | undefined): readonly RequestPhase[] {
+  if (isRead(operation)) return readPhases
+  if (operation === 'Transaction') return transactionPhases
+  return isChange(operation) ? changePhases : writePhases
+}
+
+/**
+ * The steps that a user sees of a request. One step has several stages. `follower-saves` and `follower-confirms` belong to the
+ * majority that the answer waits for; the others do the same as `others-finish`.
+ */
+const steps = {
+  'find-leader': { phase: 'find-leader', rank: 1 },
+  'ask-lock': { phase: 'find-leader', rank: 1 },
+  'ask-commit': { phase: 'find-leader', rank: 1 },
+  'meet-lock': { phase: 'find-leader', rank: 1 },
+  check: { phase: 'check', rank: 2 },
+  'append-entry': { phase: 'log', rank: 3 },
+  'send-entry': { phase: 'replicate', rank: 4 },
+  'leader-saves': { phase: 'log', rank: 5 },
+  'follower-saves': { phase: 'replicate', rank: 6 },
+  'follower-confirms': { phase: 'replicate', rank: 7 },
+  commit: { phase: 'commit', rank: 8 },
+  'commit-all': { phase: 'commit', rank: 8 },
+  'leader-applies': { phase: 'apply', rank: 9 },
+  'leader-locks': { phase: 'apply', rank: 9 },
+  'prove-leadership': { phase: 'prove', rank: 3 },
+  read: { phase: 'read', rank: 4 },
+  refuse: { phase: 'check', rank: 2 },
+  'answer-request': { phase: 'answer', rank: 10 },
+  answer: { phase: 'answer', rank: 10 },
+  'no-answer': { phase: 'answer', rank: 10 },
+  fail: { phase: 'answer', rank: 10 },
+  // The answer does not wait for them.
+  'ask-unlock': { phase: 'answer', rank: 11 },
+  'ask-rollback': { phase: 'answer', rank: 11 },
+  'others-finish': { phase: 'answer', rank: 11 },
+  'followers-apply': { phase: 'answer', rank: 12 },
+  'followers-lock': { phase: 'answer', rank: 12 },
+} as const satisfies Readonly<Record<string, { readonly phase: RequestPhase; readonly rank: number }>>
+
+export type RequestStepKind = keyof typeof steps | ChangeStepKind | TableStepKind
+
+export interface RequestStep {
+  readonly kind: RequestStepKind
+  readonly phase: RequestPhase
+  /** From 1; a write to three replicas has 13. The answer is step 10, also for a read. */
+  readonly number: number
+  /** Where it happens; 0 for the client. */
+  readonly nodeId: number
+  /** For a table that is created or deleted: the store whose report the coordinator applies. */
+  readonly peerId?: number | undefined
+  /** For a table that is created or deleted: which of its seven steps a store takes, from 1. */
+  readonly storeStep?: number | undefined
+}
+
+export interface StepReplicas {
+  /** Undefined if unknown. */
+  readonly leaderId: number | undefined
+  /** Empty if unknown. */
+  readonly followerIds: readonly number[]
+  /** While a table is created or deleted, the region that the user follows; by default its first one. */
+  readonly followedRegionId?: number | undefined
+}
+
+const onLeader: Readonly<Record<string, keyof typeof steps>> = {
+  'client.kvPut': 'find-leader',
+  'client.kvGet': 'find-leader',
+  'client.txnGet': 'find-leader',
+  'client.lockKeys': 'ask-lock',
+  'client.prewrite': 'ask-lock',
+  'client.commitPrimary': 'ask-commit',
+  'client.commitSecondaries': 'ask-unlock',
+  'client.rollback': 'ask-rollback',
+  'client.checkStatus': 'meet-lock',
+  'client.resolveLock': 'meet-lock',
+  'service.validate': 'check',
+  'storage.kvPut': 'check',
+  'storage.kvGet': 'check',
+  'engine.asyncWrite': 'check',
+  'raftManager.route': 'check',
+  'raftNode.propose': 'append-entry',
+  'raft.send': 'send-entry',
+  'raftNode.commit': 'commit',
+  'engine.newReader': 'prove-leadership',
+  'rawEngine.get': 'read',
+  'closure.run': 'answer',
+  'storage.writeCallback': 'answer',
+  'service.respond': 'answer',
+  'client.result': 'answer',
+}
+
+const onFollower: Readonly<Record<string, keyof typeof steps>> = {
+  'raft.receive': 'follower-saves',
+  'raft.ack': 'follower-confirms',
+}
+
+/** What has happened to an entry before a stage. */
+interface Progress {
+  /** Number of followers that have confirmed it. */
+  readonly confirmed: number
+  readonly isCommitted: boolean
+  /** Number of other followers that have applied it. */
+  readonly applied: number
+}
+
+export function stepOfStage(
+  { stage, nodeId, cause }: StepStage,
+  replicas: StepReplicas,
+  { confirmed, isCommitted, applied }: Progress,
+): RequestStep {
+  const isFollower = replicas.leaderId !== undefined && nodeId !== replicas.leaderId && nodeId !== 0
+  const hasMajority = (confirmed + 1) * 2 > replicas.followerIds.length + 1
+  const kind = kindOf(stage, isFollower, cause?.id)
+  const late = hasMajority && (kind === 'follower-saves' || kind === 'follower-confirms')
+  // Then the followers learn from the leader that the entry is committed.
+  const isNotice = isCommitted && kind === 'send-entry'
+  const chosen: keyof typeof steps = late ? 'others-finish' : isNotice ? 'commit' : kind
+  const { phase, rank } = steps[chosen]
+  // Any node can prepare it. The client gets it.
+  const number = chosen === 'followers-apply' ? rank + applied : rank
+  return { kind: chosen, phase, number, nodeId: phase === 'answer' && rank === 10 ? 0 : nodeId }
+}
+
+const stepOfCause: Readonly<Partial<Record<TextId, keyof typeof steps>>> = {
+  'causes.engine.newReader.only-replica': 'read',
+  'causes.service.respondError': 'refuse',
+  'causes.client.unknown': 'no-answer',
+  'causes.client.failed': 'fail',
+}
+
+function kindOf(stage: string, isFollower: boolean, cause: TextId | undefined): keyof typeof steps {
+  const caused = cause && stepOfCause[cause]
+  if (caused !== undefined) return caused
+  if (applyingStages.has(stage)) return isFollower ? 'followers-apply' : 'leader-applies'
+  // A program that does not know the leader may ask a follower.
+  if (isFollower) return onFollower[stage] ?? onLeader[stage] ?? 'follower-saves'
+  return onLeader[stage] ?? 'leader-saves'
+}
+
+/** A transaction sends several requests: some lock rows or remove locks, and one commits all rows. */
+const commitSteps: Readonly<Partial<Record<RequestStepKind, keyof typeof steps>>> = {
+  commit: 'commit-all',
+  answer: 'answer-request',
+}
+const unlockingSteps: typeof commitSteps = { answer: 'answer-request' }
+const lockingSteps: typeof commitSteps = {
+  answer: 'answer-request',
+  'leader-applies': 'leader-locks',
+  'followers-apply': 'followers-lock',
+}
+
+/** @param stages of the trace so far */
+function stepInTransaction(
+  event: StepStage,
+  stages: readonly StepStage[],
+  replicas: StepReplicas,
+  progress: Progress & { readonly isAnswered: boolean },
+): RequestStep {
+  const { isAnswered } = progress
+  const { stage, operation, regionId } = event
+  // Each region has its own leader.
+  const asked = stages.findLast((each) => each.stage === 'service.validate' && each.regionId === regionId)
+  const leaderId = asked?.nodeId ?? replicas.leaderId
+  const followerIds = [replicas.leaderId ?? 0, ...replicas.followerIds].filter((id) => id !== 0 && id !== leaderId)
+  const step = stepOfStage(event, { leaderId, followerIds }, progress)
+  if (stage === 'client.result') return step
+  const isReading = operation === 'TxnGet' || stage === 'client.txnGet'
+  const isCommit = operation === 'TxnCommit' || stage === 'client.commitPrimary'
+  const kinds = isCommit && !isAnswered ? commitSteps : isCommit ? unlockingSteps : lockingSteps
+  return {
+    ...step,
+    phase: isAnswered ? 'unlock' : isCommit ? 'commit-rows' : isReading ? 'read-rows' : 'lock',
+    kind: kinds[step.kind] ?? step.kind,
+  }
+}
+
+const saving: ReadonlySet<RequestStepKind> = new Set<RequestStepKind>(['follower-saves', 'follower-confirms'])
+
+/**
+ * The step that comes next, with the paused stages that belong to it.
+ *
+ * @param stages all stages of the request so far
+ * @returns undefined if nothing is paused
+ */
+export function nextStep<Paused extends StepStage>(
+  paused: readonly Paused[],
+  stages: readonly StepStage[],
+  replicas: StepReplicas,
+): { readonly step: RequestStep; readonly paused: readonly Paused[] } | undefined {
+  if (tableJobKindOf(stages) !== undefined) {
+    const [first] = tableStepsOf(paused, stages, replicas.followedRegionId)
+    return first && { step: first.step, paused: [first.paused] }
+  }
+  const isTransaction = stages[0]?.operation === 'Transaction'
+  // The client continues when all stores have finished its last request.
+  const atStores = isTransaction ? paused.filter(({ nodeId }) => nodeId !== 0) : []
+  const isPaused = (each: StepStage) => paused.some((other) => isSameStage(each, other))
+  const isAnswered = stages.some((each) => each.stage === 'client.result' && !isPaused(each))
+  const candidates = (atStores.length > 0 ? atStores : paused).map((stage) => {
+    const known = stages.findLast((each) => isSameStage(each, stage))
+    const event = known ?? stage
+    if (isChange(event.operation)) return { stage, step: changeStepOf(event, stages) }
+    if (isRefusal(event, stages))
+      return {
+        stage,
+        step: { kind: 'refuse', phase: 'check', number: steps.refuse.rank, nodeId: event.nodeId } as const,
+      }
+    const progress = progressOf(event, stages, paused, replicas)
+    const step = isTransaction
+      ? stepInTransaction(event, stages, replicas, { ...progress, isAnswered })
+      : stepOfStage(event, replicas, progress)
+    return { stage, step }
+  })
+  // One follower after the other: first the one that is furthest.
+  const followers = candidates.filter(({ step }) => saving.has(step.kind)).map(({ step }) => step.nodeId)
+  const stagesOn = (nodeId: number) => stages.filter((stage) => stage.nodeId === nodeId).length
+  const [furthest] = followers.sort((one, other) => stagesOn(other) - stagesOn(one) || one - other)
+  const orderOf = ({ kind, number, nodeId }: RequestStep) =>
+    saving.has(kind) && nodeId !== furthest ? steps['follower-confirms'].rank + 0.5 : number
+  // In a step of all replicas, the view inside a store shows one store after the other.
+  candidates.sort((one, other) => one.stage.nodeId - other.stage.nodeId)
+  candidates.sort((one, other) => orderOf(one.step) - orderOf(other.step) || one.step.nodeId - other.step.nodeId)
+  const [first] = candidates
+  if (first === undefined) return undefined
+  const same = candidates.filter(({ step }) => step.kind === first.step.kind && step.nodeId === first.step.nodeId)
+  return { step: first.step, paused: same.map(({ stage }) => stage) }
+}
+
+/** A store also calls back for a write that it has not applied, before it answers with the error. */
+function isRefusal({ stage, nodeId }: StepStage, stages: readonly StepStage[]): boolean {
+  if (stage !== 'storage.writeCallback') return false
+  const last = stages.findLast((each) => each.nodeId === nodeId && /^(closure.run|service.validate)$/.test(each.stage))
+  return last?.stage === 'service.validate'
+}
+
+const isSameStage = (one: StepStage, other: StepStage): boolean =>
+  one.stage === other.stage && one.nodeId === other.nodeId && one.regionId === other.regionId
+
+/** Of the log entry to which a stage belongs: transactions, and clients that try again, have several. */
+function progressOf(
+  { regionId, entry, nodeId: ownId }: StepStage,
+  stages: readonly StepStage[],
+  paused: readonly StepStage[],
+  { leaderId }: StepReplicas,
+): Progress {
+  const isOfEntry = (each: StepStage) => each.regionId === regionId && each.entry?.index === entry?.index
+  const isPaused = (stage: StepStage) => paused.some((each) => isSameStage(each, stage))
+  const passed = stages.filter((stage) => isOfEntry(stage) && !isPaused(stage))
+  const confirming = passed.filter(({ stage, nodeId }) => stage === 'raft.ack' && nodeId !== leaderId)
+  const applying = passed.filter(
+    ({ stage, nodeId }) => applyingStages.has(stage) && nodeId !== leaderId && nodeId !== ownId,
+  )
+  return {
+    applied: new Set(applying.map(({ nodeId }) => nodeId)).size,
+    confirmed: new Set(confirming.map(({ nodeId }) => nodeId)).size,
+    isCommitted: passed.some(({ stage }) => stage === 'raftNode.commit'),
+  }
+}

@@ -1,0 +1,136 @@
+import { threeFigures } from '../../../base/strings/number-format'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import type { Sentences, Text } from '../../../words/text'
+import { text } from '../../../words/text'
+
+/** The parts of a request's time, in the order of the bar. docs/request-times.md says what each one measures. */
+export const timePartIds = [
+  'lookup',
+  'timestamp',
+  'retry',
+  'queue',
+  'confirm',
+  'read',
+  'prepare',
+  'commit',
+  'applyQueue',
+  'apply',
+  'store',
+  'unexplained',
+  'outside',
+] as const
+export type TimePartId = (typeof timePartIds)[number]
+
+/** The time that commits waited for one store. */
+export interface CommitWait {
+  readonly storeId: number
+  /** True: the leader waited for its own disk. False: the answer of this follower completed the majority. */
+  readonly isLeader: boolean
+  readonly ms: number
+}
+
+/** A step that DingoDB after 4.0.0 reports, with RocksDB's statistics. Steps can overlap, so they are not part of the bar. */
+export interface EngineStep {
+  /** DingoDB's name, such as `check_lock`. */
+  readonly name: string
+  readonly ms: number
+  /** For reading and decompressing blocks, and for seeking. */
+  readonly ioMs: number
+  /** Blocks that were not in the cache. */
+  readonly missedBlocks: number
+  readonly skippedVersions: number
+  readonly skippedKeys: number
+  readonly tombstones: number
+}
+
+/** Where the time of one request went. Plain data. */
+export interface RequestTimes {
+  /** How long the user waited. */
+  readonly totalMs: number
+  /** In ms. They add up to `totalMs`; those without time are missing. */
+  readonly parts: Readonly<Partial<Record<TimePartId, number>>>
+  /** To stores and coordinators. */
+  readonly calls: number
+  /** The calls that ran in parallel with a slower one. No part includes their time. */
+  readonly parallelCalls: number
+  /** The longest of the commits that `parts.commit` adds up. Default: all of it. */
+  readonly longestCommitMs?: number | undefined
+  /** Longest first. Only our own stores report them. */
+  readonly commitWaits: readonly CommitWait[]
+  readonly engineSteps: readonly EngineStep[]
+  /** The debugger paused the cluster meanwhile, so the times say nothing about speed. */
+  readonly wasPaused: boolean
+}
+
+/** The times of a request that has failed; undefined if it was not timed, or has not reached the cluster. */
+export const timesOfError = ({ details }: SerializedSandboxError): RequestTimes | undefined =>
+  details['times'] as RequestTimes | undefined
+
+/** One piece of the bar. */
+export interface TimePart {
+  readonly id: TimePartId
+  readonly name: Text
+  readonly ms: number
+  /** Of the whole time, 0 to 1. */
+  readonly share: number
+}
+
+/** The parts that took time, in the order of the bar. */
+export function timeParts({ parts, totalMs }: RequestTimes): readonly TimePart[] {
+  return timePartIds.flatMap((id) => {
+    const ms = parts[id] ?? 0
+    return ms > 0 ? [{ id, name: text(`requestTimes.part.${id}`), ms, share: ms / totalMs }] : []
+  })
+}
+
+/** Undefined if the request took no time. */
+export function longestTimePart(times: RequestTimes): TimePart | undefined {
+  return [...timeParts(times)].sort((one, other) => other.ms - one.ms)[0]
+}
+
+/** Milliseconds as the sentence has them, without a unit: `0.04`, `12.5`, `1,240`. */
+export const msFigure = (ms: number): string => (ms > 0 && ms < 0.005 ? '<0.01' : threeFigures(ms, 'en'))
+
+/** A shorter commit is normal for a disk, and needs no advice. */
+const SLOW_COMMIT_MS = 20
+
+/** Explains the longest part, and says only what the figures prove. @param nameStore such as `S2`; otherwise by its id */
+export function timeSentence(times: RequestTimes, nameStore?: (storeId: number) => string): Sentences {
+  if (times.wasPaused) return text('requestTimes.paused')
+  const longest = longestTimePart(times)
+  if (longest === undefined) return text('requestTimes.noTime')
+  const figures = { time: msFigure(longest.ms), total: msFigure(times.totalMs) }
+  if (longest.id !== 'commit') return text(`requestTimes.longest.${longest.id}`, figures)
+  const isSlow = (times.longestCommitMs ?? longest.ms) >= SLOW_COMMIT_MS
+  const commit = text('requestTimes.longest.commit', figures)
+  const [wait] = times.commitWaits
+  if (wait === undefined) return isSlow ? [commit, text('requestTimes.usualCauses')] : commit
+  const store = nameStore?.(wait.storeId) ?? text('requestTimes.storeWithId', { id: wait.storeId })
+  const waitedFor = wait.isLeader ? 'leader' : 'follower'
+  if (msFigure(wait.ms) !== figures.time) {
+    return [commit, text(`requestTimes.partlyFor.${waitedFor}`, { store, time: msFigure(wait.ms) })]
+  }
+  const named = text(`requestTimes.commitFor.${waitedFor}`, { ...figures, store })
+  return isSlow && !wait.isLeader ? [named, text('requestTimes.usualCausesAt', { store })] : named
+}
+
+/** How several calls were added up. Undefined for a single call. */
+export function timeCallsNote({ calls, parallelCalls }: RequestTimes): Sentences | undefined {
+  if (calls < 2) return undefined
+  return text(parallelCalls > 0 ? 'requestTimes.parallelCalls' : 'requestTimes.calls', { calls })
+}
+
+const engineCounts = ['missedBlocks', 'skippedVersions', 'skippedKeys', 'tombstones'] as const
+
+/** One line about a step of DingoDB's raw engine, without the figures that are 0. */
+export function engineStepText(step: EngineStep): Sentences {
+  const counts = engineCounts.filter((id) => step[id] > 0)
+  return [
+    text('requestTimes.engineStep', { name: step.name, time: msFigure(step.ms) }),
+    ...(step.ioMs > 0 ? [text('requestTimes.engineIo', { time: msFigure(step.ioMs) })] : []),
+    ...counts.map((id) => text(`requestTimes.engineCount.${id}`, { count: step[id] })),
+  ]
+}
+
+/** Whether a step took a millisecond or more, missed the cache, or skipped anything. */
+export const isNotableStep = (step: EngineStep): boolean => step.ms >= 1 || engineCounts.some((id) => step[id] > 0)

@@ -1,0 +1,270 @@
+import type { StepStage } from './change-steps'
+import type { Region, RegionStateName } from '../../model/region'
+import type { ReplicaStateName } from '../../model/replica'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import type { RegionInMap, SavedRecord, StageData, TableRegionKeys } from './table-stages'
+import { readTableDatum } from './table-stages'
+import type { ReplicaStepKind } from './table-steps'
+import { createReplicaSteps, dropReplicaSteps, replicaStepOf, tableJobKindOf } from './table-steps'
+import { stageId } from './trace-order'
+import type { Text } from '../../../words/text'
+
+/** The progress of a step. A store skips the steps of Raft if the engine has none, and others if an earlier run has done them. */
+export type StepProgress = 'done' | 'now' | 'ahead' | 'skipped' | 'failed'
+
+/** A value before and after the present step. Both are the same unless that step changes it. */
+export interface Changing<Value> {
+  readonly before: Value
+  readonly after: Value
+}
+
+/** The three checks of a store's first step when it creates a replica. */
+export const createChecks = ['is-new', 'range-is-valid', 'store-is-peer'] as const
+export type CreateCheck = (typeof createChecks)[number]
+
+/** The replica of a region on one store, while it is created or deleted. */
+export interface TableJobReplica {
+  readonly storeId: number
+  /** The coordinator's command: `sent` does not mean that it has arrived, and `received` means that the store has begun. */
+  readonly command: 'ahead' | 'now' | 'sent' | 'received'
+  /** Always the seven steps, in order. */
+  readonly steps: ReadonlyArray<{ readonly kind: ReplicaStepKind; readonly progress: StepProgress }>
+  /** The three parts of step 1. The list is empty when deleting. */
+  readonly checks: ReadonlyArray<{ readonly kind: CreateCheck; readonly progress: StepProgress }>
+  /** The state on this store. It is undefined before a new replica is saved, and when deleting until the store has begun. */
+  readonly state: Changing<ReplicaStateName | undefined>
+  /** It is undefined while the store has no record, or has not begun. */
+  readonly recordEpoch: Changing<number | undefined>
+  /** Whether the store has the record `META_REGION_{id}` before the present step. */
+  readonly isSaved: boolean
+  /** Why a step has failed. */
+  readonly error: SerializedSandboxError | undefined
+}
+
+/** One region of a table that is created or deleted. */
+export interface TableJobRegion {
+  readonly regionId: number
+  /** It is undefined if another program has sent the request. */
+  readonly keys: TableRegionKeys | undefined
+  readonly storeEngine: Region['storeEngine'] | undefined
+  /** The state in the coordinators' map. It is undefined while the region is only planned. */
+  readonly state: Changing<RegionStateName | undefined>
+  /** The store whose report made a new region NORMAL, or does so in the present step. */
+  readonly leaderStoreId: number | undefined
+  /** The stores whose deletion the coordinator has counted, including that of the present step. */
+  readonly deletedOn: readonly number[]
+  /** The number of reports after which the region counts as deleted: more than half of its replicas. */
+  readonly neededReports: number
+  /** Whether the region has a leader or counts as deleted, before the present step. */
+  readonly isDone: boolean
+  /** In the order of the stores' ids. */
+  readonly replicas: readonly TableJobReplica[]
+}
+
+/** The progress of creating or deleting a table. */
+export interface TableJobView {
+  readonly kind: 'create' | 'drop'
+  /** It is undefined if another program has sent the request. */
+  readonly table: string | undefined
+  /** The state of our own client. It is undefined if another program has sent the request. */
+  readonly client: 'asking' | 'waiting' | 'answered' | 'failed' | undefined
+  /** The coordinator that has led in the latest stage. It is undefined until the request has arrived there. */
+  readonly coordinatorId: number | undefined
+  /** The node of the present step, with 0 for the client. It is undefined if nothing is paused. */
+  readonly nodeId: number | undefined
+  /** The first 64 regions, in the order of their ids. The list is empty until the coordinator has planned or found them. */
+  readonly regions: readonly TableJobRegion[]
+}
+
+/** The part of a StageEvent that `tableJobOf` reads. */
+export interface TableJobStage extends StepStage {
+  readonly sequence: number
+  readonly peerId: number | undefined
+  readonly before: StageData
+  readonly after: StageData
+  readonly cause: Text
+  readonly error: SerializedSandboxError | undefined
+}
+
+/** The stages of a trace, as far as they count at one moment. */
+interface JobStages {
+  readonly kind: TableJobView['kind']
+  readonly all: readonly TableJobStage[]
+  /** The stages that are not paused. */
+  readonly passed: readonly TableJobStage[]
+  readonly now: TableJobStage | undefined
+}
+
+/**
+ * Describes the progress of creating or deleting a table. It returns undefined for the stages of any other request.
+ *
+ * @param pausedIds the ids of the stages that are paused, which have not taken effect
+ * @param shown the stage of the present step, such as `RequestMoment.stage`; by default the first one that is paused
+ */
+export function tableJobOf(
+  stages: readonly TableJobStage[],
+  pausedIds: readonly string[],
+  shown?: Pick<TableJobStage, 'nodeId' | 'sequence'>,
+): TableJobView | undefined {
+  const kind = tableJobKindOf(stages)
+  if (kind === undefined) return undefined
+  const paused = stages.filter((stage) => pausedIds.includes(stageId(stage)))
+  const now = shown === undefined ? paused[0] : paused.find((stage) => stageId(stage) === stageId(shown))
+  const job = { kind, all: stages, passed: stages.filter((stage) => !paused.includes(stage)), now }
+  const asked = stages.find(({ stage }) => stage === 'client.askCoordinator')
+  const table = readTableDatum(asked?.before ?? [], 'table')
+  const client = asked && clientOf(job, asked)
+  const before = mapAfter(job.passed.filter(hasTakenEffect), stages)
+  const after = new Map(before)
+  for (const region of readTableDatum(now?.after ?? [], 'region map') ?? []) after.set(region.regionId, region)
+  const regions = [...after.values()].sort((one, other) => one.regionId - other.regionId)
+  return {
+    kind,
+    table: table?.name,
+    client,
+    coordinatorId: stages.findLast(({ stage }) => stage.startsWith('coordinator.'))?.nodeId,
+    nodeId: now?.nodeId,
+    regions: regions.map((region, at) => {
+      const described = regionOf(job, before.get(region.regionId), region, table?.keys[at])
+      return client === 'answered' && !described.isDone ? asDone(kind, described) : described
+    }),
+  }
+}
+
+function clientOf({ passed, now }: JobStages, asked: TableJobStage): TableJobView['client'] {
+  if (!passed.includes(asked)) return 'asking'
+  const result = [...passed, now].find((stage) => stage?.stage === 'client.result')
+  if (result === undefined) return 'waiting'
+  return result.cause.id === 'causes.client.tableDone' ? 'answered' : 'failed'
+}
+
+/** A coordinator that was killed while it was paused has not committed the change. */
+const hasTakenEffect = ({ stage, cause, error }: TableJobStage): boolean =>
+  error === undefined && (stage !== 'coordinator.commitMeta' || cause.id === 'causes.coordinator.committed')
+
+/** The coordinators' map after some stages. If only stores have traced the request, it has the regions that they name. */
+function mapAfter(done: readonly TableJobStage[], all: readonly TableJobStage[]): Map<number, RegionInMap> {
+  const map = new Map<number, RegionInMap>()
+  for (const { stage, after } of done) {
+    const listed = readTableDatum(after, 'region map')
+    // The ids of a plan are not reserved: another request can take them until the commit.
+    if (listed !== undefined && stage !== 'coordinator.applyReport') map.clear()
+    for (const region of listed ?? []) map.set(region.regionId, region)
+  }
+  const [first] = all
+  const storeEngine = readTableDatum(first?.before ?? [], 'record')?.storeEngine
+  if (first?.regionId !== undefined && storeEngine !== undefined && map.size === 0) {
+    map.set(first.regionId, { regionId: first.regionId, storeIds: [first.nodeId], storeEngine, deletedOn: [] })
+  }
+  return map
+}
+
+const finalStates = { create: 'REGION_NORMAL', drop: 'REGION_DELETED' } as const
+
+function regionOf(
+  job: JobStages,
+  before: RegionInMap | undefined,
+  after: RegionInMap,
+  keys: TableRegionKeys | undefined,
+): TableJobRegion {
+  const { regionId, storeEngine, storeIds } = after
+  return {
+    regionId,
+    keys,
+    storeEngine,
+    state: { before: before?.state, after: after.state },
+    leaderStoreId: after.leaderStoreId,
+    deletedOn: after.deletedOn,
+    neededReports: Math.floor(storeIds.length / 2) + 1,
+    isDone: before?.state === finalStates[job.kind],
+    replicas: storeIds.toSorted((one, other) => one - other).map((storeId) => replicaOf(job, after, storeId)),
+  }
+}
+
+/** A new leader of the coordinators does not trace the job, but the client's answer proves how it has ended. */
+function asDone(kind: TableJobView['kind'], region: TableJobRegion): TableJobRegion {
+  return { ...region, isDone: true, state: { before: finalStates[kind], after: finalStates[kind] } }
+}
+
+const raftSteps: ReadonlySet<ReplicaStepKind> = new Set<ReplicaStepKind>([
+  'create-peer',
+  'init-peer',
+  'add-peer',
+  'remove-peer',
+  'close-peer',
+])
+
+const savedStates: Readonly<Partial<Record<ReplicaStepKind, ReplicaStateName>>> = {
+  'save-record': 'NEW',
+  'set-normal': 'NORMAL',
+  'set-deleting': 'DELETING',
+  'set-deleted': 'DELETED',
+}
+
+function replicaOf(job: JobStages, region: RegionInMap, storeId: number): TableJobReplica {
+  const own = job.all.filter(({ nodeId, regionId }) => nodeId === storeId && regionId === region.regionId)
+  const kinds: readonly ReplicaStepKind[] = job.kind === 'create' ? createReplicaSteps : dropReplicaSteps
+  // After a restart, a store repeats its steps, so only its latest stage says where it is.
+  const last = own.at(-1)
+  const lastKind = last && replicaStepOf(last, own)
+  const reached = lastKind === undefined ? -1 : kinds.indexOf(lastKind)
+  const lastProgress = last === undefined ? 'ahead' : progressOf(job, last)
+  const taken = new Set(own.map((stage) => replicaStepOf(stage, own)))
+  const steps = kinds.map((kind, at): TableJobReplica['steps'][number] => {
+    if (raftSteps.has(kind) && region.storeEngine !== 'STORE_ENG_RAFT_STORE') return { kind, progress: 'skipped' }
+    if (at >= reached) return { kind, progress: at === reached ? lastProgress : 'ahead' }
+    return { kind, progress: taken.has(kind) ? 'done' : 'skipped' }
+  })
+  const record = readTableDatum([...(last?.after ?? []), ...(last?.before ?? [])], 'record') ?? {}
+  const next = lastProgress === 'now' && lastKind !== undefined ? recordAfter(record, lastKind) : record
+  const error = lastProgress === 'failed' ? last?.error : undefined
+  // The last state of a replica is not in any record: that is removed in the same step.
+  const isRemoved = job.kind === 'drop' && last !== undefined && record.state === undefined
+  return {
+    storeId,
+    command: last === undefined ? commandOf(job, region.regionId, storeId) : 'received',
+    steps,
+    checks: job.kind === 'create' ? checksOf(steps[0]?.progress ?? 'ahead', error) : [],
+    state: isRemoved ? { before: 'DELETED', after: 'DELETED' } : { before: record.state, after: next.state },
+    recordEpoch: { before: record.recordEpoch, after: next.recordEpoch },
+    isSaved: record.state !== undefined,
+    error,
+  }
+}
+
+/** A store that was killed or stopped at a paused stage has not done it. */
+function progressOf({ now }: JobStages, stage: TableJobStage): StepProgress {
+  if (stage === now) return 'now'
+  if (stage.error !== undefined) return stage.error.code === 'CANCELLED' ? 'ahead' : 'failed'
+  return readTableDatum(stage.after, 'record') === undefined ? 'ahead' : 'done'
+}
+
+/** The record that a step is about to save. A step that is repeated after a restart leaves it as it is. */
+function recordAfter(record: SavedRecord, kind: ReplicaStepKind): SavedRecord {
+  const state = savedStates[kind]
+  if (state === undefined || state === record.state) return record
+  if (kind === 'save-record') return { state, recordEpoch: 0 }
+  // A replica that has never served is removed without a change of state.
+  if (kind !== 'set-normal' && record.state === 'NEW') return record
+  return { state, recordEpoch: (record.recordEpoch ?? 0) + 1 }
+}
+
+function commandOf({ passed, now }: JobStages, regionId: number, storeId: number): TableJobReplica['command'] {
+  const isPush = ({ stage, peerId, cause }: TableJobStage) =>
+    stage === 'coordinator.pushRegionCmd' && peerId === storeId && cause.parameters['regionId'] === regionId
+  if (passed.some(isPush)) return 'sent'
+  // One step sends the commands to all stores.
+  return now?.stage === 'coordinator.pushRegionCmd' ? 'now' : 'ahead'
+}
+
+const checkOfError: Readonly<Record<string, CreateCheck>> = {
+  EREGION_EXIST: 'is-new',
+  ERANGE_INVALID: 'range-is-valid',
+  EILLEGAL_PARAMTETERS: 'store-is-peer',
+}
+
+function checksOf(progress: StepProgress, error: SerializedSandboxError | undefined): TableJobReplica['checks'] {
+  if (progress !== 'failed') return createChecks.map((kind) => ({ kind, progress }))
+  const failed = checkOfError[String(error?.details['name'])]
+  return createChecks.map((kind) => ({ kind, progress: kind === failed ? 'failed' : 'ahead' }))
+}

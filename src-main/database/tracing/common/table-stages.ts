@@ -1,0 +1,65 @@
+// The data that the stages of creating and deleting carry. Nodes write it, and `tableJobOf` reads it.
+import type { Region, RegionStateName } from '../../model/region'
+import type { ReplicaStateName } from '../../model/replica'
+
+/** The keys of a table that belong to one region: a range, whose open ends are empty, or a part of all hashes. */
+export type TableRegionKeys =
+  | { readonly from: string; readonly to: string; readonly areIds?: true; readonly within?: HashPart }
+  | HashPart
+
+/** One partition of a table that is partitioned by hash, counted from 0. A split divides it into ranges `within` it. */
+export interface HashPart {
+  readonly hashPart: number
+  readonly hashParts: number
+}
+
+/** A stage lists at most this many regions of a table. */
+export const MOST_SHOWN_REGIONS = 64
+
+/** The table, in the stage `client.askCoordinator`. */
+export interface AskedTable {
+  readonly name: string
+  /** The keys of its regions, in the order of their ids. It is empty if the client does not know them. */
+  readonly keys: readonly TableRegionKeys[]
+  /** Whether the engine of a new table replicates with Raft. It is true by default. */
+  readonly hasRaft?: boolean | undefined
+}
+
+/** A region in the coordinators' map, in their stages. */
+export interface RegionInMap {
+  readonly regionId: number
+  readonly storeIds: readonly number[]
+  readonly storeEngine: Region['storeEngine']
+  /** It is undefined while the region is only planned. */
+  readonly state?: RegionStateName | undefined
+  /** The store that has reported that it leads the new region. */
+  readonly leaderStoreId?: number | undefined
+  /** The stores that have reported that their replica is deleted. */
+  readonly deletedOn: readonly number[]
+}
+
+/** A store's saved record of a region, in the stages of that store. Without a record, it has only the engine. */
+export interface SavedRecord {
+  readonly storeEngine?: Region['storeEngine'] | undefined
+  readonly state?: ReplicaStateName | undefined
+  readonly recordEpoch?: number | undefined
+}
+
+/** The data of these stages, by the name of the datum. */
+export interface TableStageData {
+  readonly table: AskedTable
+  readonly 'region map': readonly RegionInMap[]
+  readonly record: SavedRecord
+}
+
+/** The input or output of a stage, as far as it is read here. */
+export type StageData = ReadonlyArray<{ readonly name: string; readonly json: string | undefined }>
+
+/** Reads one datum of a stage, before or after it. It returns undefined if the stage has no such datum. */
+export function readTableDatum<Name extends keyof TableStageData>(
+  data: StageData,
+  name: Name,
+): TableStageData[Name] | undefined {
+  const json = data.find((datum) => datum.name === name)?.json
+  return json === undefined ? undefined : (JSON.parse(json) as TableStageData[Name])
+}

@@ -1,0 +1,187 @@
+import { groupBy } from '../../../base/collections'
+import type { Text } from '../../../words/text'
+
+/** The part of StageEvent on which the order depends. */
+export interface OrderedStage {
+  readonly sequence: number
+  /** 0 for the client. */
+  readonly nodeId: number
+  readonly stage: string
+  readonly regionId: number | undefined
+  readonly peerId: number | undefined
+  readonly messageId: string | undefined
+  readonly startedAtMs: number
+  readonly endedAtMs: number
+  readonly cause: Text
+}
+
+/** Parts of stages, for stepping into: the bytes of a record, each column family of a batch. */
+export const partStages = ['log.record', 'rawEngine.columnFamily'] as const
+
+/** The stage that a part belongs to. */
+export const parentOfPart = {
+  'log.record': 'log.append',
+  'rawEngine.columnFamily': 'rawEngine.write',
+} as const satisfies Readonly<Record<(typeof partStages)[number], string>>
+
+/** `20001.17`: the id of a stage in its trace. */
+export function stageId(event: Pick<OrderedStage, 'nodeId' | 'sequence'>): string {
+  return `${String(event.nodeId)}.${String(event.sequence)}`
+}
+
+/**
+ * The clocks of nodes on one machine differ by about 1 ms. A stage that started later than this after another one cannot be its
+ * cause, such as an answer that came after the client had timed out.
+ */
+const MOST_CLOCK_SKEW_MS = 20
+
+/**
+ * Sorts the stages of a trace by time, with causes before effects. The order within a node is exact, but the clocks of nodes
+ * differ. By time alone, a message could arrive before it is sent; then the effect moves after its cause.
+ */
+export function inOrder<Event extends OrderedStage>(stages: Iterable<Event>): Event[] {
+  const lines = linesOf(stages)
+  const causes = causesOf(lines)
+  const queues = [...lines.values()].map((events) => ({ events, next: 0 }))
+  const ordered: Event[] = []
+  const placed = new Set<OrderedStage>()
+  const mayStand = (event: Event) => causes.get(event)?.every((cause) => placed.has(cause)) ?? true
+  for (;;) {
+    let earliest: (typeof queues)[number] | undefined
+    // If all nodes wait for each other, take the earliest stage, so that none is lost.
+    let earliestWaiting: (typeof queues)[number] | undefined
+    for (const queue of queues) {
+      const head = queue.events[queue.next]
+      if (head === undefined) continue
+      if (mayStand(head)) earliest = earlier(earliest, queue)
+      else earliestWaiting = earlier(earliestWaiting, queue)
+    }
+    const chosen = earliest ?? earliestWaiting
+    const event = chosen?.events[chosen.next]
+    if (chosen === undefined || event === undefined) return ordered
+    chosen.next++
+    ordered.push(event)
+    placed.add(event)
+  }
+}
+
+interface NodeQueue<Event> {
+  readonly events: readonly Event[]
+  next: number
+}
+
+function earlier<Queue extends NodeQueue<OrderedStage>>(one: Queue | undefined, other: Queue): Queue {
+  const startOf = ({ events, next }: Queue) => events[next]?.startedAtMs ?? Infinity
+  return one === undefined || startOf(other) < startOf(one) ? other : one
+}
+
+/** The stages of each node, in its own order. */
+function linesOf<Event extends OrderedStage>(stages: Iterable<Event>): ReadonlyMap<number, readonly Event[]> {
+  const lines = groupBy(stages, ({ nodeId }) => nodeId)
+  for (const line of lines.values()) line.sort((one, other) => one.sequence - other.sequence)
+  return lines
+}
+
+/** Which stages of other nodes each stage certainly waited for. */
+function causesOf(
+  lines: ReadonlyMap<number, readonly OrderedStage[]>,
+): ReadonlyMap<OrderedStage, readonly OrderedStage[]> {
+  const all = [...lines.values()].flat().sort((one, other) => one.startedAtMs - other.startedAtMs)
+  const of = (...names: readonly string[]) => all.filter(({ stage }) => names.includes(stage))
+  const causes = new Map<OrderedStage, readonly OrderedStage[]>()
+  const add = (effect: OrderedStage, found: readonly OrderedStage[]) => {
+    const possible = found.filter((cause) => cause.startedAtMs <= effect.startedAtMs + MOST_CLOCK_SKEW_MS)
+    if (possible.length > 0) causes.set(effect, possible)
+  }
+
+  const departures = new Map(of('raft.send', 'raft.ack').map((event) => [event.messageId, event]))
+  for (const arrival of of('raft.receive')) {
+    const departure = arrival.messageId === undefined ? undefined : departures.get(arrival.messageId)
+    if (departure !== undefined) add(arrival, [departure])
+  }
+
+  // The n-th request belongs to the n-th call. Before another call, and before its result, the client got an answer.
+  const answers = of('service.respond')
+  const client = lines.get(0) ?? []
+  const calls = client.filter(({ stage }) => stage !== 'client.result')
+  for (const [at, request] of of('service.validate').entries()) add(request, calls.slice(at, at + 1))
+  let called = 0
+  for (const event of client) {
+    const wasAnswered = event.stage === 'client.result' || event.cause.id === 'causes.client.routed.again'
+    if (wasAnswered) add(event, answers.slice(0, called))
+    if (event.stage !== 'client.result') called++
+  }
+
+  // A commit waited for the leader's own sync and for the fastest followers that complete the quorum.
+  const acks = of('raft.ack')
+  for (const commit of of('raftNode.commit')) {
+    const leader = lines.get(commit.nodeId) ?? []
+    const followers = new Set(leader.filter(({ stage }) => stage === 'raft.send').map(({ peerId }) => peerId))
+    const needed = Math.floor((followers.size + 1) / 2)
+    add(commit, acks.filter(({ peerId }) => peerId === commit.nodeId).slice(0, needed))
+  }
+
+  const pushes = of('coordinator.pushRegionCmd')
+  for (const work of all.filter(({ stage }) => stage.startsWith('region.validate'))) {
+    const ofWork = ({ peerId, cause }: OrderedStage) =>
+      peerId === work.nodeId && cause.parameters['regionId'] === work.regionId
+    add(work, pushes.filter(ofWork).slice(0, 1))
+  }
+  return causes
+}
+
+/**
+ * The stages that the client's answer had to wait for. Follows the causes backwards from the result; at a commit, through the
+ * leader's sync or the follower that completed the quorum: the later of the two.
+ *
+ * @param ordered as {@link inOrder} gives them
+ * @returns ids of stages, in order
+ */
+export function criticalPath(ordered: readonly OrderedStage[]): readonly string[] {
+  const last = ordered.findLastIndex(({ nodeId, stage }) => nodeId === 0 && stage === 'client.result')
+  if (last < 0) return []
+  const path: OrderedStage[] = []
+  let event = ordered[last]
+  for (let guard = 0; event !== undefined && guard < ordered.length; guard++) {
+    path.push(event)
+    event = causingStage(event, ordered)
+  }
+  return path.reverse().map(stageId)
+}
+
+/** Returns the stage that has led to this one, or undefined for the first. @param ordered as {@link inOrder} gives them */
+export function causingStage(event: OrderedStage, ordered: readonly OrderedStage[]): OrderedStage | undefined {
+  // A paused stage may not be listed yet.
+  const position = ordered.findIndex(({ nodeId, sequence }) => nodeId === event.nodeId && sequence === event.sequence)
+  const before = position < 0 ? ordered : ordered.slice(0, position)
+  const isPart = (stage: string) => partStages.some((part) => part === stage)
+  const onNode = (nodeId: number) =>
+    before.findLast(
+      (each) =>
+        each.nodeId === nodeId && !isPart(each.stage) && (each.stage !== 'raft.send' || event.stage === 'raft.send'),
+    )
+  // Between its steps, such as the phases of a commit, the client waits for answers.
+  if (event.nodeId === 0) return before.findLast(({ nodeId, stage }) => nodeId === 0 || stage === 'service.respond')
+  switch (event.stage) {
+    case 'service.validate':
+      return before.findLast(({ nodeId }) => nodeId === 0)
+    case 'raft.receive':
+      return before.findLast(({ stage, messageId }) => stage === 'raft.send' && messageId === event.messageId)
+    case 'raftNode.commit': {
+      const sync = before.findLast(({ nodeId, stage }) => nodeId === event.nodeId && stage === 'log.sync')
+      const sinceProposal = before.slice(
+        before.findLastIndex(({ nodeId, stage }) => nodeId === event.nodeId && stage === 'raftNode.propose') + 1,
+      )
+      const sends = sinceProposal.filter(({ nodeId, stage }) => nodeId === event.nodeId && stage === 'raft.send')
+      const needed = Math.ceil(new Set(sends.map(({ peerId }) => peerId)).size / 2)
+      const acks = sinceProposal.filter(({ stage, peerId }) => stage === 'raft.ack' && peerId === event.nodeId)
+      // Further followers may have confirmed before the leader got to commit, but it did not wait for them.
+      const ack = acks[needed - 1] ?? acks.at(-1)
+      // Leader and followers write in parallel, so the commit waited for the later one.
+      if (ack === undefined) return sync
+      return sync === undefined || ack.endedAtMs > sync.endedAtMs ? ack : sync
+    }
+    default:
+      return onNode(event.nodeId)
+  }
+}

@@ -1,0 +1,214 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { nodeNameOf, parseNodeName } from '../model/node-number'
+
+/** The facts that a condition can compare; undefined where one does not apply. */
+export interface StageFacts {
+  readonly stage: string
+  /** `store-2`. */
+  readonly node: string
+  readonly region: number | undefined
+  readonly operation: string | undefined
+  /** Latin-1, so one character per byte. */
+  readonly key: string | undefined
+  readonly index: number | undefined
+  readonly term: number | undefined
+  /** `MsgApp`. */
+  readonly message: string | undefined
+  /** The other end of a message. */
+  readonly peer: string | undefined
+}
+
+export type BreakpointCondition = (facts: StageFacts) => boolean
+
+const factNames = ['stage', 'node', 'region', 'operation', 'key', 'index', 'term', 'message', 'peer'] as const
+type FactName = (typeof factNames)[number]
+const comparisons = ['==', '!=', '<=', '>=', '<', '>', 'startsWith'] as const
+type Comparison = (typeof comparisons)[number]
+
+interface Token {
+  readonly kind: 'name' | 'number' | 'text' | 'sign' | 'end'
+  readonly text: string
+  readonly at: number
+}
+
+/**
+ * Parses a condition such as `index > 10 && node == 'S2'` or `key startsWith 'user'`. Comparing a missing fact is
+ * false, also with `!=`.
+ *
+ * @throws SandboxError BREAKPOINT_CONDITION_INVALID with the offset of the problem in `details.at`
+ */
+export function parseCondition(source: string): BreakpointCondition {
+  if (source.trim() === '') return () => true
+  return new ConditionParser(source).parse()
+}
+
+class ConditionParser {
+  readonly #source: string
+  readonly #tokens: readonly Token[]
+  #next = 0
+
+  constructor(source: string) {
+    this.#source = source
+    this.#tokens = tokensOf(source)
+  }
+
+  parse(): BreakpointCondition {
+    const condition = this.#either()
+    this.#expect('end', '')
+    return condition
+  }
+
+  #either(): BreakpointCondition {
+    let left = this.#both()
+    while (this.#takes('sign', '||')) {
+      const [one, other] = [left, this.#both()]
+      left = (facts) => one(facts) || other(facts)
+    }
+    return left
+  }
+
+  #both(): BreakpointCondition {
+    let left = this.#single()
+    while (this.#takes('sign', '&&')) {
+      const [one, other] = [left, this.#single()]
+      left = (facts) => one(facts) && other(facts)
+    }
+    return left
+  }
+
+  #single(): BreakpointCondition {
+    if (this.#takes('sign', '!')) {
+      const negated = this.#single()
+      return (facts) => !negated(facts)
+    }
+    if (this.#takes('sign', '(')) {
+      const inner = this.#either()
+      this.#expect('sign', ')')
+      return inner
+    }
+    return this.#comparison()
+  }
+
+  #comparison(): BreakpointCondition {
+    const nameToken = this.#peek()
+    const name = factNames.find((known) => nameToken.kind === 'name' && known === nameToken.text)
+    if (name === undefined) {
+      throw conditionError(this.#source, nameToken, 'name')
+    }
+    this.#next += 1
+    const signToken = this.#peek()
+    const comparison = comparisons.find((known) => known === signToken.text)
+    if (comparison === undefined || signToken.kind === 'text') {
+      throw conditionError(this.#source, signToken, 'comparison')
+    }
+    this.#next += 1
+    const valueToken = this.#peek()
+    if (valueToken.kind !== 'number' && valueToken.kind !== 'text') {
+      throw conditionError(this.#source, valueToken, 'value')
+    }
+    this.#next += 1
+    const value = valueToken.kind === 'number' ? Number(valueToken.text) : valueToken.text
+    if (comparison === 'startsWith' && typeof value !== 'string') {
+      throw conditionError(this.#source, valueToken, 'text')
+    }
+    const isOfNode = (name === 'node' || name === 'peer') && (comparison === '==' || comparison === '!=')
+    const nodeId = isOfNode ? parseNodeName(String(value)) : undefined
+    return compare(name, comparison, nodeId === undefined ? value : nodeNameOf(nodeId))
+  }
+
+  #peek(): Token {
+    // `#next` never passes the last token, `end`.
+    return this.#tokens[this.#next] as Token
+  }
+
+  #takes(kind: Token['kind'], text: string): boolean {
+    const token = this.#peek()
+    if (token.kind !== kind || token.text !== text) return false
+    this.#next += 1
+    return true
+  }
+
+  #expect(kind: Token['kind'], text: string): void {
+    if (this.#takes(kind, text)) return
+    throw conditionError(this.#source, this.#peek(), kind === 'end' ? 'end' : 'parenthesis')
+  }
+}
+
+function compare(name: FactName, comparison: Comparison, value: string | number): BreakpointCondition {
+  return (facts) => {
+    const fact = facts[name]
+    if (fact === undefined || typeof fact !== typeof value) return false
+    switch (comparison) {
+      case '==':
+        return fact === value
+      case '!=':
+        return fact !== value
+      case '<':
+        return fact < value
+      case '<=':
+        return fact <= value
+      case '>':
+        return fact > value
+      case '>=':
+        return fact >= value
+      case 'startsWith':
+        return String(fact).startsWith(String(value))
+    }
+  }
+}
+
+const tokenPattern =
+  /\s*(?:(?<name>[A-Za-z]+)|(?<number>\d+(?:\.\d+)?)|'(?<single>[^']*)'|"(?<double>[^"]*)"|(?<sign>&&|\|\||==|!=|<=|>=|[<>!()]))/y
+
+function tokensOf(source: string): readonly Token[] {
+  const tokens: Token[] = []
+  let at = 0
+  while (source.slice(at).trim() !== '') {
+    tokenPattern.lastIndex = at
+    const groups = tokenPattern.exec(source)?.groups
+    const start = at + (/^\s*/.exec(source.slice(at))?.[0].length ?? 0)
+    if (groups === undefined) {
+      throw conditionError(source, { at: start }, 'sign')
+    }
+    const { name, number, single, double, sign } = groups
+    if (name !== undefined) tokens.push({ kind: 'name', text: name, at: start })
+    else if (number !== undefined) tokens.push({ kind: 'number', text: number, at: start })
+    else if (sign !== undefined) tokens.push({ kind: 'sign', text: sign, at: start })
+    else tokens.push({ kind: 'text', text: single ?? double ?? '', at: start })
+    at = tokenPattern.lastIndex
+  }
+  tokens.push({ kind: 'end', text: '', at: source.length })
+  return tokens
+}
+
+export type ExpectedInCondition = 'name' | 'comparison' | 'value' | 'text' | 'parenthesis' | 'sign' | 'end'
+
+export interface ConditionProblem {
+  /** Offset in the text, from 0. */
+  readonly at: number
+  readonly expected: ExpectedInCondition
+}
+
+/** Returns a condition's syntax error; undefined if it is valid. */
+export function conditionProblem(source: string): ConditionProblem | undefined {
+  try {
+    parseCondition(source)
+    return undefined
+  } catch (error) {
+    if (!SandboxError.is(error, 'BREAKPOINT_CONDITION_INVALID')) throw error
+    const { at, expected } = error.details as ConditionProblem & SandboxError['details']
+    return { at, expected }
+  }
+}
+
+function conditionError(source: string, { at }: Pick<Token, 'at'>, expected: ExpectedInCondition): SandboxError {
+  const problem = text(`tracing.breakpoint.expected.${expected}`, { column: at + 1 })
+  return new SandboxError(
+    'BREAKPOINT_CONDITION_INVALID',
+    text('traceErrors.condition', { condition: source, problem }),
+    {
+      details: { source, at, expected },
+    },
+  )
+}

@@ -1,0 +1,76 @@
+import type { Clock } from '../../../base/env'
+import type { InsideStops } from '../common/inside-stops'
+import { isOnShownStore } from '../common/inside-stops'
+import { nextStep } from '../common/request-steps'
+import { parentOfPart } from '../common/trace-order'
+import type { PausedOperation, TracingControl } from '../tracing-views'
+
+/** Other nodes pause within this time, if they pause at all. */
+export const OTHERS_PAUSE_WITHIN_MS = 40
+/** A request that neither is paused nor has its answer will pause again, on a busy machine only after a while. */
+export const REQUEST_PAUSES_WITHIN_MS = 1000
+
+/** See {@link TracingControl.advance}. */
+export async function advanceRequest(
+  control: Pick<TracingControl, 'state' | 'trace' | 'release' | 'onState'>,
+  clock: Clock,
+  traceId: string,
+  keptIds: ReadonlySet<string>,
+  inside: InsideStops | undefined,
+): Promise<void> {
+  /** Nodes report it later; one that is paused itself only when it is resumed. */
+  const released = new Set<string>()
+  const next = () => {
+    const { stages, replicas } = control.trace(traceId)
+    const isPaused = (held: PausedOperation) =>
+      held.traceId === traceId && !keptIds.has(held.pauseId) && !released.has(held.pauseId)
+    return nextStep(control.state.pauses.filter(isPaused), stages, replicas)
+  }
+  const first = next()
+  const start = first?.paused[0]
+  if (first === undefined || start === undefined) return
+  const isShown = (paused: PausedOperation) => isOnShownStore(paused, inside)
+  const isSameStop = (now: ReturnType<typeof next>) => {
+    const at = now?.paused[0]
+    if (now === undefined || at === undefined) return false
+    // The request does not stop at the parts of a stage.
+    if (isShown(start)) return at === start || (at.nodeId === start.nodeId && at.stage in parentOfPart)
+    return !isShown(at) && now.step.kind === first.step.kind && now.step.nodeId === first.step.nodeId
+  }
+  const isRunning = () =>
+    control.trace(traceId).summary.state === 'running' ||
+    control.state.pauses.some(({ pauseId }) => released.has(pauseId))
+  // Other nodes may still have to pause, and one of them may come before those that have.
+  const quietMs = () => (isRunning() ? REQUEST_PAUSES_WITHIN_MS : OTHERS_PAUSE_WITHIN_MS)
+  for (let now: ReturnType<typeof next> = first; now !== undefined && isSameStop(now); now = next()) {
+    const due = isShown(start) ? now.paused.slice(0, 1) : now.paused.filter((paused) => !isShown(paused))
+    for (const { pauseId } of due) {
+      released.add(pauseId)
+      await control.release(pauseId, { kind: 'deliver' })
+    }
+    await settled(control, clock, quietMs, () => isSameStop(next()))
+  }
+}
+
+/** Resolves if nothing has changed for `quietMs`, and at once if `isSo`. */
+export async function settled(
+  control: Pick<TracingControl, 'onState'>,
+  clock: Clock,
+  quietMs: () => number,
+  isSo: () => boolean,
+): Promise<void> {
+  if (isSo()) return
+  await new Promise<void>((resolve) => {
+    const end = () => {
+      timer.cancel()
+      stop()
+      resolve()
+    }
+    let timer = clock.setTimer(quietMs(), end)
+    const stop = control.onState(() => {
+      timer.cancel()
+      if (isSo()) end()
+      else timer = clock.setTimer(quietMs(), end)
+    })
+  })
+}

@@ -1,0 +1,58 @@
+import type { Clock } from '../../../base/env'
+import type { TableStep } from '../common/table-steps'
+import { isOfOtherRegions, tableStepsOf } from '../common/table-steps'
+import type { TracingControl } from '../tracing-views'
+import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, settled } from './advance-request'
+
+const STEPS_OF_A_STORE = 7
+
+/**
+ * Lets the creation or deletion of a table take the next step of one region. The other regions advance without stopping, as far
+ * as their stores are not paused for that region.
+ *
+ * @param regionId the region that the user follows; by default the first one
+ */
+export async function advanceTableJob(
+  control: Pick<TracingControl, 'state' | 'trace' | 'release' | 'onState'>,
+  clock: Clock,
+  traceId: string,
+  regionId: number | undefined,
+): Promise<void> {
+  /** Nodes report it later. */
+  const released = new Set<string>()
+  const pauses = () => control.state.pauses.filter((pause) => pause.traceId === traceId)
+  const waiting = () => {
+    const paused = pauses().filter(({ pauseId }) => !released.has(pauseId))
+    return tableStepsOf(paused, control.trace(traceId).stages, regionId)
+  }
+  const [first] = waiting()
+  if (first === undefined) return
+  // One step sends the commands to all stores.
+  const passing = () =>
+    waiting().filter(({ step }) => isOfOtherRegions(step) || (isSending(step) && isSending(first.step)))
+  const hasArrived = () => {
+    if (pauses().some(({ pauseId }) => released.has(pauseId))) return false
+    const [next] = waiting()
+    if (next !== undefined) return follows(next.step, first.step)
+    return first.step.storeStep === undefined && control.trace(traceId).summary.state !== 'running'
+  }
+  const quietMs = () => (hasArrived() ? OTHERS_PAUSE_WITHIN_MS : REQUEST_PAUSES_WITHIN_MS)
+  for (let now = [first]; now.length > 0; now = passing()) {
+    for (const { paused } of now) {
+      released.add(paused.pauseId)
+      // A node that was killed meanwhile has nothing to resume.
+      const isPaused = pauses().some(({ pauseId }) => pauseId === paused.pauseId)
+      if (isPaused) await control.release(paused.pauseId, { kind: 'deliver' })
+    }
+    await settled(control, clock, quietMs, () => passing().length > 0)
+  }
+}
+
+const isSending = ({ kind }: TableStep): boolean => kind === 'send-create' || kind === 'send-drop'
+
+/** The other stores are paused all the time. They must not get their turn while this one only waits for its disk. */
+function follows(next: TableStep, taken: TableStep): boolean {
+  if (taken.kind === 'report-deleted') return next.peerId === taken.nodeId
+  const staysOnStore = taken.storeStep !== undefined && taken.storeStep < STEPS_OF_A_STORE
+  return !staysOnStore || next.nodeId === taken.nodeId
+}

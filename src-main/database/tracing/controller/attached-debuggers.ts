@@ -1,0 +1,49 @@
+import type { Clock, Timer } from '../../../base/env'
+
+/** For a page that reloads or reconnects. */
+const DETACH_GRACE_MS = 5_000
+
+/** Knows whether a debugger is attached. The last one still counts for a grace period after it has detached. */
+export class AttachedDebuggers {
+  readonly #clock: Pick<Clock, 'setTimer'>
+  readonly #onChange: (hasAny: boolean) => void
+  #count = 0
+  #hasAny = false
+  #graceTimer: Timer | undefined
+  #isClosed = false
+
+  /** @param onChange called after {@link hasAny} has changed */
+  constructor(clock: Pick<Clock, 'setTimer'>, onChange: (hasAny: boolean) => void) {
+    this.#clock = clock
+    this.#onChange = onChange
+  }
+
+  get hasAny(): boolean {
+    return this.#hasAny
+  }
+
+  /** @returns detaches it; may be called twice */
+  attach(): () => void {
+    this.#count += 1
+    this.#graceTimer?.cancel()
+    if (!this.#hasAny) this.#change(true)
+    let isDetached = false
+    return () => {
+      if (isDetached) return
+      isDetached = true
+      this.#count -= 1
+      if (this.#count > 0 || this.#isClosed) return
+      this.#graceTimer = this.#clock.setTimer(DETACH_GRACE_MS, () => this.#change(false))
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#graceTimer?.cancel()
+  }
+
+  #change(hasAny: boolean): void {
+    this.#hasAny = hasAny
+    this.#onChange(hasAny)
+  }
+}

@@ -1,0 +1,87 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { parseCondition } from '../condition'
+import type { Breakpoint, BreakpointView } from '../breakpoint'
+import { matchesTheSame } from '../breakpoint-matcher'
+import type { OperationName, StageName } from '../common/stages'
+import { regionOperationOf, stagesOfOperation } from '../common/stages'
+
+/** The user's breakpoints with their hit counts. */
+export class BreakpointList {
+  #breakpoints: readonly BreakpointView[] = []
+  #lastNumber = 0
+
+  get all(): readonly BreakpointView[] {
+    return this.#breakpoints
+  }
+
+  /** @throws SandboxError BREAKPOINT_CONDITION_INVALID, INVALID_ARGUMENT */
+  add(breakpoint: Omit<Breakpoint, 'breakpointId'>): BreakpointView {
+    checkBreakpoint(breakpoint)
+    this.#lastNumber += 1
+    const added: BreakpointView = { ...breakpoint, breakpointId: `breakpoint-${String(this.#lastNumber)}`, hits: 0 }
+    this.#breakpoints = [...this.#breakpoints, added]
+    return added
+  }
+
+  /**
+   * Replaces a breakpoint. Its hit count remains if the same stages match.
+   *
+   * @throws SandboxError BREAKPOINT_NOT_FOUND, BREAKPOINT_CONDITION_INVALID, INVALID_ARGUMENT
+   */
+  change(breakpoint: Breakpoint): BreakpointView {
+    checkBreakpoint(breakpoint)
+    const before = this.#find(breakpoint.breakpointId)
+    const changed: BreakpointView = { ...breakpoint, hits: matchesTheSame(before, breakpoint) ? before.hits : 0 }
+    this.#breakpoints = this.#breakpoints.map((each) =>
+      each.breakpointId === breakpoint.breakpointId ? changed : each,
+    )
+    return changed
+  }
+
+  /** @throws SandboxError BREAKPOINT_NOT_FOUND */
+  remove(breakpointId: string): void {
+    this.#find(breakpointId)
+    this.#breakpoints = this.#breakpoints.filter((each) => each.breakpointId !== breakpointId)
+  }
+
+  count(hits: ReadonlyArray<readonly [breakpointId: string, count: number]>): void {
+    const byId = new Map(hits)
+    this.#breakpoints = this.#breakpoints.map((breakpoint) => {
+      const more = byId.get(breakpoint.breakpointId)
+      return more === undefined ? breakpoint : { ...breakpoint, hits: breakpoint.hits + more }
+    })
+  }
+
+  #find(breakpointId: string): BreakpointView {
+    const breakpoint = this.#breakpoints.find((each) => each.breakpointId === breakpointId)
+    if (breakpoint !== undefined) return breakpoint
+    throw new SandboxError('BREAKPOINT_NOT_FOUND', text('traceErrors.noBreakpoint', { breakpoint: breakpointId }), {
+      details: { breakpointId },
+    })
+  }
+}
+
+function checkBreakpoint({ stage, operation, condition, hitCount }: Omit<Breakpoint, 'breakpointId'>): void {
+  parseCondition(condition)
+  if (stage !== undefined && operation !== undefined) checkIsReachable(operation, stage)
+  if (Number.isSafeInteger(hitCount) && hitCount >= 1) return
+  throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.hitCount', { count: hitCount }), {
+    advice: text('tracing.breakpoint.wrongCount'),
+    details: { field: 'hitCount', hitCount },
+  })
+}
+
+/** Rejects a breakpoint that could never pause anything. */
+function checkIsReachable(operation: OperationName, stage: StageName): void {
+  if (stagesOfOperation[operation].has(stage)) return
+  const onStores = regionOperationOf[operation]
+  const advice =
+    onStores !== undefined && stagesOfOperation[onStores].has(stage)
+      ? text('tracing.breakpoint.endsAtCoordinators', { operation: onStores })
+      : text('advice.otherStage')
+  throw new SandboxError('INVALID_ARGUMENT', text('tracing.breakpoint.neverThere', { operation, stage }), {
+    advice,
+    details: { field: 'stage', stage, operation },
+  })
+}

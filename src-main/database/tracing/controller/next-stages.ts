@@ -1,0 +1,154 @@
+import type { StageEvent } from '../stage-event'
+import type { OperationName, StageName } from '../common/stages'
+import { getStages, isClientCall, putStages, stagesOfOperation, tableOperations } from '../common/stages'
+import { engineOfRequest } from '../common/request-engine'
+import { isRead } from '../common/request-steps'
+import { partStages } from '../common/trace-order'
+import type { PausedStage, StepTarget } from '../agent-messages'
+import type { StepKind } from '../breakpoint'
+
+export interface Participants {
+  readonly leaderId: number | undefined
+  readonly followerIds: readonly number[]
+}
+
+const CLIENT_ID = 0
+
+type Ahead = ReadonlyArray<{ readonly stage: StageName; readonly nodeId: number }>
+
+/** The only stages that remain for a request that was refused. */
+const answering: ReadonlySet<StageName> = new Set<StageName>(['service.respond', 'client.result'])
+
+const commit = putStages.indexOf('raftNode.commit')
+const onLeaderBefore = putStages.slice(1, putStages.indexOf('raftNode.propose') + 1)
+const onFollower: readonly StageName[] = ['raft.receive', 'log.append', 'log.sync', 'raft.ack']
+const onLeaderAfter = putStages.slice(commit, -1)
+
+/** The engine has a single replica. */
+const withoutRaft = [
+  ...onLeaderBefore.filter((stage) => !stage.startsWith('raft')),
+  ...onLeaderAfter.filter((stage) => stage !== 'raftNode.commit' && stage !== 'stateMachine.onApply'),
+]
+
+/**
+ * Predicts the remaining stages. Returns none for table operations and transactions, whose stores are chosen while they
+ * run.
+ */
+export function stagesAhead(
+  operation: OperationName | undefined,
+  { leaderId, followerIds }: Participants,
+  passed: Iterable<StageEvent>,
+): Ahead {
+  if (operation === undefined || leaderId === undefined) return []
+  if (tableOperations.has(operation) || operation === 'Transaction') return []
+  const stages = [...passed]
+  const plan = isRead(operation)
+    ? readPlan(leaderId)
+    : hasRaft(stages)
+      ? writePlan(leaderId, followerIds)
+      : plainWritePlan(leaderId)
+  const reached = plan.filter(({ stage }) => stagesOfOperation[operation].has(stage))
+  const visible = isClientElsewhere(stages) ? reached.filter(({ nodeId }) => nodeId !== CLIENT_ID) : reached
+  const all = isRefused(stages) ? visible.filter(({ stage }) => answering.has(stage)) : visible
+  const counts = new Map<string, number>()
+  for (const { stage, nodeId } of stages) {
+    const key = `${stage} ${String(nodeId)}`
+    counts.set(key, (counts.get(key) ?? 0) + 1)
+  }
+  return all.filter(({ stage, nodeId }) => {
+    const key = `${stage} ${String(nodeId)}`
+    const count = counts.get(key) ?? 0
+    if (count === 0) return true
+    counts.set(key, count - 1)
+    return false
+  })
+}
+
+/** Other programs report no client stages; ours reports its first one before any store does. */
+function isClientElsewhere(stages: readonly StageEvent[]): boolean {
+  return stages.length > 0 && !stages.some(({ nodeId }) => nodeId === CLIENT_ID)
+}
+
+/** And the client has not retried since. */
+function isRefused(stages: readonly StageEvent[]): boolean {
+  const refused = stages.findLast(({ stage, error }) => stage === 'service.validate' && error !== undefined)
+  if (refused === undefined) return false
+  return !stages.some(({ stage, startedAtMs }) => isClientCall(stage) && startedAtMs > refused.startedAtMs)
+}
+
+/** Assumes Raft until the store reports the engine. */
+const hasRaft = (stages: readonly StageEvent[]): boolean => (engineOfRequest(stages) ?? 'raft-kv') === 'raft-kv'
+
+function readPlan(leaderId: number): Ahead {
+  return getStages.map((stage) => ({ stage, nodeId: stage.startsWith('client.') ? CLIENT_ID : leaderId }))
+}
+
+function plainWritePlan(leaderId: number): Ahead {
+  const atStore = withoutRaft.map((stage) => ({ stage, nodeId: leaderId }))
+  return [{ stage: 'client.kvPut', nodeId: CLIENT_ID }, ...atStore, { stage: 'client.result', nodeId: CLIENT_ID }]
+}
+
+function writePlan(leaderId: number, followerIds: readonly number[]): Ahead {
+  const at = (nodeId: number) => (stage: StageName) => ({ stage, nodeId })
+  return [
+    at(CLIENT_ID)('client.kvPut'),
+    ...onLeaderBefore.map(at(leaderId)),
+    ...followerIds.map(() => at(leaderId)('raft.send')),
+    ...(['log.append', 'log.sync'] as const).map(at(leaderId)),
+    ...followerIds.flatMap((follower) => onFollower.map(at(follower))),
+    ...onLeaderAfter.map(at(leaderId)),
+    at(CLIENT_ID)('client.result'),
+    ...followerIds.flatMap((follower) => (['stateMachine.onApply', 'rawEngine.write'] as const).map(at(follower))),
+  ]
+}
+
+/** The operation continues on another node. */
+const leaving: ReadonlySet<StageName> = new Set<StageName>(['raft.ack', 'coordinator.pushRegionCmd'])
+const followerStages: ReadonlySet<StageName> = new Set<StageName>(['raft.receive', 'raft.ack'])
+const raftStages: ReadonlySet<StageName> = new Set<StageName>([
+  'raftNode.propose',
+  'log.append',
+  'log.sync',
+  'raft.send',
+  'raftNode.commit',
+])
+
+/** @param leaderId the node that proposed the operation, if known */
+export function stopsFor(held: PausedStage, kind: StepKind, leaderId: number | undefined): readonly StepTarget[] {
+  const { traceId, nodeId, stage, peerId } = held.event
+  if (traceId === undefined) return []
+  const stop = (at: StepTarget['at'], where: number | undefined): StepTarget => ({ traceId, at, nodeId: where })
+  // Followers may still apply the entry while the response travels.
+  const next = stage === 'service.respond' ? CLIENT_ID : isClientCall(stage) || leaving.has(stage) ? undefined : nodeId
+  switch (kind) {
+    case 'continue':
+      return []
+    case 'over':
+      return [stop('stage', next)]
+    case 'into':
+      // Stop where the message arrives.
+      if (stage === 'raft.send' && peerId !== undefined) return [stop('stage', peerId)]
+      return [stop('part', next)]
+    case 'out':
+      return [outOf(held.event, leaderId, stop)]
+    case 'to-commit':
+      return [stop('commit', leaderId)]
+    case 'to-apply':
+      return [stop('apply', leaderId)]
+    case 'to-response':
+      return [stop('response', undefined)]
+  }
+}
+
+/** Out of a part to the next stage, out of a follower to the leader's commit, otherwise to the end of the phase. */
+function outOf(
+  { nodeId, stage }: StageEvent,
+  leaderId: number | undefined,
+  stop: (at: StepTarget['at'], where: number | undefined) => StepTarget,
+): StepTarget {
+  if (partStages.some((part) => part === stage)) return stop('stage', nodeId)
+  const isOnFollower = leaderId !== undefined && nodeId !== leaderId && nodeId !== 0
+  if (followerStages.has(stage) || isOnFollower) return stop('commit', leaderId)
+  if (raftStages.has(stage)) return stop('apply', leaderId)
+  return stop('response', undefined)
+}

@@ -1,0 +1,399 @@
+import type { InsideStops } from '../common/inside-stops'
+import type { RequestTimes } from '../common/request-times'
+import { inOrder, criticalPath } from '../common/trace-order'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Clock, Random } from '../../../base/env'
+import type { Freezer } from '../../../base/env/time/freezable-clock'
+import { newTraceId, TraceAgent } from '../trace-agent'
+import type { AgentCommand, AgentConnection, AgentReport, StepTarget } from '../agent-messages'
+import { remainingStops } from '../agent-messages'
+import { advanceRequest } from './advance-request'
+import { advanceTableJob } from './advance-table-job'
+import { RestartedNodes } from './restarted-nodes'
+import { tableJobKindOf } from '../common/table-steps'
+import { AttachedDebuggers } from './attached-debuggers'
+import type { RequestTrace } from '../trace-probe'
+import type { ComposedRequest, TracingControl, TracingState, TraceView, StageNews } from '../tracing-views'
+import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from '../breakpoint'
+import type { StageEvent } from '../stage-event'
+import type { OperationName } from '../common/stages'
+import { ControlledNodes } from './controlled-nodes'
+import { BreakpointList } from './breakpoint-list'
+import { toMermaid, toOtlp } from './trace-exports'
+import { TracePublisher } from './trace-publisher'
+import { stagesAhead, stopsFor } from './next-stages'
+import type { Trace, TraceLimits } from './trace-store'
+import { askedLeader, summaryOf, TraceStore } from './trace-store'
+
+export type OnRouted = (routed: {
+  readonly regionId: number | undefined
+  readonly key: string
+  /** Once the request has succeeded. */
+  readonly times?: RequestTimes | undefined
+}) => void
+
+export interface TraceControllerOptions {
+  /** Continues while the nodes' clocks are paused. */
+  readonly clock: Clock
+  readonly random: Random
+  /** Paused like the nodes' clocks, so that requests do not time out. */
+  readonly clientClock: Freezer & Pick<Clock, 'monotonicMs'>
+  /** @param onRouted called with the region and the decoded key once they are known */
+  readonly execute: (request: ComposedRequest, trace: RequestTrace, onRouted: OnRouted) => Promise<void>
+  /** The followers of a region, which are needed to predict the next stages. */
+  readonly followersOf: (regionId: number, leaderId: number) => readonly number[]
+  readonly leaderOf: (regionId: number) => number | undefined
+  readonly limits?: Partial<TraceLimits>
+}
+
+const CLIENT = 0
+
+/**
+ * Controls breakpoints, paused operations and traces for all nodes. Breakpoints pause requests only while a debugger
+ * is attached. When the last one detaches, everything resumes after a grace period.
+ */
+export class TraceController implements TracingControl {
+  readonly #options: TraceControllerOptions
+  readonly #store: TraceStore
+  readonly #breakpoints = new BreakpointList()
+  readonly #debuggers: AttachedDebuggers
+  readonly #nodes: ControlledNodes
+  readonly #restarted: RestartedNodes
+  readonly #client: TraceAgent
+  readonly #publisher: TracePublisher
+  readonly onState: TracingControl['onState']
+  readonly onStages: TracingControl['onStages']
+  #mode: StopMode = 'all-stop'
+  #rule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
+  #stops: readonly StepTarget[] = []
+  #stopsAll = false
+  #isClosed = false
+
+  constructor(options: TraceControllerOptions) {
+    this.#options = options
+    this.#store = new TraceStore(options.limits)
+    this.#restarted = new RestartedNodes(this.#store)
+    const { clock, random, clientClock } = options
+    this.#publisher = new TracePublisher(clock, {
+      state: () => this.state,
+      newsOf: (traceId) => {
+        const trace = this.#store.find(traceId)
+        return trace && this.#newsOf(trace)
+      },
+    })
+    this.onState = this.#publisher.onState
+    this.onStages = this.#publisher.onStages
+    this.#debuggers = new AttachedDebuggers(clock, (hasAny) => void (hasAny ? this.#configure() : this.continueAll()))
+    this.#nodes = new ControlledNodes(clock)
+    this.#client = new TraceAgent({
+      nodeId: CLIENT,
+      nodeName: 'client',
+      nameOf: (nodeId) => this.#nodes.nameOf(nodeId),
+      clock,
+      random,
+      nodeClock: clientClock,
+      report: (report) => {
+        this.report(CLIENT, report)
+      },
+    })
+    this.attach({
+      nodeId: CLIENT,
+      name: 'client',
+      send: (command) => {
+        this.#client.receive(command)
+        return Promise.resolve()
+      },
+    })
+  }
+
+  get state(): TracingState {
+    return {
+      mode: this.#mode,
+      isFrozen: this.#nodes.isFrozen,
+      frozenTimes: this.#nodes.frozenTimes,
+      breakpoints: this.#breakpoints.all,
+      pauses: this.#nodes.pausedOperations,
+      rule: this.#rule,
+      traces: this.#store.traces.map((trace) => summaryOf(trace, this.#isPaused(trace.traceId))),
+    }
+  }
+
+  attach(link: AgentConnection): void {
+    this.#restarted.started(link.nodeId)
+    this.#nodes.attach(link, this.#configuration())
+    this.#publisher.changed()
+  }
+
+  detach(nodeId: number): void {
+    this.#nodes.detach(nodeId)
+    this.#resumeClocksIfNothingIsPaused()
+    this.#publisher.changed()
+  }
+
+  report(nodeId: number, report: AgentReport): void {
+    if (!this.#nodes.has(nodeId) || this.#isClosed) return
+    switch (report.kind) {
+      case 'stages':
+        for (const event of report.events) this.#addStage(this.#restarted.continued(event))
+        break
+      case 'held': {
+        const event = this.#restarted.continued(report.held.event)
+        this.#addStage(event, { isHeld: true })
+        this.#nodes.addHold(nodeId, { ...report.held, event })
+        // The first node that reaches a stop uses it up for all.
+        this.#stops = remainingStops(this.#stops, event.traceId)
+        if (this.#mode === 'all-stop') this.#nodes.setFrozen(true)
+        // A user is waiting.
+        this.#publisher.publish()
+        return
+      }
+      case 'released':
+        this.#nodes.removeHold(nodeId, report.pauseId)
+        this.#resumeClocksIfNothingIsPaused()
+        break
+      case 'hits':
+        this.#breakpoints.count(report.hits)
+        break
+    }
+    this.#publisher.changed()
+  }
+
+  /** Attaches a debugger. @returns detaches it */
+  watch(): () => void {
+    return this.#debuggers.attach()
+  }
+
+  trace(traceId: string): TraceView {
+    const trace = this.#store.get(traceId)
+    const stages = inOrder(trace.stages.values())
+    return { ...this.#newsOf(trace), stages, criticalPath: criticalPath(stages) }
+  }
+
+  async advance(traceId: string, keptIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void> {
+    // A breakpoint or another kind of step has paused it otherwise.
+    if (!this.#stops.some((stop) => stop.traceId === traceId && stop.at === 'each')) {
+      const others = this.#stops.filter((stop) => stop.traceId !== traceId)
+      this.#stops = [...others, { traceId, at: 'each', nodeId: undefined }]
+      await this.#nodes.broadcast(this.#configuration())
+    }
+    const { clock } = this.#options
+    const isTableJob = tableJobKindOf(this.trace(traceId).stages) !== undefined
+    if (isTableJob) await advanceTableJob(this, clock, traceId, regionId)
+    else await advanceRequest(this, clock, traceId, new Set(keptIds), inside)
+  }
+
+  stage(traceId: string, id: string): StageEvent {
+    const stage = this.#store.get(traceId).stages.get(id)
+    if (stage !== undefined) return stage
+    throw new SandboxError('TRACE_STAGE_NOT_FOUND', text('traceErrors.noStage', { trace: traceId, stage: id }), {
+      details: { traceId, stageId: id },
+    })
+  }
+
+  run(request: ComposedRequest, { step }: { readonly step: boolean | 'each' }): Promise<{ readonly traceId: string }> {
+    const { execute } = this.#options
+    return this.#begin(request.operation, step, (trace, onRouted) => execute(request, trace, onRouted))
+  }
+
+  /** Like {@link run}, for a change of a region, or a transaction that reads what it writes. @param key decoded */
+  runWork(
+    operation: OperationName,
+    regionId: number | undefined,
+    work: (trace: RequestTrace, onRouted: OnRouted) => Promise<void>,
+    { step, key = '' }: { readonly step: boolean | 'each'; readonly key?: string },
+  ): Promise<{ readonly traceId: string }> {
+    return this.#begin(operation, step, (trace, onRouted) => {
+      onRouted({ regionId, key })
+      return work(trace, onRouted)
+    })
+  }
+
+  async #begin(
+    operation: OperationName,
+    step: boolean | 'each',
+    execute: (trace: RequestTrace, onRouted: OnRouted) => Promise<void>,
+  ): Promise<{ readonly traceId: string }> {
+    const startedAtMs = this.#client.wallTimeMs
+    const traceId = newTraceId(this.#options.random)
+    const mark = { traceId }
+    const requestTrace = this.#client.begin({ operation, regionId: undefined, key: undefined, mark })
+    if (requestTrace === undefined) throw new SandboxError('INTERNAL', 'A request with a trace id was not traced.')
+    const started = { operation, regionId: undefined, key: '', startedAtMs }
+    const trace = this.#store.begin(traceId, started, { isComposed: true })
+    if (step !== false) {
+      // A store that was cut off gets the entries of earlier requests late. They must not pause this one.
+      const others = this.#stops.filter((stop) => this.#isRunning(stop.traceId))
+      this.#stops = [...others, { traceId, at: step === 'each' ? 'each' : 'stage', nodeId: undefined }]
+      await this.#configure()
+    }
+    const ended = (error: unknown) => {
+      // A finished trace must have all client stages.
+      this.#client.flush()
+      trace.endedAtMs = this.#client.wallTimeMs
+      trace.error = error === undefined ? undefined : SandboxError.from(error).serialize()
+      // The followers may still be at work, step by step.
+      this.#stops = remainingStops(this.#stops, traceId)
+      this.#publisher.changed()
+    }
+    const routed: OnRouted = ({ regionId, key, times }) => {
+      trace.times = times
+      trace.regionId = regionId
+      trace.key = key
+      this.#publisher.changed()
+    }
+    void execute(requestTrace, routed).then(() => {
+      ended(undefined)
+    }, ended)
+    this.#publisher.changed()
+    return { traceId }
+  }
+
+  async setMode(mode: StopMode): Promise<void> {
+    this.#mode = mode
+    await this.#configure()
+    if (mode === 'non-stop') this.#nodes.setFrozen(false)
+    else if (this.#nodes.hasHolds) this.#nodes.setFrozen(true)
+  }
+
+  async setRule(rule: TraceRule): Promise<void> {
+    this.#rule = rule
+    await this.#configure()
+  }
+
+  async addBreakpoint(breakpoint: Omit<Breakpoint, 'breakpointId'>): Promise<BreakpointView> {
+    const added = this.#breakpoints.add(breakpoint)
+    await this.#configure()
+    return added
+  }
+
+  async changeBreakpoint(breakpoint: Breakpoint): Promise<BreakpointView> {
+    const changed = this.#breakpoints.change(breakpoint)
+    await this.#configure()
+    return changed
+  }
+
+  async removeBreakpoint(breakpointId: string): Promise<void> {
+    this.#breakpoints.remove(breakpointId)
+    await this.#configure()
+    // Nothing would explain the pause any more.
+    for (const held of [...this.#nodes.pauses()]) {
+      if (held.breakpointId === breakpointId) await this.#nodes.release(held, { kind: 'deliver' })
+    }
+  }
+
+  async step(pauseId: string, kind: StepKind): Promise<void> {
+    const held = this.#nodes.held(pauseId)
+    const { traceId } = held.event
+    // It may be evicted.
+    const trace = traceId === undefined ? undefined : this.#store.find(traceId)
+    // Use only a leader seen in the trace: the operation may never reach a guessed one.
+    const leaderId = trace && askedLeader(trace)
+    const others = this.#stops.filter((stop) => stop.traceId !== traceId)
+    this.#stops = [...others, ...stopsFor(held, kind, leaderId)]
+    // All nodes must know the next stop before the operation resumes.
+    await this.#nodes.broadcast(this.#configuration())
+    await this.#nodes.release(held, { kind: 'deliver' })
+  }
+
+  async release(pauseId: string, action: MessageAction): Promise<void> {
+    const held = this.#nodes.held(pauseId)
+    if (!held.isMessage && action.kind !== 'deliver') {
+      throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.onlyMessages', { stage: held.event.stage }), {
+        details: { pauseId, action: action.kind },
+      })
+    }
+    await this.#nodes.release(held, action)
+  }
+
+  async pause(): Promise<void> {
+    this.#stopsAll = true
+    await this.#configure()
+  }
+
+  async continueAll(): Promise<void> {
+    this.#stopsAll = false
+    this.#stops = []
+    await this.#configure()
+    await this.#nodes.broadcast({ kind: 'release-all' })
+    // Resumed operations may already be at the next breakpoint.
+    this.#resumeClocksIfNothingIsPaused()
+  }
+
+  export(traceId: string, format: 'otlp' | 'mermaid'): string {
+    const trace = this.#store.get(traceId)
+    const stages = inOrder(trace.stages.values())
+    const nameOf = (nodeId: number) => this.#nodes.nameOf(nodeId)
+    return format === 'otlp' ? toOtlp(trace, stages, nameOf) : toMermaid(stages, nameOf)
+  }
+
+  async close(): Promise<void> {
+    if (this.#isClosed) return
+    await this.continueAll()
+    // A node that hangs may not have resumed.
+    this.#nodes.setFrozen(false)
+    this.#isClosed = true
+    this.#debuggers.close()
+    this.#client.detach()
+    this.#store.clear()
+    this.#publisher.close()
+  }
+
+  #addStage(event: StageEvent, pause?: { readonly isHeld: boolean }): void {
+    const trace = this.#store.add(event, pause)
+    if (trace !== undefined) this.#publisher.addStage(trace.traceId, event)
+  }
+
+  #configuration(): AgentCommand {
+    const isAttached = this.#debuggers.hasAny
+    return {
+      kind: 'configure',
+      // Disabled, not removed, so that nodes keep their hit counts.
+      breakpoints: isAttached
+        ? this.#breakpoints.all
+        : this.#breakpoints.all.map((breakpoint) => ({ ...breakpoint, isEnabled: false })),
+      rule: this.#rule,
+      mode: this.#mode,
+      stops: isAttached ? this.#stops : [],
+      stopsAll: isAttached && this.#stopsAll,
+    }
+  }
+
+  async #configure(): Promise<void> {
+    this.#publisher.changed()
+    await this.#nodes.broadcast(this.#configuration())
+  }
+
+  #resumeClocksIfNothingIsPaused(): void {
+    if (!this.#nodes.hasHolds) this.#nodes.setFrozen(false)
+  }
+
+  #isRunning(traceId: string): boolean {
+    const trace = this.#store.find(traceId)
+    return trace !== undefined && trace.endedAtMs === undefined
+  }
+
+  #isPaused(traceId: string): boolean {
+    return [...this.#nodes.pauses()].some(({ event }) => event.traceId === traceId)
+  }
+
+  #replicas(trace: Trace): TraceView['replicas'] {
+    const { leaderOf, followersOf } = this.#options
+    const { regionId } = trace
+    const leaderId = askedLeader(trace) ?? (regionId === undefined ? undefined : leaderOf(regionId))
+    return {
+      leaderId,
+      followerIds: leaderId === undefined || regionId === undefined ? [] : followersOf(regionId, leaderId),
+    }
+  }
+
+  #newsOf(trace: Trace): Omit<StageNews, 'stages'> {
+    const replicas = this.#replicas(trace)
+    const isOver = trace.endedAtMs !== undefined
+    return {
+      summary: summaryOf(trace, this.#isPaused(trace.traceId)),
+      ahead: isOver ? [] : stagesAhead(trace.operation, replicas, trace.stages.values()),
+      replicas,
+    }
+  }
+}

@@ -1,0 +1,137 @@
+import { maxOf } from '../../../base/collections'
+import { stageId, partStages } from '../common/trace-order'
+import { nameNodes } from '../../../words/name-nodes'
+import { english } from '../../../words/text'
+import type { StageEvent } from '../stage-event'
+import type { Trace } from './trace-store'
+
+/**
+ * Exports OTLP JSON (opentelemetry-proto, ExportTraceServiceRequest): one resource per node, one span per stage.
+ *
+ * @param nameOf the name of a node; 0 is the client
+ */
+export function toOtlp(trace: Trace, ordered: readonly StageEvent[], nameOf: (nodeId: number) => string): string {
+  const traceId = hex(trace.traceId, 32)
+  const rootId = hex('1', 16)
+  const endedAtMs =
+    trace.endedAtMs ??
+    maxOf(
+      ordered.map((event) => event.endedAtMs),
+      trace.startedAtMs,
+    )
+  const root = {
+    traceId,
+    spanId: rootId,
+    name: trace.operation ?? 'operation',
+    kind: 3,
+    startTimeUnixNano: nanoseconds(trace.startedAtMs),
+    endTimeUnixNano: nanoseconds(endedAtMs),
+    attributes: attributes({ 'dingodb.region': trace.regionId, 'dingodb.key': trace.key }),
+    status: trace.error === undefined ? {} : { code: 2, message: trace.error.message },
+  }
+  const nodeIds = [...new Set([0, ...ordered.map(({ nodeId }) => nodeId)])]
+  const resourceSpans = nodeIds.map((nodeId) => ({
+    resource: { attributes: attributes({ 'service.name': nameOf(nodeId), 'service.instance.id': String(nodeId) }) },
+    scopeSpans: [
+      {
+        scope: { name: 'dingodb-store-sandbox' },
+        spans: [
+          ...(nodeId === 0 ? [root] : []),
+          ...ordered.filter((event) => event.nodeId === nodeId).map((event) => spanOf(event, traceId, rootId, nameOf)),
+        ],
+      },
+    ],
+  }))
+  return JSON.stringify({ resourceSpans }, null, 2)
+}
+
+function spanOf(event: StageEvent, traceId: string, parentSpanId: string, nameOf: (nodeId: number) => string) {
+  const { stage, startedAtMs, endedAtMs, regionId, entry, peerId, heldMs, fate, cause, error } = event
+  return {
+    traceId,
+    spanId: spanIdOf(event),
+    parentSpanId,
+    name: stage,
+    kind: stage === 'service.validate' ? 2 : 1,
+    startTimeUnixNano: nanoseconds(startedAtMs),
+    endTimeUnixNano: nanoseconds(endedAtMs),
+    attributes: attributes({
+      'dingodb.region': regionId,
+      'dingodb.raft.term': entry?.term,
+      'dingodb.raft.index': entry?.index,
+      'dingodb.peer': peerId,
+      'dingodb.held_ms': heldMs === 0 ? undefined : heldMs,
+      'dingodb.message.fate': fate,
+      'dingodb.cause': english(nameNodes(cause, nameOf)),
+    }),
+    status: error === undefined ? {} : { code: 2, message: error.message },
+  }
+}
+
+function spanIdOf(event: StageEvent): string {
+  const [nodeId = '0', sequence = '0'] = stageId(event).split('.')
+  return Number(nodeId).toString(16).padStart(8, '0') + (Number(sequence) + 1).toString(16).padStart(8, '0').slice(-8)
+}
+
+function hex(text: string, digits: number): string {
+  return text.padStart(digits, '0').slice(-digits)
+}
+
+function nanoseconds(ms: number): string {
+  return String(BigInt(Math.round(ms * 1000)) * 1000n)
+}
+
+interface Attribute {
+  readonly key: string
+  readonly value: { readonly stringValue: string } | { readonly intValue: string } | { readonly doubleValue: number }
+}
+
+function attributes(values: Readonly<Record<string, string | number | undefined>>): readonly Attribute[] {
+  const present: Attribute[] = []
+  for (const [key, value] of Object.entries(values)) {
+    if (value === undefined) continue
+    if (typeof value === 'string') present.push({ key, value: { stringValue: value } })
+    else if (Number.isInteger(value)) present.push({ key, value: { intValue: String(value) } })
+    else present.push({ key, value: { doubleValue: value } })
+  }
+  return present
+}
+
+/**
+ * Exports a sequence diagram: messages as arrows, other stages as notes.
+ *
+ * @param ordered stages in the order of trace-order.ts
+ * @param nameOf the name of a node; 0 is the client
+ */
+export function toMermaid(ordered: readonly StageEvent[], nameOf: (nodeId: number) => string): string {
+  const participants = [...new Set(ordered.map(({ nodeId }) => nodeId))]
+  const lines = [
+    'sequenceDiagram',
+    ...participants.map((nodeId) => `  participant ${idOf(nodeId)} as ${nameOf(nodeId)}`),
+  ]
+  for (const [position, event] of ordered.entries()) {
+    if (partStages.some((part) => part === event.stage)) continue
+    const { stage, nodeId, peerId, fate, cause } = event
+    const text = sentence(`${stage}${fate === undefined ? '' : ` (${fate})`}: ${english(nameNodes(cause, nameOf))}`)
+    const arrow = fate === 'dropped' ? '-x' : '->>'
+    const before = ordered[position - 1]
+    if (peerId !== undefined && stage === 'coordinator.applyReport')
+      lines.push(`  ${idOf(peerId)}${arrow}${idOf(nodeId)}: ${text}`)
+    else if (peerId !== undefined && stage !== 'raft.receive')
+      lines.push(`  ${idOf(nodeId)}${arrow}${idOf(peerId)}: ${text}`)
+    else if (before !== undefined && before.nodeId !== nodeId && crossesByCall(event)) {
+      lines.push(`  ${idOf(before.nodeId)}->>${idOf(nodeId)}: ${text}`)
+    } else lines.push(`  Note over ${idOf(nodeId)}: ${text}`)
+  }
+  return `${lines.join('\n')}\n`
+}
+
+/** Not Raft messages, so their stages have no peer. */
+const crossesByCall = ({ stage }: StageEvent) => stage === 'service.validate' || stage === 'client.result'
+
+const idOf = (nodeId: number) => `n${String(nodeId)}`
+
+/** Mermaid interprets `;`, `#` and line breaks. */
+function sentence(text: string): string {
+  return text.replace(/[;#]/g, ',').replace(/\s+/g, ' ')
+}

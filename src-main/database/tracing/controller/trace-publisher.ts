@@ -1,0 +1,68 @@
+import { Emitter } from '../../../base/emitter'
+import type { Clock, Timer } from '../../../base/env'
+import type { StageEvent } from '../stage-event'
+import type { StageNews, TracingState } from '../tracing-views'
+
+/** Changes within this time are published together. */
+const PUBLISH_DELAY_MS = 30
+
+/** Read only when there are listeners. */
+interface PublishedSource {
+  state(): TracingState
+  /** Undefined for a trace that was evicted meanwhile. */
+  newsOf(traceId: string): Omit<StageNews, 'stages'> | undefined
+}
+
+/** Reports the state of the tracing and new stages to listeners, in batches. */
+export class TracePublisher {
+  readonly #clock: Clock
+  readonly #source: PublishedSource
+  readonly #states = new Emitter<TracingState>()
+  readonly onState = this.#states.event
+  readonly #stages = new Emitter<StageNews>()
+  readonly onStages = this.#stages.event
+  /** The stages since the last batch, by trace id. */
+  readonly #unpublished = new Map<string, StageEvent[]>()
+  #timer: Timer | undefined
+  #isClosed = false
+
+  constructor(clock: Clock, source: PublishedSource) {
+    this.#clock = clock
+    this.#source = source
+  }
+
+  /** Adds a stage to the next batch, without scheduling one. */
+  addStage(traceId: string, event: StageEvent): void {
+    const unpublished = this.#unpublished.get(traceId) ?? []
+    unpublished.push(event)
+    this.#unpublished.set(traceId, unpublished)
+  }
+
+  /** Schedules a batch, unless one is scheduled. */
+  changed(): void {
+    if (this.#isClosed) return
+    this.#timer ??= this.#clock.setTimer(PUBLISH_DELAY_MS, () => {
+      this.publish()
+    })
+  }
+
+  /** Publishes a batch at once. */
+  publish(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+    const unpublished = [...this.#unpublished]
+    this.#unpublished.clear()
+    for (const [traceId, stages] of this.#stages.hasListeners ? unpublished : []) {
+      const news = this.#source.newsOf(traceId)
+      if (news !== undefined) this.#stages.fire({ ...news, stages })
+    }
+    if (this.#states.hasListeners) this.#states.fire(this.#source.state())
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#timer?.cancel()
+    this.#states.clear()
+    this.#stages.clear()
+  }
+}

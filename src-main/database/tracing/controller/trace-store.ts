@@ -1,0 +1,261 @@
+import { LRUCache } from 'lru-cache'
+import type { RequestTimes } from '../common/request-times'
+import { stageId } from '../common/trace-order'
+import { activeMsBetween, idleSpansOf } from '../common/trace-pauses'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { TraceSummary } from '../tracing-views'
+import type { StageEvent } from '../stage-event'
+import { tableOperations } from '../common/stages'
+import type { OperationName, StageName } from '../common/stages'
+
+export interface TraceLimits {
+  readonly traces: number
+  /** The limit for the size of stage data. */
+  readonly bytes: number
+  /** The most stages that one trace keeps. */
+  readonly stages: number
+}
+
+const DEFAULT_LIMITS: TraceLimits = { traces: 200, bytes: 64 * 1024 * 1024, stages: 4096 }
+/** The estimated memory of a stage, without its data. */
+const STAGE_OVERHEAD_BYTES = 512
+/** Far more than slow nodes can still report on. */
+const MAX_EVICTED_IDS = 4096
+
+export interface Trace {
+  readonly traceId: string
+  operation: OperationName | undefined
+  regionId: number | undefined
+  /** The request's key, as users read it. */
+  key: string
+  readonly startedAtMs: number
+  endedAtMs: number | undefined
+  error: SerializedSandboxError | undefined
+  /** By id, in order of arrival. */
+  readonly stages: Map<string, StageEvent>
+  bytes: number
+  times?: RequestTimes | undefined
+  /** Undefined for requests composed here: their client reports the end. */
+  readonly endWatch: TraceEndWatch | undefined
+}
+
+/** Keeps the most recent traces within {@link TraceLimits}. */
+export class TraceStore {
+  readonly #limits: TraceLimits
+  /** Oldest first. */
+  readonly #traces = new Map<string, Trace>()
+  /** The ids of finished traces. */
+  readonly #evicted = new LRUCache<string, true>({ max: MAX_EVICTED_IDS })
+  #bytes = 0
+
+  constructor(limits: Partial<TraceLimits> = {}) {
+    this.#limits = { ...DEFAULT_LIMITS, ...limits }
+  }
+
+  /** Newest first. */
+  get traces(): readonly Trace[] {
+    return [...this.#traces.values()].reverse()
+  }
+
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** Undefined if unknown or evicted. */
+  find(traceId: string): Trace | undefined {
+    return this.#traces.get(traceId)
+  }
+
+  /** @throws SandboxError TRACE_NOT_FOUND */
+  get(traceId: string): Trace {
+    const trace = this.#traces.get(traceId)
+    if (trace !== undefined) return trace
+    throw new SandboxError('TRACE_NOT_FOUND', text('traceErrors.noTrace', { trace: traceId }), { details: { traceId } })
+  }
+
+  /** @param isComposed whether the caller sets the end */
+  begin(
+    traceId: string,
+    start: Pick<Trace, 'operation' | 'regionId' | 'key' | 'startedAtMs'>,
+    { isComposed = false }: { readonly isComposed?: boolean } = {},
+  ): Trace {
+    const trace: Trace = {
+      ...start,
+      traceId,
+      endedAtMs: undefined,
+      error: undefined,
+      stages: new Map(),
+      bytes: 0,
+      endWatch: isComposed ? undefined : new TraceEndWatch(),
+    }
+    this.#traces.set(traceId, trace)
+    this.#evict()
+    return trace
+  }
+
+  /**
+   * @param isHeld whether the operation is paused there
+   * @returns undefined if no trace is kept for the stage
+   */
+  add(event: StageEvent, { isHeld = false }: { readonly isHeld?: boolean } = {}): Trace | undefined {
+    const { traceId, stage, operation, regionId, startedAtMs } = event
+    // Late stages must not restart an evicted trace: it would never end.
+    if (traceId === undefined || this.#evicted.has(traceId)) return undefined
+    const trace = this.#traces.get(traceId) ?? this.begin(traceId, { operation, regionId, key: '', startedAtMs })
+    trace.operation ??= operation
+    // Stores name only their part of an operation of the coordinators, and may report it first.
+    if (operation !== undefined && operation !== trace.operation && stage.startsWith('coordinator.')) {
+      trace.operation = operation
+      trace.regionId = regionId
+    }
+    if (trace.operation === undefined || !tableOperations.has(trace.operation)) trace.regionId ??= regionId
+    if (trace.endWatch !== undefined) {
+      trace.endWatch.add(event, isHeld)
+      trace.endedAtMs = trace.endWatch.end?.atMs
+      trace.error = trace.endWatch.end?.error
+    }
+    const id = stageId(event)
+    const before = trace.stages.get(id)
+    if (before === undefined && trace.stages.size >= this.#limits.stages) return trace
+    trace.stages.set(id, event)
+    const grown = sizeOf(event) - (before === undefined ? 0 : sizeOf(before))
+    trace.bytes += grown
+    this.#bytes += grown
+    this.#evict()
+    return trace
+  }
+
+  clear(): void {
+    this.#traces.clear()
+    this.#evicted.clear()
+    this.#bytes = 0
+  }
+
+  #evict(): void {
+    for (const [traceId, { bytes, endedAtMs }] of this.#traces) {
+      const isFull = this.#traces.size > this.#limits.traces || this.#bytes > this.#limits.bytes
+      // Keep the newest, however large.
+      if (!isFull || this.#traces.size === 1) return
+      this.#traces.delete(traceId)
+      this.#bytes -= bytes
+      if (endedAtMs !== undefined) this.#evicted.set(traceId, true)
+    }
+  }
+}
+
+function sizeOf({ before, after }: StageEvent): number {
+  let bytes = STAGE_OVERHEAD_BYTES
+  for (const datum of before) bytes += datum.bytes.length + (datum.json?.length ?? 0)
+  for (const datum of after) bytes += datum.bytes.length + (datum.json?.length ?? 0)
+  return bytes
+}
+
+const asking = /^(service\.validate|region\.validate(Split|Merge|Peers|Transfer))$/
+
+/** The last node asked: earlier ones may have refused. */
+export function askedLeader({ stages }: Trace): number | undefined {
+  let leader: number | undefined
+  for (const { stage, nodeId } of stages.values()) if (asking.test(stage)) leader = nodeId
+  return leader
+}
+
+/** @param isHeld whether any stage is paused */
+export function summaryOf(trace: Trace, isHeld: boolean): TraceSummary {
+  const { traceId, operation, regionId, key, startedAtMs, endedAtMs, error, stages } = trace
+  return {
+    traceId,
+    operation,
+    regionId,
+    key,
+    startedAtMs,
+    durationMs: durationOf(trace),
+    state: isHeld ? 'held' : endedAtMs === undefined ? 'running' : error === undefined ? 'done' : stateOf(error),
+    error,
+    stageCount: stages.size,
+    ...(trace.times && { times: trace.times }),
+  }
+}
+
+/** The total time of a request, which all screens and commands show. */
+function durationOf({ startedAtMs, endedAtMs, stages, times }: Trace): number | undefined {
+  if (endedAtMs === undefined) return undefined
+  // The parts of the client's own figure add up to it, and the trace is a little longer.
+  if (times?.wasPaused === false) return times.totalMs
+  return activeMsBetween(startedAtMs, endedAtMs, idleSpansOf([...stages.values()]))
+}
+
+function stateOf({ code }: SerializedSandboxError): 'failed' | 'unknown' {
+  return code === 'CLIENT_OUTCOME_UNKNOWN' ? 'unknown' : 'failed'
+}
+
+export interface TraceEnd {
+  /** Wall time. */
+  readonly atMs: number
+  readonly error: SerializedSandboxError | undefined
+}
+
+const begins: ReadonlySet<StageName> = new Set<StageName>(['region.validateCreate', 'region.validateDestroy'])
+const ends: ReadonlySet<StageName> = new Set<StageName>(['region.reportLeader', 'region.reportDeleted'])
+
+/**
+ * Detects the end of an operation of another program: for a call its last response; for a table or region operation
+ * when every store has finished its commands, or when the coordinators refuse it.
+ */
+export class TraceEndWatch {
+  /** The commands of the operation, each as `<store> <region>`. */
+  readonly #commands = new Set<string>()
+  /** 0 until known. Needed because a busy store receives its command late. */
+  #committed = 0
+  readonly #carriedOut = new Set<string>()
+  #lastAtMs = -Infinity
+  /** A job that waits for the effect of its commands. */
+  #isFinished = false
+  #end: TraceEnd | undefined
+
+  /** Undefined while in flight. */
+  get end(): TraceEnd | undefined {
+    return this.#end
+  }
+
+  /** Adds or updates a stage; they can arrive in any order. @param isHeld whether the operation is paused there */
+  add({ stage, nodeId, peerId, regionId, endedAtMs, cause, error }: StageEvent, isHeld: boolean): void {
+    if (stage === 'service.respond') {
+      // Stores that do not lead refuse first, so the latest response counts.
+      if (!isHeld && endedAtMs >= (this.#end?.atMs ?? -Infinity)) this.#end = { atMs: endedAtMs, error }
+    } else if (stage === 'coordinator.finishJob') {
+      this.#isFinished = true
+      this.#end = { atMs: endedAtMs, error }
+    } else if (this.#isFinished) {
+      return
+    } else if (stage === 'coordinator.commitMeta') {
+      const { commands } = cause.parameters
+      if (error !== undefined) this.#end = { atMs: endedAtMs, error }
+      else if (typeof commands === 'number') {
+        this.#committed = commands
+        this.#lastAtMs = Math.max(this.#lastAtMs, endedAtMs)
+        this.#settle()
+      }
+    } else if (stage === 'coordinator.pushRegionCmd') {
+      this.#commands.add(commandOf(peerId, cause.parameters['regionId']))
+      this.#settle()
+    } else if (begins.has(stage) || ends.has(stage)) {
+      const command = commandOf(nodeId, regionId)
+      this.#commands.add(command)
+      if (ends.has(stage) && error !== undefined) this.#carriedOut.delete(command)
+      else if (ends.has(stage) && !isHeld) {
+        this.#carriedOut.add(command)
+        this.#lastAtMs = Math.max(this.#lastAtMs, endedAtMs)
+      }
+      this.#settle()
+    }
+  }
+
+  #settle(): void {
+    const isDone = this.#carriedOut.size === this.#commands.size && this.#carriedOut.size >= this.#committed
+    this.#end = isDone ? { atMs: this.#lastAtMs, error: undefined } : undefined
+  }
+}
+
+const commandOf = (storeId: unknown, regionId: unknown) => `${String(storeId)} ${String(regionId)}`

@@ -1,0 +1,50 @@
+import { jsonText } from '../../base/strings/exact-json'
+import { bytesToHex } from '../../base/bytes/hex'
+import { noBytes } from '../../base/bytes/bytes'
+import type { StageDatum } from './stage-event'
+import { MOST_DATUM_BYTES } from './stage-event'
+
+/** The raw data has all bytes. */
+const MAX_JSON_BYTES = 256
+const MAX_JSON_ITEMS = 64
+
+/**
+ * Creates stage data from bytes. Truncates and copies them: sending a slice to another thread would send its whole
+ * buffer.
+ *
+ * @param type see {@link StageDatum}
+ */
+export function bytesDatum(name: string, type: string, bytes: Uint8Array): StageDatum {
+  return {
+    name,
+    type,
+    bytes: Uint8Array.prototype.slice.call(bytes, 0, MOST_DATUM_BYTES),
+    length: bytes.length,
+    json: undefined,
+  }
+}
+
+/** Creates stage data from a value: bytes become hexadecimal, 64-bit integers decimal. */
+export function jsonDatum(name: string, type: string, value: unknown): StageDatum {
+  return { name, type, bytes: noBytes, length: 0, json: jsonText(toJson(value)) }
+}
+
+function toJson(value: unknown): unknown {
+  if (value instanceof Uint8Array) return hexOf(value)
+  if (Array.isArray(value)) {
+    const shown = value.slice(0, MAX_JSON_ITEMS).map(toJson)
+    const rest = value.length - shown.length
+    return rest === 0 ? shown : [...shown, `and ${String(rest)} more`]
+  }
+  if (typeof value !== 'object' || value === null) return value
+  // Type information of protobuf messages.
+  const fields = Object.entries(value).filter(([name]) => !name.startsWith('$'))
+  return Object.fromEntries(fields.map(([name, field]) => [name, toJson(field)]))
+}
+
+/** Two digits per byte, truncated after 256 bytes. */
+export function hexOf(bytes: Uint8Array): string {
+  const digits = bytesToHex(bytes.subarray(0, MAX_JSON_BYTES))
+  const rest = bytes.length - MAX_JSON_BYTES
+  return rest > 0 ? `${digits}… and ${String(rest)} bytes more` : digits
+}

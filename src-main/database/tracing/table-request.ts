@@ -1,0 +1,46 @@
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { AskedTable, TableStageData } from './common/table-stages'
+import { MOST_SHOWN_REGIONS } from './common/table-stages'
+import { text } from '../../words/text'
+import type { Text } from '../../words/text'
+import { stage } from './stage'
+import { jsonDatum } from './stage-data'
+import type { StageDatum } from './stage-event'
+import type { RequestTrace } from './trace-probe'
+
+/** Creates a datum that `readTableDatum` can read. */
+export const tableDatum = <Name extends keyof TableStageData>(name: Name, value: TableStageData[Name]): StageDatum =>
+  jsonDatum(name, 'meta', value)
+
+/**
+ * Adds the client's own stages around the creation or deletion of a table.
+ *
+ * @param work resolves when the table is usable, or counts as deleted
+ * @throws the error of `work`
+ */
+export async function traceTableRequest(
+  trace: RequestTrace,
+  table: AskedTable,
+  work: () => Promise<void>,
+): Promise<void> {
+  const describeCall = () => ({
+    before: [tableDatum('table', { ...table, keys: table.keys.slice(0, MOST_SHOWN_REGIONS) })],
+    cause: text('causes.client.askCoordinator', { table: table.name }),
+  })
+  await stage(trace, 'client.askCoordinator', describeCall, () => undefined)
+  const [outcome] = await Promise.allSettled([work()])
+  const error: unknown = outcome.status === 'rejected' ? outcome.reason : undefined
+  await stage(
+    trace,
+    'client.result',
+    () => ({ before: [], cause: resultCause(error) }),
+    () => {
+      if (outcome.status === 'rejected') throw outcome.reason
+    },
+  )
+}
+
+function resultCause(error: unknown): Text {
+  if (error === undefined) return text('causes.client.tableDone')
+  return text('causes.client.failed', { reason: SandboxError.from(error).words })
+}

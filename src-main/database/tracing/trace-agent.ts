@@ -1,0 +1,372 @@
+import { stageId, partStages } from './common/trace-order'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Clock, Random, Timer } from '../../base/env'
+import type { Freezer } from '../../base/env/time/freezable-clock'
+import type { AgentCommand, AgentReport, StepTarget } from './agent-messages'
+import { remainingStops } from './agent-messages'
+import type { TraceProbe, OpenStage, RequestTrace, StageDescription, StageOutcome } from './trace-probe'
+import { RESUMED_TRACE_ID } from './trace-probe'
+import type { TracedEntry, TracedOperation } from './traced-entries'
+import { TracedEntries } from './traced-entries'
+import type { MessageAction, StopMode, TraceRule } from './breakpoint'
+import { BreakpointMatcher, keyMatches } from './breakpoint-matcher'
+import { PausedStages } from './paused-stages'
+import type { EntryIdentity, StageEvent } from './stage-event'
+import type { StageName } from './common/stages'
+
+export interface TraceAgentOptions {
+  readonly nodeId: number
+  /** Such as `store-2`. */
+  readonly nodeName: string
+  readonly nameOf: (nodeId: number) => string
+  /** Continues while the node's clock is paused. */
+  readonly clock: Clock
+  readonly random: Random
+  /** Paused in all-stop mode while any operation is. */
+  readonly nodeClock: Freezer & Pick<Clock, 'monotonicMs'>
+  readonly report: (report: AgentReport) => void
+}
+
+/** Stages within this time are reported together. */
+const REPORT_INTERVAL_MS = 20
+const MAX_REPORT_STAGES = 256
+const MAX_UNREPORTED_STAGES = 8192
+
+const noRule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
+const messageStages: ReadonlySet<StageName> = new Set<StageName>(['raft.send', 'raft.receive', 'raft.ack'])
+const parts: ReadonlySet<StageName> = new Set<StageName>(partStages)
+
+/** By the node's clock. Overlapping pauses count once. */
+interface PausedTime {
+  totalMs: number
+  untilMs: number
+}
+
+interface Subject {
+  readonly operation: TracedOperation | undefined
+  readonly regionId: number | undefined
+  readonly entry: EntryIdentity | undefined
+}
+
+/** A node's side of the debugger: traces operations, pauses them at breakpoints and reports to the controller. */
+export class TraceAgent implements TraceProbe {
+  readonly #options: TraceAgentOptions
+  readonly #breakpoints: BreakpointMatcher
+  /** With fractions of a ms, to order stages of nodes on one machine. */
+  readonly #wallOriginMs: number
+  readonly #tracedEntries = new TracedEntries()
+  readonly #pauses = new PausedStages()
+  /** Entries of replicas that have ended: breakpoints must not hold up what ends them. */
+  readonly #endedEntries = new WeakSet<TracedOperation>()
+  /** How long each traced request and each traced log entry has been paused. */
+  readonly #pausedTimes = new WeakMap<TracedOperation, PausedTime>()
+  #rule = noRule
+  #mode: StopMode = 'all-stop'
+  #stops: readonly StepTarget[] = []
+  #stopsAll = false
+  #matched = 0
+  #sequence = 0
+  #unreported: StageEvent[] = []
+  /** A store resumes its commands before a controller has attached, so their stages wait for it. Undefined from then on. */
+  #resumed: StageEvent[] | undefined = []
+  #lost = 0
+  #reportTimer: Timer | undefined
+
+  constructor(options: TraceAgentOptions) {
+    this.#options = options
+    this.#breakpoints = new BreakpointMatcher(options.nodeId)
+    this.#wallOriginMs = options.clock.wallTimeMs() - options.clock.monotonicMs()
+  }
+
+  /** The wall time with fractions of a millisecond, as stages record it. */
+  get wallTimeMs(): number {
+    return this.#wallOriginMs + this.#options.clock.monotonicMs()
+  }
+
+  get isOn(): boolean {
+    return !this.#tracedEntries.isEmpty || this.#rule.oneIn > 0 || this.#breakpoints.isArmed
+  }
+
+  get isStepping(): boolean {
+    return this.#breakpoints.isArmed || this.#stops.length > 0 || this.#stopsAll
+  }
+
+  receive(command: AgentCommand): void {
+    switch (command.kind) {
+      case 'configure':
+        this.#breakpoints.set(command.breakpoints)
+        this.#rule = command.rule
+        this.#mode = command.mode
+        this.#stops = command.stops
+        this.#stopsAll = command.stopsAll
+        this.#reportResumed()
+        break
+      case 'release':
+        this.#pauses.release(command.pauseId, command.action)
+        break
+      case 'release-all':
+        this.#pauses.releaseAll()
+        break
+      case 'freeze':
+        if (command.isFrozen) this.#options.nodeClock.freeze()
+        else this.#options.nodeClock.thaw()
+        break
+    }
+  }
+
+  flush(): void {
+    this.#reportTimer?.cancel()
+    this.#reportTimer = undefined
+    const hits = this.#breakpoints.takeHits()
+    if (hits.length > 0) this.#options.report({ kind: 'hits', hits })
+    while (this.#unreported.length > 0 || this.#lost > 0) {
+      const events = this.#unreported.splice(0, MAX_REPORT_STAGES)
+      this.#options.report({ kind: 'stages', events, lost: this.#lost })
+      this.#lost = 0
+    }
+  }
+
+  /** Call when the controller is gone: resumes everything and removes all breakpoints. */
+  detach(): void {
+    this.#breakpoints.set([])
+    this.#rule = noRule
+    this.#stops = []
+    this.#stopsAll = false
+    this.#pauses.releaseAll()
+    this.#options.nodeClock.thaw()
+  }
+
+  begin({ operation, regionId, key, mark }: Parameters<TraceProbe['begin']>[0]): RequestTrace | undefined {
+    const isTraced =
+      mark !== undefined ||
+      this.#isSampled(operation, regionId, key) ||
+      this.#breakpoints.mayStop(operation, regionId, key)
+    if (!isTraced) return undefined
+    const traceId = mark?.traceId ?? newTraceId(this.#options.random)
+    const traced: TracedOperation = { traceId, operation, key }
+    const pausedTime: PausedTime = { totalMs: 0, untilMs: -Infinity }
+    this.#pausedTimes.set(traced, pausedTime)
+    return {
+      traceId,
+      operation,
+      get heldMs() {
+        return pausedTime.totalMs
+      },
+      enter: (stage, describe) => this.#enter({ operation: traced, regionId, entry: undefined }, stage, describe),
+      follows: (entry) => {
+        const tracedEntry = { ...traced, ...entry }
+        this.#pausedTimes.set(tracedEntry, pausedTime)
+        this.#tracedEntries.add(tracedEntry)
+      },
+    }
+  }
+
+  entries(regionId: number, first: number, last: number): readonly TracedEntry[] {
+    return this.#tracedEntries.within(regionId, first, last)
+  }
+
+  follow(entries: readonly TracedEntry[]): void {
+    for (const entry of entries) this.#tracedEntries.add(entry)
+  }
+
+  enterEntry(entry: TracedEntry, stage: StageName, describe: () => StageDescription): OpenStage {
+    const { regionId, term, index } = entry
+    return this.#enter({ operation: entry, regionId, entry: { regionId, term, index } }, stage, describe)
+  }
+
+  applied(regionId: number, index: number): void {
+    this.#tracedEntries.forgetUpTo(regionId, index)
+  }
+
+  endRegion(regionId: number): void {
+    for (const entry of this.#tracedEntries.within(regionId, 0, Infinity)) this.#endedEntries.add(entry)
+    this.#tracedEntries.forgetUpTo(regionId, Infinity)
+    this.#pauses.releaseRegion(regionId)
+  }
+
+  wantsMessage(messageType: string): boolean {
+    return this.#breakpoints.mayStopMessage(messageType)
+  }
+
+  enterMessage(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage {
+    return this.#enter({ operation: undefined, regionId, entry: undefined }, stage, describe)
+  }
+
+  enterBackground(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage | undefined {
+    if (!this.#breakpoints.mayStopStage(stage, regionId)) return undefined
+    return this.#enter({ operation: undefined, regionId, entry: undefined }, stage, describe)
+  }
+
+  #isSampled(operation: string, regionId: number | undefined, key: Uint8Array | undefined): boolean {
+    const rule = this.#rule
+    if (rule.oneIn === 0) return false
+    if (rule.operation !== undefined && rule.operation !== operation) return false
+    if (rule.regionId !== undefined && rule.regionId !== regionId) return false
+    if (!keyMatches(rule.keys, key)) return false
+    this.#matched += 1
+    return this.#matched % rule.oneIn === 0
+  }
+
+  #enter(subject: Subject, stage: StageName, describe: () => StageDescription): OpenStage {
+    const description = describe()
+    const { clock, nodeId } = this.#options
+    this.#sequence += 1
+    const startedMs = clock.monotonicMs()
+    const startedAtMs = this.#wallOriginMs + startedMs
+    let heldMs = 0
+    const event = (endedAtMs: number, outcome: StageOutcome): StageEvent => ({
+      sequence,
+      nodeId,
+      stage,
+      traceId: subject.operation?.traceId,
+      operation: subject.operation?.operation,
+      regionId: subject.regionId,
+      entry: subject.entry,
+      peerId: description.peerId,
+      messageId: description.messageId,
+      fate: outcome.fate,
+      startedAtMs,
+      endedAtMs,
+      heldMs,
+      before: description.before,
+      after: outcome.after ?? description.after ?? [],
+      cause: outcome.cause ?? description.cause,
+      error: outcome.error === undefined ? undefined : SandboxError.from(outcome.error).serialize(),
+    })
+    const sequence = this.#sequence
+    const stopAt = () => this.#stopAt(subject, stage, description)
+    const traceId = subject.operation?.traceId
+    // A stage behind a paused one checks breakpoints only when its turn comes, because each check counts a hit.
+    const breakpointId = traceId !== undefined && this.#pauses.isHeld(traceId) ? '' : stopAt()
+    let held: Promise<MessageAction> | undefined
+    if (breakpointId !== undefined) {
+      const pausedFromMs = this.#options.nodeClock.monotonicMs()
+      held = this.#pause(breakpointId, traceId, messageStages.has(stage), stopAt, event(startedAtMs, {})).then(
+        (action) => {
+          heldMs = clock.monotonicMs() - startedMs
+          this.#addPausedTime(subject.operation, pausedFromMs)
+          return action
+        },
+      )
+    }
+    let hasLeft = false
+    return {
+      held,
+      leave: (outcome) => {
+        if (hasLeft) return
+        hasLeft = true
+        const endedAtMs = startedAtMs + (clock.monotonicMs() - startedMs)
+        const emit = (made: StageOutcome) => {
+          this.#emit(event(endedAtMs, made))
+        }
+        const made = outcome?.() ?? {}
+        if (!(made instanceof Promise)) emit(made)
+        else {
+          made.then(emit, (error: unknown) => {
+            emit({ error })
+          })
+        }
+      },
+    }
+  }
+
+  #addPausedTime(operation: TracedOperation | undefined, fromMs: number): void {
+    const pausedTime = operation && this.#pausedTimes.get(operation)
+    if (pausedTime === undefined) return
+    const nowMs = this.#options.nodeClock.monotonicMs()
+    pausedTime.totalMs += nowMs - Math.max(fromMs, pausedTime.untilMs)
+    pausedTime.untilMs = nowMs
+  }
+
+  /** @returns the id of a breakpoint, '' for a step or pause request, undefined to continue */
+  #stopAt(subject: Subject, stage: StageName, { messageType, peerId }: StageDescription): string | undefined {
+    const { nodeId, nodeName, nameOf } = this.#options
+    const { operation, regionId, entry } = subject
+    if (operation !== undefined && this.#endedEntries.has(operation)) return undefined
+    const breakpoint = this.#breakpoints.match({
+      stage,
+      nodeId,
+      nodeName,
+      regionId,
+      operation: operation?.operation,
+      key: operation?.key,
+      index: entry?.index,
+      term: entry?.term,
+      messageType,
+      peerName: peerId === undefined ? undefined : nameOf(peerId),
+    })
+    if (breakpoint !== undefined) return breakpoint.breakpointId
+    if (operation === undefined) return undefined
+    if (this.#stopsAll && !parts.has(stage)) return ''
+    if (!this.#stops.some((stop) => stopsHere(stop, operation.traceId, nodeId, stage, entry !== undefined)))
+      return undefined
+    this.#stops = remainingStops(this.#stops, operation.traceId)
+    return ''
+  }
+
+  #pause(
+    breakpointId: string,
+    traceId: string | undefined,
+    isMessage: boolean,
+    stopAt: () => string | undefined,
+    event: StageEvent,
+  ): Promise<MessageAction> {
+    const pauseId = stageId(event)
+    return new Promise((resolve) => {
+      const onHeld = (stoppedBy: string | undefined) => {
+        // The controller pauses the other nodes.
+        if (this.#mode === 'all-stop') this.#options.nodeClock.freeze()
+        this.flush()
+        this.#options.report({ kind: 'held', held: { pauseId, breakpointId: stoppedBy, isMessage, event } })
+      }
+      const onReleased = (action: MessageAction) => {
+        this.#options.report({ kind: 'released', pauseId })
+        resolve(action)
+      }
+      this.#pauses.add({ pauseId, traceId, regionId: event.regionId, stopAt, onHeld, onReleased }, breakpointId)
+    })
+  }
+
+  #reportResumed(): void {
+    const events = this.#resumed ?? []
+    this.#resumed = undefined
+    for (const event of events) this.#emit(event)
+  }
+
+  #emit(event: StageEvent): void {
+    if (event.traceId === RESUMED_TRACE_ID && this.#resumed !== undefined) {
+      if (this.#resumed.length < MAX_REPORT_STAGES) this.#resumed.push(event)
+      return
+    }
+    if (this.#unreported.length >= MAX_UNREPORTED_STAGES) this.#lost += 1
+    else this.#unreported.push(event)
+    if (this.#unreported.length >= MAX_REPORT_STAGES) this.flush()
+    else {
+      this.#reportTimer ??= this.#options.clock.setTimer(REPORT_INTERVAL_MS, () => {
+        this.flush()
+      })
+    }
+  }
+}
+
+function stopsHere(stop: StepTarget, traceId: string, nodeId: number, stage: StageName, hasEntry: boolean): boolean {
+  if (stop.traceId !== traceId || (stop.nodeId !== undefined && stop.nodeId !== nodeId)) return false
+  // Without Raft, the write is both commit and apply.
+  const isPlainWrite = stage === 'rawEngine.write' && !hasEntry
+  switch (stop.at) {
+    case 'stage':
+    case 'each':
+      return !parts.has(stage)
+    case 'part':
+      return true
+    case 'commit':
+      return stage === 'raftNode.commit' || isPlainWrite
+    case 'apply':
+      return stage === 'stateMachine.onApply' || isPlainWrite
+    case 'response':
+      return stage === 'service.respond'
+  }
+}
+
+export const newTraceId = (random: Random): string =>
+  [0, 0, 0, 0].map(() => random.uint32().toString(16).padStart(8, '0')).join('')

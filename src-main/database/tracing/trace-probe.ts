@@ -1,0 +1,101 @@
+import type { TracedEntry } from './traced-entries'
+import type { MessageAction, MessageFate } from './breakpoint'
+import type { StageDatum } from './stage-event'
+import type { OperationName, StageName } from './common/stages'
+import type { Text } from '../../words/text'
+
+/** Marks a request as traced; sent as call metadata, `x-dingo-trace-id`. */
+export interface TraceMark {
+  readonly traceId: string
+}
+
+/** Describes a stage when it starts. */
+export interface StageDescription {
+  readonly before: readonly StageDatum[]
+  /** The data after the stage, if it is known before the stage runs. */
+  readonly after?: readonly StageDatum[]
+  readonly cause: Text
+  readonly peerId?: number
+  readonly messageType?: string
+  readonly messageId?: string
+}
+
+/** Describes a stage when it ends. */
+export interface StageOutcome {
+  readonly after?: readonly StageDatum[]
+  readonly error?: unknown
+  /** Replaces the cause that was given when the stage began. */
+  readonly cause?: Text
+  /** The fate of the message, for a stage that sends one. */
+  readonly fate?: MessageFate | undefined
+}
+
+/** A stage in progress. */
+export interface OpenStage {
+  /** Await it before the stage takes effect. Undefined if not paused. */
+  readonly held: Promise<MessageAction> | undefined
+  /** Ends the stage. Can be called twice. */
+  leave(outcome?: () => StageOutcome | Promise<StageOutcome>): void
+}
+
+/** A request that is traced on this node. */
+export interface RequestTrace {
+  readonly traceId: string
+  readonly operation: OperationName
+  /** By the node's clock, so 0 in all-stop mode. */
+  readonly heldMs: number
+  enter(stage: StageName, describe: () => StageDescription): OpenStage
+  /** Also traces the request's log entry. */
+  follows(entry: { readonly regionId: number; readonly term: number; readonly index: number }): void
+}
+
+/** Traces requests on one node. Check {@link isOn} first: untraced operations must cost only that. */
+export interface TraceProbe {
+  readonly isOn: boolean
+  /** Whether a user steps through operations: breakpoints, or requests that pause at stages. */
+  readonly isStepping: boolean
+  /** Starts to trace a request if the sender, a rule or a breakpoint asks for it. */
+  begin(request: {
+    readonly operation: OperationName
+    /** Undefined if unknown. */
+    readonly regionId: number | undefined
+    readonly key: Uint8Array | undefined
+    readonly mark: TraceMark | undefined
+  }): RequestTrace | undefined
+  /** Returns the traced entries with `first <= index <= last`. */
+  entries(regionId: number, first: number, last: number): readonly TracedEntry[]
+  /** Traces entries that another node traces. */
+  follow(entries: readonly TracedEntry[]): void
+  enterEntry(entry: TracedEntry, stage: StageName, describe: () => StageDescription): OpenStage
+  /** Stops tracing entries up to `index`. */
+  applied(regionId: number, index: number): void
+  /** Drops paused operations of a removed replica. */
+  endRegion(regionId: number): void
+  /** Whether a breakpoint matches messages outside traced operations. */
+  wantsMessage(messageType: string): boolean
+  enterMessage(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage
+  /** For work that belongs to no request. Undefined unless a breakpoint names this stage. */
+  enterBackground(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage | undefined
+}
+
+export const noProbe: TraceProbe = {
+  isOn: false,
+  isStepping: false,
+  begin: () => undefined,
+  entries: () => [],
+  follow: () => undefined,
+  enterEntry: () => passedStage,
+  applied: () => undefined,
+  endRegion: () => undefined,
+  wantsMessage: () => false,
+  enterMessage: () => passedStage,
+  enterBackground: () => undefined,
+}
+
+const passedStage: OpenStage = { held: undefined, leave: () => undefined }
+
+/**
+ * The trace id of a command that a store continues after a restart. The store has forgotten the real one, so the controller
+ * looks for it.
+ */
+export const RESUMED_TRACE_ID = 'resumed'

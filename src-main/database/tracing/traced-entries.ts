@@ -1,0 +1,73 @@
+import type { OperationName } from './common/stages'
+
+/** A traced operation. */
+export interface TracedOperation {
+  readonly traceId: string
+  readonly operation: OperationName
+  readonly key: Uint8Array | undefined
+}
+
+/** The log entry of a traced operation. */
+export interface TracedEntry extends TracedOperation {
+  readonly regionId: number
+  readonly term: number
+  readonly index: number
+}
+
+/** After a change of leader some entries are never applied. */
+const MAX_ENTRIES = 4096
+
+const none: readonly TracedEntry[] = []
+
+/** Traced log entries that are not applied yet. Checked for every log batch, so an empty set must cost nothing. */
+export class TracedEntries {
+  readonly #byRegion = new Map<number, Map<number, TracedEntry>>()
+  #count = 0
+
+  get isEmpty(): boolean {
+    return this.#count === 0
+  }
+
+  add(entry: TracedEntry): void {
+    let entries = this.#byRegion.get(entry.regionId)
+    if (entries === undefined) this.#byRegion.set(entry.regionId, (entries = new Map()))
+    if (!entries.has(entry.index)) this.#count += 1
+    entries.set(entry.index, entry)
+    if (this.#count > MAX_ENTRIES) this.#dropOldest()
+  }
+
+  /** Returns the entries with `first <= index <= last`, ordered by index. */
+  within(regionId: number, first: number, last: number): readonly TracedEntry[] {
+    const entries = this.#byRegion.get(regionId)
+    if (entries === undefined) return none
+    const found: TracedEntry[] = []
+    for (const entry of entries.values()) if (entry.index >= first && entry.index <= last) found.push(entry)
+    return found.sort((one, other) => one.index - other.index)
+  }
+
+  forgetUpTo(regionId: number, index: number): void {
+    const entries = this.#byRegion.get(regionId)
+    if (entries === undefined) return
+    for (const known of entries.keys()) if (known <= index) this.#delete(regionId, entries, known)
+  }
+
+  clear(): void {
+    this.#byRegion.clear()
+    this.#count = 0
+  }
+
+  #dropOldest(): void {
+    for (const [regionId, entries] of this.#byRegion) {
+      for (const index of entries.keys()) {
+        this.#delete(regionId, entries, index)
+        return
+      }
+    }
+  }
+
+  #delete(regionId: number, entries: Map<number, TracedEntry>, index: number): void {
+    entries.delete(index)
+    this.#count -= 1
+    if (entries.size === 0) this.#byRegion.delete(regionId)
+  }
+}

@@ -1,0 +1,121 @@
+import type { InsideStops } from './common/inside-stops'
+import type { RequestTimes } from './common/request-times'
+import type { StepReplicas } from './common/request-steps'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from './breakpoint'
+import type { StageEvent } from './stage-event'
+import type { OperationName, StageName } from './common/stages'
+
+/** A paused operation. */
+export interface PausedOperation {
+  readonly pauseId: string
+  readonly traceId: string | undefined
+  readonly stageId: string
+  readonly stage: StageName
+  readonly nodeId: number
+  readonly regionId: number | undefined
+  /** Wall time. */
+  readonly sinceMs: number
+  /** Undefined after a step. */
+  readonly breakpointId: string | undefined
+  /** Messages can also be dropped, delayed or duplicated. */
+  readonly isMessage: boolean
+}
+
+export interface TraceSummary {
+  readonly traceId: string
+  readonly operation: OperationName | undefined
+  readonly regionId: number | undefined
+  /** The request's key, as users read it. */
+  readonly key: string
+  readonly startedAtMs: number
+  /**
+   * Until the client had its response, without pauses. For a table operation of another program: until the stores were
+   * done.
+   */
+  readonly durationMs: number | undefined
+  readonly state: 'running' | 'held' | 'done' | 'failed' | 'unknown'
+  readonly error: SerializedSandboxError | undefined
+  readonly stageCount: number
+  /** Only of a request that was composed here, once it has succeeded. */
+  readonly times?: RequestTimes | undefined
+}
+
+/** In which the clocks of the nodes were stopped, in wall time. `toMs` is undefined while they are. */
+export interface FrozenTime {
+  readonly fromMs: number
+  readonly toMs: number | undefined
+}
+
+/** The state of the debugger, published at each change. */
+export interface TracingState {
+  readonly mode: StopMode
+  readonly isFrozen: boolean
+  /** The latest ones, oldest first. */
+  readonly frozenTimes: readonly FrozenTime[]
+  readonly breakpoints: readonly BreakpointView[]
+  readonly pauses: readonly PausedOperation[]
+  readonly rule: TraceRule
+  /** Newest first. */
+  readonly traces: readonly TraceSummary[]
+}
+
+/** A trace with the stages of all nodes, in order of time and causality. */
+export interface TraceView {
+  readonly summary: TraceSummary
+  readonly stages: readonly StageEvent[]
+  /** Stages that the response waited for, in order. */
+  readonly criticalPath: readonly string[]
+  /** Predicted stages. */
+  readonly ahead: ReadonlyArray<{ readonly stage: StageName; readonly nodeId: number }>
+  readonly replicas: StepReplicas
+}
+
+/** A request of the user: a StoreService method and its protobuf JSON. `context` is filled in. */
+export interface ComposedRequest {
+  readonly operation: OperationName
+  readonly json: string
+  /** For a write with a `ttl`: wall time in ms at which its values expire, however long it is paused. */
+  readonly expiresAtMs?: number | undefined
+}
+
+/** New or changed stages of a trace. */
+export type StageNews = Pick<TraceView, 'summary' | 'stages' | 'ahead' | 'replicas'>
+
+/** The debugger's API for the page and the command line. */
+export interface TracingControl {
+  readonly state: TracingState
+  onState(listener: (state: TracingState) => void): () => void
+  /** Reports the new stages of all traces. */
+  onStages(listener: (news: StageNews) => void): () => void
+  /** @throws SandboxError TRACE_NOT_FOUND */
+  trace(traceId: string): TraceView
+  /** Returns a stage with its data. @throws SandboxError TRACE_NOT_FOUND, TRACE_STAGE_NOT_FOUND */
+  stage(traceId: string, stageId: string): StageEvent
+  /** Starts a traced operation and returns at once. With `step` it pauses at the first stage, or at each one. */
+  run(request: ComposedRequest, options: { readonly step: boolean | 'each' }): Promise<{ readonly traceId: string }>
+  setMode(mode: StopMode): Promise<void>
+  setRule(rule: TraceRule): Promise<void>
+  addBreakpoint(breakpoint: Omit<Breakpoint, 'breakpointId'>): Promise<BreakpointView>
+  changeBreakpoint(breakpoint: Breakpoint): Promise<BreakpointView>
+  removeBreakpoint(breakpointId: string): Promise<void>
+  /** @throws SandboxError PAUSED_REQUEST_NOT_FOUND */
+  step(pauseId: string, kind: StepKind): Promise<void>
+  /**
+   * Lets a request that pauses at each stage run to its next step (database/tracing/common/request-steps.ts).
+   *
+   * @param keptIds paused stages that must wait, such as messages that the user delays
+   * @param regionId the region that the user follows while a table is created or deleted
+   * @param inside makes it stop at every stage on a store, too
+   * @throws SandboxError TRACE_NOT_FOUND
+   */
+  advance(traceId: string, keptIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void>
+  /** @throws SandboxError PAUSED_REQUEST_NOT_FOUND, or INVALID_ARGUMENT if it is not a message */
+  release(pauseId: string, action: MessageAction): Promise<void>
+  /** Pauses all traced operations at their next stage. */
+  pause(): Promise<void>
+  /** Resumes all paused operations, but keeps the breakpoints. */
+  continueAll(): Promise<void>
+  /** @throws SandboxError TRACE_NOT_FOUND */
+  export(traceId: string, format: 'otlp' | 'mermaid'): string
+}

@@ -1,0 +1,128 @@
+// Distances as DingoDB answers them: a smaller one is always nearer.
+import type { VectorMetric } from '../model/vector-index'
+
+/** Numbers, or for `hamming` bytes of 8 bits each. */
+export type IndexedValues = Float32Array | Uint8Array
+
+/** Compares `length` numbers of two prepared vectors that start at `i` and `j`. */
+export type DistanceFunction = (a: Float32Array, i: number, b: Float32Array, j: number, length: number) => number
+
+/** A 32-bit float holds 24 bits exactly, so binary vectors need no storage of their own. */
+const BYTES_PER_NUMBER = 3
+
+/** Scales a vector to length 1. The zero vector stays as it is. */
+export function toUnitLength(values: IndexedValues): Float32Array {
+  const scaled = new Float32Array(values)
+  const length = Math.sqrt(dotProduct(scaled, 0, scaled, 0, scaled.length))
+  if (length > 0) for (let i = 0; i < scaled.length; i++) scaled[i] = (scaled[i] as number) / length
+  return scaled
+}
+
+/** How many numbers {@link prepareVector} returns. The dimension of binary vectors counts bits. */
+export function preparedLength(metric: VectorMetric, dimension: number): number {
+  return metric === 'hamming' ? Math.ceil(dimension / 8 / BYTES_PER_NUMBER) : dimension
+}
+
+/** Converts a vector to the form that an index stores and compares. May return `values` itself. */
+export function prepareVector(metric: VectorMetric, values: IndexedValues): Float32Array {
+  if (metric === 'cosine') return toUnitLength(values)
+  if (metric !== 'hamming') return values instanceof Float32Array ? values : new Float32Array(values)
+  return Float32Array.from({ length: preparedLength(metric, values.length * 8) }, (_, number) => {
+    const at = number * BYTES_PER_NUMBER
+    return (values[at] ?? 0) | ((values[at + 1] ?? 0) << 8) | ((values[at + 2] ?? 0) << 16)
+  })
+}
+
+/** The distance of two vectors of the same length, exactly as an index computes it. */
+export function distanceBetween(metric: VectorMetric, a: IndexedValues, b: IndexedValues): number {
+  const left = prepareVector(metric, a)
+  return distanceFunctions[metric](left, 0, prepareVector(metric, b), 0, left.length)
+}
+
+/** Results are 32-bit floats, as on the wire. NaN has no place in an order, so it counts as infinitely far. */
+export function distanceOfSquares(sum: number): number {
+  return Number.isNaN(sum) ? Infinity : Math.fround(sum)
+}
+
+/** As {@link distanceOfSquares}, for a dot product. */
+export function distanceOfProducts(sum: number): number {
+  return distanceOfSquares(1 - Math.fround(sum))
+}
+
+// `**` is not exact on every machine.
+const square = (value: number) => value * value
+
+// These two loops must add in the same order as simd-kernel.ts: eight sums side by side, and then the remaining numbers.
+// `| 0` spares V8 its checks for overflow.
+
+/** Adds the squared differences. */
+export function sumOfSquares(a: Float32Array, i: number, b: Float32Array, j: number, length: number): number {
+  const end = (i + length) | 0
+  const lastEight = (end - 8) | 0
+  let s0 = 0,
+    s1 = 0,
+    s2 = 0,
+    s3 = 0,
+    s4 = 0,
+    s5 = 0,
+    s6 = 0,
+    s7 = 0
+  for (; i <= lastEight; i = (i + 8) | 0, j = (j + 8) | 0) {
+    s0 += square((a[i] as number) - (b[j] as number))
+    s1 += square((a[(i + 1) | 0] as number) - (b[(j + 1) | 0] as number))
+    s2 += square((a[(i + 2) | 0] as number) - (b[(j + 2) | 0] as number))
+    s3 += square((a[(i + 3) | 0] as number) - (b[(j + 3) | 0] as number))
+    s4 += square((a[(i + 4) | 0] as number) - (b[(j + 4) | 0] as number))
+    s5 += square((a[(i + 5) | 0] as number) - (b[(j + 5) | 0] as number))
+    s6 += square((a[(i + 6) | 0] as number) - (b[(j + 6) | 0] as number))
+    s7 += square((a[(i + 7) | 0] as number) - (b[(j + 7) | 0] as number))
+  }
+  let sum = s0 + s2 + s4 + s6 + (s1 + s3 + s5 + s7)
+  for (; i < end; i++, j++) sum += square((a[i] as number) - (b[j] as number))
+  return sum
+}
+
+/** Adds the products. */
+export function dotProduct(a: Float32Array, i: number, b: Float32Array, j: number, length: number): number {
+  const end = (i + length) | 0
+  const lastEight = (end - 8) | 0
+  let s0 = 0,
+    s1 = 0,
+    s2 = 0,
+    s3 = 0,
+    s4 = 0,
+    s5 = 0,
+    s6 = 0,
+    s7 = 0
+  for (; i <= lastEight; i = (i + 8) | 0, j = (j + 8) | 0) {
+    s0 += (a[i] as number) * (b[j] as number)
+    s1 += (a[(i + 1) | 0] as number) * (b[(j + 1) | 0] as number)
+    s2 += (a[(i + 2) | 0] as number) * (b[(j + 2) | 0] as number)
+    s3 += (a[(i + 3) | 0] as number) * (b[(j + 3) | 0] as number)
+    s4 += (a[(i + 4) | 0] as number) * (b[(j + 4) | 0] as number)
+    s5 += (a[(i + 5) | 0] as number) * (b[(j + 5) | 0] as number)
+    s6 += (a[(i + 6) | 0] as number) * (b[(j + 6) | 0] as number)
+    s7 += (a[(i + 7) | 0] as number) * (b[(j + 7) | 0] as number)
+  }
+  let sum = s0 + s2 + s4 + s6 + (s1 + s3 + s5 + s7)
+  for (; i < end; i++, j++) sum += (a[i] as number) * (b[j] as number)
+  return sum
+}
+
+const oneMinusProduct: DistanceFunction = (a, i, b, j, length) => distanceOfProducts(dotProduct(a, i, b, j, length))
+
+function differentBits(a: Float32Array, i: number, b: Float32Array, j: number, length: number): number {
+  let count = 0
+  for (const end = i + length; i < end; i++, j++) {
+    for (let bits = (a[i] as number) ^ (b[j] as number); bits !== 0; bits &= bits - 1) count++
+  }
+  return count
+}
+
+/** They use only operations that IEEE 754 defines exactly, so every machine gets the same results. */
+export const distanceFunctions: Readonly<Record<VectorMetric, DistanceFunction>> = {
+  l2: (a, i, b, j, length) => distanceOfSquares(sumOfSquares(a, i, b, j, length)),
+  'inner-product': oneMinusProduct,
+  cosine: oneMinusProduct,
+  hamming: differentBits,
+}

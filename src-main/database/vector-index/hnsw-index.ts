@@ -1,0 +1,187 @@
+// Malkov and Yashunin, "Efficient and robust approximate nearest neighbor search using Hierarchical Navigable Small World
+// graphs", 2016.
+import { assert } from '../../base/errors/assert'
+import { compareAll, nearestFirst } from './compare-all'
+import type { IndexedValues } from './distance'
+import { HnswGraph } from './hnsw-graph'
+import { HnswWalker } from './hnsw-walk'
+import type { NearSlot } from './hnsw-walk'
+import { StepReporter } from './step-reporter'
+import type { FoundVector, IndexContents, IndexSearch, VectorIndex, VectorIndexOptions } from './vector-index'
+import { hashVectorId, VectorSlots } from './vector-slots'
+
+/** As in a new graph of DingoDB. */
+export const DEFAULT_EF = 10
+
+/** Follows links between near vectors, so it compares a query with few of them and may miss some. */
+export class HnswIndex implements VectorIndex {
+  readonly options: VectorIndexOptions
+  readonly #nlinks: number
+  readonly #efConstruction: number
+  readonly #slots: VectorSlots
+  readonly #graph: HnswGraph
+  readonly #walker: HnswWalker
+
+  constructor(options: VectorIndexOptions) {
+    const { hnsw } = options
+    assert(hnsw !== undefined && hnsw.nlinks >= 2, 'nlinks is at least 2')
+    this.options = options
+    this.#nlinks = hnsw.nlinks
+    this.#efConstruction = Math.max(hnsw.efConstruction, hnsw.nlinks)
+    this.#slots = new VectorSlots(options)
+    this.#graph = new HnswGraph(hnsw.nlinks)
+    this.#walker = new HnswWalker(this.#slots, this.#graph)
+  }
+
+  get count(): number {
+    return this.#slots.length - this.deletedCount
+  }
+
+  get deletedCount(): number {
+    return this.#slots.deletedCount
+  }
+
+  get memoryBytes(): number {
+    return this.#slots.bytes + this.#graph.bytes
+  }
+
+  get contents(): IndexContents {
+    return { slots: this.#slots, graph: this.#graph }
+  }
+
+  add(id: bigint, values: IndexedValues): void {
+    const vector = this.#slots.prepare(values)
+    const slot = this.#slots.find(id)
+    if (slot < 0) this.#insert(id, vector)
+    else this.#overwrite(slot, vector)
+  }
+
+  delete(id: bigint): boolean {
+    return this.#slots.delete(id)
+  }
+
+  has(id: bigint): boolean {
+    return this.#slots.has(id)
+  }
+
+  search(values: IndexedValues, search: IndexSearch): FoundVector[] {
+    const { k, ef = DEFAULT_EF, filter, observer } = search
+    const slots = this.#slots
+    slots.setQuery(slots.prepare(values))
+    if (search.exact === true || search.radius !== undefined || this.count === 0) {
+      return compareAll(slots, search, 'id')
+    }
+    const walk = {
+      accepts: (slot: number) => !slots.isDeleted(slot) && filter?.(slots.id(slot)) !== false,
+      steps: observer && new StepReporter(slots, observer),
+    }
+    return this.#walker
+      .searchLevel(walk, this.#walker.descend(walk, 0), 0, Math.max(ef, k, 1))
+      .map(({ slot, distance }) => ({ id: slots.id(slot), distance }))
+      .sort(nearestFirst)
+      .slice(0, k)
+  }
+
+  #insert(id: bigint, vector: Float32Array): void {
+    const graph = this.#graph
+    const level = this.#levelOf(id)
+    const slot = this.#slots.append(id, vector)
+    graph.append(level)
+    const { entry } = graph
+    if (entry >= 0) this.#linkTo(slot, this.#findNear(slot, vector))
+    if (entry < 0 || level > graph.levelOf(entry)) graph.entry = slot
+  }
+
+  #overwrite(slot: number, vector: Float32Array): void {
+    this.#slots.setDeleted(slot, false)
+    const stored = this.#slots.vector(slot)
+    if (stored.every((value, i) => value === vector[i])) return
+    // The old links fit the old values, so search before either changes.
+    const near = this.#findNear(slot, vector)
+    near.forEach((_, level) => {
+      this.#unlink(slot, level)
+    })
+    stored.set(vector)
+    this.#linkTo(slot, near)
+  }
+
+  /** Each level has one in `nlinks` of the vectors below it. `Math.log` would differ between machines. */
+  #levelOf(id: bigint): number {
+    const nlinks = this.#nlinks
+    // The hash table uses seed 0.
+    const drawn = hashVectorId(id, (this.options.seed ?? 0) + 1) + 1
+    let level = 0
+    for (let limit = 0x1_0000_0000 / nlinks; drawn <= limit; limit /= nlinks) level++
+    return level
+  }
+
+  /** The possible neighbours of a slot, by level. Deleted vectors count, because they still lead the way. */
+  #findNear(slot: number, query: Float32Array): NearSlot[][] {
+    const graph = this.#graph
+    const top = Math.min(graph.levelOf(slot), graph.levelOf(graph.entry))
+    this.#slots.setQuery(query)
+    const walk = { accepts: (other: number) => other !== slot, steps: undefined }
+    const near: NearSlot[][] = []
+    let start = this.#walker.descend(walk, top)
+    for (let level = top; level >= 0; level--) {
+      const found = this.#walker.searchLevel(walk, start, level, this.#efConstruction)
+      near.unshift(found)
+      start = found[0] ?? start
+    }
+    return near
+  }
+
+  #linkTo(slot: number, near: ReadonlyArray<readonly NearSlot[]>): void {
+    near.forEach((found, level) => {
+      const chosen = this.#choose(found, this.#nlinks)
+      this.#graph.setLinks(slot, level, chosen)
+      for (const neighbour of chosen) this.#addLink(neighbour, slot, level)
+    })
+    const nearest = near[0]?.[0]
+    if (nearest !== undefined) this.#graph.moveInRing(slot, nearest.slot)
+  }
+
+  /** Replaces the links through a slot: each of its neighbours gets a link from the nearest other one that has none. */
+  #unlink(slot: number, level: number): void {
+    const graph = this.#graph
+    const neighbours = graph.links(slot, level)
+    for (const neighbour of neighbours) {
+      const remaining = graph.links(neighbour, level).filter((link) => link !== slot)
+      graph.setLinks(neighbour, level, remaining)
+    }
+    for (const neighbour of neighbours) {
+      const others = neighbours.filter((other) => other !== neighbour && !graph.links(other, level).includes(neighbour))
+      const [nearest] = this.#byDistanceFrom(neighbour, others)
+      if (nearest !== undefined) this.#addLink(nearest.slot, neighbour, level)
+    }
+  }
+
+  #addLink(from: number, to: number, level: number): void {
+    const links = this.#graph.links(from, level)
+    if (links.includes(to)) return
+    links.push(to)
+    const max = this.#graph.maxLinks(level)
+    this.#graph.setLinks(from, level, links.length > max ? this.#choose(this.#byDistanceFrom(from, links), max) : links)
+  }
+
+  #byDistanceFrom(from: number, slots: readonly number[]): NearSlot[] {
+    return slots
+      .map((slot) => ({ slot, distance: this.#slots.distanceOfSlots(from, slot) }))
+      .sort((a, b) => a.distance - b.distance)
+  }
+
+  /** Prefers links in different directions: skips a slot that is nearer to a chosen one (algorithm 4 of the paper). */
+  #choose(near: readonly NearSlot[], max: number): number[] {
+    if (near.length < max) return near.map(({ slot }) => slot)
+    const chosen: number[] = []
+    for (const { slot, distance } of near) {
+      const covers = (other: number) => {
+        const between = this.#slots.distanceOfSlots(slot, other)
+        // Many copies of one vector would otherwise use all their links for each other.
+        return between < distance || (between === distance && between === this.#slots.distanceOfSlots(slot, slot))
+      }
+      if (!chosen.some(covers) && chosen.push(slot) === max) break
+    }
+    return chosen
+  }
+}

@@ -1,0 +1,155 @@
+import type { DrawnVector, RankedVector, RecordedSearch } from '../model/watched-search'
+import { finiteDistance, missedNearest, WATCH_LIMITS } from '../model/watched-search'
+import { nearestFirst } from './compare-all'
+import type { IndexedValues } from './distance'
+import type { HnswGraph } from './hnsw-graph'
+import { DEFAULT_EF } from './hnsw-index'
+import { anglesAround } from './main-directions'
+import type { FoundVector, IndexSearch, VectorIndex } from './vector-index'
+import type { VectorSlots } from './vector-slots'
+import { StepRecorder } from './watched-steps'
+
+/** See `prepareVector`. */
+const BITS_PER_NUMBER = 24
+
+/**
+ * Runs one ordinary search with an observer, and then an exact one to compare it with. The record has no names, because an index knows none.
+ *
+ * @param search `k` is at most {@link WATCH_LIMITS}.count
+ */
+export function recordSearch(
+  index: VectorIndex,
+  values: IndexedValues,
+  search: Omit<IndexSearch, 'observer' | 'radius'>,
+): { readonly found: FoundVector[]; readonly record: RecordedSearch } {
+  const { k, ef = DEFAULT_EF, filter } = search
+  const recorder = new StepRecorder()
+  const found = index.search(values, { ...search, observer: recorder.observe })
+  let exactCount = 0
+  const exact = index.search(values, {
+    k,
+    filter,
+    exact: true,
+    observer: (step) => {
+      if (step.kind === 'stop') exactCount = step.distances
+    },
+  })
+
+  const view = new IndexView(index, filter)
+  const canAnswer = (id: bigint) => view.exclusionOf(id) === undefined
+  const compared = Array.from(recorder.compared, ([id, distance]) => ({ id, distance })).sort(nearestFirst)
+  const drawn = new Set<bigint>()
+  const draw = (ids: Iterable<bigint>) => {
+    for (const id of ids) if (drawn.size < WATCH_LIMITS.drawn) drawn.add(id)
+  }
+  draw(idsOf([...found, ...exact]))
+  draw(recorder.way)
+  draw(idsOf(recorder.nearestByStep(k, canAnswer).flat()))
+  draw(idsOf(compared))
+  draw(view.sample(WATCH_LIMITS.drawn - drawn.size, drawn))
+  const isDrawn = (id: bigint) => drawn.has(id)
+
+  const { metric, dimension, hnsw } = index.options
+  const [answer, exactAnswer] = [found.map(rankedOf), exact.map(rankedOf)]
+  const record: RecordedSearch = {
+    type: hnsw === undefined ? 'flat' : 'hnsw',
+    metric,
+    dimension,
+    ...(hnsw && { nlinks: hnsw.nlinks, efSearch: Math.max(ef, k) }),
+    count: k,
+    ...(dimension <= WATCH_LIMITS.dimensionWithValues && { query: [...values] }),
+    levelCounts: view.levelCounts(),
+    steps: recorder.steps(
+      isDrawn,
+      recorder.nearestByStep(k, (id) => isDrawn(id) && canAnswer(id)),
+    ),
+    answer,
+    comparedCount: compared.length,
+    distanceCount: recorder.distanceCount,
+    exact: { answer: exactAnswer, missed: missedNearest(exactAnswer, answer), distanceCount: exactCount },
+    drawn: view.place(values, [...drawn]),
+    drawnComparedCount: idsOf(compared).filter(isDrawn).length,
+  }
+  return { found, record }
+}
+
+const idsOf = (vectors: readonly FoundVector[]) => vectors.map(({ id }) => id)
+
+const rankedOf = ({ id, distance }: FoundVector): RankedVector => ({
+  id: String(id),
+  distance: finiteDistance(distance),
+})
+
+/** Gives access to details that a search does not report. Valid until the index changes. */
+class IndexView {
+  readonly #index: VectorIndex
+  readonly #filter: IndexSearch['filter']
+  readonly #slots: VectorSlots
+  readonly #graph: HnswGraph | undefined
+
+  constructor(index: VectorIndex, filter: IndexSearch['filter']) {
+    const { slots, graph } = index.contents
+    this.#index = index
+    this.#filter = filter
+    this.#slots = slots
+    this.#graph = graph
+  }
+
+  exclusionOf(id: bigint): DrawnVector['excluded'] {
+    if (!this.#slots.has(id)) return 'deleted'
+    return this.#filter?.(id) === false ? 'filter' : undefined
+  }
+
+  levelCounts(): number[] {
+    if (this.#graph === undefined) return [this.#index.count]
+    const counts = [0]
+    for (let slot = 0; slot < this.#slots.length; slot++) {
+      for (let level = 0; level <= this.#graph.levelOf(slot); level++) counts[level] = (counts[level] ?? 0) + 1
+    }
+    return counts
+  }
+
+  /** Evenly spread over the order of insertion. */
+  sample(count: number, except: ReadonlySet<bigint>): bigint[] {
+    const ids: bigint[] = []
+    for (let slot = 0; count > 0 && slot < this.#slots.length; slot++) {
+      const id = this.#slots.id(slot)
+      if (!this.#slots.isDeleted(slot) && !except.has(id) && this.#filter?.(id) !== false) ids.push(id)
+    }
+    if (ids.length <= count) return ids
+    return Array.from({ length: count }, (_, at) => ids[Math.floor((at * ids.length) / count)] as bigint)
+  }
+
+  place(values: IndexedValues, ids: readonly bigint[]): DrawnVector[] {
+    const slots = this.#slots
+    const query = slots.prepare(values)
+    slots.setQuery(query)
+    const vectors = ids
+      .map((id) => ({ id, slot: slots.find(id), distance: slots.distanceTo(slots.find(id)) }))
+      .sort(nearestFirst)
+    const angles = anglesAround(
+      this.#coordinates(query),
+      vectors.map(({ slot }) => this.#coordinates(slots.vector(slot))),
+    )
+    const hasValues = this.#index.options.dimension <= WATCH_LIMITS.dimensionWithValues
+    return vectors.map((vector, at) => {
+      const excluded = this.exclusionOf(vector.id)
+      return {
+        ...rankedOf(vector),
+        angle: angles[at] ?? 0,
+        level: this.#graph?.levelOf(vector.slot) ?? 0,
+        ...(hasValues && { values: [...slots.vector(vector.slot)] }),
+        ...(excluded && { excluded }),
+      }
+    })
+  }
+
+  /** Each bit of a binary vector is a direction. */
+  #coordinates(prepared: Float32Array): Float32Array {
+    const { metric, dimension } = this.#index.options
+    if (metric !== 'hamming') return prepared
+    return new Float32Array(dimension).map(
+      (_, bit) => ((prepared[Math.floor(bit / BITS_PER_NUMBER)] as number) >> (bit % BITS_PER_NUMBER)) & 1,
+    )
+  }
+}

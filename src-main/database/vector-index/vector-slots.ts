@@ -1,0 +1,135 @@
+import { assert } from '../../base/errors/assert'
+import type { VectorIndexDefinition } from '../model/vector-index'
+import { preparedLength, prepareVector } from './distance'
+import type { IndexedValues } from './distance'
+import { RowBlocks } from './row-blocks'
+import { QUERY_ROW, VectorValues } from './vector-values'
+import type { OpenFastMemory } from './vector-values'
+
+/** Mixes all bits of an id into 32, with the finalizer of MurmurHash3. */
+export function hashVectorId(id: bigint, seed: number): number {
+  return mix(mix(Number(BigInt.asIntN(32, id >> 32n)) + seed + 0x9e3779b9) ^ Number(BigInt.asIntN(32, id)))
+}
+
+function mix(input: number): number {
+  const once = Math.imul(input ^ (input >>> 16), 0x85ebca6b)
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35)
+  return (twice ^ (twice >>> 16)) >>> 0
+}
+
+/** The part of an index's options that its slots need. */
+export interface SlotOptions extends Pick<VectorIndexDefinition, 'metric' | 'dimension'> {
+  /** Makes a large index faster, and changes no result. */
+  readonly openFastMemory?: OpenFastMemory | undefined
+}
+
+/** The vectors of an index, numbered in the order of insertion. A deleted vector keeps its slot. */
+export class VectorSlots {
+  deletedCount = 0
+  /** A hash table from ids to slots plus 1, with linear probing. */
+  #table = new Int32Array(2)
+  readonly #options: SlotOptions
+  readonly #values: VectorValues
+  readonly #ids = new RowBlocks(BigInt64Array, 1)
+  readonly #deleted = new RowBlocks(Uint8Array, 1)
+
+  constructor(options: SlotOptions) {
+    this.#options = options
+    const { metric, dimension, openFastMemory } = options
+    this.#values = new VectorValues(metric, preparedLength(metric, dimension), openFastMemory)
+  }
+
+  /** Includes deleted vectors. */
+  get length(): number {
+    return this.#ids.rows
+  }
+
+  get bytes(): number {
+    return this.#values.bytes + this.#ids.bytes + this.#deleted.bytes + this.#table.byteLength
+  }
+
+  /** Checks the length of a vector, and converts it for the other methods. */
+  prepare(values: IndexedValues): Float32Array {
+    const { metric, dimension } = this.#options
+    assert(values.length * (metric === 'hamming' ? 8 : 1) === dimension, 'a vector has the dimension of its index')
+    return prepareVector(metric, values)
+  }
+
+  /** The newest slot of an id, even if it is deleted; or -1. */
+  find(id: bigint): number {
+    return (this.#table[this.#placeOf(id)] as number) - 1
+  }
+
+  has(id: bigint): boolean {
+    const slot = this.find(id)
+    return slot >= 0 && !this.isDeleted(slot)
+  }
+
+  /** @returns the new slot */
+  append(id: bigint, vector: Float32Array): number {
+    if (2 * this.length >= this.#table.length) this.#growTable()
+    this.#values.append(vector)
+    const slot = this.#ids.append()
+    this.#deleted.append()
+    this.#ids.block(slot)[this.#ids.offset(slot)] = id
+    this.#table[this.#placeOf(id)] = slot + 1
+    return slot
+  }
+
+  /** @returns whether the id had a vector that was not deleted */
+  delete(id: bigint): boolean {
+    const had = this.has(id)
+    if (had) this.setDeleted(this.find(id), true)
+    return had
+  }
+
+  id(slot: number): bigint {
+    return this.#ids.block(slot)[this.#ids.offset(slot)] as bigint
+  }
+
+  /** A view, valid until the next {@link append}. */
+  vector(slot: number): Float32Array {
+    return this.#values.vector(slot)
+  }
+
+  isDeleted(slot: number): boolean {
+    return this.deletedCount > 0 && this.#deleted.block(slot)[this.#deleted.offset(slot)] === 1
+  }
+
+  setDeleted(slot: number, deleted: boolean): void {
+    this.deletedCount += Number(deleted) - Number(this.isDeleted(slot))
+    this.#deleted.block(slot)[this.#deleted.offset(slot)] = Number(deleted)
+  }
+
+  /** Sets the vector that {@link distanceTo} measures from. */
+  setQuery(vector: Float32Array): void {
+    this.#values.set(QUERY_ROW, vector)
+  }
+
+  distanceTo(slot: number): number {
+    return this.#values.distance(QUERY_ROW, slot)
+  }
+
+  distanceOfSlots(a: number, b: number): number {
+    return this.#values.distance(a, b)
+  }
+
+  /** Announces that the first `count` slots are compared next. */
+  prefetch(slots: Int32Array, count: number): void {
+    this.#values.prefetch(slots, count)
+  }
+
+  /** Where the hash table has the id, or would put it. */
+  #placeOf(id: bigint): number {
+    const table = this.#table
+    const mask = table.length - 1
+    let place = hashVectorId(id, 0) & mask
+    while (table[place] !== 0 && this.id((table[place] as number) - 1) !== id) place = (place + 1) & mask
+    return place
+  }
+
+  #growTable(): void {
+    this.#table = new Int32Array(2 * this.#table.length)
+    for (let slot = 0; slot < this.length; slot++) this.#table[this.#placeOf(this.id(slot))] = slot + 1
+  }
+}

@@ -1,7 +1,0 @@
-import { rangeContains } from '../shared/model/key-range'
-import type { MappedRegion } from '../shared/model/mapped-region'
-import type { RegionEntry } from '../shared/model/region'
-
-/** Finds the region whose range contains a key. */
-export const findRegionOfKey = (regions: readonly MappedRegion[], key: Uint8Array): RegionEntry | undefined =>
-  regions.find(({ entry }) => rangeContains(entry.range, key))?.entry

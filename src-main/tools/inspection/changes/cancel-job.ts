@@ -1,0 +1,73 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Sentences } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { Job } from '../../../database/model/job'
+import type { Clock } from '../../../base/env'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import { dropOrphan } from '../regions/orphan-regions'
+import { regionChangeOf } from './region-change'
+
+/** The effects of cancelling a job. */
+export interface CancelPlan {
+  /** Coordinators of this program undo what the job did. DingoDB's only end it. */
+  readonly isUndone: boolean
+  /** Undefined if nothing is left. */
+  readonly remains?: Sentences
+  /** The new region of a split, if it can be dropped afterwards. */
+  readonly orphanId?: number
+}
+
+/** A command that was sent just before the cancellation has reached its store by then. */
+const IN_FLIGHT_MS = 3_000
+
+/** As far as the job came, also if it has ended. */
+const splitOf = (job: Job) =>
+  regionChangeOf({ ...job, finishedAtMs: undefined }).steps.find(({ kind }) => kind === 'split')
+
+/** @param job has not ended. @throws the errors of the client */
+export async function planCancel(client: ClusterClient, job: Job, options: OperationOptions = {}): Promise<CancelPlan> {
+  if (isSandboxVersion(await client.inspection.versionTag(options))) return { isUndone: true }
+  const { steps, regionId: region } = regionChangeOf(job)
+  const has = (wanted: string) => steps.some(({ kind }) => kind === wanted)
+  const leaves = (what: 'split' | 'merge' | 'members' | 'create' | 'delete') => ({
+    isUndone: false,
+    remains: text(`regionErrors.remains.${what}`, { region }),
+  })
+  const split = splitOf(job)
+  if (split?.state === 'waiting' && split.otherRegionId !== undefined) {
+    const orphanId = split.otherRegionId
+    return { isUndone: false, remains: text('regionErrors.remains.orphan', { region, orphan: orphanId }), orphanId }
+  }
+  const kind = (['split', 'merge', 'members', 'create', 'delete'] as const).find(has)
+  return kind === undefined ? { isUndone: false } : leaves(kind)
+}
+
+/**
+ * Cancels a job, and then drops the region that its split leaves behind.
+ *
+ * @param orphanId from {@link planCancel}; undefined drops nothing
+ * @throws as RegionClient.cancelJob; as {@link dropOrphan} with `isCancelled` in the details
+ */
+export async function cancelJob(
+  client: ClusterClient,
+  clock: Pick<Clock, 'sleep'>,
+  { jobId, orphanId, signal }: OperationOptions & { readonly jobId: number; readonly orphanId?: number | undefined },
+): Promise<void> {
+  await client.regions.cancelJob(jobId, { signal })
+  if (orphanId === undefined) return
+  try {
+    await clock.sleep(IN_FLIGHT_MS, signal)
+    // The job may have advanced since it was planned.
+    const [job] = await client.inspection.jobs({ jobId, signal })
+    const split = job && splitOf(job)
+    if (split !== undefined && split.state !== 'waiting') {
+      throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.remains.split', { region: split.regionId }))
+    }
+    await dropOrphan(client, orphanId, { signal, wasNeverSplit: split !== undefined })
+  } catch (thrown) {
+    const { code, words } = SandboxError.from(thrown)
+    const notDropped = text('regionErrors.notDropped', { job: jobId, region: orphanId, reason: words })
+    throw new SandboxError(code, notDropped, { details: { jobId, isCancelled: true }, cause: thrown })
+  }
+}

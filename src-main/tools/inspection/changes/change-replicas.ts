@@ -1,0 +1,213 @@
+import type { Job } from '../../../database/model/job'
+import { storeIdsOf } from '../../../database/model/region'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import type { ChangeRegionOptions } from '../../../database/client/regions/region-changes'
+import { readStores, runningStoreIds } from '../health/read-stores'
+import type { RegionChangeStep, RegionJob } from './region-change'
+import { regionChangeOf } from './region-change'
+
+/** `timeoutMs` limits the wait for each job; default 300,000. */
+export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress'> {
+  /** Called when a job is accepted, and with each later state while waiting. The steps are those of the whole change. */
+  readonly onChange: (change: RegionJob) => void
+}
+
+/** The coordinators learn of a change from the stores' reports, which can take half a minute. */
+const REPORTS_MS = 60_000
+const ASK_EVERY_MS = 1_000
+
+/** Refusals that the previous job of the same change can cause for a while. */
+const passingRefusals: ReadonlySet<Errno | undefined> = new Set([
+  Errno.ETASK_LIST_CONFLICT,
+  Errno.ESTORE_OPERATION_CONFLICT,
+  Errno.ECHANGE_PEER_STATUS_ILLEGAL,
+  Errno.EREGION_SNAPSHOT_EPOCH_NOT_MATCH,
+  Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER,
+])
+
+/**
+ * Adds a replica, removes one, or both, so that the region has one on each of these stores. To do both, DingoDB needs two jobs: this
+ * function waits for the first one even without `wait`, and then starts the second one.
+ *
+ * @returns the steps of the jobs before the last one
+ * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run. If a move stops halfway, `storeToRemove` in the
+ * details names the store that still has its replica.
+ */
+export async function changeReplicas(
+  client: ClusterClient,
+  regionId: number,
+  storeIds: readonly number[],
+  options: ChangeReplicasOptions,
+): Promise<readonly RegionChangeStep[]> {
+  const { signal, onChange } = options
+  if (isSandboxVersion(await client.inspection.versionTag({ signal }))) {
+    const onProgress = (job: Job) => onChange(regionChangeOf(job))
+    if (options.wait === true) await client.regions.setStores(regionId, storeIds, { ...options, onProgress })
+    else {
+      await client.regions.setStores(regionId, storeIds, { signal })
+      onProgress(await client.regions.latestChange(regionId, { signal }))
+    }
+    return []
+  }
+  const present = storeIdsOf((await client.regions.get(regionId, { signal })).entry)
+  const added = storeIds.filter((storeId) => !present.includes(storeId))
+  const removed = present.filter((storeId) => !storeIds.includes(storeId))
+  if (added.length > 1 || removed.length > 1 || added.length + removed.length === 0) {
+    const counts = { region: regionId, added: added.length, removed: removed.length }
+    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.oneReplicaAtATime', counts))
+  }
+  const running = runningStoreIds(await readStores(client, client.clock.wallTimeMs(), { signal }))
+  const [to] = added
+  const [from] = removed
+  requireRunning(regionId, storeIds, to, running)
+  const jobs = new PeerJobs(client, regionId, running, options)
+  if (to !== undefined && from !== undefined) return move(jobs, storeIds, { region: regionId, from, to }, options)
+  await jobs.follow(await jobs.start(storeIds), options.wait, onChange)
+  return []
+}
+
+/** DingoDB accepts a store that died less than a minute ago, and a removal that costs the region its majority. */
+function requireRunning(
+  region: number,
+  storeIds: readonly number[],
+  newStoreId: number | undefined,
+  running: ReadonlySet<number>,
+): void {
+  if (newStoreId !== undefined && !running.has(newStoreId)) {
+    const reason = text('regionErrors.isOffline')
+    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.notTaken', { store: newStoreId, region, reason }))
+  }
+  const online = storeIds.filter((storeId) => running.has(storeId)).length
+  if (online > storeIds.length / 2) return
+  const replicas = text('regionErrors.replicas', { count: storeIds.length })
+  throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noMajority', { region, replicas, online }))
+}
+
+type Move = Readonly<Record<'region' | 'from' | 'to', number>>
+
+/** Adds first, so that the region never has fewer replicas than before. */
+async function move(
+  jobs: PeerJobs,
+  storeIds: readonly number[],
+  names: Move,
+  { wait, onChange }: ChangeReplicasOptions,
+): Promise<readonly RegionChangeStep[]> {
+  const planned = { regionId: names.region, otherRegionId: undefined, state: 'waiting' } as const
+  const removalSteps: readonly RegionChangeStep[] = [
+    { ...planned, kind: 'members', storeIds },
+    { ...planned, kind: 'delete', storeIds: [names.from] },
+  ]
+  let additionSteps: readonly RegionChangeStep[] = []
+  let addition: Job | undefined
+  try {
+    addition = await jobs.start([...storeIds, names.from])
+    await jobs.follow(addition, true, (change) => {
+      additionSteps = change.steps
+      onChange({ ...change, isFinished: change.hasFailed, steps: [...additionSteps, ...removalSteps] })
+    })
+  } catch (thrown) {
+    // It was refused, or its job has ended without success.
+    if (errnoOf(thrown) !== undefined) throw thrown
+    if (addition === undefined) throw halfMoved(names, thrown, text('regionErrors.halfMoved.mayAdd', names))
+    throw halfMoved(names, thrown, text('regionErrors.halfMoved.adding', { ...names, job: addition.id }))
+  }
+  let removal: Job | undefined
+  try {
+    removal = await jobs.start(storeIds)
+    await jobs.follow(removal, wait, (change) => onChange({ ...change, steps: [...additionSteps, ...change.steps] }))
+  } catch (thrown) {
+    // The cluster finishes the move by itself.
+    if (removal !== undefined && errnoOf(thrown) === undefined) throw thrown
+    throw halfMoved(names, thrown, text('regionErrors.halfMoved.added', names))
+  }
+  return additionSteps
+}
+
+function halfMoved(names: Move, thrown: unknown, state: Text): SandboxError {
+  const { code, words, details } = SandboxError.from(thrown)
+  const isOnlyWaiting = code === 'CANCELLED' || details['isUnderWay'] === true
+  const reason = isOnlyWaiting ? [] : [text('requestErrors.lastError', { reason: words })]
+  return new SandboxError(code, [state, ...reason], {
+    advice: text('advice.finishMove', names),
+    details: { regionId: names.region, storeToRemove: names.from },
+    cause: thrown,
+  })
+}
+
+/** Starts and follows the jobs of one change in DingoDB. Each adds or removes one replica. */
+class PeerJobs {
+  readonly #client: ClusterClient
+  readonly #regionId: number
+  readonly #running: ReadonlySet<number>
+  readonly #options: Pick<ChangeReplicasOptions, 'signal' | 'timeoutMs'>
+  #hasChanged = false
+
+  constructor(client: ClusterClient, regionId: number, running: ReadonlySet<number>, options: ChangeReplicasOptions) {
+    this.#client = client
+    this.#regionId = regionId
+    this.#running = running
+    this.#options = { signal: options.signal, timeoutMs: options.timeoutMs }
+  }
+
+  /** Retries until there is a job: DingoDB answers without an error and without a job while it lacks a report of a replica. */
+  async start(storeIds: readonly number[]): Promise<Job> {
+    const { clock, regions } = this.#client
+    const { signal } = this.#options
+    const earlierId = (await regions.latestPeerChange(this.#regionId, { signal }))?.id ?? 0
+    const endsAtMs = clock.monotonicMs() + REPORTS_MS
+    let hasTransferred = false
+    for (;;) {
+      const refusal = await this.#ask(storeIds)
+      const job = await regions.latestPeerChange(this.#regionId, { signal })
+      // Even after a refusal: an earlier attempt, whose answer was lost, may have begun the job.
+      if (job !== undefined && job.id > earlierId && leadsTo(job, storeIds)) {
+        this.#hasChanged = true
+        return job
+      }
+      if (errnoOf(refusal) === Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER && !hasTransferred) {
+        await this.#transferLeadership(storeIds)
+        hasTransferred = true
+        this.#hasChanged = true
+      } else if (refusal !== undefined && !(this.#hasChanged && passingRefusals.has(errnoOf(refusal)))) {
+        throw refusal
+      } else if (clock.monotonicMs() >= endsAtMs) {
+        throw refusal ?? new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: this.#regionId }))
+      }
+      await clock.sleep(ASK_EVERY_MS, signal)
+    }
+  }
+
+  async follow(job: Job, wait: boolean | undefined, onChange: (change: RegionJob) => void): Promise<void> {
+    const onProgress = (latest: Job) => onChange(regionChangeOf(latest))
+    if (wait === true) await this.#client.regions.awaitJob(this.#regionId, job, { ...this.#options, onProgress })
+    else onProgress(job)
+  }
+
+  /** @returns DingoDB's refusal */
+  async #ask(storeIds: readonly number[]): Promise<SandboxError | undefined> {
+    try {
+      await this.#client.regions.setStores(this.#regionId, storeIds, { signal: this.#options.signal })
+      return undefined
+    } catch (thrown) {
+      if (SandboxError.is(thrown, 'DINGODB_ERROR')) return thrown
+      throw thrown
+    }
+  }
+
+  /** DingoDB removes a leader only if three replicas remain. Without force, a region in use would never give up its leader. */
+  async #transferLeadership(storeIds: readonly number[]): Promise<void> {
+    const storeId = storeIds.find((each) => this.#running.has(each)) ?? 0
+    await this.#client.regions.planTransfer(this.#regionId, storeId, { ...this.#options, wait: true, force: true })
+  }
+}
+
+function leadsTo(job: Job, storeIds: readonly number[]): boolean {
+  const members = regionChangeOf(job).steps.find(({ kind }) => kind === 'members')?.storeIds ?? []
+  return members.length === storeIds.length && members.every((storeId) => storeIds.includes(storeId))
+}

@@ -1,0 +1,231 @@
+import { rangeContains } from '../../../database/model/key-range'
+import type { Region } from '../../../database/model/region'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { OperationName } from '../../../database/tracing/common/stages'
+import { peerOperation } from '../../../database/tracing/common/stages'
+import { parseVectorId } from '../row-files/common/vector-json'
+import { vectorKeyIn } from '../../../database/model/keys/vector-key'
+import { text } from '../../../words/text'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { CancelPlan } from './cancel-job'
+import { cancelJob, planCancel } from './cancel-job'
+import { changeReplicas } from './change-replicas'
+import type { ClusterReader } from '../cluster-reader'
+import type { TypedBytes } from '../keys/keyspace'
+import { keyPrefixes, readTyped } from '../keys/keyspace'
+import { dropOrphan } from '../regions/orphan-regions'
+import type { RegionChangeStep, RegionJob } from './region-change'
+import { requestSplit } from './request-split'
+import { middleKeyOf, regionChangeOf } from './region-change'
+import { readJob } from '../regions/read-job'
+
+export type WantedChange = { readonly regionId: number } & (
+  | { readonly kind: 'split'; readonly key?: TypedBytes | undefined }
+  | { readonly kind: 'merge'; readonly targetId: number }
+  | { readonly kind: 'stores'; readonly storeIds: readonly number[] }
+  | { readonly kind: 'leader'; readonly storeId: number }
+)
+
+/** A change of replicas, which can have two jobs. */
+interface ReplicaChange {
+  /** Prevents the next job. */
+  readonly stop: AbortController
+  latest: RegionJob
+  /** Known once the last job is accepted. */
+  earlierSteps?: readonly RegionChangeStep[]
+}
+
+/** The user can cancel, so copying a large region may take long. */
+const COPY_TIMEOUT_MS = 86_400_000
+
+/**
+ * Changes regions for the screens. A change resolves with its first state when the coordinators have accepted it.
+ *
+ * Every method throws what the client throws, and CLUSTER_NOT_RUNNING without a cluster.
+ */
+export class ClusterRegionChanges {
+  readonly #reader: ClusterReader
+  /** For each cluster, by the id of each job. */
+  readonly #replicaChanges = new WeakMap<ClusterClient, Map<number, ReplicaChange>>()
+
+  constructor(reader: ClusterReader) {
+    this.#reader = reader
+  }
+
+  /**
+   * @param typed a key of the region's table, or else of the store; undefined: the middle of the region's keys
+   * @throws SandboxError INVALID_ARGUMENT for a key of another region, and with fewer than two keys without a middle
+   */
+  async split(regionId: number, typed: TypedBytes | undefined): Promise<RegionJob> {
+    await requestSplit(this.#reader, await this.#splitKey(regionId, typed))
+    return this.#begun(regionId)
+  }
+
+  async merge(regionId: number, targetId: number): Promise<RegionJob> {
+    await this.#reader.client().regions.merge(regionId, targetId)
+    return this.#begun(regionId)
+  }
+
+  /** A move in DingoDB continues in the background until its second job is accepted; {@link get} reports on both jobs. */
+  async setStores(regionId: number, storeIds: readonly number[]): Promise<RegionJob> {
+    const client = this.#reader.client()
+    const byJob = this.#replicaChanges.get(client) ?? new Map<number, ReplicaChange>()
+    this.#replicaChanges.set(client, byJob)
+    const stop = new AbortController()
+    return new Promise((resolve, reject) => {
+      let change: ReplicaChange | undefined
+      const onChange = (latest: RegionJob): void => {
+        change ??= { stop, latest }
+        change.latest = latest
+        byJob.set(latest.jobId, change)
+        resolve(latest)
+      }
+      changeReplicas(client, regionId, storeIds, { onChange, signal: stop.signal, timeoutMs: COPY_TIMEOUT_MS }).then(
+        (earlierSteps) => {
+          if (change !== undefined) change.earlierSteps = earlierSteps
+        },
+        (thrown: unknown) => {
+          const error = SandboxError.from(thrown)
+          if (change === undefined) reject(error)
+          else change.latest = stopped(change.latest, error)
+        },
+      )
+    })
+  }
+
+  /** The name of a change in traces. @throws SandboxError CLIENT_NOT_FOUND */
+  async operationOf(change: WantedChange): Promise<OperationName> {
+    switch (change.kind) {
+      case 'split':
+        return 'SplitRegion'
+      case 'merge':
+        return 'MergeRegion'
+      case 'stores': {
+        const { entry } = await this.#reader.client().regions.get(change.regionId)
+        return peerOperation(entry.peers.length, change.storeIds.length)
+      }
+      case 'leader':
+        return 'TransferLeaderRegion'
+    }
+  }
+
+  /**
+   * Makes a change and waits until it is done.
+   *
+   * @param client its clock may stop while the user reads
+   */
+  async complete(change: WantedChange, options: { client: ClusterClient; traceId: string }): Promise<void> {
+    const { client, traceId } = options
+    const { regionId } = change
+    const waiting = { traceId, wait: true }
+    switch (change.kind) {
+      case 'split':
+        await requestSplit(this.#reader, await this.#splitKey(regionId, change.key), waiting)
+        break
+      case 'merge':
+        await client.regions.merge(regionId, change.targetId, waiting)
+        break
+      case 'stores':
+        await client.regions.setStores(regionId, change.storeIds, waiting)
+        break
+      case 'leader':
+        await client.regions.planTransfer(regionId, change.storeId, waiting)
+        break
+    }
+    this.#reader.forgetTables()
+  }
+
+  /** @throws SandboxError CLIENT_NOT_FOUND */
+  async get(jobId: number): Promise<RegionJob> {
+    const change = await this.#read(jobId)
+    // The next overview shows the new regions.
+    if (change.isFinished) this.#reader.forgetTables()
+    return change
+  }
+
+  /** @throws SandboxError CLIENT_NOT_FOUND */
+  async planCancel(jobId: number): Promise<CancelPlan> {
+    const client = this.#reader.client()
+    return planCancel(client, await readJob(client, jobId))
+  }
+
+  /**
+   * Ends a change before it is done.
+   *
+   * @param cleanUp also drops the region that a split leaves behind
+   * @throws as {@link cancelJob}
+   */
+  async cancel(jobId: number, cleanUp = false): Promise<RegionJob> {
+    const client = this.#reader.client()
+    this.#replicaChanges.get(client)?.get(jobId)?.stop.abort()
+    const job = await readJob(client, jobId)
+    if (job.finishedAtMs !== undefined) return this.get(jobId)
+    const { isUndone, orphanId } = await planCancel(client, job)
+    await cancelJob(client, this.#reader.clock, { jobId, orphanId: cleanUp ? orphanId : undefined })
+    if (isUndone) return this.get(jobId)
+    this.#reader.forgetTables()
+    // The steps stay as they were, because nothing was undone.
+    return { ...regionChangeOf(job), isFinished: true, hasFailed: true }
+  }
+
+  /** @throws as {@link dropOrphan} */
+  async dropOrphan(regionId: number): Promise<void> {
+    await dropOrphan(this.#reader.client(), regionId)
+    this.#reader.forgetTables()
+  }
+
+  /** Resolves when the store leads. @throws as RegionClient.planTransfer */
+  async transfer(regionId: number, storeId: number, force: boolean): Promise<void> {
+    await this.#reader.client().regions.planTransfer(regionId, storeId, { wait: true, force })
+  }
+
+  async #read(jobId: number): Promise<RegionJob> {
+    const client = this.#reader.client()
+    const known = this.#replicaChanges.get(client)?.get(jobId)
+    if (known === undefined) return regionChangeOf(await readJob(client, jobId))
+    const { latest, earlierSteps } = known
+    if (earlierSteps === undefined) return latest
+    const last = regionChangeOf(await readJob(client, latest.jobId))
+    return { ...last, steps: [...earlierSteps, ...last.steps] }
+  }
+
+  async #begun(regionId: number): Promise<RegionJob> {
+    return regionChangeOf(await this.#reader.client().regions.latestChange(regionId))
+  }
+
+  async #splitKey(regionId: number, typed: TypedBytes | undefined): Promise<Uint8Array> {
+    const client = this.#reader.client()
+    const { entry: region } = await client.regions.get(regionId)
+    if (typed !== undefined) return this.#keyIn(region, typed)
+    return middleKeyOf(client, await this.#reader.catalogue(), region)
+  }
+
+  async #keyIn(region: Region, typed: TypedBytes): Promise<Uint8Array> {
+    const { id, range, partitionId, tableId } = region
+    const names = await this.#reader.catalogue()
+    const table = names.tableOfPartition(partitionId) ?? names.table(tableId)
+    let keys: readonly Uint8Array[]
+    if (region.vectorIndex !== undefined) keys = [typedVectorKey(region, readTyped(typed))]
+    else if (table === undefined) keys = [readTyped(typed)]
+    else keys = (await keyPrefixes(table.tableId, typed, this.#reader)).prefixes
+    const key = keys.find((each) => rangeContains(range, each))
+    if (key !== undefined) return key
+    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.otherKey', { region: id }), {
+      advice: text('advice.keyOfRegion'),
+      details: { field: 'key' },
+    })
+  }
+}
+
+function stopped(change: RegionJob, { words }: SandboxError): RegionJob {
+  const steps = change.steps.map((step): RegionChangeStep => {
+    return step.state === 'running' ? { ...step, state: 'waiting' } : step
+  })
+  return { ...change, isFinished: true, hasFailed: true, steps, error: words }
+}
+
+/** Digits are the id of a vector; anything else is a whole key. */
+function typedVectorKey(region: Region, typed: Uint8Array): Uint8Array {
+  const word = new TextDecoder().decode(typed)
+  return /^\d+$/.test(word) ? vectorKeyIn(region, parseVectorId(word)) : typed
+}

@@ -1,0 +1,55 @@
+import type { DecisionView } from '../../../words/decisions'
+import type { LimitPreset, SchedulerMode, SchedulerName } from '../../../database/model/scheduling'
+import { schedulingSettings } from '../../../database/model/scheduling'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { plainOf } from '../../../database/rpc/messages/plain'
+import type { ClusterReader } from '../cluster-reader'
+import type { SchedulingView } from './scheduling-view'
+import { decisionView, schedulingView } from './scheduling-view'
+
+/**
+ * The schedulers of the open cluster, for the screens.
+ *
+ * Every method throws what the client throws, and CLUSTER_NOT_RUNNING without a cluster.
+ */
+export class ClusterScheduling {
+  readonly #reader: ClusterReader
+
+  constructor(reader: ClusterReader) {
+    this.#reader = reader
+  }
+
+  async get(): Promise<SchedulingView> {
+    return schedulingView(await this.#reader.client().scheduling.read(), await this.#reader.catalogue())
+  }
+
+  /** The changes that schedulers made to a region, oldest first; none if the coordinators do not answer. */
+  async decisions(regionId: number): Promise<readonly DecisionView[]> {
+    try {
+      const { decisions } = await this.#reader.client().scheduling.read({ regionId })
+      const names = await this.#reader.catalogue()
+      return decisions.map((decision) => decisionView(plainOf(decision), names))
+    } catch (thrown) {
+      // Only clusters of this program have schedulers. One that closes meanwhile must not look like an error of the page.
+      if (SandboxError.from(thrown).code === 'INTERNAL') throw thrown
+      return []
+    }
+  }
+
+  configure(choice: {
+    readonly mode?: SchedulerMode | undefined
+    readonly limits?: LimitPreset | undefined
+  }): Promise<void> {
+    return this.#reader.client().scheduling.configure(schedulingSettings(choice))
+  }
+
+  /** Makes the change that a scheduler suggests. @returns the change, or why there is none */
+  async run(scheduler: SchedulerName): Promise<DecisionView | undefined> {
+    const decision = await this.#reader.client().scheduling.run(scheduler)
+    return decision && decisionView(plainOf(decision), await this.#reader.catalogue())
+  }
+
+  setLeaving(storeId: number, isLeaving: boolean): Promise<void> {
+    return this.#reader.client().scheduling.setLeaving(storeId, isLeaving)
+  }
+}

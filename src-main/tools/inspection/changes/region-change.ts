@@ -1,0 +1,200 @@
+import { Budget } from '../../../base/budget'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Sentences } from '../../../words/text'
+import { vectorKeyIn } from '../../../database/model/keys/vector-key'
+import { text } from '../../../words/text'
+import type { Region } from '../../../database/model/region'
+import { storeIdsOf } from '../../../database/model/region'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { KeyRange } from '../../../database/model/key-range'
+import type { Job } from '../../../database/model/job'
+import type { CommandOf, RegionCommand } from '../../../database/model/region-command'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { TableNames } from '../keys/key-view'
+import { scanPairs } from '../keys/scan-pairs'
+import { lastFailureOf } from '../regions/read-job'
+
+/**
+ * - `split`: the region splits, and the new region elects a leader
+ * - `freeze`, `unfreeze`: all replicas of the source of a merge refuse requests, or accept them again
+ * - `merge`: the target takes the keys of the source
+ * - `create`: a store creates an empty replica
+ * - `members`: the new replica gets the data and a vote, and a removed one loses its vote
+ * - `delete`: a store deletes its replica
+ */
+export type RegionChangeStepKind = 'split' | 'freeze' | 'unfreeze' | 'merge' | 'create' | 'members' | 'delete'
+
+export interface RegionChangeStep {
+  readonly kind: RegionChangeStepKind
+  readonly regionId: number
+  /** The new region of a split, or the target of a merge. */
+  readonly otherRegionId: number | undefined
+  /** Where replicas are created or deleted; `members`: of all replicas after the step. */
+  readonly storeIds: readonly number[]
+  readonly state: 'done' | 'running' | 'waiting'
+}
+
+/** A job that changes the range or the replicas of a region. */
+export interface RegionJob {
+  readonly jobId: number
+  /** The region that is split, merged into another, or moved; 0 if the job has no steps. */
+  readonly regionId: number
+  readonly isFinished: boolean
+  /** Also true if the job was cancelled, or is being cancelled. */
+  readonly hasFailed: boolean
+  readonly steps: readonly RegionChangeStep[]
+  /** Why the last failed attempt failed. */
+  readonly error: Sentences | string | undefined
+}
+
+export function regionChangeOf(job: Job): RegionJob {
+  const isFinished = job.finishedAtMs !== undefined
+  const steps = stepsOf(job, isFinished ? job.steps.length : job.nextStep)
+  return {
+    jobId: job.id,
+    // DingoDB's first step of a split is about the new region.
+    regionId: (steps.find(({ kind }) => kind === 'split') ?? steps[0])?.regionId ?? 0,
+    isFinished,
+    hasFailed: job.status === 'FAILED' || job.status === 'CANCELLED' || job.status === 'CANCELLING',
+    steps,
+    error: lastFailureOf(job),
+  }
+}
+
+/** A task that only checks the effect of the task before belongs to the same step. */
+function stepsOf({ steps: tasks }: Job, currentTask: number): readonly RegionChangeStep[] {
+  const commands = tasks.map((operations) => operations.flatMap((operation) => operation.commands))
+  return commands.flatMap((own, at) => {
+    const [first] = own
+    const kind = first && kindOf(first)
+    if (first === undefined || kind === undefined) return []
+    const next = commands.findIndex(({ length }, task) => task > at && length > 0)
+    const isDone = currentTask >= (next < 0 ? tasks.length : next)
+    const state = isDone ? 'done' : currentTask >= at ? 'running' : 'waiting'
+    return [{ kind, regionId: first.regionId, ...subjectsOf(first, own), state }]
+  })
+}
+
+function kindOf(command: RegionCommand): RegionChangeStepKind | undefined {
+  switch (command.type) {
+    case 'CMD_SPLIT':
+      return 'split'
+    case 'CMD_MERGE':
+      // DingoDB's coordinators merge in one step. They name neither an epoch nor a phase, which reads as the first one.
+      return command.epoch === undefined && command.phase === 'FREEZE' ? 'merge' : mergeSteps[command.phase]
+    case 'CMD_CREATE':
+      return 'create'
+    case 'CMD_CHANGE_PEER':
+      return 'members'
+    case 'CMD_DELETE':
+      return 'delete'
+    default:
+      return undefined
+  }
+}
+
+const mergeSteps: Partial<Record<CommandOf<'CMD_MERGE'>['phase'], RegionChangeStepKind>> = {
+  FREEZE: 'freeze',
+  COMMIT: 'merge',
+  ROLLBACK: 'unfreeze',
+}
+
+function subjectsOf(
+  first: RegionCommand,
+  commands: readonly RegionCommand[],
+): Pick<RegionChangeStep, 'otherRegionId' | 'storeIds'> {
+  switch (first.type) {
+    case 'CMD_SPLIT':
+      return { otherRegionId: first.childId, storeIds: [] }
+    case 'CMD_MERGE':
+      return { otherRegionId: first.targetId, storeIds: [] }
+    case 'CMD_CHANGE_PEER':
+      return { otherRegionId: undefined, storeIds: storeIdsOf(first.region) }
+    default:
+      return { otherRegionId: undefined, storeIds: commands.map(({ storeId }) => storeId) }
+  }
+}
+
+/** The ids of the regions next to a region in its partition. `left` has the smaller keys. */
+export interface RegionNeighbours {
+  readonly left: number | undefined
+  readonly right: number | undefined
+}
+
+/** The regions with which a region can be merged: its neighbours in the same partition. */
+export function neighboursOf(region: Region, regions: readonly MappedRegion[]): RegionNeighbours {
+  const find = (isNeighbour: (range: KeyRange) => boolean) =>
+    regions.find(
+      ({ entry }) =>
+        isNeighbour(entry.range) &&
+        entry.partitionId === region.partitionId &&
+        entry.tableId === region.tableId &&
+        entry.indexId === region.indexId,
+    )?.entry.id
+  return {
+    left: find(({ end }) => compareBytes(end, region.range.start) === 0),
+    right: find(({ start }) => compareBytes(start, region.range.end) === 0),
+  }
+}
+
+const MOST_SAMPLES = 1_024
+/** Reading five million keys would take half a minute. */
+const ESTIMATED_AFTER_KEYS = 20_000
+/** Stores split a region long before it has this many keys. */
+const MOST_KEYS = 50_000_000
+
+/**
+ * Reads the keys of a region. If there are more than 20,000, a store of this program finds the middle of their bytes instead.
+ *
+ * @returns the key that has about as many keys before it as after it
+ * @throws SandboxError INVALID_ARGUMENT with fewer than two keys; CLIENT_TOO_LARGE
+ */
+export async function middleKeyOf(
+  client: ClusterClient,
+  names: TableNames,
+  region: Region,
+  options: { readonly signal?: AbortSignal } = {},
+): Promise<Uint8Array> {
+  const { id } = region
+  let samples: Uint8Array[] = []
+  let distance = 1
+  let count = 0
+  const budget = new Budget('rows', { entries: MOST_KEYS })
+  for await (const { key } of keysIn(client, names, region, options)) {
+    budget.take(0)
+    if (count === ESTIMATED_AFTER_KEYS && region.vectorIndex === undefined) {
+      const estimated = await client.regions.estimateMiddle(region, options)
+      if (estimated !== undefined) return estimated
+    }
+    if (count++ % distance !== 0) continue
+    // A copy, because the key keeps its whole answer in memory.
+    samples.push(key.slice())
+    if (samples.length <= MOST_SAMPLES) continue
+    samples = samples.filter((_, at) => at % 2 === 0)
+    distance *= 2
+  }
+  const middle = samples[Math.floor(samples.length / 2)]
+  if (middle !== undefined && count > 1) return middle
+  throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noMiddle', { region: id }), {
+    advice: text('advice.giveKey'),
+    details: { regionId: id },
+  })
+}
+
+async function* keysIn(
+  client: ClusterClient,
+  names: TableNames,
+  region: Region,
+  options: { readonly signal?: AbortSignal },
+) {
+  const { vectorIndex: index, name, indexId, schemaId, peers } = region
+  if (index === undefined) {
+    yield* scanPairs(client, names, region.range, { ...options, keysOnly: true })
+    return
+  }
+  const table = { indexId, name, schemaId, schema: '', replicas: peers.length, index, partitions: [region] }
+  for await (const { id } of client.vectors.scan(table, { ...options, idsOnly: true })) {
+    yield { key: vectorKeyIn(region, id) }
+  }
+}

@@ -1,0 +1,63 @@
+import type { Decision, GetSchedulingResponse } from '../../../database/rpc/generated/sandbox/scheduling_pb'
+import type { Plain } from '../../../database/rpc/messages/plain'
+import { plainOf } from '../../../database/rpc/messages/plain'
+import type { DecisionView } from '../../../words/decisions'
+import type { LimitPreset, SchedulerMode, SchedulerName } from '../../../database/model/scheduling'
+import { schedulingChoice } from '../../../database/model/scheduling'
+import type { TableNames } from '../keys/key-view'
+import { keyViewOf } from '../keys/key-view'
+
+/** The settings of the coordinators' schedulers, and their decisions with reasons. */
+export interface SchedulingView {
+  /** Undefined if the settings match none of the modes. */
+  readonly mode: SchedulerMode | undefined
+  /** Undefined if the settings match none of the presets. */
+  readonly limits: LimitPreset | undefined
+  /** The value of each setting, by its name. */
+  readonly settings: Record<string, string>
+  /** Whether scheduling pauses, because a user steps through requests or takes a lesson. */
+  readonly isResting: boolean
+  readonly stores: Array<{
+    readonly storeId: number
+    /** The number of its replicas. */
+    readonly replicas: number
+    /** Whether its replicas are being moved to other stores. */
+    readonly isLeaving: boolean
+  }>
+  /** The newest run of each scheduler that is not off. */
+  readonly latest: DecisionView[]
+  /** The decisions to change something, newest first. */
+  readonly decisions: DecisionView[]
+}
+
+export function schedulingView(message: GetSchedulingResponse, names: TableNames): SchedulingView {
+  const answer = plainOf(message)
+  const settings = Object.fromEntries(answer.settings.map(({ name, value }) => [name, value]))
+  return {
+    ...schedulingChoice(settings),
+    settings,
+    isResting: answer.isResting,
+    stores: answer.stores.map(({ storeId, replicas, isLeaving }) => ({ storeId, replicas, isLeaving })),
+    latest: answer.latest.map((decision) => decisionView(decision, names)),
+    decisions: answer.decisions.map((decision) => decisionView(decision, names)).reverse(),
+  }
+}
+
+export function decisionView(decision: Plain<Decision>, names: TableNames): DecisionView {
+  const { id, atMs, scheduler, change, regionId, targetRegionId, fromStoreId, toStoreId, splitKey } = decision
+  return {
+    jobId: id,
+    atMs,
+    scheduler: scheduler as SchedulerName,
+    reason: decision.reason,
+    change: change === '' ? undefined : (change as DecisionView['change']),
+    regionId,
+    targetRegionId,
+    fromStoreId,
+    toStoreId,
+    splitKey: splitKey.length === 0 ? '' : keyViewOf(splitKey, names).text,
+    figures: decision.figures,
+    rejections: decision.rejections,
+    error: decision.error,
+  }
+}

@@ -1,0 +1,118 @@
+import type { ClusterCondition } from '../../database/client/common/cluster-conditions'
+import type { ConditionKind } from '../../words/problems'
+import type { Store } from '../../database/model/store'
+import type { FoundConditions } from './health/read-conditions'
+import { SAFE_POINT_STUCK_MS } from './health/read-conditions'
+import { HEARTBEAT_LATE_MS } from './health/read-stores'
+import { SwitchReader } from './health/read-switches'
+import type { FactsOfMaps } from './regions/region-facts'
+
+/** `seenSinceMs` is the wall time of the first overview that had it. */
+export type SeenCondition = ClusterCondition & { readonly seenSinceMs: number }
+
+/** The last time that a store answered this program. */
+export interface LastAnswer {
+  /** Wall time in ms. */
+  readonly atMs: number
+  /** How many regions it led then. */
+  readonly leaderCount: number
+  /** The first five of the regions that the store led. */
+  readonly led: ReadonlyArray<{ readonly regionId: number; readonly tableName: string | undefined }>
+  /** Whether its heartbeats have continued since: then it runs, and only this machine has lost it. */
+  readonly hasHeartbeats: boolean
+}
+
+/** Facts that come from earlier overviews. */
+export interface Remembered {
+  readonly conditions: readonly SeenCondition[]
+  /** By id: stores that do not answer now, but did before. */
+  readonly lastAnswers: ReadonlyMap<number, LastAnswer>
+  /** `host:port` of the coordinator that was leading when it last answered, if it does not answer now. */
+  readonly lostLeader: string | undefined
+  /** Whether `conditions` may be old or incomplete, because a call got no answer. */
+  readonly isStateUnknown?: boolean
+}
+
+/** The nodes that answer: coordinators by `host:port`, stores by id. */
+interface Answering {
+  readonly coordinators: ReadonlyMap<string, unknown>
+  readonly stores: ReadonlySet<number>
+}
+
+interface Answered extends Omit<LastAnswer, 'hasHeartbeats'> {
+  /** The time of its last heartbeat when it was first missed, by the clock of the coordinators. */
+  readonly heartbeatMs?: number
+}
+
+/** Compares each overview of a remote cluster with the earlier ones. */
+export class ClusterMemory {
+  readonly switches = new SwitchReader()
+  #conditions = new Map<ConditionKind, SeenCondition>()
+  #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
+  #stores = new Map<number, Answered>()
+  /** By id: the last heartbeats of stores that seemed to be down. */
+  #down = new Map<number, number>()
+  #leader: string | undefined
+  #lostLeader: string | undefined
+
+  /** The ids of the stores that seemed to be down in the last overview, and have sent a heartbeat since. */
+  returnedStores(stores: readonly Store[]): ReadonlySet<number> {
+    const hasReturned = ({ id, lastSeenAtMs }: Store) => lastSeenAtMs > (this.#down.get(id) ?? Infinity)
+    return new Set(stores.filter(hasReturned).map(({ id }) => id))
+  }
+
+  /** @param nowMs wall time */
+  update(known: FactsOfMaps, checks: Answering, found: FoundConditions, nowMs: number): Remembered {
+    const leader = known.maps.coordinators.leaderAddress
+    const isSilent = (address: string | undefined) => address !== undefined && !checks.coordinators.has(address)
+    this.#lostLeader = [this.#leader, this.#lostLeader].find(isSilent)
+    if (!isSilent(leader)) this.#leader = leader
+    return {
+      conditions: this.#updateConditions(found, nowMs),
+      lastAnswers: this.#updateStores(known, checks, nowMs),
+      lostLeader: this.#lostLeader,
+      isStateUnknown: found.isStateUnknown,
+    }
+  }
+
+  #updateConditions({ conditions, unknown, safePointMs }: FoundConditions, nowMs: number): readonly SeenCondition[] {
+    const isKnown = !unknown.includes('safe-point-stuck')
+    if (isKnown && (this.#safePoint === undefined || this.#safePoint.safePointMs !== safePointMs)) {
+      this.#safePoint = { safePointMs, sinceMs: nowMs }
+    }
+    const hasStayed = safePointMs !== undefined && nowMs - (this.#safePoint?.sinceMs ?? nowMs) > SAFE_POINT_STUCK_MS
+    const current: readonly ClusterCondition[] = [
+      // One call without an answer does not end a condition.
+      ...[...this.#conditions.values()].filter(({ kind }) => unknown.includes(kind)),
+      ...conditions,
+      ...(hasStayed ? [{ kind: 'safe-point-stuck', safePointMs } as const] : []),
+    ]
+    const seenSinceMs = ({ kind }: ClusterCondition) => this.#conditions.get(kind)?.seenSinceMs ?? nowMs
+    this.#conditions = new Map(current.map((each) => [each.kind, { ...each, seenSinceMs: seenSinceMs(each) }]))
+    return [...this.#conditions.values()]
+  }
+
+  #updateStores({ maps, shares }: FactsOfMaps, checks: Answering, nowMs: number): ReadonlyMap<number, LastAnswer> {
+    const stores = new Map<number, Answered>()
+    const silent = new Map<number, LastAnswer>()
+    this.#down = new Map()
+    for (const { id: storeId, state, lastSeenAtMs } of maps.stores) {
+      const before = this.#stores.get(storeId)
+      if (checks.stores.has(storeId)) {
+        const { leaders = 0, firstLed = [] } = shares.get(storeId) ?? {}
+        const led = firstLed.map(({ entry, tableName }) => ({ regionId: entry.id, tableName }))
+        stores.set(storeId, { atMs: nowMs, leaderCount: leaders, led })
+      } else if (before !== undefined) {
+        const { heartbeatMs = lastSeenAtMs, ...last } = before
+        stores.set(storeId, { ...last, heartbeatMs })
+        // One more heartbeat proves nothing: the map can be older than the store's end.
+        silent.set(storeId, { ...last, hasHeartbeats: lastSeenAtMs - heartbeatMs > HEARTBEAT_LATE_MS })
+      }
+      if (state !== 'STORE_NORMAL' || silent.get(storeId)?.hasHeartbeats === false) {
+        this.#down.set(storeId, lastSeenAtMs)
+      }
+    }
+    this.#stores = stores
+    return silent
+  }
+}

@@ -1,0 +1,476 @@
+import { Budget, MEBIBYTE } from '../../base/budget'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { MappedRegion } from '../../database/model/mapped-region'
+import type { RegionEntry } from '../../database/model/region'
+import type { Store } from '../../database/model/store'
+import { NodeNames } from '../../database/model/node-names'
+import { tableLabel } from './common/table-label'
+import type { Clock } from '../../base/env'
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { DefinedTable } from '../../database/client/table-client'
+import type { IndexSummaries } from './vectors/ask-indexes'
+import { haveSameIndexProblems, refreshIndexes } from './vectors/ask-indexes'
+import type { LeaderAnswers } from './regions/ask-leaders'
+import { askLeaders, haveSameProblems, withElected } from './regions/ask-leaders'
+import type { Catalogue, CatalogueTable, TableList } from './tables/catalogue'
+import {
+  catalogueOf,
+  isOfSqlVectors,
+  listedSchemaOf,
+  readListedIndexes,
+  vectorIndexesOfRegions,
+} from './tables/catalogue'
+import type { StoreReport } from './metrics/report-reducer'
+import { readStores } from './health/read-stores'
+import { ReportReducer } from './metrics/report-reducer'
+import type { SqlTables } from './tables/read-sql-tables'
+import { readSqlTables, sqlRetryMs } from './tables/read-sql-tables'
+import { readRegionMap } from './regions/region-map'
+import { storeIdLookup } from './regions/replica-raft'
+import type { CoordinatorList } from './health/coordinator-list'
+import { coordinatorListOf } from './health/coordinator-list'
+
+/** The maps are also kept five times as long as reading them took, to limit the load of large clusters. */
+const MAPS_TTL_MS = 900
+const TTL_PER_READ_TIME = 5
+/** For calls to the coordinators. */
+const TIMEOUT_MS = 3_000
+/** A remote cluster can be large and far away. */
+const REMOTE_MAPS_TTL_MS = 4_000
+/** Enough for the largest answers over a slow line. */
+const REMOTE_TIMEOUT_MS = 120_000
+/** The coordinators may be busy with such an answer. */
+const REMOTE_TABLES_TIMEOUT_MS = 30_000
+/** Slower stores do not confirm that they lead. */
+const LEADERS_TIMEOUT_MS = 1_000
+const REMOTE_LEADERS_TIMEOUT_MS = 2_000
+/** Stores report about as often. Changes of leadership end the caching. */
+const REPORTS_TTL_MS = 3_000
+/** The stores of a large remote cluster measure their regions every five minutes. */
+const LARGE_REPORTS_TTL_MS = 300_000
+/** Reading large reports waits this long, so that the first screens get the thread. */
+const LARGE_REPORTS_DELAY_MS = 1_000
+/** The coordinators do not change, and each reports itself whether it leads. */
+const COORDINATORS_TTL_MS = 15_000
+/** Changes by this program end the caching at once. */
+const TABLES_TTL_MS = 5_000
+const TABLES_OF_MAPS_TTL_MS = 15_000
+/** For tables that other programs have created. */
+const UNKNOWN_TABLES_TTL_MS = 900
+/** For the reports of all stores together: 200,000 regions with three replicas need half of it. */
+const REPORTS_LIMITS = { bytes: 512 * MEBIBYTE, entries: 30_000_000 }
+const TIME_ZONE_TTL_MS = 60_000
+/** More would not fit into one message. */
+export const MAX_REGIONS_IN_ONE_ANSWER = 10_000
+
+/** The cluster as the coordinators see it. */
+export interface ClusterMaps {
+  /** Wall time in ms. */
+  readonly takenAtMs: number
+  /** Up to 15 s older than the rest. */
+  readonly coordinators: CoordinatorList
+  /** In the order of ids. */
+  readonly stores: readonly Store[]
+  /** In the order of ids. */
+  readonly regions: readonly MappedRegion[]
+  /** By store; up to 3 s older than the rest. Those of a large remote cluster: see {@link ClusterReader.mapsOrLast}. */
+  readonly reports: Reports
+  /** Who leads, as the stores say. Undefined for a local cluster, whose stores report each change at once. */
+  readonly leaders?: LeaderAnswers | undefined
+  /** The latest answers from the leaders of some vector regions. */
+  readonly askedIndexes?: IndexSummaries
+  readonly names: Catalogue
+  /** The number of regions after the first 200,000, which are not read. Default 0. */
+  readonly regionsLeftOut?: number
+}
+
+/** The last reports of the stores, by id. With `tooLarge`, the others were not read. */
+type Reports = ReadonlyMap<number, StoreReport> & { readonly tooLarge?: SandboxError }
+
+interface Cached<Value> {
+  readonly client: ClusterClient
+  /** Monotonic, when the request began. */
+  readonly atMs: number
+  readonly value: Value
+}
+
+/** Settings for a cluster that this program does not run. */
+export interface RemoteFacts {
+  /** Of columns of type TIMESTAMP: an IANA name. Default: that of the SQL layer, or UTC. */
+  readonly timeZone: string | undefined
+  /** Wall time in ms. Only for a saved cluster, which is read once and never changes. */
+  readonly savedAtMs?: number | undefined
+  /** The user's time limit for each read, in ms. It replaces the reader's own, which allow for large and distant clusters. */
+  readonly readTimeoutMs?: number | undefined
+  /** Such as `DingoDB 4.0.0`; undefined if it is unknown. */
+  readonly version?: string | undefined
+  /** Only for a simulated cluster, whose nodes are like those of this program. */
+  readonly lab?: object | undefined
+  /** Why it is not connected. */
+  readonly error?: object | undefined
+}
+
+/** Reads the cluster's metadata, with caches that all screens share. Every method throws the errors of the client. */
+export class ClusterReader {
+  /** The client of the open cluster. @throws SandboxError CLUSTER_NOT_RUNNING */
+  readonly client: () => ClusterClient
+  readonly clock: Clock
+  readonly #remote: () => RemoteFacts | undefined
+  #catalogue: Cached<Promise<Catalogue>> | undefined
+  #sqlTables: Cached<SqlTables> | undefined
+  #sqlTimeZone: Cached<string | undefined> | undefined
+  /** Tables of regions that no list has, for instance because they were dropped. */
+  #unlisted: ReadonlySet<number> = new Set()
+  /** Of the last map. They name their indexes if the cluster has no list of SQL tables. */
+  #sqlVectors: { readonly client: ClusterClient; readonly regions: readonly RegionEntry[] } | undefined
+  #maps:
+    | { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number }
+    | undefined
+  #lastMaps: Cached<ClusterMaps> | undefined
+  #coordinators: Cached<CoordinatorList> | undefined
+  /** The cached reports of the stores. `leaders` is a hash of who led the regions then. */
+  #reports: (Cached<Reports> & { readonly leaders: number }) | undefined
+  #isReadingReports = false
+  /** When the stores last gave these answers, in ms of the monotonic clock. */
+  readonly #confirmedAtMs = new WeakMap<LeaderAnswers, number>()
+
+  constructor(client: () => ClusterClient, clock: Clock, remote: () => RemoteFacts | undefined = () => undefined) {
+    this.client = client
+    this.clock = clock
+    this.#remote = remote
+  }
+
+  /** Whether the nodes can be far away. */
+  get isRemote(): boolean {
+    const remote = this.#remote()
+    return remote !== undefined && remote.lab === undefined
+  }
+
+  /** Whether this program has started the nodes, perhaps on another machine or before the cluster was saved. */
+  get hasOwnNodes(): boolean {
+    return !this.isRemote || this.#remote()?.version?.startsWith('DingoDB Store Sandbox') === true
+  }
+
+  /** The names of the nodes for users. It recognises index and document nodes once the maps have been read. */
+  get nodeNames(): NodeNames {
+    return new NodeNames(this.hasOwnNodes, this.#lastMaps?.value.stores)
+  }
+
+  /** Returns the name of a partition's table according to the last maps, without asking the cluster. */
+  readonly lastTableName = (partitionId: number): string | undefined => {
+    const table = this.#lastMaps?.value.names.tableOfPartition(partitionId)
+    return table && tableLabel(table)
+  }
+
+  /** Whether the connection to a remote cluster is lost. Cached maps can still be returned. */
+  get isDisconnected(): boolean {
+    return this.#remote()?.error !== undefined
+  }
+
+  /** Whether this is a saved cluster, which never changes. */
+  get isSaved(): boolean {
+    return this.#remote()?.savedAtMs !== undefined
+  }
+
+  /** Wall time in ms, or when the cluster was saved. */
+  get nowMs(): number {
+    return this.#remote()?.savedAtMs ?? this.clock.wallTimeMs()
+  }
+
+  /** Schemas and tables. */
+  catalogue(atMostMs = TABLES_TTL_MS): Promise<Catalogue> {
+    const client = this.client()
+    if (this.#isFresh(this.#catalogue, client, atMostMs)) return this.#catalogue.value
+    const cached = { client, atMs: this.clock.monotonicMs(), value: this.#readCatalogue(client) }
+    this.#catalogue = cached
+    cached.value.catch(() => {
+      // The next call tries again.
+      if (this.#catalogue === cached) this.#catalogue = undefined
+    })
+    return cached.value
+  }
+
+  /** Reads a table from the cluster, bypassing the cache. @throws SandboxError CLIENT_NOT_FOUND */
+  async freshTable(tableId: number): Promise<CatalogueTable> {
+    const table = (await this.catalogue(0)).table(tableId)
+    if (table !== undefined) return table
+    throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noTable', { table: tableId }), {
+      details: { tableId },
+    })
+  }
+
+  /** The next calls read tables and maps again. Call it when this program has created or dropped a table. */
+  forgetTables(): void {
+    this.#catalogue = undefined
+    this.#maps = undefined
+  }
+
+  /** Call it when the cluster closes: the data can be large. */
+  forget(): void {
+    this.forgetTables()
+    this.#sqlTables = undefined
+    this.#sqlTimeZone = undefined
+    this.#unlisted = new Set()
+    this.#sqlVectors = undefined
+    this.#lastMaps = undefined
+    this.#coordinators = undefined
+    this.#reports = undefined
+  }
+
+  /** At most about a second old, with all changes by this program. The same object until there is a newer one. */
+  maps(): Promise<ClusterMaps> {
+    const client = this.client()
+    if (this.#isFresh(this.#maps, client, this.#maps?.ttlMs ?? 0)) return this.#maps.value
+    const startedMs = this.clock.monotonicMs()
+    const cached = { client, atMs: startedMs, value: this.#readMaps(client), ttlMs: Infinity }
+    this.#maps = cached
+    cached.value.then(
+      (value) => {
+        const tookMs = this.clock.monotonicMs() - startedMs
+        const leastMs = this.isRemote ? REMOTE_MAPS_TTL_MS : MAPS_TTL_MS
+        cached.ttlMs = tookMs + Math.max(leastMs, tookMs * TTL_PER_READ_TIME)
+        if (this.#maps === cached) this.#lastMaps = { client, atMs: startedMs, value }
+      },
+      () => {
+        if (this.#maps === cached) this.#maps = undefined
+      },
+    )
+    return cached.value
+  }
+
+  /**
+   * For the screens. If the coordinators do not answer, returns the last maps and the error. Also reads the reports of a large
+   * remote cluster, in the background: they are missing at first, and up to five minutes old.
+   *
+   * @param options.forVerdict also checks that the leaders are still the same, see {@link withCurrentLeaders}
+   * @throws if there are no maps
+   */
+  async mapsOrLast({ forVerdict = false } = {}): Promise<{
+    readonly maps: ClusterMaps
+    readonly error: SandboxError | undefined
+  }> {
+    const client = this.client()
+    try {
+      const cached = await this.maps()
+      const maps = forVerdict ? await this.withCurrentLeaders(cached) : cached
+      if (this.#isLarge(maps.regions)) this.#refreshLargeReports(client, maps)
+      return { maps, error: undefined }
+    } catch (thrown) {
+      if (this.#lastMaps?.client !== client) throw thrown
+      return { maps: this.#lastMaps.value, error: SandboxError.from(thrown) }
+    }
+  }
+
+  /**
+   * Asks the stores again who leads and whether their indexes work, which costs much less than reading the maps. Use it for a verdict:
+   * the maps of a large cluster can be a minute old. Returns the same maps if the same regions have problems, and otherwise
+   * reads new ones.
+   */
+  async withCurrentLeaders(maps: ClusterMaps): Promise<ClusterMaps> {
+    const { leaders } = maps
+    if (leaders === undefined || this.isSaved) return maps
+    if (this.clock.monotonicMs() - (this.#confirmedAtMs.get(leaders) ?? -Infinity) < MAPS_TTL_MS) return maps
+    const [leadersNow, indexesNow] = await Promise.all([
+      this.askLeaders(this.client(), maps.stores, maps.regions),
+      refreshIndexes(this.client(), maps, this.isRemote),
+    ])
+    if (haveSameProblems(leaders, leadersNow) && haveSameIndexProblems(maps.askedIndexes, indexesNow)) {
+      this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
+      return maps
+    }
+    // In the old map, a region that was merged or dropped meanwhile seems to have no leader.
+    this.#maps = undefined
+    return this.maps()
+  }
+
+  /** Asks the stores which of these regions they lead. Never rejects. */
+  async askLeaders(client: ClusterClient, stores: readonly Store[], regions: readonly MappedRegion[]) {
+    const timeoutMs = this.isRemote ? REMOTE_LEADERS_TIMEOUT_MS : LEADERS_TIMEOUT_MS
+    // A saved cluster would decode the Raft states of all replicas.
+    const withFollowers = this.isRemote && !(this.isSaved && this.#isLarge(regions))
+    const leaders = await askLeaders(client, this.clock, { stores, regions, withFollowers, timeoutMs })
+    this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
+    return leaders
+  }
+
+  get #timeoutMs(): number {
+    return this.#timeoutOr(this.isRemote ? REMOTE_TIMEOUT_MS : TIMEOUT_MS)
+  }
+
+  #timeoutOr(defaultMs: number): number {
+    return this.#remote()?.readTimeoutMs ?? defaultMs
+  }
+
+  #isFresh<Value>(cached: Cached<Value> | undefined, client: ClusterClient, ttlMs: number): cached is Cached<Value> {
+    if (cached?.client !== client) return false
+    return this.isSaved || this.clock.monotonicMs() - cached.atMs < ttlMs
+  }
+
+  async #readMaps(client: ClusterClient): Promise<ClusterMaps> {
+    const options = { timeoutMs: this.#timeoutMs }
+    let regionsLeftOut = 0
+    const onLeftOut = (count: number) => (regionsLeftOut = count)
+    const [coordinators, stores, names] = await Promise.all([
+      this.#readCoordinators(client),
+      readStores(client, this.nowMs, options),
+      this.catalogue(TABLES_OF_MAPS_TTL_MS),
+    ])
+    // On a slow line, the others would wait for this answer, and time out.
+    const mapped = await readRegionMap(client, { ...options, onLeftOut })
+    const leaders =
+      this.isRemote || mapped.some(lacksLeader) ? await this.askLeaders(client, stores, mapped) : undefined
+    const regions = leaders === undefined ? mapped : withElected(mapped, leaders)
+    const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
+    const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
+    const askedIndexes = await refreshIndexes(client, { stores, regions, reports }, this.isRemote)
+    const before = this.#sqlVectors?.regions.length ?? 0
+    this.#sqlVectors = { client, regions: regions.map(({ entry }) => entry).filter(isOfSqlVectors) }
+    let current = before === this.#sqlVectors.regions.length ? names : await this.catalogue(0)
+    const missing = missingTables(current, regions)
+    if ([...missing].some((tableId) => !this.#unlisted.has(tableId))) {
+      current = await this.catalogue(UNKNOWN_TABLES_TTL_MS)
+      this.#unlisted = missingTables(current, regions)
+    }
+    return {
+      takenAtMs: this.nowMs,
+      coordinators,
+      stores,
+      regions,
+      reports,
+      leaders: this.isRemote ? leaders : undefined,
+      askedIndexes,
+      names: current,
+      regionsLeftOut,
+    }
+  }
+
+  async #readCoordinators(client: ClusterClient): Promise<CoordinatorList> {
+    if (this.#isFresh(this.#coordinators, client, COORDINATORS_TTL_MS)) return this.#coordinators.value
+    const atMs = this.clock.monotonicMs()
+    const value = coordinatorListOf(await client.inspection.coordinatorMap({ timeoutMs: this.#timeoutMs }))
+    this.#coordinators = { client, atMs, value }
+    return value
+  }
+
+  async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
+    const options = this.isRemote ? { timeoutMs: this.#timeoutOr(REMOTE_TABLES_TIMEOUT_MS) } : {}
+    const listing = client.tables.list(options)
+    const [schemas, tables, sql] = await Promise.all([
+      client.tables.schemas(options),
+      listing,
+      this.#readSqlTables(client, listing),
+    ])
+    const indexes = schemas.some(({ hasIndexes }) => hasIndexes) ? await readListedIndexes(client, options) : undefined
+    const listed = [...tables, ...(indexes?.documentIndexes ?? [])]
+    const own: TableList = {
+      schemas: schemas.map(listedSchemaOf),
+      tables: listed.map((table) => ({ ...table, source: 'coordinator', indexes: [] })),
+      vectorTables: indexes?.vectorTables ?? [],
+    }
+    const hasSqlTables = sql.list.tables.length > 0
+    const timeZone = this.#remote()?.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
+    // Combined with such a list, they would bring back dropped tables, whose regions stay for a while.
+    const regions = hasSqlTables || this.#sqlVectors?.client !== client ? [] : this.#sqlVectors.regions
+    return catalogueOf([own, sql.list, vectorIndexesOfRegions(regions, own)], timeZone, {
+      unreadableEntries: sql.known?.catalogue.unreadableEntries ?? 0,
+      sqlError: sql.error,
+    })
+  }
+
+  async #readSqlTables(client: ClusterClient, listing: Promise<readonly DefinedTable[]>): Promise<SqlTables> {
+    const last = this.#sqlTables?.client === client ? this.#sqlTables : undefined
+    if (last !== undefined && this.clock.monotonicMs() - last.atMs < sqlRetryMs(last.value)) return last.value
+    const timeouts = { tablesMs: this.#timeoutOr(TIMEOUT_MS), regionsMs: this.#timeoutMs }
+    const value = await readSqlTables(client, listing, last?.value.known, timeouts)
+    this.#sqlTables = { client, atMs: this.clock.monotonicMs(), value }
+    return value
+  }
+
+  /** Undefined if it is unknown. */
+  async #readTimeZone(client: ClusterClient): Promise<string | undefined> {
+    const last = this.#sqlTimeZone
+    const known = last?.client === client ? last.value : undefined
+    if (this.#isFresh(last, client, TIME_ZONE_TTL_MS)) return known
+    const atMs = this.clock.monotonicMs()
+    const timeoutMs = this.#timeoutOr(TIMEOUT_MS)
+    const value = await client.transactionalReads.sqlTimeZone({ timeoutMs }).catch(() => known)
+    this.#sqlTimeZone = { client, atMs, value }
+    return value
+  }
+
+  /** Whether the reports take longer than all the rest. */
+  #isLarge(regions: readonly MappedRegion[]): boolean {
+    return this.isRemote && regions.length > MAX_REGIONS_IN_ONE_ANSWER
+  }
+
+  #refreshLargeReports(client: ClusterClient, { stores, regions }: ClusterMaps): void {
+    if (this.#isReadingReports || this.#isFresh(this.#reports, client, LARGE_REPORTS_TTL_MS)) return
+    this.#isReadingReports = true
+    this.clock
+      .sleep(LARGE_REPORTS_DELAY_MS)
+      .then(() => this.#readReports(client, stores, regions))
+      .then((reports) => this.#addReports(client, reports))
+      // The next maps try again.
+      .catch(() => undefined)
+      .finally(() => (this.#isReadingReports = false))
+  }
+
+  async #addReports(client: ClusterClient, reports: Reports): Promise<void> {
+    const cached = this.#maps
+    if (cached?.client !== client) return
+    const maps = { ...(await cached.value), reports }
+    cached.value = Promise.resolve(maps)
+    if (this.#maps === cached) this.#lastMaps = { client, atMs: cached.atMs, value: maps }
+  }
+
+  /** Reads one store at a time in large clusters, to save memory. */
+  async #readReports(
+    client: ClusterClient,
+    stores: readonly Store[],
+    regions: readonly MappedRegion[],
+  ): Promise<Reports> {
+    let leaders = 0
+    const leaderOf = new Map<number, number | undefined>()
+    for (const { entry, status } of regions) {
+      leaderOf.set(entry.id, status.lastLeaderId)
+      leaders = (Math.imul(leaders, 31) + entry.id) | 0
+      leaders = (Math.imul(leaders, 31) + (status.lastLeaderId ?? 0)) | 0
+    }
+    const known = this.#reports
+    if (known?.leaders === leaders && this.#isFresh(known, client, REPORTS_TTL_MS)) return known.value
+    const atMs = this.clock.monotonicMs()
+    const value: Map<number, StoreReport> & { tooLarge?: SandboxError } = new Map()
+    const reducer = new ReportReducer(leaderOf, storeIdLookup(stores))
+    const options = {
+      timeoutMs: this.#timeoutMs,
+      onSlice: reducer.onSlice,
+      budget: new Budget('reports', REPORTS_LIMITS),
+    }
+    const isKnown = new Set(stores.map(({ id }) => id))
+    const storeIds = regions.length <= MAX_REGIONS_IN_ONE_ANSWER ? [undefined] : [...isKnown]
+    try {
+      for (const storeId of storeIds) {
+        for (const metrics of await client.inspection.storeMetrics(storeId, options)) {
+          const report = reducer.reportOf(metrics)
+          // Each answer could name thousands of others.
+          if (storeId === undefined || isKnown.has(report.storeId)) value.set(report.storeId, report)
+        }
+      }
+    } catch (thrown) {
+      if (!SandboxError.is(thrown, 'CLIENT_TOO_LARGE')) throw thrown
+      value.tooLarge = thrown
+    }
+    this.#reports = { client, atMs, value, leaders }
+    return value
+  }
+}
+
+const lacksLeader = ({ entry, status }: MappedRegion): boolean =>
+  status.lastLeaderId === undefined && entry.state === 'REGION_NORMAL'
+
+/** The ids of the tables that regions belong to, and that the catalogue lacks. */
+function missingTables(names: Catalogue, regions: readonly MappedRegion[]): ReadonlySet<number> {
+  const tableIds = new Set(regions.map(({ entry }) => entry.tableId || entry.indexId))
+  return new Set([...tableIds].filter((tableId) => tableId > 0 && names.table(tableId) === undefined))
+}

@@ -1,0 +1,120 @@
+import type { NodeNames } from '../../../../database/model/node-names'
+import { groupBy } from '../../../../base/collections'
+
+/** Problems that a comparison of the coordinators with the stores finds, the most serious first. */
+export const differenceKinds = [
+  /** All stores of the region answer, and none has a replica. */
+  'region-on-no-store',
+  /** No store leads the region, or its leader is down. */
+  'no-leader',
+  /** A store has a region that the coordinators do not have. */
+  'unknown-region',
+  /** A part of a table's keys belongs to no region. */
+  'hole',
+  /** Two regions have the same keys. */
+  'overlap',
+  /** A store does not have its replica. */
+  'missing-replica',
+  'other-range',
+  /** The last build of the leader's vector index has failed. */
+  'index-failed',
+  /** The leader loads or builds its vector index. */
+  'index-not-ready',
+  /** The leader has more vectors on its disk than in its index. */
+  'index-incomplete',
+  /** The replica has not applied all entries of its log. */
+  'apply-lag',
+  /** The replica has not received all entries of its leader. */
+  'replication-lag',
+  'other-state',
+  'other-epoch',
+  'other-leader',
+  /** The coordinators do not know of the replica. */
+  'extra-replica',
+  /** A split has prepared the region, and no job finishes it. */
+  'orphan-region',
+] as const
+export type DifferenceKind = (typeof differenceKinds)[number]
+
+export interface RegionDifference {
+  readonly kind: DifferenceKind
+  readonly severity: 'error' | 'warning'
+  /** For a hole, the region before or after it; undefined if the partition has no region. */
+  readonly regionId: number | undefined
+  /** Such as `SHOP.ORDERS`; undefined outside of tables. */
+  readonly tableName: string | undefined
+  /** Undefined for what only the coordinators say. */
+  readonly storeId: number | undefined
+  /** The coordinators' value, in DingoDB's terms. Empty if there is none. */
+  readonly coordinators: string
+  /** The store's value; for a lag, the number of entries. */
+  readonly store: string
+  /** For an index that lacks vectors: the first ids of vectors whose field `dimension` is missing or wrong. */
+  readonly invalidIds?: readonly string[] | undefined
+}
+
+/** The store's value in DingoDB's terms, with the vectors that may be the cause. */
+export const storeSays = ({ store, invalidIds }: RegionDifference): string =>
+  invalidIds === undefined ? store : `${store}; bad dimension: id ${invalidIds.join(', ')}`
+
+/** All differences of one kind and severity. */
+export interface DifferenceGroup {
+  readonly kind: DifferenceKind
+  readonly severity: RegionDifference['severity']
+  /** Affected regions; for holes, ranges of keys. */
+  readonly count: number
+  /** The region of the group's first difference. */
+  readonly regionId: number | undefined
+  /** The store of the group's first difference. */
+  readonly storeId: number | undefined
+}
+
+/** In the order of the differences. */
+export function groupDifferences(
+  differences: readonly RegionDifference[],
+): ReadonlyArray<DifferenceGroup & { readonly differences: readonly RegionDifference[] }> {
+  const groups = groupBy(differences, ({ kind, severity }) => `${severity} ${kind}`)
+  return [...groups.values()].map((group) => {
+    const { kind, severity, regionId, storeId } = group[0] as RegionDifference
+    const count = kind === 'hole' ? group.length : new Set(group.map(({ regionId }) => regionId)).size
+    return { kind, severity, count, regionId, storeId, differences: group }
+  })
+}
+
+export interface DifferenceFilter {
+  /** Part of the table's name, or a region id. Empty for all. */
+  readonly text: string
+  /** Empty for all. */
+  readonly kinds: readonly DifferenceKind[]
+  readonly storeId: number | undefined
+}
+
+export function filterDifferences(
+  differences: readonly RegionDifference[],
+  { text, kinds, storeId }: DifferenceFilter,
+): readonly RegionDifference[] {
+  const wanted = text.trim().toLowerCase()
+  return differences.filter(
+    (each) =>
+      (kinds.length === 0 || kinds.includes(each.kind)) &&
+      (storeId === undefined || each.storeId === storeId) &&
+      (wanted === '' || String(each.regionId) === wanted || each.tableName?.toLowerCase().includes(wanted) === true),
+  )
+}
+
+/** For these kinds, the coordinators' side is the ids of stores. */
+const aboutStores: ReadonlySet<string> = new Set<RegionDifference['kind']>([
+  'missing-replica',
+  'extra-replica',
+  'region-on-no-store',
+  'no-leader',
+  'other-leader',
+])
+
+/** Returns the difference with the names of the stores that its two sides mention, for users. */
+export function withNamedStores(difference: RegionDifference, nodes: NodeNames): RegionDifference {
+  const { kind, coordinators, store } = difference
+  if (!aboutStores.has(kind)) return difference
+  const named = (side: string) => side.replace(/\b\d+\b/g, (id) => nodes.short(Number(id)))
+  return { ...difference, coordinators: named(coordinators), store: kind === 'other-leader' ? named(store) : store }
+}

@@ -1,0 +1,409 @@
+import { Budget, MEBIBYTE, MOST_REGIONS, tooManyEntries } from '../../../base/budget'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { groupBy } from '../../../base/collections'
+import { Slots } from '../../../base/queues'
+import type { RegionDifference } from './common/region-differences'
+import { differenceKinds } from './common/region-differences'
+import { text } from '../../../words/text'
+import type { Region } from '../../../database/model/region'
+import { storeIdsOf } from '../../../database/model/region'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { Store } from '../../../database/model/store'
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import type { BRaftStatus } from '../../../database/rpc/generated/dingodb/common_pb'
+import { StoreRegionState } from '../../../database/rpc/generated/dingodb/common_pb'
+import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { Region as ReplicaRecord } from '../../../database/rpc/generated/dingodb/store_internal_pb'
+import { enumName } from '../../../database/rpc/messages/enums'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { NodeInspection } from '../../../database/client/inspection-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import type { ClusterMaps, ClusterReader } from '../cluster-reader'
+import { compareIndexes } from './compare-indexes'
+import { compareRanges } from './compare-ranges'
+import type { ComparisonContext } from './compare-replicas'
+import { compareReplica, difference, missingLeader, withCauses } from './compare-replicas'
+import { runningSplits } from '../regions/orphan-regions'
+import { unanswered } from '../health/read-conditions'
+import { readStores, runningStoreIds } from '../health/read-stores'
+import { contactStore } from '../health/store-identity'
+import { runningLeader } from '../regions/region-facts'
+import { isPlanned } from '../regions/region-map'
+import { storeIdLookup } from '../regions/replica-raft'
+import { isRemovedState, replicaAnswerOf } from '../regions/replica-answer'
+
+export interface ClusterComparison {
+  /** Wall time in ms. */
+  readonly takenAtMs: number
+  readonly regionCount: number
+  readonly storeCount: number
+  /** The most serious first. */
+  readonly differences: readonly RegionDifference[]
+  /** Whether the stores were asked only who leads, so that nothing else is known about replicas. */
+  readonly onlyMap: boolean
+  /** Without all tables, some keys without a region stay unknown. */
+  readonly hasAllTables: boolean
+  /** Only if the cluster is too large. Keys without a region, and replicas of unknown regions, are then not reported. */
+  readonly regionsLeftOut?: number
+  /** Vector regions whose index was not compared with their stored vectors: they were busy or too many, or the user did not ask for it. */
+  readonly uncountedIndexes?: number
+  /** Stores that did not answer. Nothing is known about their replicas, so none of them counts as missing. */
+  readonly unread: readonly UnreadStore[]
+}
+
+export interface UnreadStore {
+  readonly storeId: number
+  /** `host:port`, as the store announces it. */
+  readonly address: string
+  readonly error: SerializedSandboxError
+}
+
+export interface ComparisonOptions {
+  /** Default: all regions. */
+  readonly regionId?: number | undefined
+  /** Checks only leaders, holes and overlaps, which costs little. */
+  readonly onlyMap?: boolean | undefined
+  /** Also lets the leaders of vector regions count their stored vectors. Only if the user has asked for the comparison. */
+  readonly withCounts?: boolean | undefined
+  readonly signal?: AbortSignal | undefined
+  /** Called with the number of differences, before they are checked a second time. */
+  readonly onRepeat?: ((count: number) => void) | undefined
+}
+
+const STORES_AT_ONCE = 8
+/** More regions are read with the whole map. */
+const MOST_SINGLE_READS = 50
+const REGIONS_PER_CALL = 500
+const PAGE_LIMITS = { bytes: 32 * MEBIBYTE, entries: 200_000 }
+const FIRST_CALL_TIMEOUT_MS = 5_000
+const CALL_TIMEOUT_MS = 30_000
+/** Stores report changes to the coordinators at least this often. */
+const REPORT_INTERVAL_MS = 10_000
+/** A region has no leader for a moment while its leadership is transferred. */
+const TRANSFER_MS = 2_000
+
+/**
+ * Compares the coordinators' map with what each store says. After elections and splits they differ until the next report
+ * of the store, so it looks a second time and returns only what is still different. For one region, it does so only if the leaders differ
+ * or it seems to be an orphan. Regions without a leader are those that have none at the end.
+ *
+ * @throws the errors of the client; SandboxError CLIENT_NOT_FOUND for an unknown region
+ */
+export async function compareCluster(
+  reader: ClusterReader,
+  { regionId, onlyMap = false, withCounts = false, signal, onRepeat }: ComparisonOptions = {},
+): Promise<ClusterComparison> {
+  const { clock } = reader
+  const client = reader.client()
+  const maps = await reader.withCurrentLeaders(await reader.maps())
+  const wanted = regionId === undefined ? undefined : new Set([regionId])
+  const asked = onlyMap ? [] : maps.stores
+  const first = {
+    onlyMap,
+    ...(await look(client, clock, { maps, wanted, asked, isWithKeys: true, withCounts, signal })),
+  }
+  if (regionId !== undefined && first.regionCount === 0 && first.differences.length === 0) {
+    throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
+      details: { regionId },
+    })
+  }
+  if (reader.isSaved) return first
+  const wait = async (durationMs: number) => {
+    await clock.sleep(durationMs, signal)
+    if (reader.client() !== client) throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
+  }
+  if (!needsSecondLook(first, maps, regionId)) return withCurrentLeaderless(reader, first, maps, wanted, wait)
+  onRepeat?.(first.differences.length)
+  await wait(REPORT_INTERVAL_MS)
+  const { whole, ...suspects } = await readSuspects(reader, maps, first, signal)
+  const second = await look(client, clock, { ...suspects, ...(onlyMap && { asked: [] }), withCounts, signal })
+  const known = new Set(first.differences.map(identityOf))
+  const lasting = second.differences.filter((each) => known.has(identityOf(each)) || failsSearches(each))
+  const unread = new Map([...first.unread, ...second.unread].map((store) => [store.storeId, store]))
+  const both = { ...first, takenAtMs: second.takenAtMs, differences: lasting, unread: [...unread.values()] }
+  return withCurrentLeaderless(reader, both, whole, wanted, wait)
+}
+
+function needsSecondLook({ differences }: ClusterComparison, maps: ClusterMaps, regionId: number | undefined): boolean {
+  // A store that has just died looks like one that is out of reach, until its heartbeat is late.
+  if (regionId === undefined) return differences.length > 0 || hasUnconfirmed(maps)
+  // The first look may have woken a closed region, whose leader is new. A split may have ended after the map was read.
+  return differences.some(({ kind }) => kind === 'other-leader' || kind === 'orphan-region')
+}
+
+const hasUnconfirmed = ({ leaders }: ClusterMaps): boolean => (leaders?.unconfirmed.size ?? 0) > 0
+
+/** The leader says so itself, so a late report cannot be the cause. */
+const failsSearches = ({ kind, severity }: RegionDifference): boolean =>
+  kind.startsWith('index-') && severity === 'error'
+
+/** Replaces the regions without a leader by those that have none now, whether an earlier look has seen them or not. */
+async function withCurrentLeaderless(
+  reader: ClusterReader,
+  comparison: ClusterComparison,
+  lastMaps: ClusterMaps,
+  wanted: ReadonlySet<number> | undefined,
+  wait: (durationMs: number) => Promise<void>,
+): Promise<ClusterComparison> {
+  const idsOf = (wantedKind: RegionDifference['kind']) =>
+    new Set(comparison.differences.filter(({ kind }) => kind === wantedKind).map(({ regionId }) => regionId))
+  const onNoStore = idsOf('region-on-no-store')
+  const leaderlessIn = async (maps: ClusterMaps) => {
+    const context = contextOf(maps)
+    const found: RegionDifference[] = []
+    await inSlices(maps.regions, reader.clock, (region) => {
+      if (wanted?.has(region.entry.id) === false || onNoStore.has(region.entry.id)) return
+      const leaderless = missingLeader(region, context)
+      if (leaderless !== undefined) found.push(leaderless)
+    })
+    return found
+  }
+  const seen = idsOf('no-leader')
+  const maps = await reader.withCurrentLeaders(lastMaps)
+  let leaderless = await leaderlessIn(maps)
+  if (leaderless.some(({ regionId }) => !seen.has(regionId))) {
+    await wait(TRANSFER_MS)
+    leaderless = await leaderlessIn(await reader.withCurrentLeaders(maps))
+  }
+  const others = comparison.differences.filter(({ kind }) => kind !== 'no-leader')
+  return { ...comparison, differences: [...leaderless, ...others].sort(bySeriousness) }
+}
+
+const contextOf = ({ stores, names, leaders }: Look['maps']): ComparisonContext => ({
+  stores: new Map(stores.map((store) => [store.id, store])),
+  running: runningStoreIds(stores),
+  names,
+  leaders,
+})
+
+/** Holes of tables without any region differ only in the table. */
+const identityOf = ({ kind, regionId, storeId, tableName = '' }: RegionDifference): string =>
+  `${kind} ${String(regionId)} ${String(storeId)} ${tableName}`
+
+interface Look {
+  readonly maps: Pick<
+    ClusterMaps,
+    'takenAtMs' | 'stores' | 'regions' | 'names' | 'reports' | 'leaders' | 'regionsLeftOut'
+  >
+  /** Ids of regions; undefined for all. */
+  readonly wanted: ReadonlySet<number> | undefined
+  readonly asked: readonly Store[]
+  /** Whether to look for keys with no region or two. Needs all regions. */
+  readonly isWithKeys: boolean
+  readonly withCounts: boolean
+  readonly signal: AbortSignal | undefined
+}
+
+/**
+ * If few regions have differences, reads only them again: the map of a large cluster takes many seconds.
+ * `whole` has the newest maps of all regions.
+ */
+async function readSuspects(
+  reader: ClusterReader,
+  maps: ClusterMaps,
+  { differences, unread }: ClusterComparison,
+  signal: AbortSignal | undefined,
+): Promise<Omit<Look, 'signal' | 'withCounts'> & { readonly whole: ClusterMaps }> {
+  const wanted = new Set(differences.flatMap(({ regionId }) => regionId ?? []))
+  const isWithKeys = differences.some(({ kind }) => kind === 'hole' || kind === 'overlap')
+  const mayHaveElected = hasUnconfirmed(maps) || differences.some(({ kind }) => kind === 'no-leader')
+  if (isWithKeys || mayHaveElected || wanted.size > MOST_SINGLE_READS) {
+    reader.forgetTables()
+    const newMaps = await reader.maps()
+    return { whole: newMaps, maps: newMaps, wanted, asked: newMaps.stores, isWithKeys }
+  }
+  const client = reader.client()
+  const stores = await readStores(client, reader.nowMs, { signal })
+  const regions: MappedRegion[] = []
+  for (const regionId of wanted) {
+    try {
+      regions.push(await client.regions.get(regionId, { signal }))
+    } catch (thrown) {
+      if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
+    }
+  }
+  // Leaders report how far the others are behind.
+  const peers = regions.flatMap(({ entry }) => storeIdsOf(entry))
+  const concerned = new Set([...peers, ...differences.flatMap(({ storeId }) => storeId ?? [])])
+  for (const { storeId } of unread) concerned.delete(storeId)
+  return {
+    whole: maps,
+    maps: { ...maps, takenAtMs: reader.nowMs, regions, stores },
+    wanted,
+    asked: stores.filter(({ id }) => concerned.has(id)),
+    isWithKeys,
+  }
+}
+
+async function look(
+  client: ClusterClient,
+  clock: Clock,
+  { maps, wanted, asked, isWithKeys, withCounts, signal }: Look,
+): Promise<Omit<ClusterComparison, 'onlyMap'>> {
+  const { stores, names, regionsLeftOut = 0 } = maps
+  const isWanted = (id: number | undefined) => wanted === undefined || id === undefined || wanted.has(id)
+  const regions = new Map<number, MappedRegion>()
+  const expected = new Map<number, number[]>(stores.map(({ id }) => [id, []]))
+  const context = contextOf(maps)
+  let regionCount = 0
+  const prepared: Region[] = []
+  const withVectors: MappedRegion[] = []
+  const differences: RegionDifference[] = []
+  await inSlices(maps.regions, clock, (region) => {
+    const { entry } = region
+    const { id } = entry
+    regions.set(id, region)
+    if (!isWanted(id)) return
+    if (isPlanned(entry)) {
+      // One that is NEW has no replicas, and costs nothing.
+      if (entry.state === 'REGION_STANDBY') prepared.push(entry)
+      return
+    }
+    regionCount += 1
+    for (const { storeId } of entry.peers) expected.get(storeId)?.push(id)
+    const leaderless = missingLeader(region, context)
+    if (leaderless !== undefined) differences.push(leaderless)
+    else if (entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL') withVectors.push(region)
+  })
+  const splits = prepared.length === 0 ? undefined : await runningSplits(client, { signal }).catch(unanswered)
+  for (const entry of prepared) {
+    if (splits?.has(entry.id) === false) differences.push(difference('orphan-region', entry, names, {}))
+  }
+  if (isWithKeys) {
+    const ranges = await compareRanges(maps.regions, names, clock)
+    // Hundreds of thousands would be too many arguments for push.
+    for (const each of ranges)
+      if (isWanted(each.regionId) && (each.kind !== 'hole' || regionsLeftOut === 0)) differences.push(each)
+  }
+  const unread: UnreadStore[] = []
+  const slots = new Slots(STORES_AT_ONCE)
+  const storeIdOf = storeIdLookup(stores)
+  const isCompared = (id: number) => isWanted(id) && (regionsLeftOut === 0 || regions.has(id))
+  const kept = new Budget('differences', { entries: 5 * MOST_REGIONS })
+  const ledBy = groupBy(withVectors, (region) => runningLeader(region, context.running, context.leaders))
+  let uncountedIndexes = 0
+  await Promise.all(
+    asked.map((store) =>
+      slots.run(async () => {
+        const storeId = store.id
+        const found: RegionDifference[] = []
+        const compare = (id: number, answer: StoreAnswer | undefined) => {
+          const replica = answer && replicaAnswerOf(answer.region, answer.raft, storeIdOf)
+          for (const each of compareReplica(regions.get(id), storeId, replica, names)) {
+            kept.take(each.store.length + each.coordinators.length + (each.tableName?.length ?? 0))
+            found.push(each)
+          }
+        }
+        try {
+          await readReplicas(client, store, expected.get(storeId) ?? [], isCompared, compare, signal)
+          const node = client.inspection.node(formatLocation(store.serverLocation))
+          const options = { withCounts, timeoutMs: CALL_TIMEOUT_MS, signal }
+          const indexes = await compareIndexes(node, ledBy.get(storeId) ?? [], maps, options)
+          uncountedIndexes += indexes.uncounted
+          for (const each of [...found, ...indexes.differences]) differences.push(each)
+        } catch (thrown) {
+          const error = SandboxError.from(thrown)
+          if (error.code === 'CANCELLED' || error.code === 'CLIENT_CLOSED') throw error
+          unread.push({ storeId, address: formatLocation(store.serverLocation), error: error.serialize() })
+        }
+      }),
+    ),
+  )
+  return {
+    takenAtMs: maps.takenAtMs,
+    regionCount,
+    storeCount: stores.length,
+    hasAllTables: names.sqlError === undefined && names.unreadableEntries === 0,
+    ...(regionsLeftOut > 0 && { regionsLeftOut }),
+    ...(uncountedIndexes > 0 && { uncountedIndexes }),
+    differences: withCauses(differences, regions, names).sort(bySeriousness),
+    unread: unread.sort((left, right) => left.storeId - right.storeId),
+  }
+}
+
+const rankOf = ({ severity, kind }: RegionDifference): number =>
+  (severity === 'error' ? 0 : differenceKinds.length) + differenceKinds.indexOf(kind)
+
+const bySeriousness = (left: RegionDifference, right: RegionDifference): number =>
+  rankOf(left) - rankOf(right) ||
+  (left.regionId ?? 0) - (right.regionId ?? 0) ||
+  (left.storeId ?? 0) - (right.storeId ?? 0)
+
+/** The messages of a store about one replica. */
+interface StoreAnswer {
+  readonly region: ReplicaRecord
+  readonly raft: BRaftStatus | undefined
+}
+
+/**
+ * Reads what a store says, in pages, and one after another to keep the load low.
+ *
+ * @param expected regions of which the store should have a replica
+ * @param compare called for each replica, and without one for each that is missing
+ */
+async function readReplicas(
+  client: ClusterClient,
+  store: Store,
+  expected: readonly number[],
+  isWanted: (regionId: number) => boolean,
+  compare: (regionId: number, answer: StoreAnswer | undefined) => void,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const node = await contactStore(client, store, { timeoutMs: FIRST_CALL_TIMEOUT_MS, signal })
+  const options = { timeoutMs: CALL_TIMEOUT_MS, signal }
+  const budget = new Budget('regions', { bytes: 8 * MEBIBYTE })
+  const { regionMetaStat } = await node.debug(DebugType.STORE_REGION_META_STAT, [], { ...options, budget })
+  if (regionMetaStat === undefined) {
+    throw new SandboxError('RPC_FAILED', text('requestErrors.emptyAnswer', { address: node.address }))
+  }
+  const { leaderRegoinIds, followerRegoinIds } = regionMetaStat
+  const present = [...leaderRegoinIds, ...followerRegoinIds].map(Number).filter(isWanted)
+  if (present.length > MOST_REGIONS) throw tooManyEntries('regions', MOST_REGIONS)
+  const isPresent = new Set(present)
+  for (const id of expected) if (!isPresent.has(id)) compare(id, undefined)
+  for (let from = 0; from < present.length; from += REGIONS_PER_CALL) {
+    const replicas = await readPage(node, present.slice(from, from + REGIONS_PER_CALL), {
+      ...options,
+      budget: new Budget('replicas', PAGE_LIMITS),
+    })
+    for (const replica of replicas) compare(Number(replica.region.id), replica)
+  }
+}
+
+/** Without regions that the store has removed meanwhile: one of them fails the whole call. */
+async function readPage(
+  node: NodeInspection,
+  regionIds: readonly number[],
+  options: OperationOptions,
+): Promise<readonly StoreAnswer[]> {
+  try {
+    const { regions, statuses } = await readRegionsOfStore(node, regionIds, options)
+    const statusOf = new Map(statuses.map(({ regionId, raftStatus }) => [regionId, raftStatus]))
+    return regions.map((region) => ({ region, raft: statusOf.get(region.id) }))
+  } catch (thrown) {
+    const errno = errnoOf(thrown)
+    if (errno !== Errno.EREGION_NOT_FOUND && errno !== Errno.ERAFT_NOT_FOUND) throw thrown
+    if (regionIds.length === 1) return []
+    const middle = Math.ceil(regionIds.length / 2)
+    const left = await readPage(node, regionIds.slice(0, middle), options)
+    return [...left, ...(await readPage(node, regionIds.slice(middle), options))]
+  }
+}
+
+/** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND or ERAFT_NOT_FOUND if the store removes one of them meanwhile */
+export async function readRegionsOfStore(
+  node: NodeInspection,
+  regionIds: readonly number[],
+  options: OperationOptions,
+) {
+  const regions = await node.regionInfo(regionIds, options)
+  // DingoDB remembers removed replicas for a while, without their Raft nodes. One of them would fail the whole call.
+  const running = regions
+    .filter(({ state }) => !isRemovedState(enumName(StoreRegionState, state)))
+    .map(({ id }) => Number(id))
+  return { regions, statuses: running.length === 0 ? [] : await node.raftStatus(running, options) }
+}

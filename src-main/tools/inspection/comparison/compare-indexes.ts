@@ -1,0 +1,81 @@
+import type { IndexSummary } from '../../../database/model/index-summary'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { DifferenceKind, RegionDifference } from './common/region-differences'
+import type { OperationOptions } from '../../../database/client/cluster-client'
+import type { NodeInspection } from '../../../database/client/inspection-client'
+import type { IndexSummaries } from '../vectors/ask-indexes'
+import { askIndexes, newestIndex, reportedIndex } from '../vectors/ask-indexes'
+import type { ClusterMaps } from '../cluster-reader'
+import { difference } from './compare-replicas'
+import { VectorCounter } from '../vectors/count-vectors'
+import { unanswered } from '../health/read-conditions'
+
+const REGIONS_PER_CALL = 100
+
+export interface IndexComparison {
+  readonly differences: readonly RegionDifference[]
+  /** Regions whose stored vectors were not compared with their index, although it is ready. */
+  readonly uncounted: number
+}
+
+/**
+ * Checks the indexes of the vector regions that one store leads, one call at a time. Changes nothing.
+ *
+ * @param withCounts whether the user has asked for it, so that the store may count its vectors
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function compareIndexes(
+  node: NodeInspection,
+  led: readonly MappedRegion[],
+  { names, reports }: Pick<ClusterMaps, 'names' | 'reports'>,
+  { withCounts, ...options }: OperationOptions & { readonly withCounts: boolean },
+): Promise<IndexComparison> {
+  const asked = await askInPages(node, led, options)
+  const differences: RegionDifference[] = []
+  const counter = withCounts ? new VectorCounter(node, options) : undefined
+  let uncounted = 0
+  for (const region of led) {
+    const { entry, status } = region
+    const add = (kind: DifferenceKind, store: string, more: Partial<RegionDifference> = {}) =>
+      differences.push(difference(kind, entry, names, { storeId: status.lastLeaderId, store, ...more }))
+    const reported = reportedIndex(region, reports)
+    const { state, count, failure, build } = newestIndex(asked.get(entry.id), reported) ?? UNREPORTED
+    // The comparison itself has opened a closed region.
+    if (reported?.state === 'closed') continue
+    if (state === 'failed' || state === 'rebuild-failed') {
+      add('index-failed', failure ?? 'is_rebuild_error', { severity: state === 'failed' ? 'error' : 'warning' })
+    } else if (!asked.has(entry.id)) {
+      // A report can be a minute old.
+      if (state === 'ready') uncounted += 1
+    } else if (state === 'not-ready' || state === 'building') {
+      const progress = build?.total === undefined ? '' : ` (${String(build.done)} / ${String(build.total)})`
+      add('index-not-ready', `EVECTOR_INDEX_NOT_READY${progress}`)
+    } else if (count !== undefined && entry.vectorIndex?.type !== 'bruteforce') {
+      const counted = await counter?.check(entry, count)
+      if (counted === undefined) uncounted += 1
+      if ((counted?.state ?? state) !== 'incomplete') continue
+      const { stored, count: indexed = 0, invalidIds } = counted ?? {}
+      const onDisk = stored === undefined ? 'min_id > 0' : `VectorCount ${String(stored)}`
+      add('index-incomplete', `${onDisk}, index ${String(indexed)}`, invalidIds && { invalidIds })
+    }
+  }
+  return { differences, uncounted }
+}
+
+const UNREPORTED: IndexSummary = { state: 'unreported' }
+
+/** Stops at the first call that fails. */
+async function askInPages(
+  node: NodeInspection,
+  led: readonly MappedRegion[],
+  options: OperationOptions,
+): Promise<IndexSummaries> {
+  const asked = new Map<number, IndexSummary>()
+  for (let from = 0; from < led.length; from += REGIONS_PER_CALL) {
+    const regions = led.slice(from, from + REGIONS_PER_CALL).map(({ entry }) => entry)
+    const page = await askIndexes(node, regions, options).catch(unanswered)
+    if (page === undefined) break
+    for (const [regionId, index] of page) asked.set(regionId, index)
+  }
+  return asked
+}

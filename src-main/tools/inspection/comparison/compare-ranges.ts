@@ -1,0 +1,96 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import { lowerBound, pushAll } from '../../../base/collections'
+import type { KeyRange } from '../../../database/model/key-range'
+import { isEmptyRange } from '../../../database/model/key-range'
+import type { Region } from '../../../database/model/region'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { RegionDifference } from './common/region-differences'
+import type { Clock } from '../../../base/env'
+import { sortInSlices, inSlices } from '../../../base/env/time/in-slices'
+import type { Catalogue } from '../tables/catalogue'
+import { difference, keysText } from './compare-replicas'
+import { isIncomplete } from '../regions/region-map'
+
+interface Partition extends KeyRange {
+  /** Undefined if no list has it. */
+  readonly tableName: string | undefined
+}
+
+/** Finds keys of tables without a region, and keys with two. The key space between partitions is empty on purpose. */
+export async function compareRanges(
+  regions: readonly MappedRegion[],
+  names: Catalogue,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<readonly RegionDifference[]> {
+  const placed: Region[] = []
+  await inSlices(regions, clock, ({ entry }) => {
+    // Regions that are being created by a split have no keys yet.
+    if (!isIncomplete(entry) && !isEmptyRange(entry.range)) placed.push(entry)
+  })
+  const ordered = await sortInSlices(placed, clock, (left, right) => compareBytes(left.range.start, right.range.start))
+  const found: RegionDifference[] = []
+  const partitions = partitionsOf(names)
+  let last: Region | undefined
+  await inSlices(ordered, clock, (region) => {
+    if (last !== undefined && compareBytes(region.range.start, last.range.end) < 0)
+      found.push(overlapOf(last, region, names))
+    if (last === undefined || compareBytes(last.range.end, region.range.end) < 0) last = region
+    addUnlisted(partitions, region, names)
+  })
+  await inSlices([...partitions.values()], clock, (partition) => {
+    pushAll(found, holesIn(partition, ordered, names))
+  })
+  return found
+}
+
+function overlapOf(left: Region, right: Region, names: Catalogue): RegionDifference {
+  const end = compareBytes(left.range.end, right.range.end) < 0 ? left.range.end : right.range.end
+  const coordinators = `${String(left.id)}: ${keysText({ start: right.range.start, end }, names)}`
+  return difference('overlap', right, names, { coordinators })
+}
+
+/** The partitions of all tables, by id. */
+function partitionsOf(names: Catalogue): Map<number, Partition> {
+  const partitions = new Map<number, Partition>()
+  for (const table of names.tables.flatMap((each) => [each, ...each.indexes])) {
+    // Partitions of unreadable tables are only known from their regions. Views have no rows.
+    if (table.source === 'regions' || table.definition.tableType.endsWith('VIEW')) continue
+    for (const { partitionId, range } of table.partitions) {
+      if (partitionId !== 0) partitions.set(partitionId, { ...range, tableName: `${table.schema}.${table.name}` })
+    }
+  }
+  return partitions
+}
+
+/** A partition of a table that no list has reaches from its first region to its last. */
+function addUnlisted(partitions: Map<number, Partition>, { partitionId, range }: Region, names: Catalogue) {
+  if (partitionId === 0 || (names.tableOfPartition(partitionId)?.source ?? 'regions') !== 'regions') return
+  partitions.set(partitionId, {
+    start: partitions.get(partitionId)?.start ?? range.start,
+    end: range.end,
+    tableName: undefined,
+  })
+}
+
+/** @param ordered by key */
+function holesIn(partition: Partition, ordered: readonly Region[], names: Catalogue): RegionDifference[] {
+  const holes: RegionDifference[] = []
+  let at = partition.start
+  let place = lowerBound(ordered, ({ range }) => compareBytes(range.end, partition.start) <= 0)
+  const addHole = (end: Uint8Array, neighbour: Region | undefined) => {
+    if (compareBytes(at, end) >= 0) return
+    const coordinators = keysText({ start: at, end }, names)
+    const { tableName } = partition
+    holes.push(difference('hole', neighbour, names, { coordinators, ...(tableName && { tableName }) }))
+  }
+  let before: Region | undefined
+  for (; place < ordered.length; place++) {
+    const region = ordered[place] as Region
+    if (compareBytes(region.range.start, partition.end) >= 0) break
+    addHole(region.range.start, region)
+    if (compareBytes(at, region.range.end) < 0) at = region.range.end
+    before = region
+  }
+  addHole(partition.end, before)
+  return holes
+}

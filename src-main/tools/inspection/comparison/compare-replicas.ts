@@ -1,0 +1,179 @@
+import { epochText, isSameEpoch } from '../../../database/model/epoch'
+import type { Region } from '../../../database/model/region'
+import { peerOn, storeIdsOf } from '../../../database/model/region'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { Store } from '../../../database/model/store'
+import type { KeyRange } from '../../../database/model/key-range'
+import { isSameRange } from '../../../database/model/key-range'
+import { groupBy } from '../../../base/collections'
+import type { DifferenceKind, RegionDifference } from './common/region-differences'
+import type { LeaderAnswers } from '../regions/ask-leaders'
+import type { Catalogue } from '../tables/catalogue'
+import { tableOfRegion } from '../transactions/locks'
+import { LAGGING_ENTRIES } from '../regions/common/region-metadata'
+import { runningLeader } from '../regions/region-facts'
+import { comparedEndTexts } from '../regions/region-keys'
+import { isIncomplete, ownTableIdOf } from '../regions/region-map'
+import type { ReplicaAnswer } from '../regions/replica-answer'
+import { isRemovedState } from '../regions/replica-answer'
+
+/** In log entries, as in DingoDB's QueryRegionPeers. */
+const LAG_ERROR = 10_000
+
+const severities: Readonly<Record<DifferenceKind, RegionDifference['severity']>> = {
+  'region-on-no-store': 'error',
+  'no-leader': 'error',
+  'unknown-region': 'warning',
+  hole: 'error',
+  overlap: 'error',
+  'missing-replica': 'error',
+  'other-range': 'error',
+  'index-failed': 'error',
+  'index-not-ready': 'error',
+  'index-incomplete': 'error',
+  'apply-lag': 'warning',
+  'replication-lag': 'warning',
+  'other-state': 'warning',
+  'other-epoch': 'warning',
+  'other-leader': 'warning',
+  'extra-replica': 'warning',
+  'orphan-region': 'warning',
+}
+
+export function difference(
+  kind: DifferenceKind,
+  region: Region | undefined,
+  names: Catalogue,
+  facts: Partial<RegionDifference>,
+): RegionDifference {
+  return {
+    kind,
+    severity: severities[kind],
+    regionId: region?.id,
+    tableName: region && tableInFindings(region, names),
+    storeId: undefined,
+    coordinators: '',
+    store: '',
+    ...facts,
+  }
+}
+
+export interface ComparisonContext {
+  readonly stores: ReadonlyMap<number, Store>
+  /** The ids of the stores that run. */
+  readonly running: ReadonlySet<number>
+  readonly names: Catalogue
+  readonly leaders: LeaderAnswers | undefined
+}
+
+/** Undefined if the region has a leader, or if it is being removed. */
+export function missingLeader(region: MappedRegion, { stores, running, names, leaders }: ComparisonContext) {
+  if (isIncomplete(region.entry) || runningLeader(region, running, leaders) !== undefined) return undefined
+  const leader = stores.get(region.status.lastLeaderId ?? 0)
+  const coordinators = leader === undefined ? '' : `${String(leader.id)} ${leader.state}`
+  return difference('no-leader', region.entry, names, { coordinators })
+}
+
+/**
+ * Compares a replica with what the coordinators say about its region.
+ *
+ * @param region undefined if the coordinators do not know it
+ * @param replica undefined if the store answers, but does not have it
+ */
+export function compareReplica(
+  region: MappedRegion | undefined,
+  storeId: number,
+  replica: ReplicaAnswer | undefined,
+  names: Catalogue,
+): readonly RegionDifference[] {
+  if (region !== undefined && isIncomplete(region.entry)) return []
+  const own = replica === undefined || isRemovedState(replica.state) ? undefined : replica
+  const state = replica?.state ?? ''
+  const found: RegionDifference[] = []
+  const add = (kind: DifferenceKind, coordinators: string, store: string, more: Partial<RegionDifference> = {}) => {
+    found.push(difference(kind, region?.entry ?? replica?.region, names, { storeId, coordinators, store, ...more }))
+  }
+  if (region === undefined || peerOn(region.entry, storeId) === undefined) {
+    if (own !== undefined)
+      add(region === undefined ? 'unknown-region' : 'extra-replica', peersText(region?.entry), state)
+    return found
+  }
+  const { entry, status } = region
+  if (own === undefined) {
+    add('missing-replica', peersText(entry), state)
+    return found
+  }
+  const { epoch, range } = own.region
+  // After a split or merge, the range follows from the epoch.
+  if (entry.epoch.version === epoch.version && !isSameRange(entry.range, range)) {
+    add('other-range', keysText(entry.range, names), keysText(range, names))
+  }
+  if (!isSameEpoch(entry.epoch, epoch)) add('other-epoch', epochText(entry.epoch), epochText(epoch))
+  // Coordinators and stores have the same names for these states, apart from a prefix.
+  const expectedState = entry.state.replace(/^REGION_/, '')
+  if (expectedState !== state) add('other-state', expectedState, state)
+  // The address in the Raft state can be a name that the coordinators do not use.
+  const leader = own.namesLeader ? (own.raft?.leaderStoreId ?? own.recordedLeaderId) : undefined
+  if (leader !== undefined && leader !== status.lastLeaderId) {
+    add('other-leader', String(status.lastLeaderId ?? ''), String(leader))
+  }
+  for (const { kind, entries, of } of lagsOf(own, storeId)) {
+    if (entries < LAGGING_ENTRIES) continue
+    add(kind, '', String(entries), { storeId: of, severity: entries < LAG_ERROR ? 'warning' : 'error' })
+  }
+  return found
+}
+
+/**
+ * Replaces differences by their common cause. A region that all its stores lack is one problem, which a change of peers cannot
+ * repair. A region that the coordinators lack is an error if its table has keys without a region.
+ */
+export function withCauses(
+  differences: readonly RegionDifference[],
+  regions: ReadonlyMap<number, MappedRegion>,
+  names: Catalogue,
+): RegionDifference[] {
+  const ofKind = (wanted: DifferenceKind) => differences.filter(({ kind }) => kind === wanted)
+  const elsewhere = new Set(ofKind('extra-replica').map(({ regionId }) => regionId))
+  const lost = new Map<number | undefined, RegionDifference>()
+  for (const [regionId, { length }] of groupBy(ofKind('missing-replica'), (each) => each.regionId ?? 0)) {
+    const entry = regions.get(regionId)?.entry
+    if (length !== entry?.peers.length || elsewhere.has(regionId)) continue
+    lost.set(regionId, difference('region-on-no-store', entry, names, { coordinators: peersText(entry) }))
+  }
+  const withHoles = new Set(ofKind('hole').map(({ tableName }) => tableName))
+  const others = differences
+    .filter(({ kind, regionId }) => !lost.has(regionId) || (kind !== 'missing-replica' && kind !== 'no-leader'))
+    .map((each): RegionDifference =>
+      each.kind === 'unknown-region' && withHoles.has(each.tableName) ? { ...each, severity: 'error' } : each,
+    )
+  return [...lost.values(), ...others]
+}
+
+/** The stores that should have a replica. */
+const peersText = (region: Region | undefined): string => (region === undefined ? '' : storeIdsOf(region).join(' '))
+
+export function keysText(range: KeyRange, names: Catalogue): string {
+  return comparedEndTexts(range, names).join(' … ')
+}
+
+/** Each is measured within one answer, because busy regions get many entries between two. */
+function lagsOf({ raft }: ReplicaAnswer, storeId: number) {
+  if (raft === undefined) return []
+  const own = { kind: 'apply-lag', entries: raft.lastIndex - raft.appliedIndex, of: storeId } as const
+  if (raft.state !== 'STATE_LEADER') return [own]
+  return [
+    own,
+    ...raft.followers.map((follower) => ({
+      kind: 'replication-lag' as const,
+      entries: raft.lastIndex - follower.nextIndex + 1,
+      of: follower.storeId,
+    })),
+  ]
+}
+
+/** Returns the table or index of a region as all findings name it, such as `SHOP.ORDERS`; undefined outside of tables. */
+export function tableInFindings(region: Region, names: Catalogue): string | undefined {
+  const table = names.table(ownTableIdOf(region))
+  return table === undefined ? tableOfRegion(region.name) : `${table.schema}.${table.name}`
+}

@@ -1,0 +1,89 @@
+import type { DifferenceGroup } from './common/region-differences'
+import { groupDifferences } from './common/region-differences'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import type { NodeVersion } from '../health/common/verdict'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import type { ClusterReader } from '../cluster-reader'
+import type { ClusterComparison, ComparisonOptions } from './compare-cluster'
+import { compareCluster } from './compare-cluster'
+import type { KeyView } from '../keys/key-view'
+import { budgetOfWaits, readLockWaits } from '../transactions/lock-waits'
+import { readVersions } from '../health/node-versions'
+import type { OldLockHolder } from '../transactions/old-locks'
+import { readOldLocks } from '../transactions/old-locks'
+
+interface LockProblems {
+  /** Transactions that have locked rows for more than ten minutes. */
+  readonly oldLocks: readonly OldLockHolder[]
+  /** Transactions in a deadlock: each waits for `holder`, which has locked `key`. */
+  readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint; readonly holder: bigint; readonly key: KeyView }>
+  /** Set if too many transactions wait to read them all. */
+  readonly waitsError?: SerializedSandboxError | undefined
+}
+
+/** A comparison for the page: `differences` has only the 10,000 most serious ones. */
+export interface ComparisonView extends ClusterComparison, LockProblems {
+  /** Undefined unless all replicas were compared for the page. */
+  readonly versions?: readonly NodeVersion[] | undefined
+  /** Of all differences, the most serious first. */
+  readonly groups: readonly DifferenceGroup[]
+  /** Including those that `differences` leaves out. */
+  readonly differenceCount: number
+}
+
+/** More would take long to send to a page. */
+const MOST_DIFFERENCES = 10_000
+
+/**
+ * Compares the coordinators' map with what each store says. Differences are checked again after ten seconds.
+ *
+ * @param options.regionId compares only this region, and only once
+ * @throws the errors of the client; SandboxError CLIENT_NOT_FOUND for an unknown region
+ */
+export async function readComparison(
+  reader: ClusterReader,
+  options: Pick<ComparisonOptions, 'regionId' | 'onlyMap' | 'withCounts'>,
+): Promise<ComparisonView> {
+  const isPartial = options.onlyMap === true || options.regionId !== undefined
+  const [compared, locks, versions] = await Promise.all([
+    compareCluster(reader, options),
+    isPartial ? { oldLocks: [] } : readLockProblems(reader),
+    isPartial ? undefined : readAllVersions(reader),
+  ])
+  const view = comparisonViewOf(compared, locks)
+  return { ...view, versions, differences: view.differences.slice(0, MOST_DIFFERENCES) }
+}
+
+async function readAllVersions(reader: ClusterReader): Promise<readonly NodeVersion[]> {
+  const { coordinators, stores } = await reader.maps()
+  const running = stores.filter(({ state }) => state === 'STORE_NORMAL')
+  const nodes = running.map(({ serverLocation, type }) => ({ serverAddress: formatLocation(serverLocation), type }))
+  return readVersions(reader.client(), coordinators.addresses, nodes)
+}
+
+/** Groups the differences, and keeps all of them. */
+export function comparisonViewOf(compared: ClusterComparison, locks: LockProblems): ComparisonView {
+  const { differences } = compared
+  return {
+    ...compared,
+    ...locks,
+    groups: groupDifferences(differences).map(({ differences: _, ...group }): DifferenceGroup => group),
+    differenceCount: differences.length,
+  }
+}
+
+/** Finds old locks and deadlocks in the first 1,000 regions. @throws the errors of the client */
+export async function readLockProblems(reader: ClusterReader): Promise<LockProblems> {
+  const { regions, names } = await reader.maps()
+  const transactional = regions.filter(({ entry }) => isTransactionalKey(entry.range.start))
+  const budget = budgetOfWaits()
+  const [oldLocks, waits] = await Promise.all([
+    readOldLocks(reader.client(), regions, names),
+    readLockWaits(reader.client(), transactional, names, budget),
+  ])
+  const deadlocks = [...(waits ?? [])].flatMap(([holder, waiters]) =>
+    waiters.filter(({ isDeadlock }) => isDeadlock).map(({ startTs, key }) => ({ startTs, holder, key })),
+  )
+  return { oldLocks, deadlocks, waitsError: budget.error?.serialize() }
+}

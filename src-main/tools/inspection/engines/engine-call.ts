@@ -1,0 +1,92 @@
+import { decodeMessage } from '../../../database/rpc/messages/decode-message'
+import type { EngineCall, EngineCallKey } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import { WatchEngineCallsResponseSchema } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import type { TableNames } from '../keys/key-view'
+import { keyViewOf, decodeStoredKey } from '../keys/key-view'
+import type { ClusterReader } from '../cluster-reader'
+import { inspectNode } from '../health/inspect-node'
+
+/** A call of a store's raw engine. */
+export interface EngineCallView {
+  /** Wall time at which it ended. */
+  readonly atMs: number
+  readonly tookUs: number
+  readonly kind: EngineCallKind
+  /** The first 20 keys and ranges that it wrote or read, of `keyCount`. */
+  readonly keys: readonly EngineCallKeyView[]
+  readonly keyCount: number
+  /** The total length of the values that the call wrote or read. */
+  readonly valueBytes: number
+  /** The result, or the message of the error; empty if the call returns nothing. */
+  readonly answer: string
+  readonly hasFailed: boolean
+  /** The traced requests that needed the call. */
+  readonly traceIds: readonly string[]
+  /** In the format of docs/engine-operations.md; only the beginning of a long one. */
+  readonly line: string
+}
+
+export type EngineCallKind = 'write' | 'get' | 'scan' | 'snapshot' | 'release' | 'flush' | 'compact'
+
+export interface EngineCallKeyView {
+  readonly kind: 'put' | 'delete' | 'delete-range' | 'get' | 'scan'
+  readonly columnFamily: string
+  /** Such as `people/ada`. The start of a range; undefined if it is open. */
+  readonly key: string | undefined
+  /** Of a range; undefined if it is open. */
+  readonly end: string | undefined
+  /** Undefined if there is no value. */
+  readonly valueBytes: number | undefined
+}
+
+const MOST_LINE_CHARACTERS = 2_000
+
+/** @param bytes a WatchEngineCallsResponse */
+export const readEngineCalls = (bytes: Uint8Array) => decodeMessage(WatchEngineCallsResponseSchema, bytes)
+
+/** Both ends have the same version. */
+export const engineCallView = (call: EngineCall, names: TableNames): EngineCallView => ({
+  atMs: call.atMs,
+  tookUs: call.tookUs,
+  kind: call.kind as EngineCallKind,
+  keys: call.keys.map((key) => keyView(key, names)),
+  keyCount: call.keyCount,
+  valueBytes: call.valueBytes,
+  answer: call.answer,
+  hasFailed: call.hasFailed,
+  traceIds: call.traceIds,
+  line: call.line.slice(0, MOST_LINE_CHARACTERS),
+})
+
+function keyView({ kind, columnFamily, key, end, valueBytes }: EngineCallKey, names: TableNames): EngineCallKeyView {
+  // Only `default` has MVCC encoding.
+  const text = (bytes: Uint8Array | undefined) =>
+    bytes && (columnFamily === 'default' ? textWithoutVersion(bytes, names) : keyViewOf(bytes, names).text)
+  return {
+    kind: kind as EngineCallKeyView['kind'],
+    columnFamily,
+    key: text(key),
+    end: text(end),
+    valueBytes,
+  }
+}
+
+function textWithoutVersion(bytes: Uint8Array, names: TableNames): string {
+  const { text, parts } = decodeStoredKey(bytes, names)
+  const version = parts.find(({ kind }) => kind === 'timestamp')
+  return version === undefined ? text : text.slice(0, -` @ ${version.text}`.length)
+}
+
+/**
+ * Reads the engine calls of a traced request on one node, oldest first. Each node keeps the last 200 calls of traced requests.
+ *
+ * @throws SandboxError CLIENT_NOT_FOUND; the errors of the client
+ */
+export async function readTracedCalls(
+  reader: ClusterReader,
+  nodeId: number,
+  traceId: string,
+): Promise<readonly EngineCallView[]> {
+  const { node, maps } = await inspectNode(reader, nodeId)
+  return (await node.tracedCalls(traceId)).map((call) => engineCallView(call, maps.names))
+}

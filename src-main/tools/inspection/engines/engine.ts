@@ -1,0 +1,236 @@
+import { timestampWallMs } from '../../../database/model/keys/timestamp'
+import type {
+  ColumnFamily,
+  GetEngineResponse,
+  KeyPlace as Place,
+  TableFile,
+} from '../../../database/rpc/generated/sandbox/inspection_pb'
+import type { KeyView, TableNames } from '../keys/key-view'
+import { keyViewOf, decodeStoredKey } from '../keys/key-view'
+import type { ClusterReader } from '../cluster-reader'
+import { inspectNode } from '../health/inspect-node'
+import type { KeyInput } from '../keys/keyspace'
+import { keyOfInput } from '../keys/keyspace'
+import { findRegionOfKey } from '../regions/region-of-key'
+
+/** The state of a node's raw engine. Values that the engine does not report are undefined. */
+export interface EngineView {
+  readonly nodeId: number
+  /** Wall time. */
+  readonly takenAtMs: number
+  /** Such as `RocksDB`, `LevelDB` or `memory`. */
+  readonly engine: string
+  readonly directory: string | undefined
+  readonly diskBytes: number | undefined
+  readonly openSnapshots: number
+  readonly openIterators: number
+  readonly columnFamilies: ColumnFamilyView[]
+  readonly writeAheadLog:
+    | { readonly bytes: number; readonly files: Array<{ readonly name: string; readonly bytes: number }> }
+    | undefined
+  readonly runningCompactions: number | undefined
+  readonly runningFlushes: number | undefined
+  /** Undefined for a coordinator. */
+  readonly oldVersions: RemovedVersionsView | undefined
+  /** The library's own properties, by its names for them. */
+  readonly native: Record<string, string>
+}
+
+/** The old versions that a store has removed since it started, in the regions that it leads. */
+interface RemovedVersionsView {
+  /** The safe point as wall time; undefined before the first removal was due. */
+  readonly safePointMs: number | undefined
+  readonly removedVersions: number
+  readonly removedBytes: number
+}
+
+/** A column family of a raw engine. Values that the engine does not report are undefined. */
+export interface ColumnFamilyView {
+  readonly name: string
+  readonly estimatedEntries: number | undefined
+  readonly liveBytes: number | undefined
+  readonly storedBytes: number | undefined
+  readonly memtable: {
+    readonly activeBytes: number | undefined
+    readonly activeEntries: number | undefined
+    /** The number of memtables that take no more writes and wait for their flush. */
+    readonly immutableCount: number | undefined
+    readonly unflushedBytes: number | undefined
+    readonly flushPending: boolean | undefined
+    /** A memtable of this size is flushed. */
+    readonly capacityBytes: number | undefined
+  }
+  /** The number and total size of the files in each level of the LSM tree. */
+  readonly levels: Array<{ readonly level: number; readonly files: number; readonly bytes: number }>
+  readonly files: TableFileView[]
+  readonly pendingCompactionBytes: number | undefined
+  readonly blockCache: { readonly usedBytes: number | undefined; readonly capacityBytes: number | undefined }
+}
+
+/** A sorted file of an LSM tree. */
+export interface TableFileView {
+  /** Such as `000012.sst`. */
+  readonly name: string
+  /** From 0, which has the newest files. */
+  readonly level: number
+  readonly bytes: number
+  /** The file has keys in `[smallestKey, largestKey]`, encoded as the engine stores them. */
+  readonly smallestKey: Uint8Array
+  readonly largestKey: Uint8Array
+  /** The same two keys, decoded. */
+  readonly smallestText: string
+  readonly largestText: string
+  /** Sequence numbers are decimal texts, because they can exceed 2^53. */
+  readonly smallestSequence: string
+  readonly largestSequence: string
+}
+
+/** One stored form of a key in a column family, and the way of a lookup to it. */
+export interface KeyPlace {
+  readonly columnFamily: string
+  /** In the family `default`, the key has the MVCC encoding. */
+  readonly storedKey: KeyView
+  /** The first bytes of the value; undefined if there is none. */
+  readonly value: Uint8Array | undefined
+  /** The length of the whole value. */
+  readonly valueBytes: number | undefined
+  /** The wall time in `timestamp`. */
+  readonly versionAtMs: number | undefined
+  /** The version as a decimal text; undefined in families without versions. */
+  readonly timestamp: string | undefined
+  readonly isDeletion: boolean
+  /** The places that may have the key, in the order of a lookup; `file` is undefined for memory. */
+  readonly path: Array<{ readonly file: string | undefined; readonly level: number; readonly hasKey: boolean }>
+}
+
+export interface KeyLocation {
+  readonly nodeId: number
+  readonly key: KeyView
+  /** The stores with a replica of the region that contains the key; empty if there is no such region. */
+  readonly storeIds: readonly number[]
+  /** Whether that region uses MemEngine. Then the places are not in the raw engine that {@link readEngine} describes. */
+  readonly isInMemEngine: boolean
+  readonly places: readonly KeyPlace[]
+}
+
+/** Compactions can take minutes. */
+const COMPACT_TIMEOUT_MS = 10 * 60_000
+
+/** Reads the state of a node's raw engine. @throws SandboxError CLIENT_NOT_FOUND; the errors of the client */
+export async function readEngine(reader: ClusterReader, nodeId: number): Promise<EngineView> {
+  const { node, maps } = await inspectNode(reader, nodeId)
+  return engineView(nodeId, reader.clock.wallTimeMs(), await node.engine(), maps.names)
+}
+
+/** Writes a node's memtables to files. @throws as {@link readEngine} */
+export async function flushEngine(reader: ClusterReader, nodeId: number): Promise<void> {
+  const { node } = await inspectNode(reader, nodeId)
+  await node.flush()
+}
+
+/** Compacts one column family of a node, or all. @throws as {@link readEngine} */
+export async function compactEngine(
+  reader: ClusterReader,
+  nodeId: number,
+  columnFamily: string | undefined,
+): Promise<void> {
+  const { node } = await inspectNode(reader, nodeId)
+  await node.compact(columnFamily, { timeoutMs: COMPACT_TIMEOUT_MS })
+}
+
+/** Finds where a node stores a key, by family. @throws SandboxError INVALID_ARGUMENT for a key that cannot be read */
+export async function readKeyLocation(reader: ClusterReader, nodeId: number, input: KeyInput): Promise<KeyLocation> {
+  const key = await keyOfInput(input, reader)
+  const { node, maps } = await inspectNode(reader, nodeId)
+  const { places } = await node.locateKey(key)
+  const region = findRegionOfKey(maps.regions, key)
+  return {
+    nodeId,
+    key: keyViewOf(key, maps.names),
+    storeIds: (region?.peers ?? []).map(({ storeId }) => storeId),
+    isInMemEngine: region?.storeEngine === 'STORE_ENG_MEMORY',
+    places: places.map((place) => placeView(place, maps.names)),
+  }
+}
+
+function engineView(nodeId: number, takenAtMs: number, response: GetEngineResponse, names: TableNames): EngineView {
+  const { writeAheadLog, oldVersions } = response
+  return {
+    nodeId,
+    takenAtMs,
+    engine: response.engine,
+    directory: response.directory,
+    diskBytes: response.diskBytes,
+    openSnapshots: response.openSnapshots,
+    openIterators: response.openIterators,
+    columnFamilies: response.columnFamilies.map((family) => familyView(family, names)),
+    writeAheadLog: writeAheadLog && {
+      bytes: writeAheadLog.bytes,
+      files: writeAheadLog.files.map(({ name, bytes }) => ({ name, bytes })),
+    },
+    runningCompactions: response.runningCompactions,
+    runningFlushes: response.runningFlushes,
+    oldVersions: oldVersions && {
+      safePointMs: oldVersions.safePoint === 0n ? undefined : timestampWallMs(oldVersions.safePoint),
+      removedVersions: oldVersions.removedVersions,
+      removedBytes: oldVersions.removedBytes,
+    },
+    native: response.native,
+  }
+}
+
+function familyView(family: ColumnFamily, names: TableNames): ColumnFamilyView {
+  const { memtable } = family
+  return {
+    name: family.name,
+    estimatedEntries: family.estimatedEntries,
+    liveBytes: family.liveBytes,
+    storedBytes: family.storedBytes,
+    memtable: {
+      activeBytes: memtable?.activeBytes,
+      activeEntries: memtable?.activeEntries,
+      immutableCount: memtable?.immutableCount,
+      unflushedBytes: memtable?.unflushedBytes,
+      flushPending: memtable?.flushPending,
+      capacityBytes: memtable?.capacityBytes,
+    },
+    levels: family.levels.map(({ level, files, bytes }) => ({ level, files, bytes })),
+    files: family.files.map((file) => fileView(file, names)),
+    pendingCompactionBytes: family.pendingCompactionBytes,
+    blockCache: {
+      usedBytes: family.blockCacheUsedBytes,
+      capacityBytes: family.blockCacheCapacityBytes,
+    },
+  }
+}
+
+function fileView({ name, level, smallestKey, largestKey, ...file }: TableFile, names: TableNames): TableFileView {
+  return {
+    name,
+    level,
+    bytes: file.bytes,
+    smallestKey,
+    largestKey,
+    smallestText: decodeStoredKey(smallestKey, names).text,
+    largestText: decodeStoredKey(largestKey, names).text,
+    smallestSequence: String(file.smallestSequence),
+    largestSequence: String(file.largestSequence),
+  }
+}
+
+function placeView(place: Place, names: TableNames): KeyPlace {
+  const { columnFamily, storedKey, value, valueBytes, timestamp, isDeletion } = place
+  return {
+    columnFamily,
+    storedKey:
+      columnFamily === 'default' || timestamp !== undefined
+        ? decodeStoredKey(storedKey, names)
+        : keyViewOf(storedKey, names),
+    value,
+    valueBytes: value === undefined ? undefined : valueBytes,
+    versionAtMs: timestamp === undefined ? undefined : timestampWallMs(timestamp),
+    timestamp: timestamp === undefined ? undefined : String(timestamp),
+    isDeletion,
+    path: place.path.map(({ file, level, hasKey }) => ({ file, level, hasKey })),
+  }
+}

@@ -1,0 +1,98 @@
+import type { HeldRegion } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import { regionOf } from '../../../database/rpc/messages/region'
+import type { Region } from '../../../database/model/region'
+import type { ReplicaStateName } from '../../../database/model/replica'
+import type { Catalogue } from '../tables/catalogue'
+import { labelOfTable } from '../tables/catalogue'
+import type { ClusterReader } from '../cluster-reader'
+import type { EngineCallView } from './engine-call'
+import { engineCallView } from './engine-call'
+import { inspectNode } from '../health/inspect-node'
+import type { ShortEntry } from '../regions/log-entry'
+import { shortEntry } from '../regions/log-entry'
+import type { RegionKeys } from '../regions/region-keys'
+import { regionKeys } from '../regions/region-keys'
+import { listedTableIdOf, ownTableIdOf } from '../regions/region-map'
+
+/** A suspended store never answers. */
+const TIMEOUT_MS = 1_000
+
+/** The contents of a store's parts at one moment, as the store itself reports them. */
+export interface StoreContents {
+  /** `RocksDB`, `LevelDB`, `memory`, or the name of the user's own raw engine. */
+  readonly rawEngine: string
+  /** `host:port`. */
+  readonly address: string
+  /** Such as `STORE_NORMAL`; undefined until the coordinators have answered a report. */
+  readonly state: string | undefined
+  readonly reportIntervalMs: number
+  /** The time since the coordinators last accepted a report, without pauses; undefined before the first one. */
+  readonly reportAgeMs: number | undefined
+  /** Engines without regions are missing. */
+  readonly regionCounts: Readonly<Partial<Record<Region['storeEngine'], number>>>
+  /** At most three of each engine, in the order of their keys. */
+  readonly regions: readonly RegionInStore[]
+  /** The calls of the raw engine that the traced request has needed so far. */
+  readonly calls: readonly EngineCallView[]
+}
+
+/** A replica, with its saved record and the end of its log. */
+export interface RegionInStore {
+  readonly id: number
+  readonly storeEngine: Region['storeEngine']
+  /** Undefined if the table is unknown. */
+  readonly tableName: string | undefined
+  readonly keys: RegionKeys
+  readonly state: ReplicaStateName
+  readonly recordEpoch: number
+  readonly isLeader: boolean
+  /** Whether RaftNodeManager has the region. */
+  readonly hasRaftNode: boolean
+  /** Empty without Raft, and while an idle replica is closed. */
+  readonly entries: readonly ShortEntry[]
+}
+
+/**
+ * Reads what a store holds, with one region and its neighbours.
+ *
+ * @throws SandboxError CLIENT_NOT_FOUND; the errors of the client
+ */
+export async function readStoreContents(
+  reader: ClusterReader,
+  asked: { readonly storeId: number; readonly regionId?: number | undefined; readonly traceId?: string | undefined },
+): Promise<StoreContents> {
+  const { node, maps } = await inspectNode(reader, asked.storeId)
+  const options = { timeoutMs: TIMEOUT_MS }
+  const [contents, calls] = await Promise.all([
+    node.storeContents(asked.regionId ?? 0, options),
+    asked.traceId === undefined ? [] : node.tracedCalls(asked.traceId, options),
+  ])
+  return {
+    rawEngine: contents.rawEngine,
+    address: contents.address,
+    state: contents.state,
+    reportIntervalMs: contents.reportIntervalMs,
+    reportAgeMs: contents.reportAgeMs,
+    regionCounts: contents.regionCounts,
+    regions: contents.regions.flatMap((held) => regionInStore(held, maps.names)),
+    calls: calls.map((call) => engineCallView(call, maps.names)),
+  }
+}
+
+function regionInStore(held: HeldRegion, names: Catalogue): readonly RegionInStore[] {
+  if (held.definition === undefined) return []
+  const region = regionOf(held.definition)
+  const view = {
+    id: region.id,
+    storeEngine: region.storeEngine,
+    tableName: labelOfTable(names, listedTableIdOf(region)),
+    keys: regionKeys(region, names.table(region.vectorIndex ? ownTableIdOf(region) : region.tableId)),
+    // Both ends have the same version.
+    state: held.state as ReplicaStateName,
+    recordEpoch: held.recordEpoch,
+    isLeader: held.isLeader,
+    hasRaftNode: held.hasRaftNode,
+    entries: held.entries.map(shortEntry),
+  }
+  return [view]
+}

@@ -1,0 +1,258 @@
+import type { ClusterCondition } from '../../../../database/client/common/cluster-conditions'
+import { conditionSeverity } from '../../../../database/client/common/cluster-conditions'
+import { groupBy } from '../../../../base/collections'
+import type { CoordinatorOutage } from '../../../../database/client/common/coordinator-outage'
+import { outageOf } from '../../../../database/client/common/coordinator-outage'
+import type { RegionConcern } from '../../../../database/model/region-choices'
+import { isIndexConcern, regionConcerns } from '../../../../database/model/region-choices'
+import type { DifferenceGroup } from '../../comparison/common/region-differences'
+import type { SerializedSandboxError } from '../../../../base/errors/sandbox-error'
+import type { ConditionKind, NodeProblem, RegionProblem } from '../../../../words/problems'
+import { byProblem } from '../../../../words/problems'
+
+/** All that is known about a cluster. The verdict follows from this alone. */
+export interface Evidence {
+  readonly overview: OverviewEvidence
+  /** The last comparison of the replicas; undefined if there was none. */
+  readonly comparison?: ComparisonEvidence | undefined
+  /** Whether the comparison was made for this verdict. Otherwise it can be minutes old. */
+  readonly isComparisonNew?: boolean
+  /** Why the connection to the coordinators is lost; undefined if it is not. */
+  readonly connectionError?: SerializedSandboxError | undefined
+  /** For how many ms some replicas have had another epoch; Infinity if they cannot catch up by waiting. Default 0. */
+  readonly epochsDifferForMs?: number
+  /** The version of the coordinators, such as `DingoDB 4.0.0`; undefined if it is unknown. */
+  readonly version: string | undefined
+  /** The version of each node that has reported one. */
+  readonly versions?: readonly NodeVersion[] | undefined
+}
+
+/** The version that a node runs. */
+export interface NodeVersion {
+  /** `host:port`. */
+  readonly address: string
+  /** Such as `DingoDB 4.0.0`. */
+  readonly version: string
+}
+
+/** The part of `ClusterOverview` that the verdict needs. */
+interface OverviewEvidence {
+  readonly error: SerializedSandboxError | undefined
+  readonly leaderWithoutMajority?: string | undefined
+  readonly coordinators: ReadonlyArray<{
+    readonly serverAddress: string
+    readonly answers: boolean
+    readonly isDown: boolean
+  }>
+  readonly stores: readonly StoreEvidence[]
+  readonly conditions: readonly ClusterCondition[]
+  readonly concerns: Readonly<Record<RegionConcern, number>>
+  readonly leaderless: { readonly regionId: number } | undefined
+  readonly regionsLeftOut?: number | undefined
+  readonly areReportsLeftOut?: boolean | undefined
+  readonly isStateUnknown?: boolean | undefined
+}
+
+interface StoreEvidence {
+  readonly storeId: number
+  readonly state: string
+  readonly answers: boolean
+  readonly isOtherNode?: boolean
+  readonly hasUnconfirmedLeaders?: boolean
+  readonly lastAnswer: { readonly hasHeartbeats: boolean } | undefined
+  readonly totalBytes: number | undefined
+  readonly freeBytes: number | undefined
+}
+
+/** The part of `ComparisonView` that the verdict needs. */
+interface ComparisonEvidence {
+  readonly groups: readonly DifferenceGroup[]
+  readonly differences: ReadonlyArray<Pick<DifferenceGroup, 'kind' | 'regionId'>>
+  readonly unread: ReadonlyArray<{ readonly storeId: number; readonly error: { readonly code: string } }>
+  readonly hasAllTables: boolean
+  readonly oldLocks: ReadonlyArray<{ readonly holdsSafePoint: boolean }>
+  readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint }>
+  readonly waitsError?: object | undefined
+}
+
+/** An error means that requests fail, or may fail silently. */
+export type ProblemSeverity = 'error' | 'warning'
+
+/** A problem without its words, which the window and the command line add. */
+export type FoundProblem = {
+  readonly severity: ProblemSeverity
+  /** The number of affected nodes, regions or transactions; otherwise 1. */
+  readonly count: number
+} & (
+  | { readonly about: 'condition'; readonly kind: ConditionKind; readonly condition: ClusterCondition }
+  | { readonly about: 'stores'; readonly kind: NodeProblem; readonly storeIds: readonly number[] }
+  | { readonly about: 'coordinators'; readonly kind: NodeProblem; readonly addresses: readonly string[] }
+  /** The overview has found it, and the regions have it among their `concerns`. */
+  | { readonly about: 'concern'; readonly kind: RegionConcern }
+  /** Only the comparison has found it. */
+  | { readonly about: 'difference'; readonly kind: RegionProblem; readonly group: DifferenceGroup }
+  | { readonly about: 'cluster'; readonly kind: NodeProblem }
+)
+
+/** A disk counts as full when this fraction of it is used. DingoDB refuses writes soon afterwards. */
+export const FULL_DISK = 0.9
+/** The stores of this program preallocate log files, which may need this many bytes. */
+export const LOW_SPACE_BYTES = 64 * 1024 * 1024
+/** After a split or merge, DingoDB's stores report the new epoch with their third heartbeat at the latest. */
+const EPOCHS_DIFFER_MS = 30_000
+
+/**
+ * Decides what is wrong with a cluster, for Overview, `doctor`, `status` and the assistant's tools. Errors come first, and causes
+ * before their effects, so the first problem is the headline.
+ */
+export function verdictOf(evidence: Evidence): readonly FoundProblem[] {
+  const problems = [
+    ...ofConditions(evidence),
+    ...ofCoordinators(evidence),
+    ...ofStores(evidence),
+    ...ofDisks(evidence),
+    ...ofRegions(evidence),
+    ...ofLocks(evidence),
+    ...ofVersions(evidence),
+    ...ofMissingEvidence(evidence),
+  ]
+  const rank = ({ severity }: FoundProblem) => (severity === 'error' ? 0 : 1)
+  return problems.sort((left, right) => rank(left) - rank(right) || byProblem(left.kind, right.kind))
+}
+
+/** Empty if `count` is 0. */
+const ofCluster = (kind: NodeProblem, severity: ProblemSeverity, count: number): FoundProblem[] =>
+  count === 0 ? [] : [{ about: 'cluster', kind, severity, count }]
+
+function ofConditions({ overview, comparison }: Evidence): FoundProblem[] {
+  const isHeldByLocks = comparison?.oldLocks.some(({ holdsSafePoint }) => holdsSafePoint) ?? false
+  return overview.conditions.filter(({ kind }) => kind !== 'safe-point-stuck' || !isHeldByLocks).map(ofCondition)
+}
+
+function ofCondition(condition: ClusterCondition): FoundProblem {
+  const { kind } = condition
+  return { about: 'condition', kind, severity: conditionSeverity[kind], count: 1, condition }
+}
+
+function ofCoordinators({ overview, connectionError }: Evidence): FoundProblem[] {
+  const error = connectionError ?? overview.error
+  if (error !== undefined) {
+    const outage = outageOf(error)
+    return outage === undefined ? ofCluster('no-coordinator', 'error', 1) : [ofCondition(outage)]
+  }
+  if (overview.leaderWithoutMajority !== undefined)
+    return [ofCondition(lostMajority(overview, overview.leaderWithoutMajority))]
+  const silent = overview.coordinators.filter(({ answers }) => !answers)
+  if (silent.length === 0) return []
+  const kind = silent.every(({ isDown }) => isDown) ? 'coordinator-offline' : 'coordinator-not-reached'
+  const addresses = silent.map(({ serverAddress }) => serverAddress)
+  return [{ about: 'coordinators', kind, severity: 'warning', count: silent.length, addresses }]
+}
+
+/** The leader has answered, though perhaps not at the address that it announces. */
+function lostMajority({ coordinators }: OverviewEvidence, claimant: string): CoordinatorOutage {
+  const silent = coordinators.filter(({ answers, serverAddress }) => !answers && serverAddress !== claimant)
+  return {
+    kind: 'coordinator-outage',
+    answering: coordinators.filter((each) => !silent.includes(each)).map(({ serverAddress }) => serverAddress),
+    silent: silent.map(({ serverAddress }) => serverAddress),
+    knowsAll: true,
+    claimant,
+  }
+}
+
+function ofStores({ overview, comparison }: Evidence): FoundProblem[] {
+  const unread = new Map(comparison?.unread.map(({ storeId, error }) => [storeId, error]))
+  const kindOf = (store: StoreEvidence): NodeProblem | undefined => {
+    const { storeId, state, answers, isOtherNode, lastAnswer } = store
+    const error = unread.get(storeId)
+    if (state === 'STORE_OFFLINE' || (state !== 'STORE_NORMAL' && !answers)) return 'store-offline'
+    if (isOtherNode === true || error?.code === 'NODE_NOT_THE_SAME') return 'other-node'
+    if (answers && error !== undefined) return 'store-not-compared'
+    if (answers) return store.hasUnconfirmedLeaders === true ? 'leaders-unconfirmed' : undefined
+    return lastAnswer?.hasHeartbeats === false ? 'store-stopped' : 'store-not-reached'
+  }
+  return [...groupBy(overview.stores, kindOf)].flatMap(([kind, stores]): FoundProblem[] => {
+    if (kind === undefined) return []
+    const severity = kind === 'store-not-compared' || kind === 'leaders-unconfirmed' ? 'warning' : 'error'
+    return [{ about: 'stores', kind, severity, count: stores.length, storeIds: stores.map(({ storeId }) => storeId) }]
+  })
+}
+
+/** Without the stores that have made the cluster read-only: that problem names them. */
+function ofDisks({ overview, version }: Evidence): FoundProblem[] {
+  const hasOwnNodes = version?.startsWith('DingoDB Store Sandbox') === true
+  const shortages = overview.conditions.flatMap((each) => (each.kind === 'read-only' ? each.shortages : []))
+  const isFull = ({ storeId, freeBytes, totalBytes }: StoreEvidence) => {
+    if (freeBytes === undefined || totalBytes === undefined) return false
+    if (shortages.some((shortage) => shortage.storeId === storeId)) return false
+    return hasOwnNodes ? freeBytes < LOW_SPACE_BYTES : 1 - freeBytes / totalBytes >= FULL_DISK
+  }
+  const storeIds = overview.stores.filter(isFull).map(({ storeId }) => storeId)
+  if (storeIds.length === 0) return []
+  return [{ about: 'stores', kind: 'disk-full', severity: 'error', count: storeIds.length, storeIds }]
+}
+
+/** If the overview and the comparison find the same kind, the overview counts the regions, because it is newer. */
+function ofRegions(evidence: Evidence): FoundProblem[] {
+  const { overview, comparison, isComparisonNew = false, epochsDifferForMs = 0 } = evidence
+  const groups = (comparison?.groups ?? []).filter(({ kind }) => kind !== 'no-leader' || isComparisonNew)
+  const concerns = regionConcerns.filter((kind) => {
+    if (kind === 'other-epoch' && epochsDifferForMs <= EPOCHS_DIFFER_MS) return false
+    if (kind === 'no-leader' && areLeaderlessOnNoStore(evidence)) return false
+    // The comparison also counts stored vectors, and names a region for the advice.
+    const compared = groups.find((group) => group.kind === kind && group.severity === 'error')
+    if (isIndexConcern(kind) && (compared?.count ?? 0) >= overview.concerns[kind]) return false
+    return overview.concerns[kind] > 0
+  })
+  const ofOverview = concerns.map((kind): FoundProblem => {
+    const isError =
+      kind === 'no-leader' ||
+      isIndexConcern(kind) ||
+      groups.some((group) => group.kind === kind && group.severity === 'error')
+    return { about: 'concern', kind, severity: isError ? 'error' : 'warning', count: overview.concerns[kind] }
+  })
+  const ofComparison = groups
+    .filter(({ kind }) => !concerns.some((concern) => concern === kind))
+    .map((group): FoundProblem => {
+      const { kind, severity, count } = group
+      return { about: 'difference', kind, severity, count, group }
+    })
+  return [...ofOverview, ...ofComparison]
+}
+
+/** Whether the regions without a leader are those that no store has. Advice about elections would be wrong. */
+function areLeaderlessOnNoStore({ overview, comparison }: Evidence): boolean {
+  const lost = (comparison?.differences ?? []).filter(({ kind }) => kind === 'region-on-no-store')
+  const isFirstLost = lost.some(({ regionId }) => regionId === overview.leaderless?.regionId)
+  return isFirstLost && overview.concerns['no-leader'] <= lost.length
+}
+
+function ofLocks({ comparison }: Evidence): FoundProblem[] {
+  const { oldLocks = [], deadlocks = [] } = comparison ?? {}
+  const holding = oldLocks.filter(({ holdsSafePoint }) => holdsSafePoint)
+  return [
+    ...ofCluster('deadlock', 'warning', new Set(deadlocks.map(({ startTs }) => startTs)).size),
+    ...ofCluster('locks-hold-gc', 'warning', holding.length),
+    ...ofCluster('old-locks', 'warning', holding.length > 0 ? 0 : oldLocks.length),
+  ]
+}
+
+function ofVersions({ versions = [] }: Evidence): FoundProblem[] {
+  const { size } = new Set(versions.map(({ version }) => version))
+  return size > 1 ? ofCluster('versions-differ', 'warning', size) : []
+}
+
+/** A cluster that could not be read completely must not look healthy. */
+function ofMissingEvidence(evidence: Evidence): FoundProblem[] {
+  const { overview, comparison } = evidence
+  // A problem of the coordinators explains it.
+  const isStateUnknown = overview.isStateUnknown === true && ofCoordinators(evidence).length === 0
+  const areAnswersLeftOut = overview.areReportsLeftOut === true || comparison?.waitsError !== undefined
+  return [
+    ...ofCluster('regions-left-out', 'error', overview.regionsLeftOut ?? 0),
+    ...ofCluster('state-unknown', 'warning', isStateUnknown ? 1 : 0),
+    ...ofCluster('answers-left-out', 'warning', areAnswersLeftOut ? 1 : 0),
+    ...ofCluster('tables-unreadable', 'warning', comparison?.hasAllTables === false ? 1 : 0),
+  ]
+}

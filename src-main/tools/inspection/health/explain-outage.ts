@@ -1,0 +1,71 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { addressOf } from '../../../database/client/regions/region-route'
+import type { CoordinatorOutage } from '../../../database/client/common/coordinator-outage'
+import { outageWords } from '../../../database/client/common/coordinator-outage'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { unanswered } from './read-conditions'
+
+const TIMEOUT_MS = 2_000
+/** A cluster has a few coordinators, but they can name any number of addresses. */
+const MOST_ASKED = 16
+
+/**
+ * After a call has failed, asks each coordinator directly. If none leads, it returns an error that says who answers and what fails,
+ * and that `outageOf` understands. Otherwise it returns the error unchanged.
+ *
+ * @param members `host:port` of all coordinators, if an earlier call has returned them
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function explainOutage(
+  client: ClusterClient,
+  error: SandboxError,
+  members: readonly string[] = [],
+  signal?: AbortSignal,
+): Promise<SandboxError> {
+  const { code, details } = error
+  const isUnanswered = code === 'RPC_UNAVAILABLE' || code === 'RPC_DEADLINE_EXCEEDED'
+  // With `leader`, the coordinators have one, and only this machine may be unable to reach it.
+  if (!isUnanswered || details['leader'] !== undefined) return error
+  const outage = await findOutage(client, members, signal)
+  if (outage === undefined) return error
+  const { title, effect, advice } = outageWords(outage)
+  const words = [text('overview.sentence', { text: title }), ...effect]
+  return new SandboxError('RPC_UNAVAILABLE', words, { advice, details: { outage }, cause: error })
+}
+
+async function findOutage(
+  client: ClusterClient,
+  members: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<CoordinatorOutage | undefined> {
+  const askAll = (addresses: readonly string[]) =>
+    Promise.all(addresses.slice(0, MOST_ASKED).map((address) => ask(client, address, signal)))
+  const given = await askAll(client.coordinators)
+  const listed = given.find((each) => each.members.length > 0)?.members ?? members
+  const others = await askAll(listed.filter((address) => !client.coordinators.includes(address)))
+  const all = [...given, ...others]
+  if (all.some(({ leads }) => leads)) return undefined
+  const announced = all.filter(({ address }) => listed.includes(address))
+  const answering = (asked: typeof all) => asked.filter(({ answers }) => answers).map(({ address }) => address)
+  // The user's addresses can be other names of the announced ones, which may not work from here.
+  const knowsAll = listed.length > 0 && answering(announced).length >= answering(given).length
+  const shown = knowsAll ? announced : given
+  return {
+    kind: 'coordinator-outage',
+    answering: answering(shown).sort(),
+    silent: shown.flatMap(({ answers, address }) => (answers ? [] : address)).sort(),
+    knowsAll,
+  }
+}
+
+async function ask({ inspection }: ClusterClient, address: string, signal: AbortSignal | undefined) {
+  const node = inspection.node(address)
+  const options = { signal, timeoutMs: TIMEOUT_MS }
+  const [map, ofLeader] = await Promise.all([
+    node.coordinatorMap(false, options).catch(unanswered),
+    node.coordinatorMap(true, options).catch(unanswered),
+  ])
+  const members = (map?.coordinatorLocations ?? []).flatMap((location) => addressOf(location) ?? [])
+  return { address, answers: map !== undefined, leads: ofLeader !== undefined, members }
+}

@@ -1,0 +1,40 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { StoreRole } from '../../../database/model/store'
+import { roleOfStore } from '../../../database/model/store'
+import type { NodeVersion } from './common/verdict'
+import { timeoutForAllMs } from './node-silence'
+import type { StoreView } from './overview'
+import { unanswered } from './read-conditions'
+
+const TIMEOUT_MS = 2_000
+
+/** @param tag `v4.0.0` for DingoDB, or `dingodb-store-sandbox-v0.1.0` for this program */
+export function versionOf(tag: string): string | undefined {
+  const [, sandbox, version] = /^(dingodb-store-sandbox-)?v?(\d+\.\d+\S*)$/.exec(tag) ?? []
+  if (version === undefined) return undefined
+  return `${sandbox === undefined ? 'DingoDB' : 'DingoDB Store Sandbox'} ${version}`
+}
+
+/**
+ * Asks nodes for their versions. Nodes that do not answer, or report no version, are left out.
+ *
+ * @param coordinators their addresses, as `host:port`
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function readVersions(
+  { inspection }: ClusterClient,
+  coordinators: readonly string[],
+  stores: ReadonlyArray<Pick<StoreView, 'serverAddress' | 'type'>>,
+  signal?: AbortSignal,
+): Promise<readonly NodeVersion[]> {
+  const options = { signal, timeoutMs: timeoutForAllMs(TIMEOUT_MS, stores.length) }
+  const ask = async (address: string, role: 'coordinator' | StoreRole) => {
+    const version = versionOf((await inspection.node(address).versionTag(role, options).catch(unanswered)) ?? '')
+    return version === undefined ? [] : [{ address, version }]
+  }
+  const answers = await Promise.all([
+    ...coordinators.map((address) => ask(address, 'coordinator')),
+    ...stores.map((store) => ask(store.serverAddress, roleOfStore(store))),
+  ])
+  return answers.flat()
+}

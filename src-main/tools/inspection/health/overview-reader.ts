@@ -1,0 +1,55 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+import { ClusterMemory } from '../cluster-memory'
+import type { ClusterMaps, ClusterReader } from '../cluster-reader'
+import { explainOutage } from './explain-outage'
+import { HourRecorder } from '../last-hour/hour-recorder'
+import type { ClusterOverview } from './overview'
+import { checkNodes, overviewPicture } from './overview'
+import { readConditions } from './read-conditions'
+import { factsOfMaps } from '../regions/region-facts'
+
+/** Reads overviews of the open cluster, and remembers what changed between them. */
+export class OverviewReader {
+  readonly lastHour: HourRecorder
+  readonly #reader: ClusterReader
+  readonly #memories = new WeakMap<ClusterClient, ClusterMemory>()
+
+  constructor(reader: ClusterReader) {
+    this.lastHour = new HourRecorder(reader)
+    this.#reader = reader
+  }
+
+  /** Leaves out data of nodes that do not answer. @throws the errors of {@link ClusterReader.mapsOrLast} */
+  read(): Promise<ClusterOverview> {
+    return this.lastHour.reading(async () => {
+      const client = this.#reader.client()
+      const { maps, error } = await this.#reader.mapsOrLast({ forVerdict: true })
+      const canAsk = error !== undefined && this.#reader.isRemote && !this.#reader.isDisconnected
+      return this.#read(client, maps, canAsk ? await explainOutage(client, error, maps.coordinators.addresses) : error)
+    })
+  }
+
+  /** For a command: never uses earlier maps, and leaves the last hour alone. @throws the errors of the client */
+  async readNow(signal: AbortSignal) {
+    const client = this.#reader.client()
+    const maps = await this.#reader.withCurrentLeaders(await this.#reader.maps())
+    return this.#read(client, maps, undefined, signal)
+  }
+
+  async #read(client: ClusterClient, maps: ClusterMaps, error: SandboxError | undefined, signal?: AbortSignal) {
+    const { isRemote, hasOwnNodes } = this.#reader
+    const memory = this.#memories.get(client) ?? new ClusterMemory()
+    this.#memories.set(client, memory)
+    const [known, checks, found] = await Promise.all([
+      factsOfMaps(maps, this.#reader.clock),
+      checkNodes(client, maps, isRemote, memory.returnedStores(maps.stores), signal),
+      isRemote ? readConditions(client, maps, signal, memory.switches) : undefined,
+    ])
+    const { nowMs } = this.#reader
+    const remembered =
+      found && memory.update(known, checks, { ...found, conditions: [...found.conditions, ...checks.faults] }, nowMs)
+    const overview = overviewPicture({ known, checks, hasOwnNodes, nowMs, remembered, error: error?.serialize() })
+    return { overview, known }
+  }
+}

@@ -1,0 +1,335 @@
+import { Budget } from '../../../base/budget'
+import { NodeNames } from '../../../database/model/node-names'
+import { storeNumber } from '../../../database/model/node-number'
+import type { RegionConcern } from '../../../database/model/region-choices'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Voter } from '../../../words/problems'
+import type { BRaftStatus } from '../../../database/rpc/generated/dingodb/common_pb'
+import { RaftNodeState } from '../../../database/rpc/generated/dingodb/common_pb'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import type { ClusterMaps } from '../cluster-reader'
+import type { LastAnswer, Remembered, SeenCondition } from '../cluster-memory'
+import type { FaultsOfNode } from './node-faults'
+import { faultConditions } from './node-faults'
+import type { NodeFaultCondition } from '../../../database/client/common/cluster-conditions'
+import type { Silence } from './node-silence'
+import { areAllDown, failingFollowers, silenceOf, timeoutForAllMs } from './node-silence'
+import type { Plain } from '../../../database/rpc/messages/plain'
+import { plainOf } from '../../../database/rpc/messages/plain'
+import { lenient } from '../../../database/rpc/messages/lenient'
+import { heartbeatAgeMs } from './read-stores'
+import type { FactsOfMaps } from '../regions/region-facts'
+import { votersOf } from '../regions/region-facts'
+import type { RegionTile } from '../regions/region-row'
+import { regionTile } from '../regions/region-row'
+import { addressOfPeer } from '../regions/replica-raft'
+import { isSameStore } from './store-identity'
+
+/** The nodes and regions of a cluster at one moment. */
+export interface ClusterOverview {
+  /** Wall time. */
+  readonly takenAtMs: number
+  readonly coordinators: CoordinatorView[]
+  /** The `host:port` of a coordinator that says that it leads, but reaches no majority. DingoDB's do so for about a minute. */
+  readonly leaderWithoutMajority?: string | undefined
+  readonly stores: StoreView[]
+  /** False if the nodes are those of DingoDB, which users know by their ids. */
+  readonly hasOwnNodes?: boolean
+  readonly regionCount: number
+  /** Includes regions younger than 10 seconds, which may still elect their first leader. */
+  readonly regionsWithLeader: number
+  readonly tableCount: number
+  /** The 400 regions with the smallest ids. */
+  readonly tiles: readonly RegionTile[]
+  /** How many regions have each concern. */
+  readonly concerns: Readonly<Record<RegionConcern, number>>
+  /** Of a local cluster, only the faults that its stores report. */
+  readonly conditions: readonly SeenCondition[]
+  /** The first region without a leader. */
+  readonly leaderless: { readonly regionId: number; readonly voters: readonly Voter[] } | undefined
+  /** Set if the coordinators did not answer; their data is then older than `takenAtMs`. */
+  readonly error: SerializedSandboxError | undefined
+  /** The number of regions that were not read, because the cluster is too large. No other figure counts them. */
+  readonly regionsLeftOut?: number | undefined
+  /** Set if the reports of the stores were too large to read. */
+  readonly areReportsLeftOut?: boolean | undefined
+  /** Set if the coordinators did not answer a question about writes, timestamps or garbage collection. */
+  readonly isStateUnknown?: boolean | undefined
+}
+
+/** A coordinator. Its term and indexes are undefined unless it reports its Raft group. */
+export interface CoordinatorView {
+  readonly nodeId: number
+  /** `host:port`. */
+  readonly serverAddress: string
+  /** `host:port`; empty unless it reports its Raft group. */
+  readonly raftAddress: string
+  readonly isLeader: boolean
+  /** Whether it has answered this program within 800 ms; remote nodes get longer. */
+  readonly answers: boolean
+  /** Whether it answers neither this program nor the leading coordinator. */
+  readonly isDown: boolean
+  /** Whether it was leading when it stopped answering this program. */
+  readonly wasLeader: boolean
+  readonly term: number | undefined
+  readonly committedIndex: number | undefined
+  readonly appliedIndex: number | undefined
+}
+
+/** A store, as the coordinators know it and as this program reaches it. */
+export interface StoreView {
+  readonly storeId: number
+  /** From 1, in the order of ids. Determines the store's column and colour. */
+  readonly ordinal: number
+  /** Such as `S1`. A store of DingoDB is named by its id, by which its operators know it. */
+  readonly name: string
+  /** `host:port`. */
+  readonly serverAddress: string
+  /** `host:port`. */
+  readonly raftAddress: string
+  /** The coordinators' `StoreState`, such as `STORE_NORMAL`, `STORE_OFFLINE` or `STORE_NEW`. */
+  readonly state: string
+  /** The `StoreType` of an index or document node of DingoDB. A region's replicas are all on nodes of one type. */
+  readonly type?: string
+  /** Whether it has answered this program within 800 ms; remote nodes get longer. */
+  readonly answers: boolean
+  /** Set if another node answers at its address. */
+  readonly isOtherNode?: boolean
+  /** Set if the coordinators name it as a leader, and it has not said what it leads. */
+  readonly hasUnconfirmedLeaders?: boolean
+  /** How it fails to answer, if that is known. */
+  readonly silence: Silence | undefined
+  /** Set only if a store of a remote cluster has stopped answering. */
+  readonly lastAnswer: LastAnswer | undefined
+  /** Whether its replicas are being moved to other stores. */
+  readonly isLeaving: boolean
+  /** The time since its last heartbeat; undefined before the first one. */
+  readonly heartbeatAgeMs: number | undefined
+  /** The number of its replicas. */
+  readonly regionCount: number
+  /** The number of regions that it leads. */
+  readonly leaderCount: number
+  /** The capacity of its file system; undefined if it was not measured. */
+  readonly totalBytes: number | undefined
+  /** 0 if the disk is full; undefined if it was not measured. */
+  readonly freeBytes: number | undefined
+  /** The most memory that its process has used so far. */
+  readonly peakMemoryBytes: number | undefined
+}
+
+const MOST_TILES = 400
+/** Slower nodes count as not answering. */
+const CHECK_TIMEOUT_MS = 800
+const REMOTE_CHECK_TIMEOUT_MS = 2_000
+
+/** The nodes that answer. */
+interface NodeChecks {
+  /** By `host:port`. */
+  readonly coordinators: ReadonlyMap<string, CheckedCoordinator>
+  readonly stores: ReadonlySet<number>
+  /** How each of the other stores fails to answer, by its id. */
+  readonly silences: ReadonlyMap<number, Silence | undefined>
+  /** The ids of the stores at whose address another node answers. */
+  readonly otherNodes?: ReadonlySet<number>
+  /** The faults that they report about themselves. */
+  readonly faults: readonly NodeFaultCondition[]
+}
+
+interface CheckedCoordinator {
+  readonly nodeId: number
+  /** Undefined if it does not report its Raft group. */
+  readonly raft: Plain<BRaftStatus> | undefined
+}
+
+/** The Raft group of the coordinators. Those of DingoDB report it only by its id. */
+export const COORDINATOR_GROUP = 0
+
+/**
+ * Never rejects; nodes that do not answer are missing.
+ *
+ * @param returned ids of stores whose heartbeats have just resumed
+ */
+export async function checkNodes(
+  client: ClusterClient,
+  maps: ClusterMaps,
+  isRemote: boolean,
+  returned: ReadonlySet<number>,
+  signal?: AbortSignal,
+): Promise<NodeChecks> {
+  const { inspection } = client
+  const options = {
+    timeoutMs: isRemote ? timeoutForAllMs(REMOTE_CHECK_TIMEOUT_MS, maps.stores.length) : CHECK_TIMEOUT_MS,
+    budget: new Budget('node'),
+    signal,
+  }
+  const coordinators = new Map<string, CheckedCoordinator>()
+  const stores = new Set<number>()
+  const silences = new Map<number, Silence | undefined>()
+  const otherNodes = new Set<number>()
+  const reports: FaultsOfNode[] = []
+  // Failures are results here.
+  await Promise.allSettled([
+    ...maps.coordinators.nodes.map(async ({ id, address }) => {
+      const node = inspection.node(address)
+      // DingoDB's map has no ids of coordinators. The session knows the faults of local ones.
+      const identity = id === 0 || isRemote ? await node.nodeInfo(options) : undefined
+      const nodeId = id || (identity?.id ?? 0)
+      reports.push({ storeId: undefined, address, faults: identity?.faults })
+      coordinators.set(address, { nodeId, raft: undefined })
+      const statuses = await node.raftStatus([COORDINATOR_GROUP], options).catch((thrown: unknown) => {
+        // It answers, but does not have this call.
+        if (SandboxError.is(thrown, 'RPC_FAILED') || SandboxError.is(thrown, 'DINGODB_ERROR')) return []
+        coordinators.delete(address)
+        throw thrown
+      })
+      const status = statuses[0]?.raftStatus
+      coordinators.set(address, { nodeId, raft: status && lenient(plainOf<BRaftStatus>)(status) })
+    }),
+    ...maps.stores.map(async (store) => {
+      const { id, serverLocation } = store
+      const address = formatLocation(serverLocation)
+      const answer = inspection.node(address).nodeInfo({ ...options, isNodeBack: returned.has(id) })
+      await answer.then(
+        (identity) => {
+          stores.add(id)
+          if (isRemote && !isSameStore(store, identity)) otherNodes.add(id)
+          reports.push({ storeId: id, address, faults: identity?.faults })
+        },
+        (thrown: unknown) => silences.set(id, silenceOf(thrown)),
+      )
+    }),
+  ])
+  return { coordinators, stores, silences, otherNodes, faults: faultConditions(reports) }
+}
+
+export interface OverviewSources {
+  readonly known: FactsOfMaps
+  readonly checks: NodeChecks
+  readonly hasOwnNodes: boolean
+  /** Undefined for a local or simulated cluster. */
+  readonly remembered?: Remembered | undefined
+  /** Wall time. */
+  readonly nowMs: number
+  /** Why the maps are not current. */
+  readonly error: SerializedSandboxError | undefined
+}
+
+export function overviewPicture(sources: OverviewSources): ClusterOverview {
+  const { facts, maps, concerns } = sources.known
+  const { regionsLeftOut = 0 } = maps
+  const tiles: readonly RegionTile[] = facts.slice(0, MOST_TILES).map((region) => regionTile(region, maps.names))
+  const leaderless = facts.find((region) => region.concerns.includes('no-leader'))
+  const coordinators = coordinatorViews(sources)
+  const leaderWithoutMajority = findLeaderWithoutMajority(coordinators, sources)
+  return {
+    takenAtMs: sources.nowMs,
+    coordinators,
+    ...(leaderWithoutMajority !== undefined && { leaderWithoutMajority }),
+    stores: storeViews(sources),
+    ...(!sources.hasOwnNodes && { hasOwnNodes: false }),
+    regionCount: facts.length,
+    regionsWithLeader: facts.length - concerns['no-leader'],
+    tableCount: maps.names.tables.length + maps.names.vectorTables.length,
+    tiles,
+    concerns,
+    conditions:
+      sources.remembered?.conditions ??
+      sources.checks.faults.map((fault) => ({ ...fault, seenSinceMs: sources.nowMs })),
+    leaderless: leaderless && {
+      regionId: leaderless.entry.id,
+      voters: votersOf(leaderless, maps.stores, (storeId) => sources.checks.stores.has(storeId)),
+    },
+    error: sources.error,
+    ...(regionsLeftOut > 0 && { regionsLeftOut }),
+    ...(maps.reports.tooLarge !== undefined && { areReportsLeftOut: true }),
+    ...(sources.remembered?.isStateUnknown === true && { isStateUnknown: true }),
+  }
+}
+
+function coordinatorViews({ known, checks, remembered }: OverviewSources): CoordinatorView[] {
+  const { nodes, leaderAddress } = known.maps.coordinators
+  const leaderId = leadingCoordinator(checks)
+  const statuses = [...checks.coordinators.values()].map(({ raft }) => raft)
+  const areDown = areAllDown(statuses, nodes.length - statuses.length)
+  return nodes.map(({ id, address: serverAddress }, position) => {
+    const found = checks.coordinators.get(serverAddress)
+    const { nodeId = id || position + 1, raft } = found ?? {}
+    const answers = found !== undefined
+    return {
+      nodeId,
+      serverAddress,
+      raftAddress: raft === undefined ? '' : addressOfPeer(raft.peerId),
+      isLeader: leaderId === undefined ? answers && serverAddress === leaderAddress : leaderId === nodeId,
+      answers,
+      isDown: !answers && areDown,
+      wasLeader: serverAddress === remembered?.lostLeader,
+      term: raft?.term,
+      committedIndex: raft?.committedIndex,
+      appliedIndex: raft?.knownAppliedIndex,
+    }
+  })
+}
+
+/** Only the leader's own view counts: the others may just be out of this machine's reach. */
+function findLeaderWithoutMajority(
+  views: readonly CoordinatorView[],
+  { known, checks }: OverviewSources,
+): string | undefined {
+  const { leaderAddress, offline = [] } = known.maps.coordinators
+  const address = views.find(({ isLeader }) => isLeader)?.serverAddress ?? leaderAddress
+  const raft = checks.coordinators.get(address)?.raft
+  // The list can be 15 s old, so those that answer again do not count.
+  const stillOffline = offline.filter((each) => !checks.coordinators.has(each)).length
+  const lost = Math.max(stillOffline, raft === undefined ? 0 : failingFollowers(raft))
+  return lost > 0 && 2 * lost >= views.length ? address : undefined
+}
+
+/** The coordinator that claims to lead in the newest term. */
+function leadingCoordinator({ coordinators }: NodeChecks): number | undefined {
+  let leader: { readonly nodeId: number; readonly term: number } | undefined
+  for (const { nodeId, raft } of coordinators.values()) {
+    if (raft?.raftState !== RaftNodeState.STATE_LEADER) continue
+    if (leader === undefined || raft.term > leader.term) leader = { nodeId, term: raft.term }
+  }
+  return leader?.nodeId
+}
+
+function storeViews({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewSources): StoreView[] {
+  const names = new NodeNames(hasOwnNodes)
+  const { maps, shares } = known
+  const unconfirmed = new Set(maps.leaders?.unconfirmed.values())
+  return maps.stores.map((store, position) => {
+    const storeId = store.id
+    const own = maps.reports.get(storeId)?.own
+    const totalBytes = measured(own?.systemTotalCapacity)
+    const name = names.short(storeId)
+    const ordinal = name === String(storeId) ? position + 1 : storeNumber(storeId)
+    return {
+      storeId,
+      ordinal,
+      name,
+      serverAddress: formatLocation(store.serverLocation),
+      raftAddress: formatLocation(store.raftLocation),
+      state: store.state,
+      ...(store.type !== 'NODE_TYPE_STORE' && { type: store.type }),
+      answers: checks.stores.has(storeId),
+      ...(checks.otherNodes?.has(storeId) === true && { isOtherNode: true }),
+      ...(unconfirmed.has(storeId) && { hasUnconfirmedLeaders: true }),
+      silence: checks.silences.get(storeId),
+      lastAnswer: remembered?.lastAnswers.get(storeId),
+      isLeaving: store.inState === 'STORE_OUT',
+      heartbeatAgeMs: heartbeatAgeMs(store, nowMs),
+      regionCount: shares.get(storeId)?.copies ?? 0,
+      leaderCount: shares.get(storeId)?.leaders ?? 0,
+      totalBytes,
+      freeBytes: totalBytes === undefined ? undefined : own?.systemFreeCapacity,
+      // Stores report KiB.
+      peakMemoryBytes: measured(own && own.processUsedMemory * 1024),
+    }
+  })
+}
+
+/** Stores report 0 for a figure that they have not measured. */
+const measured = (value: number | undefined): number | undefined => (value === 0 ? undefined : value)

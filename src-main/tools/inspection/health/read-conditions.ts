@@ -1,0 +1,158 @@
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { ClusterState } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import { errnoOf, isUnknownMethod } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { ClusterCondition, Shortage } from '../../../database/client/common/cluster-conditions'
+import type { ConditionKind } from '../../../words/problems'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { TIMESTAMP_EPOCH_MS, timestampWallMs } from '../../../database/model/keys/timestamp'
+import type { ClusterMaps } from '../cluster-reader'
+import { readBackupState, SwitchReader } from './read-switches'
+
+/** A safe point that does not move for this long is stuck. DingoDB's SQL layer advances it every ten minutes. */
+export const SAFE_POINT_STUCK_MS = 3_600_000
+export const SAFE_POINT_INTERVAL_MS = 600_000
+/** DingoDB advances its timestamps every 50 ms, also without requests. */
+const TIMESTAMPS_LATE_MS = 30_000
+const TIMEOUT_MS = 3_000
+/** In characters. Another machine chooses the text. */
+const LONGEST_REASON = 300
+
+export interface FoundConditions {
+  /** The most serious first. */
+  readonly conditions: readonly ClusterCondition[]
+  /** The coordinators did not answer about these. */
+  readonly unknown: readonly ConditionKind[]
+  /** Whether a call has failed, although the cluster supports it. */
+  readonly isStateUnknown: boolean
+  /** Wall time in ms; undefined if there is none, or garbage collection is off. */
+  readonly safePointMs: number | undefined
+}
+
+/**
+ * Asks the coordinators whether the cluster accepts writes, hands out timestamps and collects garbage: three small calls.
+ * Also finds automatic work that is switched off, and the backup that explains it.
+ *
+ * @param switches keeps its answers for a while
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function readConditions(
+  client: ClusterClient,
+  maps: Pick<ClusterMaps, 'coordinators' | 'stores' | 'reports' | 'takenAtMs'>,
+  signal?: AbortSignal,
+  switches = new SwitchReader(),
+): Promise<FoundConditions> {
+  const options = { signal, timeoutMs: TIMEOUT_MS }
+  const failures: unknown[] = []
+  const failed = (thrown: unknown): undefined => {
+    unanswered(thrown)
+    failures.push(thrown)
+  }
+  const [state, timestamps, garbage, lastOff] = await Promise.all([
+    client.inspection.clusterState(options).catch(failed),
+    checkTimestamps(client, maps, options).catch(failed),
+    checkGarbage(client, newestHeartbeatMs(maps), options).catch(failed),
+    switches.read(client, maps, signal),
+  ])
+  const ofGarbage = garbage?.found ?? []
+  const mayBeBackup = lastOff.length > 0 || ofGarbage.some(({ kind }) => kind === 'gc-stopped')
+  const backup = mayBeBackup ? await readBackupState(client, maps, signal) : 'unknown'
+  const off = switches.forgetIfEnded(backup) ? await switches.read(client, maps, signal) : lastOff
+  return {
+    conditions: [
+      ...(state ? readOnlyConditions(state, maps) : []),
+      ...(timestamps ?? []),
+      ...ofGarbage.map((each) => (each.kind === 'gc-stopped' ? { ...each, backup } : each)),
+      ...(off.length > 0 ? [{ kind: 'switched-off', switches: off, backup } as const] : []),
+    ],
+    unknown: [
+      ...(state ? [] : (['read-only', 'forced-read-only'] as const)),
+      ...(timestamps ? [] : (['timestamps-stalled'] as const)),
+      ...(garbage ? [] : (['gc-stopped', 'safe-point-stuck'] as const)),
+    ],
+    isStateUnknown: !failures.every(isUnsupported),
+    safePointMs: garbage?.safePointMs,
+  }
+}
+
+/** For `catch`. Old releases and saved clusters lack some calls, and other checks report coordinators that do not answer. */
+export function unanswered(thrown: unknown): undefined {
+  if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
+}
+
+/** With these, old releases refuse unknown operations of a call that they know. */
+const unknownOperation: ReadonlySet<Errno | undefined> = new Set([Errno.ENOT_SUPPORT, Errno.EILLEGAL_PARAMTETERS])
+
+const isUnsupported = (thrown: unknown): boolean =>
+  isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED') || unknownOperation.has(errnoOf(thrown))
+
+const shortened = (reason: string): string => reason.slice(0, LONGEST_REASON)
+
+function readOnlyConditions(
+  state: ClusterState,
+  maps: Pick<ClusterMaps, 'stores' | 'reports'>,
+): readonly ClusterCondition[] {
+  const { clusterReadOnlyReason: reason, clusterForceReadOnlyReason: forcedReason } = state
+  const forced = { kind: 'forced-read-only', reason: shortened(forcedReason) } as const
+  // Coordinators of this program set both for an operator.
+  const isOnlyForced = state.clusterIsForceReadOnly && reason === forcedReason
+  return [
+    ...(state.clusterIsReadOnly && !isOnlyForced
+      ? [{ kind: 'read-only', shortages: shortagesOf(reason, maps), reason: shortened(reason) } as const]
+      : []),
+    ...(state.clusterIsForceReadOnly ? [forced] : []),
+  ]
+}
+
+/**
+ * The coordinators name only one store, and keep its name while another one prolongs the state (DingoDB's
+ * UpdateClusterReadOnlyFromStoreMetrics). So the reports of the stores come first.
+ */
+function shortagesOf(reason: string, { stores, reports }: Pick<ClusterMaps, 'stores' | 'reports'>): Shortage[] {
+  const reported = stores.flatMap(({ id, state }) => {
+    const own = reports.get(id)?.own
+    const isShort = own?.isReadyOnly === true && state === 'STORE_NORMAL'
+    return isShort ? { storeId: id, reason: shortened(own.readOnlyReason) } : []
+  })
+  if (reported.length > 0) return reported
+  const [, storeId, ofStore = ''] = /^\[store_id: (\d+)\]\[(.*)\]$/s.exec(reason) ?? []
+  return storeId === undefined ? [] : [{ storeId: Number(storeId), reason: shortened(ofStore) }]
+}
+
+/** By the clock of the coordinators: that of this machine can be wrong. */
+const newestHeartbeatMs = ({ stores }: Pick<ClusterMaps, 'stores'>): number =>
+  stores.reduce((newest, { lastSeenAtMs }) => Math.max(newest, lastSeenAtMs), 0)
+
+async function checkTimestamps(
+  { inspection }: ClusterClient,
+  maps: Pick<ClusterMaps, 'coordinators' | 'stores'>,
+  options: OperationOptions,
+): Promise<readonly ClusterCondition[]> {
+  try {
+    const { startTimestamp, systemTime } = await inspection.timestampInfo(options)
+    const lastMs = Number(startTimestamp?.physical ?? 0n) + TIMESTAMP_EPOCH_MS
+    const nowMs = Math.max(newestHeartbeatMs(maps), Number(systemTime) + TIMESTAMP_EPOCH_MS)
+    const isLate = lastMs > TIMESTAMP_EPOCH_MS && nowMs - lastMs > TIMESTAMPS_LATE_MS
+    return isLate ? [{ kind: 'timestamps-stalled', lastMs }] : []
+  } catch (thrown) {
+    if (isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
+    // If there is a leader, only this machine may be unable to reach it.
+    if (maps.coordinators.hasTimestampLeader) throw thrown
+    return [{ kind: 'timestamps-stalled', lastMs: undefined }]
+  }
+}
+
+/** One answer shows that the safe point is stuck only if the SQL layer says how far it should be behind. */
+async function checkGarbage(
+  client: ClusterClient,
+  nowMs: number,
+  options: OperationOptions,
+): Promise<{ readonly found: readonly ClusterCondition[]; readonly safePointMs?: number }> {
+  const { gcStop, safePoint } = await client.inspection.safePoint(options)
+  if (gcStop) return { found: [{ kind: 'gc-stopped' }] }
+  if (safePoint === 0n) return { found: [] }
+  const safePointMs = timestampWallMs(safePoint)
+  const beyondMs = nowMs - safePointMs - SAFE_POINT_STUCK_MS
+  const keptMs = beyondMs > 0 ? await client.transactionalReads.sqlHistoryMs(options).catch(unanswered) : undefined
+  return { found: beyondMs > (keptMs ?? Infinity) ? [{ kind: 'safe-point-stuck', safePointMs }] : [], safePointMs }
+}

@@ -1,0 +1,58 @@
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { TIMESTAMP_EPOCH_MS } from '../../../database/model/keys/timestamp'
+import type { Store } from '../../../database/model/store'
+import { contactStore } from './store-identity'
+
+/** A running store of DingoDB sends a heartbeat every 6 s. */
+export const HEARTBEAT_LATE_MS = 10_000
+/** Slower stores count as not answering. */
+const TIMEOUT_MS = 1_000
+
+/**
+ * Reads the stores in the order of their ids, and corrects their states. DingoDB calls a dead store NORMAL for about a minute, and a
+ * new leader of the coordinators calls running stores OFFLINE for some seconds.
+ *
+ * @param nowMs wall time, or when the cluster was saved
+ * @throws the errors of the client
+ */
+export async function readStores(
+  client: Pick<ClusterClient, 'inspection' | 'transactionalReads'>,
+  nowMs: number,
+  options: OperationOptions = {},
+): Promise<Store[]> {
+  const stores = await client.inspection.stores(options)
+  const limited = { ...options, timeoutMs: TIMEOUT_MS }
+  const corrected = new Map<Store, Store['state']>()
+  const silent: Store[] = []
+  await Promise.all(
+    stores.map(async (store) => {
+      if (store.state !== 'STORE_OFFLINE' && !isLate(store, nowMs)) return
+      await contactStore(client, store, limited).then(
+        () => corrected.set(store, 'STORE_NORMAL'),
+        () => silent.push(store),
+      )
+    }),
+  )
+  if (silent.some(({ state }) => state === 'STORE_NORMAL')) {
+    // The clock of this machine may be ahead. Then a store that is only out of reach would look dead.
+    const clusterMs = await client.transactionalReads.currentTimeMs(limited).then(
+      (timeMs) => timeMs + TIMESTAMP_EPOCH_MS,
+      () => nowMs,
+    )
+    for (const store of silent) if (isLate(store, clusterMs)) corrected.set(store, 'STORE_OFFLINE')
+  }
+  return stores
+    .map((store) => ({ ...store, state: corrected.get(store) ?? store.state }))
+    .sort((left, right) => left.id - right.id)
+}
+
+/** The ids of the stores that count as running. */
+export const runningStoreIds = (stores: readonly Store[]): ReadonlySet<number> =>
+  new Set(stores.filter(({ state }) => state === 'STORE_NORMAL').map(({ id }) => id))
+
+const isLate = (store: Store, nowMs: number): boolean =>
+  store.state === 'STORE_NORMAL' && (heartbeatAgeMs(store, nowMs) ?? 0) > HEARTBEAT_LATE_MS
+
+/** Undefined before the first heartbeat. Clocks of two machines may differ. */
+export const heartbeatAgeMs = ({ lastSeenAtMs }: Store, nowMs: number): number | undefined =>
+  lastSeenAtMs > 0 ? Math.max(0, nowMs - lastSeenAtMs) : undefined

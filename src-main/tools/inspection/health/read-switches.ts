@@ -1,0 +1,129 @@
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { isSandboxVersion } from '../../../database/client/inspection-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { isUnknownMethod } from '../../../database/rpc/errors/dingo-error'
+import type { BackupState, SwitchedOff } from '../../../database/client/common/cluster-conditions'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { SwitchName } from '../../../database/model/switches'
+import { switchFlags } from '../../../database/model/switches'
+import type { ClusterMaps } from '../cluster-reader'
+
+const INTERVAL_MS = 30_000
+/** DingoDB 4.0.0 answers, but writes an error to its log for each setting. */
+const LOGGED_INTERVAL_MS = 600_000
+const TIMEOUT_MS = 2_000
+const MOST_NAMED_NODES = 3
+/** In characters. The name comes from the cluster, so it can have any length. */
+const LONGEST_NAME = 100
+
+type Nodes = Pick<ClusterMaps, 'coordinators' | 'stores' | 'takenAtMs'>
+
+interface NodeSwitches {
+  /** The id of a store, or the address of a coordinator. */
+  readonly node: string
+  /** Undefined if the node has not answered. */
+  readonly off: readonly SwitchName[] | undefined
+}
+
+/** Finds out which automatic work of a DingoDB cluster is switched off. Each node has its own settings. */
+export class SwitchReader {
+  #found: readonly SwitchedOff[] = []
+  /** Wall time in ms. */
+  #nextReadMs = -Infinity
+  /** The last answer of each node. */
+  #offByNode: ReadonlyMap<string, readonly SwitchName[]> = new Map()
+  #isBackupRunning = false
+
+  /**
+   * Asks at most every 30 s. Keeps the last answer of a node that does not answer. Returns nothing if the version does not report the settings.
+   *
+   * @throws SandboxError CANCELLED, CLIENT_CLOSED
+   */
+  async read(client: ClusterClient, maps: Nodes, signal: AbortSignal | undefined): Promise<readonly SwitchedOff[]> {
+    if (maps.takenAtMs < this.#nextReadMs) return this.#found
+    const options = { signal, timeoutMs: TIMEOUT_MS }
+    const { leaderAddress } = maps.coordinators
+    const first = await askLeader(client, leaderAddress, options).catch(withoutAnswer)
+    if (first === undefined) return this.#found
+    if (first === 'cannot say') {
+      this.#nextReadMs = Infinity
+      return this.#found
+    }
+    const others = await askOthers(client, maps, options)
+    const answers: readonly NodeSwitches[] = [{ node: leaderAddress, off: first.off }, ...others]
+    this.#offByNode = new Map(answers.map(({ node, off }) => [node, off ?? this.#offByNode.get(node) ?? []]))
+    this.#found = switchedOff(this.#offByNode)
+    this.#nextReadMs = maps.takenAtMs + (first.isLogged ? LOGGED_INTERVAL_MS : INTERVAL_MS)
+    return this.#found
+  }
+
+  /** Returns whether a backup or restore has just ended. It has switched the work on again, so the next read asks at once. */
+  forgetIfEnded(backup: BackupState): boolean {
+    if (backup === 'unknown') return false
+    const hasEnded = this.#isBackupRunning && backup === 'none'
+    this.#isBackupRunning = backup !== 'none'
+    if (hasEnded) this.#nextReadMs = -Infinity
+    return hasEnded
+  }
+}
+
+/** One node is asked first, because versions that do not report the settings would only log errors. */
+async function askLeader({ inspection }: ClusterClient, address: string, options: OperationOptions) {
+  const leader = inspection.node(address)
+  // The schedulers of this program have other settings, which `schedulers` shows.
+  if (isSandboxVersion(await leader.versionTag('coordinator', options))) return 'cannot say'
+  try {
+    return (await leader.switches('coordinator', options)) ?? 'cannot say'
+  } catch (thrown) {
+    if (isUnknownMethod(thrown)) return 'cannot say'
+    throw thrown
+  }
+}
+
+/** Document nodes neither split nor merge. */
+async function askOthers({ inspection }: ClusterClient, maps: Nodes, options: OperationOptions) {
+  const ask = async (node: string, address: string, role: 'coordinator' | 'store' | 'index') => {
+    const answer = await inspection.node(address).switches(role, options).catch(withoutAnswer)
+    return { node, off: answer?.off }
+  }
+  const { nodes, leaderAddress } = maps.coordinators
+  const followers = nodes.filter(({ address }) => address !== leaderAddress)
+  const stores = maps.stores.filter(({ state, type }) => state === 'STORE_NORMAL' && type !== 'NODE_TYPE_DOCUMENT')
+  return Promise.all([
+    ...followers.map(({ address }) => ask(address, address, 'coordinator')),
+    ...stores.map(({ id, serverLocation, type }) =>
+      ask(String(id), formatLocation(serverLocation), type === 'NODE_TYPE_INDEX' ? 'index' : 'store'),
+    ),
+  ])
+}
+
+function switchedOff(offByNode: ReadonlyMap<string, readonly SwitchName[]>): SwitchedOff[] {
+  return (Object.keys(switchFlags) as SwitchName[]).flatMap((name) => {
+    const nodes = [...offByNode].filter(([, off]) => off.includes(name)).map(([node]) => node)
+    return nodes.length === 0 ? [] : { name, nodes: nodes.sort().slice(0, MOST_NAMED_NODES), count: nodes.length }
+  })
+}
+
+/**
+ * Asks every coordinator whether a backup or restore is running: only the one that DingoDB's tool has called knows it.
+ *
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function readBackupState(
+  { inspection }: ClusterClient,
+  { coordinators }: Pick<ClusterMaps, 'coordinators'>,
+  signal: AbortSignal | undefined,
+): Promise<BackupState> {
+  const options = { signal, timeoutMs: TIMEOUT_MS }
+  const answers = await Promise.all(
+    coordinators.nodes.map(({ address }) => inspection.node(address).backupState(options).catch(withoutAnswer)),
+  )
+  const running = answers.find((answer) => typeof answer === 'object')
+  if (running !== undefined) return { kind: running.kind, name: running.name.slice(0, LONGEST_NAME) }
+  return answers.length > 0 && answers.every((answer) => answer === 'none') ? 'none' : 'unknown'
+}
+
+/** For `catch`. Old releases and saved clusters lack these calls, and other checks report nodes that do not answer. */
+function withoutAnswer(thrown: unknown): undefined {
+  if (['CANCELLED', 'CLIENT_CLOSED'].includes(SandboxError.from(thrown).code)) throw thrown
+}

@@ -1,0 +1,234 @@
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import type { RegionConcern } from '../../../database/model/region-choices'
+import { regionConcerns, squareStates } from '../../../database/model/region-choices'
+import type { ClusterMaps } from '../cluster-reader'
+import type { FactsOfMaps, RegionFacts } from '../regions/region-facts'
+import { factsInKeyOrder } from '../regions/region-facts'
+import { listedTableIdOf, ownTableIdOf } from '../regions/region-map'
+import { runningStoreIds } from './read-stores'
+
+/** The health of a large cluster at a glance. */
+export interface RemoteOverview extends RegionHealth, RegionSquares {
+  /** Wall time at which the region map was read. */
+  readonly takenAtMs: number
+  readonly regionCount: number
+  /** How many regions have each concern. */
+  readonly concerns: Readonly<Record<RegionConcern, number>>
+}
+
+interface RegionHealth {
+  /** The number of replicas of each region; undefined if regions differ. */
+  readonly replicas: number | undefined
+  /** The data in regions without a leader. */
+  readonly leaderless: {
+    /** At most three. An index counts as a table of its own, as in the squares. */
+    readonly tableNames: string[]
+    /** The number of tables that `tableNames` leaves out. */
+    readonly moreTables: number
+    /** Undefined unless all these regions have reported it. */
+    readonly keyCount: number | undefined
+  }
+  /** The regions that have a leader, but also replicas that do not answer. */
+  readonly degraded: {
+    readonly count: number
+    /** The number of replicas that each still has; undefined if regions differ. */
+    readonly replicasLeft: number | undefined
+    /** The store that has all missing replicas; undefined if there are several. */
+    readonly storeId: number | undefined
+  }
+}
+
+/** The regions as about 8,000 squares at most. */
+interface RegionSquares {
+  /** At most 12, in the order of the squares. */
+  readonly tables: TableSquares[]
+  /** 1 or more. */
+  readonly regionsPerSquare: number
+  /** The table of each square of the joined tables; empty if a square has several regions. */
+  readonly otherNames: string[]
+  /** By square: an index of `squareStates`, the worst of its regions. */
+  readonly states: Uint8Array<ArrayBuffer>
+  /** By square: the region in the worst state. */
+  readonly regionIds: Float64Array<ArrayBuffer>
+  /** By square: one bit per store, set if it has a replica. The first store has the lowest bit of the first byte. */
+  readonly storeBits: Uint8Array<ArrayBuffer>
+  /** In the order of the bits. */
+  readonly storeIds: number[]
+}
+
+/** The squares of a table or an index, or of all smaller ones together. */
+export interface TableSquares {
+  /** For an index, the indexed table. Undefined for regions without a table, and for joined tables. */
+  readonly tableId: number | undefined
+  readonly tableName: string | undefined
+  /** The number of joined tables; 0 for a single table. */
+  readonly otherTables: number
+  readonly regionCount: number
+  readonly squareCount: number
+}
+
+/** More would be too small to see. */
+const MOST_SQUARES = 8_000
+/** The size of a slice. It is small, because 200 squares can represent thousands of regions. */
+const SQUARES_AT_ONCE = 200
+const MOST_TABLES = 12
+/** Smaller tables, as a share of all regions, are joined. */
+const LEAST_SHARE = 0.01
+
+/** One square per region, by table or index, and by key. In large clusters, a square represents several regions. */
+export async function readRemoteOverview(
+  known: FactsOfMaps,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<RemoteOverview> {
+  const { maps, facts, concerns } = known
+  const health = new HealthSummary(maps)
+  const byTable = new Map<number, RegionFacts[]>()
+  await inSlices(await factsInKeyOrder(known, clock), clock, (region) => {
+    health.add(region)
+    const tableId = ownTableIdOf(region.entry)
+    const regions = byTable.get(tableId)
+    if (regions === undefined) byTable.set(tableId, [region])
+    else regions.push(region)
+  })
+  return {
+    takenAtMs: maps.takenAtMs,
+    regionCount: facts.length,
+    concerns,
+    ...health.summary(),
+    ...(await squaresOfTables(byTable, maps, Math.max(1, Math.ceil(facts.length / MOST_SQUARES)), clock)),
+  }
+}
+
+/** The largest tables first. */
+async function squaresOfTables(
+  byTable: ReadonlyMap<number, readonly RegionFacts[]>,
+  { stores }: ClusterMaps,
+  each: number,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<RegionSquares> {
+  const bySize = [...byTable].sort(([, left], [, right]) => right.length - left.length)
+  const all = bySize.reduce((sum, [, regions]) => sum + regions.length, 0)
+  const large = bySize.filter(([, regions]) => regions.length >= LEAST_SHARE * all)
+  const own = large.length === bySize.length && large.length <= MOST_TABLES ? large : large.slice(0, MOST_TABLES - 1)
+  const others = bySize.slice(own.length)
+  const groups = [
+    ...own.map(([, regions]) => ({
+      tableId: (regions[0] && listedTableIdOf(regions[0].entry)) || undefined,
+      otherTables: 0,
+      regions,
+    })),
+    ...(others.length === 0
+      ? []
+      : [{ tableId: undefined, otherTables: others.length, regions: others.flatMap(([, regions]) => regions) }]),
+  ]
+  const storeIds = stores.map(({ id }) => id)
+  const places = new Map(storeIds.map((storeId, place) => [storeId, place]))
+  const bytesPerSquare = Math.ceil(storeIds.length / 8)
+  const squares = groups.flatMap(({ regions }) =>
+    Array.from({ length: Math.ceil(regions.length / each) }, (_, at) => regions.slice(at * each, (at + 1) * each)),
+  )
+  const states = new Uint8Array(squares.length)
+  const storeBits = new Uint8Array(squares.length * bytesPerSquare)
+  // An array of numbers would take much longer to send.
+  const regionIds = new Float64Array(squares.length)
+  let square = 0
+  const draw = (regions: readonly RegionFacts[]) => {
+    for (const region of regions) {
+      const state = stateOf(region)
+      if (regionIds[square] === 0 || rankOf(state) < rankOf(states[square] ?? 0)) {
+        states[square] = state
+        regionIds[square] = region.entry.id
+      }
+      for (const storeId of region.storeIds) {
+        const place = places.get(storeId)
+        if (place === undefined) continue
+        const at = square * bytesPerSquare + (place >> 3)
+        storeBits[at] = (storeBits[at] ?? 0) | (1 << (place & 7))
+      }
+    }
+    square += 1
+  }
+  await inSlices(squares, clock, draw, SQUARES_AT_ONCE)
+  return {
+    tables: groups.map(({ tableId, otherTables, regions }) => ({
+      tableId,
+      tableName: otherTables === 0 ? regions[0]?.ownTableName : undefined,
+      otherTables,
+      regionCount: regions.length,
+      squareCount: Math.ceil(regions.length / each),
+    })),
+    regionsPerSquare: each,
+    otherNames: each === 1 ? (groups.find(({ otherTables }) => otherTables > 0)?.regions ?? []).map(nameOf) : [],
+    states,
+    regionIds,
+    storeBits,
+    storeIds,
+  }
+}
+
+const nameOf = ({ ownTableName }: RegionFacts): string => ownTableName ?? ''
+
+/** The states as indexes of `squareStates`, the most serious first. */
+const byRank = [...regionConcerns, 'healthy']
+  .map((name) => squareStates.findIndex((state) => state === name))
+  .filter((state) => state >= 0)
+const rankOf = (state: number): number => byRank.indexOf(state)
+
+const stateOf = ({ concerns }: RegionFacts): number =>
+  concerns.length === 0 ? 0 : (byRank.find((state) => concerns.some((concern) => concern === squareStates[state])) ?? 0)
+
+const MOST_NAMES = 3
+
+class HealthSummary {
+  readonly #normalStores: ReadonlySet<number>
+  readonly #replicas = new Set<number>()
+  readonly #replicasLeft = new Set<number | undefined>()
+  readonly #silentStores = new Set<number>()
+  readonly #leaderlessTables = new Set<string>()
+  #leaderlessKeys: number | undefined = 0
+  #degraded = 0
+
+  constructor({ stores }: ClusterMaps) {
+    this.#normalStores = runningStoreIds(stores)
+  }
+
+  add(region: RegionFacts): void {
+    const { concerns, storeIds, ownTableName, figures } = region
+    const keyCount = figures?.keyCount
+    this.#replicas.add(storeIds.length)
+    if (concerns.includes('no-leader')) {
+      if (ownTableName !== undefined) this.#leaderlessTables.add(ownTableName)
+      this.#leaderlessKeys =
+        keyCount === undefined || this.#leaderlessKeys === undefined ? undefined : this.#leaderlessKeys + keyCount
+    } else if (concerns.includes('degraded')) {
+      const silent = storeIds.filter((storeId) => !this.#normalStores.has(storeId))
+      for (const storeId of silent) this.#silentStores.add(storeId)
+      // Without a silent store, only the leader cannot reach a replica.
+      this.#replicasLeft.add(silent.length === 0 ? undefined : storeIds.length - silent.length)
+      this.#degraded += 1
+    }
+  }
+
+  summary(): RegionHealth {
+    const tables = [...this.#leaderlessTables]
+    return {
+      replicas: onlyOne(this.#replicas),
+      leaderless: {
+        tableNames: tables.slice(0, MOST_NAMES),
+        moreTables: Math.max(0, tables.length - MOST_NAMES),
+        keyCount: this.#leaderlessKeys,
+      },
+      degraded: {
+        count: this.#degraded,
+        replicasLeft: onlyOne(this.#replicasLeft),
+        storeId: onlyOne(this.#silentStores),
+      },
+    }
+  }
+}
+
+function onlyOne<Value>(values: ReadonlySet<Value>): Value | undefined {
+  const [first] = values
+  return values.size === 1 ? first : undefined
+}

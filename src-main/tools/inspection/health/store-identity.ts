@@ -1,0 +1,54 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { Store } from '../../../database/model/store'
+import type { ClusterClient, NodeInspection, OperationOptions } from '../../../database/client/cluster-client'
+import type { NodeIdentity } from '../../../database/rpc/messages/node-identity'
+import { formatLocation } from '../../../database/client/regions/region-route'
+
+/** Nodes of different roles can have the same id. */
+const roles: Partial<Record<Store['type'], NodeIdentity['role']>> = {
+  NODE_TYPE_STORE: 'STORE',
+  NODE_TYPE_INDEX: 'INDEX',
+  NODE_TYPE_DOCUMENT: 'DOCUMENT',
+}
+
+/** Whether a node that answers is the one that the coordinators describe. */
+export const isSameStore = ({ id, type }: Store, found: NodeIdentity | undefined): boolean =>
+  found?.id === id && found.role === roles[type]
+
+/**
+ * Asks a store who it is, because another node can answer at its address.
+ *
+ * @throws SandboxError NODE_NOT_THE_SAME for another node; the errors of NodeInspection
+ */
+export async function contactStore(
+  client: Pick<ClusterClient, 'inspection'>,
+  store: Store,
+  options: OperationOptions,
+): Promise<NodeInspection> {
+  await identifyStore(client, store, options)
+  return client.inspection.node(formatLocation(store.serverLocation))
+}
+
+/** Returns what a store says about itself. @throws as {@link contactStore} */
+export async function identifyStore(
+  { inspection }: Pick<ClusterClient, 'inspection'>,
+  store: Store,
+  options: OperationOptions,
+): Promise<NodeIdentity | undefined> {
+  const address = formatLocation(store.serverLocation)
+  if (address === '') {
+    throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.neverStarted', { store: String(store.id) }))
+  }
+  const identity = await inspection.node(address).nodeInfo(options)
+  if (isSameStore(store, identity)) return identity
+  throw anotherNode(address)
+}
+
+/** @param address `host:port`, as the expected node announces it */
+export function anotherNode(address: string): SandboxError {
+  return new SandboxError('NODE_NOT_THE_SAME', text('sessionErrors.otherNode', { address }), {
+    advice: text('error.known.NODE_NOT_THE_SAME.next'),
+    details: { address },
+  })
+}

@@ -1,0 +1,192 @@
+import { minOf } from '../../../../base/collections'
+import { heatFinding, heatOf } from './heat-finding'
+import { hexToBytes } from '../../../../base/bytes/hex'
+import type { BusyRegion, HeatMeasure, HeatTotals } from '../../../../database/model/heat-map'
+import { isOfSqlCatalogue } from '../../../../database/model/keys/store-key'
+
+/**
+ * A store counts as busy above this multiple of the average load. Two halves of a hot range on two of three stores give 1.5, which
+ * must not be on the edge. The limit depends on the last advice, so that chance does not change it.
+ */
+const BUSY_FACTOR = { usual: 1.65, afterBalanced: 1.8, forSameChange: 1.5 }
+/** A region with this share of its store's load would only make another store as busy. */
+const DOMINANT_SHARE = 0.7
+/** Changes that gain nearly as much as the best are ordered by id. Otherwise the advice would differ from second to second. */
+const AS_GOOD_WITHIN = 0.1
+
+/** A region's leadership or replica goes to another store. */
+interface Handover {
+  readonly region: BusyRegion
+  readonly from: number
+  readonly to: number
+}
+
+/** The next step that spreads a load over more stores. */
+export type HeatAdvice =
+  /** No command helps. `balanced`: no leader is much busier than the others. */
+  | { readonly kind: 'hot-key' | 'append' | 'balanced' | 'one-store' }
+  /** At `region.middle`, if it is known. */
+  | { readonly kind: 'split'; readonly region: BusyRegion }
+  /** `share` is that of `from`, as a leader or, for a move, with all its replicas. */
+  | ({ readonly kind: 'transfer' | 'move'; readonly share: number } & Handover)
+  /** The leader's followers are busy too, so another store first needs a replica. `share` is that of the leader. */
+  | ({ readonly kind: 'move-to-lead'; readonly share: number } & Handover)
+
+/** Facts about the cluster that the totals lack. */
+export interface AdviceLimits {
+  /** Whether the store may get replicas or the leadership of the region. */
+  canServe(storeId: number, region: BusyRegion): boolean
+  /** False for a region without Raft. */
+  canChange(region: BusyRegion): boolean
+}
+
+type StoreHeat = HeatTotals['stores'][number]
+
+/**
+ * Prefers the cheapest change that helps.
+ *
+ * @param totals of all keys of the cluster: a store that seems idle could otherwise be busy with others
+ * @param last the advice that the user sees now
+ * @returns undefined if the figures do not show that any change would help
+ */
+export function heatAdvice(
+  totals: HeatTotals,
+  measure: HeatMeasure,
+  limits: AdviceLimits,
+  last?: HeatAdvice,
+): HeatAdvice | undefined {
+  if (last !== undefined && 'region' in last) {
+    const kept = adviceAt(BUSY_FACTOR.forSameChange, totals, measure, limits)
+    if (kept?.kind === last.kind && kept.region.regionId === last.region.regionId) return kept
+  }
+  return adviceAt(BUSY_FACTOR[last?.kind === 'balanced' ? 'afterBalanced' : 'usual'], totals, measure, limits)
+}
+
+function adviceAt(
+  busyFactor: number,
+  totals: HeatTotals,
+  measure: HeatMeasure,
+  limits: AdviceLimits,
+): HeatAdvice | undefined {
+  const { kind } = heatFinding(totals)
+  const [busiest] = totals.regions
+  if (kind === 'too-little' || busiest === undefined) return undefined
+  if (kind === 'hot-key' || kind === 'append') return { kind }
+
+  const stores = totals.stores
+    .filter(({ storeId }) => busiest.storeIds.includes(storeId) || limits.canServe(storeId, busiest))
+    .sort((one, other) => other.count - one.count)
+  const [leader] = stores
+  // Without its leader, the load of a region counts for no store.
+  if (leader === undefined || !stores.some(({ storeId }) => storeId === busiest.leaderId)) return undefined
+  if (stores.length === 1) return { kind: 'one-store' }
+
+  const average = stores.reduce((sum, { count }) => sum + count, 0) / stores.length
+  const isBusy = leader.count > average * busyFactor
+  const led = totals.regions.filter(({ leaderId }) => leaderId === leader.storeId)
+  const dominant = led.find(({ count }) => count >= leader.count * DOMINANT_SHARE)
+  const share = leader.count / totals.count
+  const handovers = isBusy && dominant === undefined ? usefulHandovers(led, leader, stores, limits) : []
+  const transfer = handovers.find(({ region, to }) => region.storeIds.includes(to))
+  if (transfer !== undefined) return { kind: 'transfer', share, ...transfer }
+
+  // Followers save each write too, but answer no reads.
+  const move = measure === 'reads' ? undefined : replicaMove(totals, stores, limits)
+  if (move !== undefined) return move
+  const [handover] = handovers
+  if (handover !== undefined) {
+    const from = handover.region.storeIds.find((storeId) => storeId !== leader.storeId) ?? leader.storeId
+    return { kind: 'move-to-lead', share, ...handover, from }
+  }
+  if (!isBusy) return kind === 'even' ? undefined : { kind: 'balanced' }
+  return dominant && splitAdvice(dominant, totals, limits)
+}
+
+/** Best first. Each leaves both stores with clearly less load than `from` has now. */
+function usefulHandovers(
+  regions: readonly BusyRegion[],
+  from: StoreHeat,
+  stores: readonly StoreHeat[],
+  limits: AdviceLimits,
+): Handover[] {
+  const useful = regions
+    .filter((region) => limits.canChange(region))
+    .flatMap((region) =>
+      stores
+        .filter(({ storeId, count }) => count + 1.5 * region.count <= from.count && limits.canServe(storeId, region))
+        .map((to) => ({ region, to, peak: Math.max(from.count - region.count, to.count + region.count) })),
+    )
+  const best = minOf(useful.map(({ peak }) => peak))
+  const rank = ({ peak }: { peak: number }) => Math.max(peak, best + (from.count - best) * AS_GOOD_WITHIN)
+  const least = minOf(useful.map(({ to }) => to.count))
+  const busyness = ({ count }: StoreHeat) => Math.max(count, least + (from.count * AS_GOOD_WITHIN) / 2)
+  return useful
+    .sort(
+      (one, other) =>
+        rank(one) - rank(other) ||
+        one.region.regionId - other.region.regionId ||
+        busyness(one.to) - busyness(other.to) ||
+        one.to.storeId - other.to.storeId,
+    )
+    .map(({ region, to }) => ({ region, from: from.storeId, to: to.storeId }))
+}
+
+/** For busy regions that share a store, while another store has at most half as much to save. */
+function replicaMove(totals: HeatTotals, stores: readonly StoreHeat[], limits: AdviceLimits): HeatAdvice | undefined {
+  const regionsOn = (storeId: number) => totals.regions.filter(({ storeIds }) => storeIds.includes(storeId))
+  const saved = stores
+    .map(({ storeId }) => ({ storeId, count: heatOf(regionsOn(storeId)) }))
+    .sort((one, other) => other.count - one.count)
+  const [from] = saved
+  if (from === undefined) return undefined
+  const regions = regionsOn(from.storeId)
+  if (regions.some(({ count }) => count >= from.count * DOMINANT_SHARE)) return undefined
+  // The regions that the totals do not list could all be on the store that seems idle.
+  const unlisted = totals.count - heatOf(totals.regions)
+  const idle = saved
+    .map(({ storeId, count }) => ({ storeId, count: count + unlisted }))
+    .filter(({ count }) => count <= from.count / 2)
+  const moves = usefulHandovers(regions, from, idle, limits).filter(({ region, to }) => !region.storeIds.includes(to))
+  // Clients do not notice that a follower moves.
+  const [best] = moves
+  const isAsGood = ({ region }: Handover) => region.count >= (best?.region.count ?? 0) / 2
+  const move = moves.find((each) => each.region.leaderId !== from.storeId && isAsGood(each)) ?? best
+  return move && { kind: 'move', share: from.count / totals.count, ...move }
+}
+
+function splitAdvice(region: BusyRegion, totals: HeatTotals, limits: AdviceLimits): HeatAdvice | undefined {
+  const isOneKey = ({ regionId, count }: HeatTotals['keys'][number]) =>
+    regionId === region.regionId && count >= region.count * DOMINANT_SHARE
+  if (totals.keys.some(isOneKey)) return { kind: 'hot-key' }
+  if (region.isAppending) return { kind: 'append' }
+  if (!limits.canChange(region) || isOfSqlCatalogue(hexToBytes(region.start) ?? new Uint8Array())) return undefined
+  return { kind: 'split', region }
+}
+
+/**
+ * The command line that follows the advice. It names keys in hex, which no shell changes.
+ *
+ * @param isRemote DingoDB transfers the leadership of a busy region only by force
+ */
+export function adviceCommand(
+  advice: HeatAdvice,
+  coordinators: readonly string[],
+  isRemote: boolean,
+  storeName: (storeId: number) => string = String,
+): string | undefined {
+  if (!('region' in advice)) return undefined
+  const { middle, regionId } = advice.region
+  const region = String(regionId)
+  let command: string
+  if (advice.kind === 'split') {
+    command = middle
+      ? `dingo-sandbox region split ${middle.key} --hex`
+      : `dingo-sandbox region split --middle ${region}`
+  } else if (advice.kind === 'transfer') {
+    command = `dingo-sandbox region transfer ${region} ${storeName(advice.to)}`
+    if (isRemote) command += ' --force'
+  } else command = `dingo-sandbox region move ${region} --from ${storeName(advice.from)} --to ${storeName(advice.to)}`
+  // A remote cluster reports these addresses, and the user pastes them into a shell.
+  const addresses = coordinators.filter((address) => /^[\w.-]+:\d+$/.test(address)).join(',')
+  return `${command} --coordinators ${addresses === '' ? 'HOST:PORT' : addresses}`
+}

@@ -1,0 +1,125 @@
+import { HOUR_MS } from '../last-hour/common/last-hour'
+import type { HeatColumn, HeatKeys, HeatMeasure } from '../../../database/model/heat-map'
+
+/** With these, the last minute has a column for each second, and the oldest column is about a minute wide. */
+const MOST_COLUMNS = 300
+/** The limit for all columns together, at 16 bytes each. Clusters with thousands of busy regions get wider columns. */
+const MOST_COUNTS = 1_000_000
+/** The counts may exceed their limit rather than leave fewer columns. */
+const LEAST_COLUMNS = 12
+const MOST_SAMPLED_KEYS = 400
+
+/** Keys in hex and in order, and how many uses each represents. */
+export interface KeySample {
+  readonly keys: readonly string[]
+  readonly weights: readonly number[]
+}
+
+/** The load of one measure in one column. Only ranges that had any are listed. */
+export interface ColumnLoad extends KeySample {
+  /** Of regions as they were then. Equal ranges are usually the same object. */
+  readonly ranges: readonly HeatKeys[]
+  readonly counts: readonly number[]
+}
+
+export interface RecordedColumn extends HeatColumn {
+  readonly loads: Partial<Record<HeatMeasure, ColumnLoad>>
+  /** Stores whose counts are missing. */
+  readonly silentStoreIds: readonly number[]
+  /** Regions whose counts are missing. */
+  readonly unknown: readonly HeatKeys[]
+}
+
+/** Adds up the load of a column. */
+export class LoadSum {
+  readonly #counts = new Map<HeatKeys, number>()
+  readonly #weights = new Map<string, number>()
+
+  addRange(range: HeatKeys, count: number): void {
+    this.#counts.set(range, (this.#counts.get(range) ?? 0) + count)
+  }
+
+  addKey(key: string, weight: number): void {
+    this.#weights.set(key, (this.#weights.get(key) ?? 0) + weight)
+  }
+
+  add({ ranges, counts, keys, weights }: ColumnLoad): void {
+    for (const [index, range] of ranges.entries()) this.addRange(range, counts[index] ?? 0)
+    for (const [index, key] of keys.entries()) this.addKey(key, weights[index] ?? 0)
+  }
+
+  get load(): ColumnLoad {
+    return { ranges: [...this.#counts.keys()], counts: [...this.#counts.values()], ...thinned(this.#weights) }
+  }
+}
+
+/** Downsamples keys at equal intervals of load, so that busy keys and ranges keep their weight. */
+function thinned(weightOf: ReadonlyMap<string, number>): KeySample {
+  const all = [...weightOf.keys()].sort()
+  if (all.length <= MOST_SAMPLED_KEYS) return { keys: all, weights: all.map((key) => weightOf.get(key) ?? 0) }
+  const step = [...weightOf.values()].reduce((sum, weight) => sum + weight, 0) / MOST_SAMPLED_KEYS
+  const keys: string[] = []
+  const weights: number[] = []
+  let carried = step / 2
+  for (const key of all) {
+    carried += weightOf.get(key) ?? 0
+    const steps = Math.floor(carried / step)
+    if (steps === 0) continue
+    carried -= steps * step
+    keys.push(key)
+    weights.push(steps * step)
+  }
+  return { keys, weights }
+}
+
+/** The columns of the last hour, in bounded memory: the older they are, the wider they get. */
+export class HeatHistory {
+  /** Oldest first. Replaced, not changed, so readers can keep it across turns. */
+  columns: readonly RecordedColumn[] = []
+
+  /** @param column begins where the last one ended */
+  add(column: RecordedColumn): void {
+    const columns = [...this.columns.filter(({ toMs }) => toMs > column.toMs - HOUR_MS), column]
+    const isTooLarge = columns.length > LEAST_COLUMNS && sizeOf(columns) > MOST_COUNTS
+    // Two merges make more room than one column takes, and keep the turn short.
+    if (isTooLarge) mergeNarrowest(columns)
+    if (isTooLarge || columns.length > MOST_COLUMNS) mergeNarrowest(columns)
+    this.columns = columns
+  }
+}
+
+function sizeOf(columns: readonly RecordedColumn[]): number {
+  let size = 0
+  for (const { loads, unknown } of columns) {
+    size += unknown.length + lengthOf(loads.writes) + lengthOf(loads.reads) + lengthOf(loads.entries)
+  }
+  return size
+}
+
+const lengthOf = (load: ColumnLoad | undefined): number => load?.ranges.length ?? 0
+
+/** Merges the two neighbours that are narrowest for their age. */
+function mergeNarrowest(columns: RecordedColumn[]): void {
+  const nowMs = columns.at(-1)?.toMs ?? 0
+  let [at, least] = [0, Infinity]
+  for (let next = 1; next < columns.length; next++) {
+    const { toMs } = columns[next] as RecordedColumn
+    const width = (toMs - (columns[next - 1] as RecordedColumn).fromMs) / (nowMs - toMs + 1)
+    if (width < least) [at, least] = [next - 1, width]
+  }
+  const [older, newer] = columns.slice(at, at + 2)
+  if (older === undefined || newer === undefined) return
+  const loads: RecordedColumn['loads'] = {}
+  for (const measure of Object.keys(newer.loads) as HeatMeasure[]) {
+    const sum = new LoadSum()
+    for (const load of [older.loads[measure], newer.loads[measure]]) if (load !== undefined) sum.add(load)
+    loads[measure] = sum.load
+  }
+  columns.splice(at, 2, {
+    fromMs: older.fromMs,
+    toMs: newer.toMs,
+    loads,
+    silentStoreIds: [...new Set([...older.silentStoreIds, ...newer.silentStoreIds])],
+    unknown: [...new Set([...older.unknown, ...newer.unknown])],
+  })
+}

@@ -1,0 +1,102 @@
+import type { Decision } from '../../../database/rpc/generated/sandbox/scheduling_pb'
+import type { Plain } from '../../../database/rpc/messages/plain'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { HeatMark, HeatRow } from '../../../database/model/heat-map'
+import type { Job } from '../../../database/model/job'
+import { commandsOf } from '../../../database/model/job'
+import type { TableNames } from '../keys/key-view'
+import { decisionView } from '../changes/scheduling-view'
+import type { AxisPart } from './key-axis'
+import { firstPassing } from './key-axis'
+import type { PlacedChange } from './log-growth'
+
+const MOST_MARKS = 200
+/** Changes that are closer than this share of the window would overlap. */
+const MARKS_ACROSS = 60
+
+/** A change of a region. Only splits and merges know their key. */
+export interface UnplacedChange extends Omit<PlacedChange, 'key'> {
+  readonly key?: string | undefined
+}
+
+/** The known changes of a cluster that this program runs. */
+export interface OwnChanges {
+  readonly decisions: ReadonlyArray<Plain<Decision>>
+  /** Jobs that were started by a scheduler or a user. */
+  readonly jobs: readonly Job[]
+  /** Transfers that were requested directly from a leader, so they have no job. */
+  readonly transfers: readonly UnplacedChange[]
+}
+
+/** Finds the keys of the changes, oldest first. Leaves out those of dropped tables. */
+export function placeOwnChanges(
+  { decisions, jobs, transfers }: OwnChanges,
+  axis: readonly AxisPart[],
+  names: TableNames,
+): PlacedChange[] {
+  const byJob = new Map(jobs.map((job) => [job.id, changeOfJob(job)]))
+  for (const made of decisions) {
+    const decision = decisionView(made, names)
+    const { change: kind, regionId, atMs, toStoreId } = decision
+    const key = kind === 'split' ? bytesToHex(made.splitKey) : byJob.get(made.id)?.key
+    byJob.set(made.id, kind && { kind, atMs, key, regionId, toStoreId: toStoreId || undefined, decision })
+  }
+  for (const { id, status, finishedAtMs } of jobs) if (finishedAtMs !== undefined && status !== 'DONE') byJob.delete(id)
+  const changes = [...byJob.values(), ...transfers].filter((change) => change !== undefined)
+  const starts = new Map(changes.length === 0 ? [] : axis.map(({ region, start }) => [region.entry.id, start]))
+  const placed: PlacedChange[] = []
+  // Newest first, so that a region which was merged since is found in its neighbour.
+  for (const change of changes.sort((left, right) => left.atMs - right.atMs).reverse()) {
+    const { kind, regionId, decision } = change
+    const key = change.key ?? starts.get(kind === 'merge' ? (decision?.targetRegionId ?? 0) : regionId)
+    if (key === undefined) continue
+    if (kind === 'merge' && !starts.has(regionId)) starts.set(regionId, key)
+    placed.push({ ...change, key })
+  }
+  return placed.reverse()
+}
+
+/** Undefined for jobs without a mark, such as one that only adds a replica. */
+function changeOfJob(job: Job): UnplacedChange | undefined {
+  const commands = commandsOf(job)
+  for (const command of commands) {
+    const made = { atMs: command.createdAtMs, regionId: command.regionId, toStoreId: undefined, decision: undefined }
+    if (command.type === 'CMD_SPLIT') return { ...made, kind: 'split', key: bytesToHex(command.key) }
+    if (command.type === 'CMD_TRANSFER_LEADER') return { ...made, kind: 'transfer', toStoreId: command.peer.storeId }
+    if (command.type === 'CMD_CREATE' && commands.some(({ type }) => type === 'CMD_DELETE')) {
+      return { ...made, kind: 'move', toStoreId: command.storeId }
+    }
+    if (command.type === 'CMD_MERGE' && command.source !== undefined) {
+      const { start, end } = command.source.range
+      // The last step checks that the target has the keys of both.
+      const both = job.steps.at(-1)?.[0]?.check?.range
+      const boundary = both !== undefined && compareBytes(both.start, start) === 0 ? end : start
+      return { ...made, kind: 'merge', regionId: command.sourceId, key: bytesToHex(boundary) }
+    }
+  }
+  return undefined
+}
+
+/** Groups the changes in a window, more coarsely until there are few enough. @param changes oldest first */
+export function heatMarks(
+  changes: readonly PlacedChange[],
+  rows: readonly HeatRow[],
+  fromMs: number,
+  spanMs: number,
+): HeatMark[] {
+  const single = changes.flatMap(({ key, ...change }) => {
+    const row = firstPassing(rows, ({ end }) => end > key)
+    const isShown = change.atMs >= fromMs && change.atMs <= fromMs + spanMs && (rows[row]?.start ?? 'z') <= key
+    return isShown ? { ...change, row, count: 1 } : []
+  })
+  for (let coarseness = 1; ; coarseness *= 2) {
+    const marks = new Map<string, HeatMark>()
+    for (const mark of single) {
+      const moment = Math.floor((mark.atMs * MARKS_ACROSS) / (spanMs * coarseness))
+      const name = [mark.kind, Math.floor(mark.row / coarseness), moment].join()
+      marks.set(name, { ...mark, count: 1 + (marks.get(name)?.count ?? 0) })
+    }
+    if (marks.size <= MOST_MARKS) return [...marks.values()].sort((left, right) => left.atMs - right.atMs)
+  }
+}

@@ -1,0 +1,160 @@
+import { maxOf, pushAll } from '../../../base/collections'
+import type { HeatGroup, HeatKeys, HeatMap, HeatRow } from '../../../database/model/heat-map'
+import type { Catalogue } from '../tables/catalogue'
+import type { KeySample } from './heat-history'
+import type { AxisPart } from './key-axis'
+import { edgeLabel, keysWithin, overlapping, tableNameOfPart } from './key-axis'
+import type { RegionCut } from './region-cuts'
+import { heightsOfCuts } from './region-cuts'
+
+/** Rows end with their tables unless that would take more than this share of the rows. */
+const MOST_TABLES_PER_ROW = 0.5
+
+/** A table is idle if the busiest one has this many times its load. */
+const IDLE_FACTOR = 50
+/** The share of the height for the row of one idle table, which is enough for its name, and for all of them together. */
+const IDLE_ROW_SHARE = 1 / 25
+const ALL_IDLE_SHARE = 1 / 5
+
+/** The rows of a map, and the parts of the key axis that they consist of. */
+export interface RowLayout {
+  readonly rows: readonly HeatRow[]
+  readonly groups: readonly HeatGroup[]
+  readonly parts: readonly AxisPart[]
+  /** For each part, the position of its row. */
+  readonly rowOfPart: readonly number[]
+}
+
+export type CutRegion = (region: AxisPart, height: number) => readonly RegionCut[]
+
+/** The keys of a sample that are in a range. */
+export function sampleWithin({ keys, weights }: KeySample, range: HeatKeys): KeySample {
+  const places = keysWithin(keys, range)
+  return { keys: keys.slice(...places), weights: weights.slice(...places) }
+}
+
+/**
+ * Gives each idle table one thin row, and all other regions the same height, so that the rows stay where they are.
+ *
+ * @param counts the load of each region
+ */
+export function layOutRows(
+  regions: readonly AxisPart[],
+  counts: ArrayLike<number>,
+  most: number,
+  cut: CutRegion,
+  names: Catalogue,
+): RowLayout {
+  const rows: HeatRow[] = []
+  const parts: AxisPart[] = []
+  const rowOfPart: number[] = []
+  const add = (members: readonly AxisPart[], height: number, within?: RegionCut) => {
+    const [{ start, region }, { end }] = [members[0], members.at(-1)] as [AxisPart, AxisPart]
+    for (const member of members) {
+      parts.push(member)
+      rowOfPart.push(rows.length)
+    }
+    const label = edgeLabel({ start: within?.shown ?? start, end, region }, 'start', names)
+    const isHotKey = within?.kind === 'hot-key'
+    rows.push({ start, end, height, label, isHotKey, regionId: region.entry.id, regionCount: members.length })
+  }
+  const addBusy = (region: AxisPart, height: number) => {
+    const cuts = cut(region, height)
+    const heights = heightsOfCuts(cuts, height)
+    for (const [at, each] of cuts.entries()) {
+      add([{ ...region, start: each.start, end: cuts[at + 1]?.start ?? region.end }], heights[at] ?? 1, each)
+    }
+  }
+  const runs = runsOf(regions, counts, most * ALL_IDLE_SHARE)
+  const idleCount = runs.filter(({ isIdle }) => isIdle).length
+  const idleHeight = Math.max(1, Math.floor(most * Math.min(IDLE_ROW_SHARE, ALL_IDLE_SHARE / idleCount)))
+  const busyHeight = most - idleCount * idleHeight
+  const busyCount = runs.reduce((sum, { isIdle, members }) => (isIdle ? sum : sum + members.length), 0)
+  // Each run needs a row, even if its share is smaller.
+  const sharedRows = busyHeight - (runs.length - idleCount)
+  for (const { isIdle, members } of runs) {
+    if (isIdle) add(members, idleHeight)
+    else if (busyCount <= busyHeight) for (const region of members) addBusy(region, Math.floor(busyHeight / busyCount))
+    else
+      for (const bundle of bundles(members, 1 + Math.floor((sharedRows * members.length) / busyCount))) add(bundle, 1)
+  }
+  return { rows, parts, rowOfPart, groups: groupsOf(parts, rowOfPart) }
+}
+
+/** Neighbouring regions that are all idle and share a row, or are all busy. */
+interface Run {
+  readonly isIdle: boolean
+  readonly members: AxisPart[]
+}
+
+/** Neighbouring idle tables share a run if there are more than `mostIdle`. If that is not enough, no table counts as idle. */
+function runsOf(regions: readonly AxisPart[], counts: ArrayLike<number>, mostIdle: number): Run[] {
+  const tables = tablesOf(regions)
+  let at = 0
+  const loads = tables.map((table) => table.reduce((sum) => sum + (counts[at++] ?? 0), 0))
+  const least = maxOf(loads, 0) / IDLE_FACTOR
+  const joinsIdle = loads.filter((load) => load < least).length > mostIdle
+  const runs: Run[] = []
+  for (const [position, members] of tables.entries()) {
+    const isIdle = (loads[position] ?? 0) < least
+    const last = runs.at(-1)
+    if (last?.isIdle === isIdle && (joinsIdle || !isIdle)) pushAll(last.members, members)
+    else runs.push({ isIdle, members })
+  }
+  return runs.filter(({ isIdle }) => isIdle).length > mostIdle ? [{ isIdle: false, members: [...regions] }] : runs
+}
+
+function tablesOf(regions: readonly AxisPart[]): AxisPart[][] {
+  const tables: AxisPart[][] = []
+  for (const region of regions) {
+    const last = tables.at(-1)
+    if (last !== undefined && tableNameOfPart(last[0]) === tableNameOfPart(region)) last.push(region)
+    else tables.push([region])
+  }
+  return tables
+}
+
+/** Neighbours that share a row. */
+function bundles(regions: readonly AxisPart[], most: number): AxisPart[][] {
+  const tables = tablesOf(regions)
+  const runs = tables.length <= most * MOST_TABLES_PER_ROW ? tables : [regions]
+  const rowsWith = (size: number) => runs.reduce((sum, { length }) => sum + Math.ceil(length / size), 0)
+  let size = Math.ceil(regions.length / most)
+  while (rowsWith(size) > most) size = Math.ceil(size * 1.05)
+  return runs.flatMap((run) =>
+    Array.from({ length: Math.ceil(run.length / size) }, (_, at) => run.slice(at * size, (at + 1) * size)),
+  )
+}
+
+function groupsOf(parts: readonly AxisPart[], rowOfPart: readonly number[]): HeatGroup[] {
+  const groups: Array<{ -readonly [Field in keyof HeatGroup]: HeatGroup[Field] }> = []
+  for (const [at, part] of parts.entries()) {
+    const [tableName, row, last] = [tableNameOfPart(part), rowOfPart[at] ?? 0, groups.at(-1)]
+    const isNewRow = row !== rowOfPart[at - 1]
+    if (last === undefined || (isNewRow && tableName !== last.tableName)) {
+      groups.push({ tableName, tableCount: 1, firstRow: row, rowCount: 1 })
+    } else if (isNewRow) last.rowCount += 1
+    else if (tableName !== tableNameOfPart(parts[at - 1])) last.tableCount += 1
+  }
+  return groups
+}
+
+/** The windows beside and around some keys, in whole regions. */
+export function keysAround(axis: readonly AxisPart[], keys: HeatKeys | undefined): HeatMap['around'] {
+  if (keys === undefined) return { wider: undefined, above: undefined, below: undefined }
+  const [first, end] = overlapping(axis, keys)
+  const span = (from: number, to: number): HeatKeys | undefined => {
+    const [top, bottom] = [axis[Math.max(0, from)], axis[Math.min(axis.length, to) - 1]]
+    return top && bottom && from < to ? { start: top.start, end: bottom.end } : undefined
+  }
+  const whole = span(first, end)
+  const step = Math.max(1, Math.ceil((end - first) / 2))
+  const isCut = whole !== undefined && (whole.start < keys.start || keys.end < whole.end)
+  const [up, down] = [Math.min(step, first), Math.min(step, axis.length - end)]
+  const isAll = first - step <= 0 && end + step >= axis.length
+  return {
+    wider: isCut ? whole : isAll ? undefined : span(first - step, end + step),
+    above: up > 0 ? span(first - up, end - up) : undefined,
+    below: down > 0 ? span(first + down, end + down) : undefined,
+  }
+}

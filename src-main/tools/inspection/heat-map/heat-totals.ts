@@ -1,0 +1,121 @@
+import type { BusyKey, BusyRegion, HeatKeys, HeatTotals } from '../../../database/model/heat-map'
+import { withoutChecksum } from '../../../database/model/heat-map'
+import type { ClusterMaps } from '../cluster-reader'
+import { runningStoreIds } from '../health/read-stores'
+import { listedTableIdOf } from '../regions/region-map'
+import type { KeySample } from './heat-history'
+import { sampleWithin } from './heat-rows'
+import type { AxisPart } from './key-axis'
+import { edgeLabel, firstPassing, keyLabel, tableNameOfPart } from './key-axis'
+
+const MOST_BUSY_REGIONS = 20
+const MOST_BUSY_KEYS = 5
+const MOST_TABLES = 3
+/** A split that leaves less on one side does not help. */
+const LEAST_SIDE = 0.25
+/** How many of the newest columns say whether a load is appending, and how many steps it takes at least. */
+const APPENDING_COLUMNS = 8
+const LEAST_APPENDING_STEPS = 3
+
+/** The load of a window. */
+export interface WindowLoad {
+  readonly regions: readonly AxisPart[]
+  /** For each of the regions. */
+  readonly counts: Float64Array
+  /** Of the whole window. */
+  readonly sample: KeySample
+  /** Of each column, oldest first. */
+  readonly samples: readonly KeySample[]
+}
+
+/** The sums that the sentence above the map needs. */
+export function heatTotals(load: WindowLoad, maps: ClusterMaps): HeatTotals {
+  const { regions, counts } = load
+  const active = regions.flatMap((part, at) => ((counts[at] ?? 0) > 0 ? { part, count: counts[at] ?? 0 } : []))
+  active.sort((left, right) => right.count - left.count)
+  const total = active.reduce((sum, { count }) => sum + count, 0)
+  const ofStores = new Map([...runningStoreIds(maps.stores)].map((storeId) => [storeId, 0]))
+  let [sum, regionsWithHalf] = [0, 0]
+  for (const { part, count } of active) {
+    if (sum < total / 2) regionsWithHalf += 1
+    sum += count
+    const { leaderStoreId = 0 } = part.region
+    const led = ofStores.get(leaderStoreId)
+    if (led !== undefined) ofStores.set(leaderStoreId, led + count)
+  }
+  const tables = new Set(active.slice(0, regionsWithHalf).map(({ part }) => tableNameOfPart(part)))
+  return {
+    count: Math.round(total),
+    regionCount: regions.length,
+    activeRegionCount: active.length,
+    regionsWithHalf,
+    tablesWithHalf: tables.size > MOST_TABLES || tables.has('') ? [] : [...tables].sort(),
+    leastCount: Math.round(active[regions.length - 1]?.count ?? 0),
+    regions: active.slice(0, MOST_BUSY_REGIONS).map(({ part, count }) => busyRegion(part, count, load, maps)),
+    keys: busyKeys(load, maps),
+    stores: [...ofStores].map(([storeId, count]) => ({ storeId, count: Math.round(count) })),
+  }
+}
+
+function busyRegion(part: AxisPart, count: number, load: WindowLoad, { names }: ClusterMaps): BusyRegion {
+  const { start, end, region } = part
+  const middle = middleKey(sampleWithin(load.sample, part))
+  return {
+    start,
+    end,
+    regionId: region.entry.id,
+    tableId: listedTableIdOf(region.entry) || undefined,
+    tableName: tableNameOfPart(part),
+    startLabel: edgeLabel(part, 'start', names),
+    endLabel: edgeLabel(part, 'end', names),
+    leaderId: region.leaderStoreId,
+    storeIds: region.storeIds,
+    sizeBytes: region.figures?.sizeBytes,
+    count: Math.round(count),
+    middle: middle === undefined ? undefined : { key: middle, label: keyLabel(middle, names) },
+    isAppending: isAppending(load.samples, part),
+  }
+}
+
+function middleKey({ keys, weights }: KeySample): string | undefined {
+  const total = weights.reduce((sum, weight) => sum + weight, 0)
+  let [before, bestSide] = [0, LEAST_SIDE * total]
+  let best: string | undefined
+  for (const [at, key] of keys.entries()) {
+    const side = Math.min(before, total - before)
+    const start = withoutChecksum(key)
+    if (side > bestSide && start !== withoutChecksum(keys[at - 1] ?? '')) {
+      best = start
+      bestSide = side
+    }
+    before += weights[at] ?? 0
+  }
+  return best
+}
+
+/** Whether most keys of each column are larger than all of the previous one. */
+function isAppending(samples: readonly KeySample[], range: HeatKeys): boolean {
+  const used = samples.map((sample) => sampleWithin(sample, range).keys).filter(({ length }) => length > 0)
+  const newest = used.slice(-APPENDING_COLUMNS)
+  const steps = newest.slice(1).map((keys, at) => (keys[keys.length >> 1] ?? '') > (newest[at]?.at(-1) ?? ''))
+  return steps.length >= LEAST_APPENDING_STEPS && steps.every(Boolean)
+}
+
+function busyKeys({ regions, sample }: WindowLoad, { names }: ClusterMaps): BusyKey[] {
+  const busiest: Array<{ readonly key: string; readonly count: number; readonly part: AxisPart }> = []
+  for (const [at, key] of sample.keys.entries()) {
+    const count = sample.weights[at] ?? 0
+    if (count <= (busiest[MOST_BUSY_KEYS - 1]?.count ?? 0)) continue
+    const part = regions[firstPassing(regions, ({ end }) => end > key)]
+    if (part === undefined || part.start > key) continue
+    busiest.push({ key, count, part })
+    busiest.sort((left, right) => right.count - left.count).splice(MOST_BUSY_KEYS)
+  }
+  return busiest.map(({ key, count, part }) => ({
+    key,
+    label: keyLabel(key, names),
+    tableName: tableNameOfPart(part),
+    regionId: part.region.entry.id,
+    count: Math.round(count),
+  }))
+}

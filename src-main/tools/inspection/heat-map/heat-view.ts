@@ -1,0 +1,218 @@
+import type { Clock } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import { sortInSlices } from '../../../base/env/time/in-slices'
+import { groupBy, minOf } from '../../../base/collections'
+import type { HeatMap, HeatMeasure, HeatSpot, HeatSpotQuery, HeatWindow } from '../../../database/model/heat-map'
+import { UNKNOWN_HEAT } from '../../../database/model/heat-map'
+import type { FactsOfMaps } from '../regions/region-facts'
+import type { KeySample, RecordedColumn } from './heat-history'
+import type { OwnChanges } from './heat-marks'
+import { heatMarks, placeOwnChanges } from './heat-marks'
+import type { RowLayout } from './heat-rows'
+import { keysAround, layOutRows, sampleWithin } from './heat-rows'
+import { heatTotals } from './heat-totals'
+import { newestStretch, RECENT_HEAT_MS } from './judged-stretch'
+import type { AxisPart } from './key-axis'
+import { edgeLabel, partsWithin, regionAxis, tableNameOfPart } from './key-axis'
+import type { PlacedChange } from './log-growth'
+import { RegionCuts } from './region-cuts'
+import { LoadSpreader, shareOfColumn } from './spread-load'
+
+/** Counts, keys or parts: about 5 ms of work. */
+const WORK_OF_TURN = 20_000
+
+/** Everything known about the load of a cluster. */
+export interface HeatRecording {
+  readonly source: 'own' | 'remote'
+  readonly measures: readonly [HeatMeasure, ...HeatMeasure[]]
+  readonly columns: readonly RecordedColumn[]
+  readonly known: FactsOfMaps
+  /** Until there is a column. */
+  readonly usualIntervalMs: number
+  readonly changes: readonly PlacedChange[] | OwnChanges
+}
+
+type ViewClock = Pick<Clock, 'atEndOfTurn' | 'wallTimeMs'>
+
+/** Reduces a recording to what a page can show. Yields in between, and makes no calls. */
+export class HeatView {
+  readonly #clock: ViewClock
+  readonly #cuts = new RegionCuts()
+  #work = 0
+
+  constructor(clock: ViewClock) {
+    this.#clock = clock
+  }
+
+  async map(recording: HeatRecording, window: HeatWindow): Promise<HeatMap> {
+    const { source, measures, known } = recording
+    const { names } = known.maps
+    const measure = measures.includes(window.measure) ? window.measure : measures[0]
+    const [newest, nowMs] = [recording.columns.at(-1), this.#clock.wallTimeMs()]
+    const untilMs = window.untilMs ?? newest?.toMs ?? nowMs
+    const fromMs = untilMs - window.spanMs
+    const columns = recording.columns.filter((column) => shareOfColumn(column, fromMs, untilMs) > 0)
+    const axis = await regionAxis(known, this.#clock)
+    const regions = partsWithin(axis, window.keys)
+    const sample = await this.#sampleOf(columns, measure, fromMs, untilMs)
+    const cut = (region: AxisPart, height: number) =>
+      this.#cuts.of(`${measure} ${String(window.spanMs)}`, region, sampleWithin(sample, region), height)
+    const spreader = new LoadSpreader(regions)
+    const load = await this.#sum(columns, measure, spreader, regions, [fromMs, untilMs])
+    const layout = layOutRows(regions, load.counts, window.rows, cut, names)
+    await this.#worked(regions.length + sample.keys.length)
+    const joined = joinColumns(columns, window)
+    const cells = await this.#cellsOf(joined, measure, layout)
+    const totalsSince = async (sinceMs: number) => {
+      const some = columns.filter(({ toMs }) => toMs > sinceMs)
+      const keys = sinceMs === fromMs ? sample : await this.#sampleOf(some, measure, sinceMs, untilMs)
+      const { counts } =
+        sinceMs === fromMs ? load : await this.#sum(some, measure, spreader, regions, [sinceMs, untilMs])
+      const samples = some.flatMap(({ loads }) => loads[measure] ?? [])
+      const sums = heatTotals({ regions, counts, sample: keys, samples }, known.maps)
+      await this.#worked(WORK_OF_TURN)
+      return sums
+    }
+    const totals = await totalsSince(fromMs)
+    const whole = { fromMs: Math.max(fromMs, columns[0]?.fromMs ?? fromMs), toMs: untilMs, totals }
+    const recentMs = source === 'remote' && newest ? Math.max(1, newest.toMs - newest.fromMs) : RECENT_HEAT_MS
+    const judged =
+      window.untilMs === undefined ? await newestStretch(whole, recentMs, totalsSince) : { ...whole, isCurrent: false }
+    const all = 'jobs' in recording.changes ? placeOwnChanges(recording.changes, axis, names) : recording.changes
+    // The coordinators also remember changes from before the cluster was opened.
+    const changes = all.filter(({ atMs }) => atMs >= (recording.columns[0]?.fromMs ?? fromMs))
+    // The newest column may span a pause.
+    const widthsMs = recording.columns.slice(-3).map((column) => column.toMs - column.fromMs)
+    return {
+      ...{ source, measure, measures, fromMs, untilMs, cells, totals, judged },
+      ageMs: newest && Math.max(0, nowMs - newest.toMs),
+      intervalMs: newest === undefined ? recording.usualIntervalMs : minOf(widthsMs),
+      rows: layout.rows,
+      endLabel: edgeLabel(regions.at(-1), 'end', names),
+      groups: layout.groups,
+      columns: joined.map(timesOf),
+      most: cells.reduce((most, cell) => Math.max(most, cell), 0),
+      marks: heatMarks(changes, layout.rows, fromMs, window.spanMs),
+      around: keysAround(axis, window.keys),
+    }
+  }
+
+  async spot({ known, measures, ...recording }: HeatRecording, query: HeatSpotQuery): Promise<HeatSpot> {
+    const { fromMs, toMs, keys } = query
+    const columns = recording.columns.filter((column) => shareOfColumn(column, fromMs, toMs) > 0)
+    const parts = partsWithin(await regionAxis(known, this.#clock), keys)
+    const spreader = new LoadSpreader(parts)
+    const figures: Array<HeatSpot['figures'][number]> = []
+    for (const measure of measures) {
+      const { counts, all } = await this.#sum(columns, measure, spreader, parts, [fromMs, toMs])
+      const count = counts.reduce((sum, each) => sum + each, 0)
+      const most = counts.reduce((largest, each) => Math.max(largest, each), 0)
+      const regionId = most > 0 ? parts[counts.indexOf(most)]?.region.entry.id : undefined
+      figures.push({
+        measure,
+        count: Math.round(count),
+        perSecond: perSecond(count, toMs - fromMs),
+        share: count === 0 ? 0 : Math.min(1, count / all),
+        busiest: regionId === undefined ? undefined : { regionId, count: Math.round(most) },
+      })
+    }
+    const unknown = new Uint8Array(parts.length)
+    for (const column of columns) spreader.markUnknown(column, unknown)
+    return {
+      figures,
+      isEstimate: spreader.isEstimate,
+      isIncomplete: columns.length === 0 || unknown.includes(1),
+      regionId: figures.find(({ busiest }) => busiest)?.busiest?.regionId ?? parts[0]?.region.entry.id,
+      regionCount: parts.length,
+      tableName: tableNameOfPart(parts[0]),
+      startLabel: edgeLabel(parts[0], 'start', known.maps.names),
+      endLabel: edgeLabel(parts.at(-1), 'end', known.maps.names),
+    }
+  }
+
+  /** The load of each part between two times, and that of the whole cluster. */
+  async #sum(
+    columns: readonly RecordedColumn[],
+    measure: HeatMeasure,
+    spreader: LoadSpreader,
+    parts: readonly AxisPart[],
+    times: readonly [number, number],
+  ): Promise<{ readonly counts: Float64Array; readonly all: number }> {
+    const counts = new Float64Array(parts.length)
+    let all = 0
+    for (const column of columns) {
+      const [load, share] = [column.loads[measure], shareOfColumn(column, ...times)]
+      if (load === undefined) continue
+      await spreader.prepare(load, this.#clock)
+      spreader.spread(load, share, counts)
+      all += share * load.counts.reduce((sum, count) => sum + count, 0)
+      await this.#worked(load.ranges.length + load.keys.length)
+    }
+    return { counts, all }
+  }
+
+  async #sampleOf(
+    columns: readonly RecordedColumn[],
+    measure: HeatMeasure,
+    fromMs: number,
+    toMs: number,
+  ): Promise<KeySample> {
+    const weightOf = new Map<string, number>()
+    for (const column of columns) {
+      const { keys = [], weights = [] } = column.loads[measure] ?? {}
+      const share = shareOfColumn(column, fromMs, toMs)
+      for (const [at, key] of keys.entries()) weightOf.set(key, (weightOf.get(key) ?? 0) + share * (weights[at] ?? 0))
+      await this.#worked(keys.length)
+    }
+    const keys = await sortInSlices([...weightOf.keys()], this.#clock, (left, right) => (left < right ? -1 : 1))
+    return { keys, weights: keys.map((key) => weightOf.get(key) ?? 0) }
+  }
+
+  async #cellsOf(joined: readonly RecordedColumn[][], measure: HeatMeasure, layout: RowLayout): Promise<number[]> {
+    const { rows, parts, rowOfPart } = layout
+    const cells = Array.from({ length: rows.length * joined.length }, () => 0)
+    const spreader = new LoadSpreader(parts)
+    for (const [position, members] of joined.entries()) {
+      const { fromMs, toMs } = timesOf(members)
+      const { counts } = await this.#sum(members, measure, spreader, parts, [fromMs, toMs])
+      const unknown = new Uint8Array(parts.length)
+      for (const column of members) spreader.markUnknown(column, unknown)
+      const most = new Float64Array(rows.length)
+      for (let at = 0; at < parts.length; at++) {
+        const [row, count] = [rowOfPart[at] as number, counts[at] as number]
+        if (count > 0) most[row] = Math.max(most[row] as number, count)
+        else if (unknown[at] === 1 && most[row] === 0) most[row] = UNKNOWN_HEAT
+      }
+      for (const [row, count] of most.entries()) {
+        cells[row * joined.length + position] = count > 0 ? perSecond(count, toMs - fromMs) : count
+      }
+      await this.#worked(parts.length / 4)
+    }
+    return cells
+  }
+
+  async #worked(amount: number): Promise<void> {
+    this.#work += amount
+    if (this.#work < WORK_OF_TURN) return
+    this.#work = 0
+    await endOfTurn(this.#clock)
+  }
+}
+
+/** Merges columns at fixed boundaries, so that a column keeps its members while the window moves on. */
+function joinColumns(columns: readonly RecordedColumn[], window: HeatWindow): RecordedColumn[][] {
+  if (columns.length <= window.columns) return columns.map((column) => [column])
+  for (let stepMs = window.spanMs / window.columns; ; stepMs *= 1.1) {
+    const width = stepMs
+    const joined = groupBy(columns, ({ toMs }) => Math.floor(toMs / width))
+    if (joined.size <= window.columns) return [...joined.values()]
+  }
+}
+
+const timesOf = (members: readonly RecordedColumn[]) => ({
+  fromMs: members[0]?.fromMs ?? 0,
+  toMs: members.at(-1)?.toMs ?? 0,
+})
+
+/** Rounds to three digits, which keeps responses small. */
+const perSecond = (count: number, spanMs: number): number => Number(((count * 1_000) / spanMs).toPrecision(3))

@@ -1,0 +1,33 @@
+import { heatFinding } from './common/heat-finding'
+import type { HeatTotals, JudgedHeat } from '../../../database/model/heat-map'
+
+/** Long enough to even out chance and to recognize appends, and short enough to follow a new load. */
+export const RECENT_HEAT_MS = 10_000
+const GROWTH = 3
+/** A load whose recent rate is below this share of its average has ended. */
+const LEAST_RECENT_RATE = 0.5
+
+/**
+ * The shortest stretch at the end of a window that has enough load to say where it goes, or else the whole window.
+ *
+ * @param recentMs the length of the first stretch to try
+ * @param totalsSince the sums from a time to the end of the window
+ */
+export async function newestStretch(
+  whole: Omit<JudgedHeat, 'isCurrent'>,
+  recentMs: number,
+  totalsSince: (fromMs: number) => Promise<HeatTotals>,
+): Promise<JudgedHeat> {
+  const { toMs } = whole
+  let recentRate: number | undefined
+  for (let spanMs = recentMs; ; spanMs *= GROWTH) {
+    const isWhole = toMs - spanMs <= whole.fromMs
+    const fromMs = isWhole ? whole.fromMs : toMs - spanMs
+    const totals = isWhole ? whole.totals : await totalsSince(fromMs)
+    const rate = totals.count / Math.max(1, toMs - fromMs)
+    recentRate ??= rate
+    if (isWhole || heatFinding(totals).kind !== 'too-little') {
+      return { fromMs, toMs, totals, isCurrent: recentRate >= rate * LEAST_RECENT_RATE }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import { bytesToHex, hexToBytes } from '../../../base/bytes/hex'
+import type { HeatKeys } from '../../../database/model/heat-map'
+import { withoutChecksum } from '../../../database/model/heat-map'
+import { isEmptyRange } from '../../../database/model/key-range'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { Catalogue } from '../tables/catalogue'
+import type { TableNames } from '../keys/key-view'
+import { keyViewOf } from '../keys/key-view'
+import type { FactsOfMaps, RegionFacts } from '../regions/region-facts'
+import { factsInKeyOrder } from '../regions/region-facts'
+import { regionKeys } from '../regions/region-keys'
+
+/** A region as it is now, or a part of it. */
+export interface AxisPart extends HeatKeys {
+  readonly region: RegionFacts
+}
+
+const axes = new WeakMap<FactsOfMaps, Promise<readonly AxisPart[]>>()
+
+/** The regions that have keys, in key order and without overlaps. Computed once for each set of facts. */
+export function regionAxis(known: FactsOfMaps, clock: Pick<Clock, 'atEndOfTurn'>): Promise<readonly AxisPart[]> {
+  const axis = axes.get(known) ?? readAxis(known, clock)
+  axes.set(known, axis)
+  return axis
+}
+
+async function readAxis(known: FactsOfMaps, clock: Pick<Clock, 'atEndOfTurn'>): Promise<readonly AxisPart[]> {
+  const parts: AxisPart[] = []
+  await inSlices(await factsInKeyOrder(known, clock), clock, (region) => {
+    const { range, state } = region.entry
+    if (isEmptyRange(range) || state.startsWith('REGION_DELET')) return
+    // During a split or merge, the map can have two regions with the same keys.
+    const [first, end, lastEnd] = [bytesToHex(range.start), bytesToHex(range.end), parts.at(-1)?.end ?? '']
+    if (end > lastEnd) parts.push({ start: first > lastEnd ? first : lastEnd, end, region })
+  })
+  return parts
+}
+
+/** Binary search: the index of the first item that passes the test, or the length if none does. All later items must pass too. */
+export function firstPassing<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
+  let [low, high] = [0, items.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (passes(items[middle] as Item)) high = middle
+    else low = middle + 1
+  }
+  return low
+}
+
+/** The positions of the parts that share keys with a range, as for `slice`. */
+export const overlapping = (parts: readonly HeatKeys[], { start, end }: HeatKeys): readonly [number, number] => [
+  firstPassing(parts, (part) => part.end > start),
+  firstPassing(parts, (part) => part.start >= end),
+]
+
+/** The positions of the sorted keys that are in a range, as for `slice`. */
+export const keysWithin = (keys: readonly string[], { start, end }: HeatKeys): readonly [number, number] => [
+  firstPassing(keys, (key) => key >= start),
+  firstPassing(keys, (key) => key >= end),
+]
+
+/** The parts of the axis within some keys. The first and the last one are clipped. */
+export function partsWithin(axis: readonly AxisPart[], keys: HeatKeys | undefined): readonly AxisPart[] {
+  if (keys === undefined) return axis
+  const { start, end } = keys
+  return axis.slice(...overlapping(axis, keys)).map((part) => {
+    if (part.start >= start && part.end <= end) return part
+    return { ...part, start: part.start < start ? start : part.start, end: part.end > end ? end : part.end }
+  })
+}
+
+/** A key in hex as users read it, without its table; empty for the boundary of a partition without a key. */
+export function keyLabel(key: string, names: TableNames): string {
+  const start = withoutChecksum(key)
+  const { parts } = keyViewOf(hexToBytes(start) ?? noBytes, names)
+  const label = parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? ''
+  return start === key || label.endsWith('…') ? label : `${label}…`
+}
+
+/** The label of a part's first key or its end. Keys in stores lack the boundaries between partitions, so these come from the table. */
+export function edgeLabel(part: AxisPart | undefined, edge: 'start' | 'end', names: Catalogue): string {
+  if (part === undefined) return ''
+  const { entry } = part.region
+  const label = keyLabel(part[edge], names)
+  if (label !== '' || entry.vectorIndex !== undefined) return label
+  const keys = regionKeys(entry, names.table(entry.tableId))
+  return keys !== undefined && 'from' in keys ? keys[edge === 'start' ? 'from' : 'to'] : ''
+}
+
+export const tableNameOfPart = (part: AxisPart | undefined): string => part?.region.ownTableName ?? ''

@@ -1,0 +1,152 @@
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { HOUR_MS } from '../last-hour/common/last-hour'
+import type { HeatKeys, HeatMark } from '../../../database/model/heat-map'
+import type { KeyRange } from '../../../database/model/key-range'
+import { isSameRange } from '../../../database/model/key-range'
+import { runningStoreIds } from '../health/read-stores'
+import type { FactsOfMaps, RegionFacts } from '../regions/region-facts'
+import type { StoreReport } from '../metrics/report-reducer'
+import { HeatHistory, LoadSum } from './heat-history'
+
+/** DingoDB refreshes a report at least every five minutes. */
+const LONGEST_REPORT_MS = 330_000
+/** A report without a timestamp is indistinguishable from an idle store's next one. */
+const IDLE_AFTER_MS = 60_000
+const MOST_CHANGES = 5_000
+
+/** A change of a region, at a key in hex. */
+export interface PlacedChange extends Omit<HeatMark, 'row' | 'count'> {
+  readonly key: string
+}
+
+interface SeenStore {
+  readonly report: StoreReport
+  /** When it made its last report, at the latest. */
+  readonly atMs: number
+  /** How much older its previous report has turned out to be. */
+  readonly earlierMs: number
+}
+
+interface SeenRegion {
+  readonly range: KeyRange
+  readonly keys: HeatKeys
+  /** Its growth is known from `sinceMs` to `atMs`. */
+  sinceMs: number
+  atMs: number
+  index: number
+  storeId: number
+}
+
+interface Growth {
+  readonly keys: HeatKeys
+  readonly fromMs: number
+  readonly toMs: number
+  readonly count: number
+}
+
+/**
+ * Turns the committed indexes in the reports of a remote cluster into columns. Makes no calls. Stores report at different
+ * times, so growth waits until all of them have reported on that period. All times are wall times in ms.
+ */
+export class LogGrowth {
+  readonly history = new HeatHistory()
+  /** Oldest first. */
+  changes: readonly PlacedChange[] = []
+  /** The newest maps. */
+  known: FactsOfMaps | undefined
+  readonly #stores = new Map<number, SeenStore>()
+  #regions = new Map<number, SeenRegion>()
+  #waiting: Growth[] = []
+  #untilMs: number | undefined
+  #work: Promise<void> = Promise.resolve()
+
+  /** Call it with all maps that are read, and the changes since the previous ones. */
+  next(known: FactsOfMaps, changes: readonly PlacedChange[], clock: Pick<Clock, 'atEndOfTurn'>): Promise<void> {
+    const nowMs = known.maps.takenAtMs
+    const isNew = known.maps.reports !== this.known?.maps.reports && known.maps.reports.size > 0
+    this.known = known
+    this.changes = [...this.changes.filter(({ atMs }) => atMs > nowMs - HOUR_MS), ...changes].slice(-MOST_CHANGES)
+    if (isNew) this.#work = this.#work.then(() => this.#read(known, clock))
+    return this.#work
+  }
+
+  async #read({ maps, facts }: FactsOfMaps, clock: Pick<Clock, 'atEndOfTurn'>): Promise<void> {
+    const nowMs = maps.takenAtMs
+    this.#untilMs ??= nowMs
+    const refreshed = new Set<number>()
+    for (const report of maps.reports.values()) if (this.#noteReport(report, nowMs)) refreshed.add(report.storeId)
+    const running = runningStoreIds(maps.stores)
+    const regions = new Map<number, SeenRegion>()
+    let reportedMs = nowMs
+    await inSlices(facts, clock, (region) => {
+      const seen = this.#noteRegion(region, refreshed)
+      regions.set(region.entry.id, seen)
+      const leaderId = region.status.lastLeaderId ?? 0
+      const atMs = this.#stores.get(leaderId)?.atMs ?? 0
+      if (running.has(leaderId) && nowMs - atMs < LONGEST_REPORT_MS) reportedMs = Math.min(reportedMs, atMs)
+    })
+    this.#regions = regions
+    await this.#addColumn(this.#untilMs, reportedMs, clock)
+  }
+
+  /** @returns whether the report is new */
+  #noteReport(report: StoreReport, nowMs: number): boolean {
+    const before = this.#stores.get(report.storeId)
+    const passedMs = (report.madeAtMs ?? Number.NaN) - (before?.report.madeAtMs ?? Number.NaN)
+    if (before !== undefined && !(passedMs > 0) && report.committedSum === before.report.committedSum) {
+      if (passedMs === 0 || nowMs - before.atMs < IDLE_AFTER_MS) return false
+    }
+    // The store's own clock measures the time between two reports better than our reads do.
+    const expectedMs = before !== undefined && passedMs > 0 ? before.atMs + passedMs : nowMs
+    const atMs = Math.abs(nowMs - expectedMs) < LONGEST_REPORT_MS ? Math.min(nowMs, expectedMs) : nowMs
+    const earlierMs = expectedMs - atMs < LONGEST_REPORT_MS ? Math.max(0, expectedMs - atMs) : 0
+    this.#stores.set(report.storeId, { report: { ...report, regions: new Map() }, atMs, earlierMs })
+    return true
+  }
+
+  #noteRegion({ entry, status, figures }: RegionFacts, refreshed: ReadonlySet<number>): SeenRegion {
+    const seen = withRange(this.#regions.get(entry.id), entry.range)
+    const storeId = status.lastLeaderId ?? 0
+    const store = this.#stores.get(storeId)
+    const index = figures?.raft?.committedIndex
+    // A new leader's last report may be from when it was a follower that lagged.
+    if (store === undefined || index === undefined || index < seen.index || !refreshed.has(storeId)) return seen
+    if (seen.index < 0) seen.sinceMs = store.atMs
+    else if (store.atMs <= seen.atMs) return seen
+    else if (index > seen.index) {
+      const fromMs = seen.atMs - (seen.storeId === storeId ? store.earlierMs : 0)
+      this.#waiting.push({ keys: seen.keys, fromMs, toMs: store.atMs, count: index - seen.index })
+    }
+    return Object.assign(seen, { atMs: store.atMs, index, storeId })
+  }
+
+  async #addColumn(fromMs: number, toMs: number, clock: Pick<Clock, 'atEndOfTurn'>): Promise<void> {
+    const shortestMs = this.#waiting.reduce((least, each) => Math.min(least, each.toMs - each.fromMs), Infinity)
+    // Narrower columns would claim to know more than the reports say.
+    if (toMs - fromMs <= (shortestMs < LONGEST_REPORT_MS ? 0.75 * shortestMs : 0)) return
+    const sum = new LoadSum()
+    await inSlices(this.#waiting, clock, (growth) => {
+      const sharedMs = Math.min(toMs, growth.toMs) - Math.max(fromMs, growth.fromMs)
+      if (sharedMs > 0) sum.addRange(growth.keys, (growth.count * sharedMs) / (growth.toMs - growth.fromMs))
+    })
+    this.#waiting = this.#waiting.filter((growth) => growth.toMs > toMs)
+    const unknown = [...this.#regions.values()]
+      .filter(({ sinceMs, atMs }) => sinceMs > fromMs || atMs < toMs)
+      .map(({ keys }) => keys)
+    this.history.add({ fromMs, toMs, loads: { entries: sum.load }, silentStoreIds: [], unknown })
+    this.#untilMs = toMs
+  }
+}
+
+/** The first index of a new region says nothing about when its entries were written. */
+function withRange(seen: SeenRegion | undefined, range: KeyRange): SeenRegion {
+  if (seen !== undefined && isSameRange(seen.range, range)) return seen
+  return {
+    ...(seen ?? { sinceMs: Infinity, atMs: 0, index: -1, storeId: 0 }),
+    // Copies, because the keys of a map share large buffers.
+    range: { start: Uint8Array.from(range.start), end: Uint8Array.from(range.end) },
+    keys: { start: bytesToHex(range.start), end: bytesToHex(range.end) },
+  }
+}

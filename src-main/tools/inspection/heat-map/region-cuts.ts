@@ -1,0 +1,146 @@
+import { LRUCache } from 'lru-cache'
+import type { HeatKeys } from '../../../database/model/heat-map'
+import { withoutChecksum } from '../../../database/model/heat-map'
+import { USER_KEY_AT } from '../../../database/model/keys/store-key'
+import type { KeySample } from './heat-history'
+import { firstPassing } from './key-axis'
+
+/** With more, a cell of a light load has so few requests that an even load looks speckled. */
+const MOST_ROWS = 8
+const MOST_HOT_KEYS = 3
+/** A hot key has this share of its region's load, and this many times that of a typical key. */
+const HOT_SHARE = 0.2
+const HOT_TIMES_USUAL = 5
+const LEAST_HOT_COUNT = 10
+/** Rows stay as they are until one has this many times its share of the keys. */
+const MOST_CROWDING = 1.8
+const MOST_REMEMBERED = 2_000
+
+/** Where a row within a region begins. */
+export interface RegionCut {
+  readonly start: string
+  /** The key that names the row. */
+  readonly shown: string
+  readonly kind: 'keys' | 'hot-key' | 'margin'
+}
+
+/**
+ * Divides regions into rows, and keeps the rows while they fit.
+ *
+ * A key's height does not depend on its load, or every load would look even. Half of a region's height is shared equally by the
+ * distinct keys of the sample, so appended keys form a diagonal. The other half is shared equally by their first letters, so a
+ * busy range, which has most keys of the sample, remains a band.
+ */
+export class RegionCuts {
+  readonly #kept = new LRUCache<string, readonly RegionCut[]>({ max: MOST_REMEMBERED })
+
+  /**
+   * @param view names the measure and the time span, each of which has its own rows
+   * @param sample the keys in `range`
+   * @param height at least 1, and the limit for the number of rows
+   */
+  of(view: string, range: HeatKeys, sample: KeySample, height: number): readonly RegionCut[] {
+    const whole: RegionCut = { start: range.start, shown: range.start, kind: 'keys' }
+    if (sample.keys.length === 0 || height < 5) return [whole]
+    const name = `${view} ${range.start} ${range.end}`
+    const kept = this.#kept.get(name) ?? []
+    const wereHot = kept.filter(({ kind }) => kind === 'hot-key').map(({ start }) => start)
+    const hot = hotKeys(sample, wereHot, Math.min(MOST_HOT_KEYS, Math.floor((height - 3) / 2)))
+    const count = Math.max(1, Math.min(MOST_ROWS, height - 2 - 2 * hot.length))
+    const rooms = roomsOf(sample.keys)
+    const isKept = kept.length <= height && hot.join() === wereHot.join() && fits(kept, sample.keys, rooms, count)
+    if (isKept) return kept
+    const cuts = cutsOf(range, sample.keys, rooms, count, hot)
+    this.#kept.set(name, cuts)
+    return cuts
+  }
+}
+
+/** In key order. A key that was hot stays so with half the load, so that its row does not come and go. */
+function hotKeys({ keys, weights }: KeySample, wereHot: readonly string[], most: number): string[] {
+  const total = weights.reduce((sum, weight) => sum + weight, 0)
+  const usual = keys.length <= 2 ? 0 : ([...weights].sort((left, right) => left - right)[keys.length >> 1] ?? 0)
+  const least = Math.max(LEAST_HOT_COUNT, HOT_SHARE * total, HOT_TIMES_USUAL * usual)
+  const isHot = (key: string, at: number) => (weights[at] ?? 0) >= (wereHot.includes(key) ? least / 2 : least)
+  return keys.filter(isHot).slice(0, most)
+}
+
+/** The common prefix of the sorted keys, in whole bytes. */
+function sharedPrefix(keys: readonly string[]): string {
+  const [first = '', last = ''] = [keys[0], keys.at(-1)]
+  let length = 0
+  while (length < first.length && last.startsWith(first.slice(length, length + 2), length)) length += 2
+  return first.slice(0, length)
+}
+
+/** Each key's share of the height. */
+function roomsOf(keys: readonly string[]): number[] {
+  const at = sharedPrefix(keys).length
+  const letters = keys.map((key) => key.slice(at, at + 2))
+  const sizes = new Map<string, number>()
+  for (const letter of letters) sizes.set(letter, (sizes.get(letter) ?? 0) + 1)
+  return letters.map((letter) => 0.5 / keys.length + 0.5 / (sizes.size * (sizes.get(letter) ?? 1)))
+}
+
+function fits(cuts: readonly RegionCut[], keys: readonly string[], rooms: readonly number[], count: number): boolean {
+  const rows = cuts.map(({ kind }) => ({ kind, room: 0, keys: 0 }))
+  for (const [at, key] of keys.entries()) {
+    const row = rows[firstPassing(cuts, ({ start }) => start > key) - 1]
+    if (row === undefined) return false
+    row.room += rooms[at] ?? 0
+    row.keys += 1
+  }
+  const isCrowded = rows.some((row) => row.keys > 1 && row.room > MOST_CROWDING / count)
+  const unused = rows.filter((row) => row.kind === 'keys' && row.keys === 0)
+  return !isCrowded && 2 * unused.length <= rows.length
+}
+
+function cutsOf(
+  range: HeatKeys,
+  keys: readonly string[],
+  rooms: readonly number[],
+  count: number,
+  hot: readonly string[],
+): RegionCut[] {
+  const prefix = withoutChecksum(sharedPrefix(keys))
+  // Keys with a common prefix are only part of a region that reaches further.
+  const hasMargin = (edge: string) => prefix.length > 2 * USER_KEY_AT && !edge.startsWith(prefix)
+  const cuts: RegionCut[] = []
+  const cut = (start: string, kind: RegionCut['kind'], shown = start) => {
+    if (cuts.at(-1)?.start === start) cuts.pop()
+    if (start < range.end) cuts.push({ start, shown, kind })
+  }
+  const hasTopMargin = hasMargin(range.start) || hot[0] === keys[0]
+  cut(range.start, hasTopMargin ? 'margin' : 'keys')
+  let [position, lastRow] = [0, hasTopMargin ? -1 : undefined]
+  for (const [at, key] of keys.entries()) {
+    const room = rooms[at] ?? 0
+    const row = Math.floor((position + room / 2) * count)
+    const next = keys[at + 1]
+    position += room
+    if (hot.includes(key)) {
+      cut(key, 'hot-key')
+      cut(`${key}00`, next === undefined ? 'margin' : 'keys', next ?? key)
+      lastRow = undefined
+      continue
+    }
+    const isOrdered = withoutChecksum(key) !== withoutChecksum(keys[at - 1] ?? '')
+    if (lastRow !== undefined && row > lastRow && isOrdered) cut(key, 'keys')
+    lastRow = row
+    // After all keys with this prefix, so that appended ones stay out of the margin.
+    if (next === undefined && hasMargin(range.end)) cut(`${prefix}ff` > key ? `${prefix}ff` : `${key}00`, 'margin', key)
+  }
+  return cuts
+}
+
+/** Whole numbers that add up to `height`. Hot keys are thin lines. */
+export function heightsOfCuts(cuts: readonly RegionCut[], height: number): number[] {
+  const others = cuts.filter(({ kind }) => kind !== 'hot-key').length
+  const spare = height - cuts.length
+  let done = 0
+  return cuts.map(({ kind }) => {
+    if (kind === 'hot-key') return others === 0 ? height : 1
+    done += 1
+    return 1 + Math.round((spare * done) / others) - Math.round((spare * (done - 1)) / others)
+  })
+}

@@ -1,0 +1,90 @@
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import type { HeatKeys } from '../../../database/model/heat-map'
+import type { ColumnLoad, RecordedColumn } from './heat-history'
+import type { AxisPart } from './key-axis'
+import { firstPassing, keysWithin, overlapping } from './key-axis'
+
+interface Place {
+  readonly first: number
+  readonly end: number
+  /** Whether one part has all keys of the range. */
+  readonly isExact: boolean
+}
+
+/** Maps recorded load onto the parts of the current key axis, even if other regions had the keys then. */
+export class LoadSpreader {
+  /** Whether any count had to be divided. */
+  isEstimate = false
+  readonly #parts: readonly AxisPart[]
+  readonly #places = new Map<HeatKeys, Place>()
+
+  constructor(parts: readonly AxisPart[]) {
+    this.#parts = parts
+  }
+
+  /** Finds the parts of many new ranges in slices. Otherwise {@link spread} does it, in one turn. */
+  async prepare({ ranges }: ColumnLoad, clock: Pick<Clock, 'atEndOfTurn'>): Promise<void> {
+    if (ranges.length > this.#places.size) await inSlices(ranges, clock, (range) => this.#placeOf(range))
+  }
+
+  /** Adds a share of the load to `counts`, which has a number for each part. */
+  spread(load: ColumnLoad, share: number, counts: Float64Array): void {
+    for (let at = 0; at < load.ranges.length; at++) {
+      const range = load.ranges[at] as HeatKeys
+      const count = load.counts[at] as number
+      const place = this.#placeOf(range)
+      if (place.isExact) counts[place.first] = (counts[place.first] as number) + count * share
+      else if (place.first < place.end) this.#divide(load, at, share, counts)
+    }
+  }
+
+  /** Sets the flags of the parts whose load may be missing in a column. */
+  markUnknown({ silentStoreIds, unknown }: RecordedColumn, flags: Uint8Array): void {
+    for (const range of unknown) {
+      const { first, end } = this.#placeOf(range)
+      flags.fill(1, first, end)
+    }
+    if (silentStoreIds.length === 0) return
+    // Any replica may have been the leader.
+    for (const [at, { region }] of this.#parts.entries()) {
+      if (region.storeIds.some((storeId) => silentStoreIds.includes(storeId))) flags[at] = 1
+    }
+  }
+
+  #placeOf(range: HeatKeys): Place {
+    let place = this.#places.get(range)
+    if (place === undefined) {
+      const [first, end] = overlapping(this.#parts, range)
+      const part = this.#parts[first]
+      place = { first, end, isExact: part !== undefined && part.start <= range.start && range.end <= part.end }
+      this.#places.set(range, place)
+    }
+    return place
+  }
+
+  /** Divides the count of the load's range at `position`: by the sample, or else evenly. */
+  #divide(load: ColumnLoad, position: number, share: number, counts: Float64Array): void {
+    this.isEstimate = true
+    const [range, count] = [load.ranges[position] as HeatKeys, load.counts[position] as number]
+    const [from, to] = keysWithin(load.keys, range)
+    const weights = load.weights.slice(from, to)
+    const total = weights.reduce((sum, weight) => sum + weight, 0)
+    // A thinned sample is only a little short. Otherwise, most requests had no key.
+    const sampled = total < count / 2 ? total : count
+    if (sampled < count) {
+      const { first, end } = this.#placeOf(range)
+      const each = (share * (count - sampled)) / (end - first)
+      for (let at = first; at < end; at++) counts[at] = (counts[at] as number) + each
+    }
+    for (const [index, key] of load.keys.slice(from, to).entries()) {
+      const at = firstPassing(this.#parts, (part) => part.end > key)
+      if ((this.#parts[at]?.start ?? 'z') > key) continue
+      counts[at] = (counts[at] as number) + (share * sampled * (weights[index] as number)) / total
+    }
+  }
+}
+
+/** The part of a column that is between two times, from 0 to 1. */
+export const shareOfColumn = (column: RecordedColumn, fromMs: number, toMs: number): number =>
+  Math.max(0, Math.min(toMs, column.toMs) - Math.max(fromMs, column.fromMs)) / (column.toMs - column.fromMs)

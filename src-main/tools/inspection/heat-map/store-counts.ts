@@ -1,0 +1,75 @@
+import type { Clock } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import { inSlices } from '../../../base/env/time/in-slices'
+import type { KeyLoads, RegionLoad } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { HeatKeys } from '../../../database/model/heat-map'
+import { HeatHistory, LoadSum } from './heat-history'
+
+/** Samples of the metrics come every 250 ms at most, and not exactly on time. */
+const LEAST_COLUMN_MS = 900
+const MOST_KNOWN_RANGES = 50_000
+/** With more, sorting the sample and merging old columns get turns of their own. */
+const FEW_REGIONS = 1_000
+
+/** Turns the counts that our own stores report into columns. All times are wall times in ms. */
+export class StoreCounts {
+  readonly history = new HeatHistory()
+  readonly #ranges = new Map<string, HeatKeys>()
+  readonly #clock: Pick<Clock, 'atEndOfTurn'>
+  #untilMs: number
+  #answered: ReadonlySet<number> = new Set()
+
+  constructor(sinceMs: number, clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#clock = clock
+    this.#untilMs = sinceMs
+  }
+
+  /** Whether it is time for the next column. Also true if the clock was set back. */
+  isDue(nowMs: number): boolean {
+    return Math.abs(nowMs - this.#untilMs) >= LEAST_COLUMN_MS
+  }
+
+  /** @param answers by the id of each store that was asked; undefined if it did not answer */
+  async add(answers: ReadonlyMap<number, KeyLoads | undefined>, nowMs: number): Promise<void> {
+    if (nowMs <= this.#untilMs) {
+      this.history.columns = this.history.columns.filter(({ toMs }) => toMs < nowMs)
+      this.#untilMs = this.history.columns.at(-1)?.toMs ?? nowMs - LEAST_COLUMN_MS
+    }
+    const fromMs = this.#untilMs
+    this.#untilMs = nowMs
+    let regions = 0
+    const [writes, reads] = [new LoadSum(), new LoadSum()]
+    const answered = new Set<number>()
+    for (const [storeId, loads] of answers) {
+      if (loads === undefined) continue
+      answered.add(storeId)
+      // After a silence, the counts also cover earlier columns.
+      const isLate = !this.#answered.has(storeId) && this.history.columns.length > 0
+      const share = isLate ? Math.min(1, (nowMs - fromMs) / loads.spanMs) : 1
+      regions += loads.writes.length + loads.reads.length
+      await inSlices(loads.writes, this.#clock, (load) => this.#addLoad(writes, load, share))
+      await inSlices(loads.reads, this.#clock, (load) => this.#addLoad(reads, load, share))
+    }
+    // A store that has just stopped has lost its last counts. After that, it serves nothing.
+    const silentStoreIds = [...new Set([...answers.keys(), ...this.#answered])].filter((id) => !answered.has(id))
+    if (regions > FEW_REGIONS) await endOfTurn(this.#clock)
+    const loads = { writes: writes.load, reads: reads.load }
+    if (regions > FEW_REGIONS) await endOfTurn(this.#clock)
+    this.history.add({ fromMs, toMs: nowMs, loads, silentStoreIds, unknown: [] })
+    this.#answered = answered
+  }
+
+  #addLoad(sum: LoadSum, { startKey, endKey, count, keys }: RegionLoad, share: number): void {
+    const [start, end] = [bytesToHex(startKey), bytesToHex(endKey)]
+    const name = `${start} ${end}`
+    let range = this.#ranges.get(name)
+    if (range === undefined) {
+      if (this.#ranges.size >= MOST_KNOWN_RANGES) this.#ranges.clear()
+      range = { start, end }
+      this.#ranges.set(name, range)
+    }
+    sum.addRange(range, count * share)
+    for (const key of keys) if (key.length > 0) sum.addKey(bytesToHex(key), (count * share) / keys.length)
+  }
+}

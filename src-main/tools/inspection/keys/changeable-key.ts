@@ -1,0 +1,47 @@
+import { keyAfter } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isTransactionalKey, partitionIdOf } from '../../../database/model/keys/store-key'
+import { text } from '../../../words/text'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { expectChangeable, mayHaveSqlLayer } from '../tables/catalogue'
+import type { ClusterReader } from '../cluster-reader'
+import { ownTableIdOf } from '../regions/region-map'
+
+/**
+ * Lets only those keys through that belong to a table of the coordinators, or to a region without a table.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for a key of the SQL layer, and of a table or index that the catalogue lacks; the errors of
+ *   the client
+ */
+export async function checkMayChange(
+  reader: Pick<ClusterReader, 'catalogue' | 'client'>,
+  key: Uint8Array,
+  options: OperationOptions = {},
+): Promise<void> {
+  const names = await reader.catalogue()
+  const partitionId = partitionIdOf(key)
+  let table = names.tableOfPartition(partitionId ?? 0)
+  if (table === undefined) {
+    // Its list of tables, and tables that it has just created.
+    if (isTransactionalKey(key) && mayHaveSqlLayer(names)) {
+      throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.keyOfSqlLayer'), { advice: text('advice.useSql') })
+    }
+    const tableId = partitionId === undefined ? 0 : await tableIdAt(reader.client(), key, options)
+    if (tableId === 0) return
+    // The table may be newer than the catalogue.
+    table = names.table(tableId) ?? (await reader.catalogue(0)).table(tableId)
+    if (table === undefined) {
+      throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.keyOfUnlisted', { table: tableId }), {
+        advice: text('advice.useOwner'),
+        details: { tableId },
+      })
+    }
+  }
+  expectChangeable(table)
+}
+
+/** 0 if no region has the key, or if its region belongs to no table. */
+async function tableIdAt({ regions }: ClusterClient, key: Uint8Array, options: OperationOptions): Promise<number> {
+  const [route] = await regions.scan({ start: key, end: keyAfter(key) }, options)
+  return route === undefined ? 0 : ownTableIdOf((await regions.get(route.id, options)).entry)
+}

@@ -1,0 +1,97 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { MeasuredSize } from '../../../database/model/mapped-region'
+import { partitionIdOf } from '../../../database/model/keys/store-key'
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import type { Catalogue } from '../tables/catalogue'
+import type { ClusterMaps } from '../cluster-reader'
+import type { KeyView } from './key-view'
+import { keyViewOf } from './key-view'
+import type { RegionFacts } from '../regions/region-facts'
+import { factsInKeyOrder, factsOfMaps } from '../regions/region-facts'
+import { lacksKeys } from '../regions/region-map'
+import type { RegionTile } from '../regions/region-row'
+import { regionTile } from '../regions/region-row'
+
+/** More would take long to send to a page. */
+const MOST_SEGMENTS = 500
+
+/** Which regions a page needs. Only matters in a cluster with more than 500. */
+export interface KeyLineChoice {
+  /** Selects the regions of one table or index. Default: all regions. */
+  readonly tableId?: number | undefined
+  /** The line begins with this region. */
+  readonly regionId?: number | undefined
+  /** The line begins with the region of this key. */
+  readonly from?: Uint8Array | undefined
+}
+
+/** The regions of a table or of the cluster in key order, without merged ones. Keys in gaps belong to no region. */
+export interface KeyLine {
+  /** Wall time at which the region map was read. */
+  readonly takenAtMs: number
+  /** Undefined if the regions are those of the whole cluster. */
+  readonly tableId: number | undefined
+  /** At most 500. */
+  readonly segments: KeySegment[]
+  /** The number of all regions of the table or the cluster, including those that `segments` leaves out. */
+  readonly regionCount: number
+  /** The estimated number of keys, by the id of each table or index whose regions have all reported. */
+  readonly keyCounts: Map<number, number>
+}
+
+/** A region on the key line. */
+export interface KeySegment extends RegionTile, MeasuredSize {
+  /** The region has the keys in `[startKey, endKey)`. Unlike those of a row, they have their bytes and parts. */
+  readonly startKey: KeyView
+  readonly endKey: KeyView
+}
+
+export async function keyLine(
+  maps: ClusterMaps,
+  choice: KeyLineChoice,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<KeyLine> {
+  const tableId = maps.regions.length > MOST_SEGMENTS ? choice.tableId : undefined
+  const regions: RegionFacts[] = []
+  const keyCounts = new Map<number, number>()
+  const uncounted = new Set<number>()
+  let first = 0
+  await inSlices(await factsInKeyOrder(await factsOfMaps(maps, clock), clock), clock, (region) => {
+    const { entry, figures } = region
+    if (lacksKeys(entry)) return
+    const { start } = entry.range
+    const ownId = maps.names.tableOfPartition(partitionIdOf(start) ?? 0)?.tableId ?? entry.tableId
+    if (figures?.keyCount === undefined) uncounted.add(ownId)
+    else keyCounts.set(ownId, (keyCounts.get(ownId) ?? 0) + figures.keyCount)
+    if (tableId !== undefined && tableId !== ownId) return
+    const isBefore = choice.from !== undefined && compareBytes(start, choice.from) <= 0
+    if (isBefore || entry.id === choice.regionId) first = regions.length
+    regions.push(region)
+  })
+  for (const id of uncounted) keyCounts.delete(id)
+  first = Math.max(0, Math.min(first, regions.length - MOST_SEGMENTS))
+  const segments: KeySegment[] = []
+  for (const region of regions.slice(first, first + MOST_SEGMENTS)) {
+    segments.push(segmentOf(region, maps.names, segments.at(-1)?.endKey))
+  }
+  return {
+    takenAtMs: maps.takenAtMs,
+    tableId,
+    segments,
+    regionCount: regions.length,
+    keyCounts,
+  }
+}
+
+/** @param before the last region's end; the same object is sent only once */
+function segmentOf(facts: RegionFacts, names: Catalogue, before: KeyView | undefined): KeySegment {
+  const { start, end } = facts.entry.range
+  return {
+    ...regionTile(facts, names),
+    startKey: before !== undefined && compareBytes(before.bytes, start) === 0 ? before : keyViewOf(start, names),
+    endKey: keyViewOf(end, names),
+    sizeBytes: facts.figures?.sizeBytes,
+    keyCount: facts.figures?.keyCount,
+  }
+}

@@ -1,0 +1,78 @@
+import { Op } from '../../../database/rpc/generated/dingodb/store_pb'
+import { timestampWallMs } from '../../../database/model/keys/timestamp'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { partitionIdOf } from '../../../database/model/keys/store-key'
+import type { KeyView } from './key-view'
+import { keyViewOf } from './key-view'
+import type { LockedRow } from '../transactions/locks'
+import { lockedRow } from '../transactions/locks'
+import type { ClusterReader } from '../cluster-reader'
+import { mayHavePasswords } from './passwords'
+import type { KeyInput } from './keyspace'
+import { keyOfInput } from './keyspace'
+import { findRegionOfKey } from '../regions/region-of-key'
+
+/** The change of a key by a transaction. Times are wall times of the coordinators. */
+export interface KeyVersionView {
+  readonly operation: 'put' | 'delete' | 'rollback'
+  /** Identifies the transaction. */
+  readonly startTs: bigint
+  readonly startedAtMs: number
+  /** Undefined for a rollback. */
+  readonly commitTs: bigint | undefined
+  readonly committedAtMs: number | undefined
+  /** Undefined unless it is a `put`, or if the store has removed it. */
+  readonly value: Uint8Array | undefined
+  /** The column family with the value: `data` for more than 256 bytes, otherwise `write`. */
+  readonly storedIn: 'data' | 'write'
+}
+
+export interface KeyVersionsView {
+  readonly key: KeyView
+  /** Of a transaction that has not ended, with the value that it writes. */
+  readonly lock: (LockedRow & { readonly startTs: bigint; readonly startedAtMs: number }) | undefined
+  /** The newest first. Stores remove old ones after some time. */
+  readonly versions: readonly KeyVersionView[]
+}
+
+/**
+ * Reads all that transactions have stored for a key. The store writes it to its log, so ask only for what users request.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for a key that cannot be read, or one with passwords
+ */
+export async function readKeyVersions(reader: ClusterReader, input: KeyInput): Promise<KeyVersionsView> {
+  const client = reader.client()
+  const key = await keyOfInput(input, reader)
+  const { regions, names } = (await reader.mapsOrLast()).maps
+  const region = findRegionOfKey(regions, key)
+  const table = names.tableOfPartition(partitionIdOf(key) ?? 0) ?? names.table(region?.tableId ?? 0)
+  if (mayHavePasswords(key, table)) {
+    const place = table === undefined ? 'this key' : `${table.schema}.${table.name}`
+    throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.secretVersions', { key: place }))
+  }
+  const { lock, writes, values } = await client.transactionalReads.versions(key)
+  const longValue = (startTs: bigint) => values.find((value) => value.startTs === startTs)?.value
+  return {
+    key: keyViewOf(key, names),
+    lock: lock && {
+      ...lockedRow(lock, region?.id ?? 0, '', names),
+      ...(lock.lockType === Op.Put && lock.shortValue.length === 0 && { value: longValue(lock.lockTs) }),
+      startTs: lock.lockTs,
+      startedAtMs: timestampWallMs(lock.lockTs),
+    },
+    versions: writes.map(({ commitTs, info: { op, startTs, shortValue } }): KeyVersionView => {
+      const isRollback = op === Op.Rollback
+      const isLong = op === Op.Put && shortValue.length === 0
+      return {
+        operation: isRollback ? 'rollback' : op === Op.Delete ? 'delete' : 'put',
+        startTs,
+        startedAtMs: timestampWallMs(startTs),
+        commitTs: isRollback ? undefined : commitTs,
+        committedAtMs: isRollback ? undefined : timestampWallMs(commitTs),
+        value: op !== Op.Put ? undefined : isLong ? longValue(startTs) : shortValue,
+        storedIn: isLong ? 'data' : 'write',
+      }
+    }),
+  }
+}

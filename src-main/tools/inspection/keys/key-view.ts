@@ -1,0 +1,174 @@
+import type { Cell } from '../../../database/model/rows/cells'
+import { cellText } from '../../../database/model/rows/cells'
+import { decodeKeyPrefix, decodeRowKey } from '../../../database/model/rows/decode-row'
+import type { RowFormat } from '../../../database/model/rows/row-columns'
+import { PARTITION_AT, partitionIdOf, USER_KEY_AT } from '../../../database/model/keys/store-key'
+import { tableLabel } from '../common/table-label'
+import { VECTOR_KEY_BYTES, vectorIdOf } from '../../../database/model/keys/vector-key'
+import { textOfBytes } from '../../../base/strings/visible-text'
+
+export type KeyPartKind = 'namespace' | 'partition' | 'region' | 'user' | 'timestamp' | 'padding' | 'unknown'
+
+/** The parts cover the key without gaps. */
+export interface KeyPart {
+  readonly kind: KeyPartKind
+  /** `start` is inclusive, `end` exclusive. */
+  readonly start: number
+  readonly end: number
+  /** Such as `r`, `60002`, `user-42`, `\x00ff`. */
+  readonly text: string
+}
+
+/** A key in readable form. */
+export interface KeyView {
+  readonly bytes: Uint8Array
+  /** `users/user-42`, `orders/7` for a row with columns, or `r/60002/user-42` without a known table. */
+  readonly text: string
+  readonly parts: readonly KeyPart[]
+  readonly tableId: number | undefined
+  readonly tableName: string | undefined
+}
+
+/**
+ * `coordinator`: the coordinators' list of tables. `sql`: the SQL layer's own. `regions`: the SQL layer's list cannot be
+ * read, so only names and regions are known.
+ */
+export type TableSource = 'coordinator' | 'sql' | 'regions'
+
+export interface TableNames {
+  /** Undefined for an unknown partition. */
+  tableOfPartition(partitionId: number): NamedTable | undefined
+  vectorTableOfPartition?(partitionId: number): { readonly name: string } | undefined
+}
+
+interface NamedTable {
+  readonly tableId: number
+  readonly name: string
+  readonly schema?: string | undefined
+  readonly tenant?: string | undefined
+  /** Undefined for a key-value table. */
+  readonly rows?: RowFormat | undefined
+  readonly source?: TableSource | undefined
+}
+
+/** For keys without known tables. */
+export const NO_TABLES: TableNames = { tableOfPartition: () => undefined }
+
+/** After eight bytes, another one gives their padding (dingo-store, mvcc/codec.cc). */
+const GROUP_BYTES = 8
+const ENCODED_GROUP_BYTES = 9
+const FULL_GROUP = 0xff
+const TIMESTAMP_BYTES = 8
+
+/**
+ * Shows keys without namespace and partition id by {@link textOfBytes}.
+ */
+export function keyViewOf(bytes: Uint8Array, tables: TableNames): KeyView {
+  const partitionId = partitionIdOf(bytes)
+  if (partitionId === undefined) {
+    const text = textOfBytes(bytes)
+    const parts = bytes.length === 0 ? [] : [part('unknown', 0, bytes.length, text)]
+    return { bytes, text, parts, tableId: undefined, tableName: undefined }
+  }
+  const namespace = String.fromCharCode(bytes[0] ?? 0)
+  const table = tables.tableOfPartition(partitionId)
+  const vectors = bytes.length >= VECTOR_KEY_BYTES ? tables.vectorTableOfPartition?.(partitionId) : undefined
+  const userText = vectors ? vectorKeyText(bytes) : userTextOf(bytes.subarray(USER_KEY_AT), table)
+  const parts = [
+    part('namespace', 0, PARTITION_AT, namespace),
+    part('partition', PARTITION_AT, USER_KEY_AT, String(partitionId)),
+  ]
+  if (userText !== '') parts.push(part('user', USER_KEY_AT, bytes.length, userText))
+  // Otherwise the borders of all partitions would look the same.
+  const tableName = table && tableLabel(table)
+  const name = tableName ?? vectors?.name
+  const path = userText === '' || name === undefined ? `${namespace}/${String(partitionId)}` : name
+  const text = userText === '' ? path : `${path}/${userText}`
+  return { bytes, text, parts, tableId: table?.tableId, tableName }
+}
+
+/** The id. In `vector_scalar_key_speed_up`, the name of a scalar value follows: `7 colour`. */
+const vectorKeyText = (key: Uint8Array): string =>
+  `${String(vectorIdOf(key))} ${textOfBytes(key.subarray(VECTOR_KEY_BYTES))}`.trimEnd()
+
+function userTextOf(userKey: Uint8Array, table: NamedTable | undefined): string {
+  const text = textOfCells(table?.rows && decodeRowKey(table.rows, userKey))
+  if (text !== undefined) return text
+  // Other keys of the SQL layer are boundaries. Tables of the coordinators can also have key-value pairs.
+  return table?.source === 'sql' ? boundaryText(userKey, table.rows) : textOfBytes(userKey)
+}
+
+/** As text, for a boundary between partitions without namespace and partition id. */
+export const boundaryText = (boundary: Uint8Array, rows: RowFormat | undefined): string =>
+  textOfCells(rows && decodeKeyPrefix(rows, boundary)) ?? textOfBytes(boundary)
+
+/** Such as `7` or `"berlin", 7`. */
+function textOfCells(cells: readonly Cell[] | undefined): string | undefined {
+  if (cells === undefined || cells.length === 0) return undefined
+  const texts = cells.map((cell) => textOfBytes(new TextEncoder().encode(cellText(cell))))
+  if (texts.length === 1 && texts[0] !== '') return texts[0]
+  return texts.map((text, index) => (typeof cells[index] === 'string' ? `"${text}"` : text)).join(', ')
+}
+
+/** A raw engine pads keys, and adds a timestamp to versions. Shows others as {@link keyViewOf}. */
+export function decodeStoredKey(bytes: Uint8Array, tables: TableNames): KeyView {
+  const hasTimestamp = bytes.length % ENCODED_GROUP_BYTES === TIMESTAMP_BYTES
+  const encodedLength = bytes.length - (hasTimestamp ? TIMESTAMP_BYTES : 0)
+  const plain = plainKeyOf(bytes, encodedLength)
+  if (plain === undefined) return keyViewOf(bytes, tables)
+  const decoded = keyViewOf(plain, tables)
+  const parts = encodedParts(decoded.parts, plain.length, encodedLength)
+  if (!hasTimestamp) return { ...decoded, bytes, parts }
+  const timestamp = String(timestampOf(bytes))
+  parts.push(part('timestamp', encodedLength, bytes.length, timestamp))
+  return { ...decoded, bytes, parts, text: `${decoded.text} @ ${timestamp}` }
+}
+
+/** Only the user's part, such as `ada`, of a key in plain or stored form. */
+export function userKeyText(bytes: Uint8Array): string {
+  const { parts, text } = decodeStoredKey(bytes, NO_TABLES)
+  return parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? text
+}
+
+/** In the last eight bytes, inverted. */
+export function timestampOf(stored: Uint8Array): bigint {
+  const view = new DataView(stored.buffer, stored.byteOffset, stored.byteLength)
+  return BigInt.asUintN(64, ~view.getBigUint64(stored.length - TIMESTAMP_BYTES))
+}
+
+/** Undefined if the key is not padded. */
+function plainKeyOf(bytes: Uint8Array, encodedLength: number): Uint8Array | undefined {
+  if (encodedLength < ENCODED_GROUP_BYTES || encodedLength % ENCODED_GROUP_BYTES !== 0) return undefined
+  const padding = FULL_GROUP - (bytes[encodedLength - 1] ?? 0)
+  if (padding < 1 || padding > GROUP_BYTES) return undefined
+  const groups = encodedLength / ENCODED_GROUP_BYTES
+  const padded = new Uint8Array(groups * GROUP_BYTES)
+  for (let group = 0; group < groups; group++) {
+    const at = group * ENCODED_GROUP_BYTES
+    if (group < groups - 1 && bytes[at + GROUP_BYTES] !== FULL_GROUP) return undefined
+    padded.set(bytes.subarray(at, at + GROUP_BYTES), group * GROUP_BYTES)
+  }
+  const length = padded.length - padding
+  return padded.subarray(length).every((byte) => byte === 0) ? padded.subarray(0, length) : undefined
+}
+
+/** Splits parts that span groups. */
+function encodedParts(plainParts: readonly KeyPart[], plainLength: number, encodedLength: number): KeyPart[] {
+  const parts: KeyPart[] = []
+  for (let at = 0; at < encodedLength; at += ENCODED_GROUP_BYTES) {
+    const plainStart = (at / ENCODED_GROUP_BYTES) * GROUP_BYTES
+    const plainEnd = Math.min(plainStart + GROUP_BYTES, plainLength)
+    for (const { kind, start, end, text } of plainParts) {
+      const from = Math.max(start, plainStart)
+      const to = Math.min(end, plainEnd)
+      if (from < to) parts.push(part(kind, at + from - plainStart, at + to - plainStart, text))
+    }
+    const paddingAt = at + plainEnd - plainStart
+    const count = at + GROUP_BYTES - paddingAt
+    const words = count === 0 ? '8 of 8' : `${String(GROUP_BYTES - count)} of 8`
+    parts.push(part('padding', paddingAt, at + ENCODED_GROUP_BYTES, words))
+  }
+  return parts
+}
+
+const part = (kind: KeyPartKind, start: number, end: number, text: string): KeyPart => ({ kind, start, end, text })

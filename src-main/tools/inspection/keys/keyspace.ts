@@ -1,0 +1,401 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { keyAfter } from '../../../base/bytes/bytes'
+import { hexToBytes } from '../../../base/bytes/hex'
+import type { RequestTimes } from '../../../database/tracing/common/request-times'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { parseVectorId } from '../row-files/common/vector-json'
+import type { RowFileFormat } from '../row-files/common/file-table'
+import type { Cell, RowValue } from '../../../database/model/rows/cells'
+import { cellText } from '../../../database/model/rows/cells'
+import { changeRow } from '../../../database/model/rows/change-row'
+import { encodeRow } from '../../../database/model/rows/encode-row'
+import { equalRowKeys, possibleKeyStarts } from '../../../database/model/rows/possible-keys'
+import type { CodecVersion, RowFormat } from '../../../database/model/rows/row-columns'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { text } from '../../../words/text'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { TableKeys } from '../../../database/client/table-description'
+import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../../../database/client/table-description'
+import { keyOfVector } from '../../../database/client/vectors/vector-table'
+import type { CatalogueTable } from '../tables/catalogue'
+import { expectChangeable } from '../tables/catalogue'
+import { checkMayChange } from './changeable-key'
+import type { ClusterReader } from '../cluster-reader'
+import type { RowFilePart } from '../row-files/export-rows'
+import { exportRows } from '../row-files/export-rows'
+import { findKeys } from './find-keys'
+import type { ImportOptions } from '../row-files/import-rows'
+import { importRows } from '../row-files/import-rows'
+import type { KeyView } from './key-view'
+import { keyViewOf } from './key-view'
+import type { RowTable, RowView } from './row-view'
+import { rowTable, rowView } from './row-view'
+import { keyWithValue, readValue } from './scan-pairs'
+import { timeRequest } from '../metrics/time-request'
+import { deletePair, readKeyExpiry, replacePair, restoreRow, writePair } from './write-pair'
+import type { KeyLine, KeyLineChoice } from './key-line'
+import { keyLine } from './key-line'
+import type { PairPageRequest } from './pair-page'
+import { readPairs } from './pair-page'
+import { encodeExactly } from '../../../base/strings/well-formed-text'
+
+/** Text is encoded as UTF-8, even if it begins with `0x`. */
+export type TypedBytes = string | { readonly hex: string }
+
+/**
+ * `table`: without the table's prefix. `raw`: a whole key of the store. `row`: the values of a table's key columns or their
+ * texts, in the order of the key.
+ */
+export type KeyInput =
+  | { readonly kind: 'table'; readonly tableId: number; readonly text: TypedBytes }
+  | { readonly kind: 'raw'; readonly hex: string }
+  | { readonly kind: 'row'; readonly tableId: number; readonly values: readonly RowValue[] }
+
+/** A key with its whole value. */
+export interface ValueView {
+  readonly key: KeyView
+  /** Undefined if the key has no value. */
+  readonly value: Uint8Array | undefined
+  /** Undefined if no region contains the key. */
+  readonly regionId: number | undefined
+  /** Undefined without a value, and for a pair without columns. */
+  readonly row: RowView | undefined
+  readonly table: RowTable | undefined
+  /** Of reading the value. */
+  readonly times: RequestTimes
+}
+
+/** The outcome of undoing a deletion. */
+export interface RestoreView {
+  /** Nothing is restored if the key was `rewritten` since, or the old value has `expired`. */
+  readonly result: 'restored' | 'rewritten' | 'expired'
+  readonly tookMs: number
+  readonly times: RequestTimes
+}
+
+/** The prefixes that select keys of a table in the store. */
+export interface TableKeyPrefixes {
+  readonly tableName: string
+  /** Each begins with the namespace and the id of a partition. */
+  readonly prefixes: Uint8Array[]
+}
+
+/** Reads and writes keys for the screens. Every method throws the errors of the client, and CLUSTER_NOT_RUNNING. */
+export class ClusterKeyspaceViews {
+  readonly #reader: ClusterReader
+  readonly #client: () => ClusterClient
+
+  /** @param client reads and writes keys; its deadlines may pause, those of the reader must not */
+  constructor(reader: ClusterReader, client: () => ClusterClient = reader.client) {
+    this.#reader = reader
+    this.#client = client
+  }
+
+  async line(choice: KeyLineChoice = {}): Promise<KeyLine> {
+    return keyLine(await this.#reader.maps(), choice, this.#reader.clock)
+  }
+
+  /** The key in the store for a typed one. */
+  async resolve(input: KeyInput): Promise<KeyView> {
+    return this.#view(await keyOfInput(input, this.#reader))
+  }
+
+  /**
+   * The prefixes in the store, one per partition, of the keys of a table that begin with the typed bytes. If the table has
+   * columns, a text selects the rows whose first key column has this value or, if it is a text, begins with it.
+   *
+   * @param typed empty for all keys of the table
+   * @throws SandboxError INVALID_ARGUMENT if the column cannot have the value, with its index in `details.column`
+   */
+  prefixes(tableId: number, typed: TypedBytes): Promise<TableKeyPrefixes> {
+    return keyPrefixes(tableId, typed, this.#reader)
+  }
+
+  /**
+   * A few keys that begin with the typed bytes. Regions that do not answer soon are left out.
+   *
+   * @param tableIds undefined: of all tables
+   * @throws the error of such a region if no key is found
+   */
+  async find(tableIds: readonly number[] | undefined, typed: TypedBytes): Promise<readonly KeyView[]> {
+    const { tables } = await this.#reader.catalogue()
+    const searched = tables.filter(({ tableId }) => tableIds?.includes(tableId) ?? true)
+    return findKeys(this.#reader, searched, (table) => {
+      try {
+        return keyStarts(table, typed)
+      } catch (thrown) {
+        // A column can be of another type than the text.
+        if (typeof typed === 'string') return []
+        throw thrown
+      }
+    })
+  }
+
+  async page(request: PairPageRequest) {
+    const client = this.#client()
+    const names = await this.#reader.catalogue()
+    const startedAtMs = this.#reader.clock.monotonicMs()
+    const { result: page, times } = await timeRequest(client, (timed) => readPairs(timed, names, request))
+    return { ...page, times, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
+  }
+
+  /** A whole value of any size; undefined if there is none. */
+  async value(input: KeyInput): Promise<ValueView> {
+    const client = this.#client()
+    const key = await keyOfInput(input, this.#reader)
+    const names = await this.#reader.catalogue()
+    const [{ result: value, times }, [region]] = await Promise.all([
+      timeRequest(client, (timed) => readValue(timed, names, key)),
+      client.regions.scan({ start: key, end: keyAfter(key) }),
+    ])
+    const view = keyViewOf(key, names)
+    const table = view.tableId === undefined ? undefined : names.table(view.tableId)
+    return {
+      key: view,
+      value,
+      regionId: region?.id,
+      row: value && rowView(table, key, value),
+      table: table && rowTable(table),
+      times,
+    }
+  }
+
+  /**
+   * The pair for a row, to write it with {@link compareAndSet}.
+   *
+   * @param cells by column: values or their texts; undefined for columns that keep the bytes of the replaced row
+   * @throws SandboxError INVALID_ARGUMENT for a wrong value, with the index of its column in `details.column`; for a table
+   * without columns or of the SQL layer; CLIENT_NOT_FOUND
+   */
+  async encodeRow(tableId: number, cells: ReadonlyArray<Cell | undefined>, replaced?: KeyValue) {
+    const table = await tableOf(tableId, this.#reader)
+    expectChangeable(table)
+    const { definition } = table
+    const schemaVersion = definition.version
+    if (replaced !== undefined) {
+      const row = { key: replaced.key.subarray(PARTITION_PREFIX_LENGTH), value: replaced.value }
+      return { key: await this.#view(replaced.key), value: changeRow(rowsOf(table), row, cells, schemaVersion) }
+    }
+    const all = cells.map((cell) => cell ?? null)
+    const codecVersion = codecForNewRows(definition)
+    const { value } = encodeRow(rowsOf(table), all, { codecVersion, schemaVersion })
+    return { key: await this.#view(await keyOfRow(table, all, codecVersion, this.#reader)), value }
+  }
+
+  /** The columns that are not in the key, such as `Ada, 36`; all if there are no others. Undefined for a pair without columns. */
+  async rowText({ key, value }: KeyValue): Promise<string | undefined> {
+    const names = await this.#reader.catalogue()
+    const { tableId } = keyViewOf(key, names)
+    const table = tableId === undefined ? undefined : names.table(tableId)
+    const cells = rowView(table, key, value)?.cells
+    const others = cells?.filter((_, index) => table?.rows?.keyColumns.includes(index) === false)
+    return (others?.length === 0 ? cells : others)?.map(cellText).join(', ')
+  }
+
+  /** @param from `next` of the part before; undefined for the beginning of the file */
+  async exportRows(tableId: number, format: RowFileFormat, from: Uint8Array | undefined): Promise<RowFilePart> {
+    const table = await tableOf(tableId, this.#reader)
+    return exportRows(this.#client(), await this.#reader.catalogue(), table, format, from)
+  }
+
+  /**
+   * Writes rows of a file to a table.
+   *
+   * @param rows a batch of `inBatches`
+   * @returns the rows that were not written
+   * @throws SandboxError INVALID_ARGUMENT for a table of the SQL layer
+   */
+  async importRows(
+    tableId: number,
+    rows: ReadonlyArray<{ readonly line: number; readonly cells: readonly Cell[] }>,
+    options: ImportOptions,
+  ) {
+    const table = await tableOf(tableId, this.#reader)
+    expectChangeable(table)
+    const refused = await importRows(this.#client(), table, rows, options)
+    return refused.map(({ line, error }) => ({ line, error: error.serialize() }))
+  }
+
+  /** @param timeToLiveMs undefined: never expires */
+  async put(input: KeyInput, value: Uint8Array, timeToLiveMs: number | undefined) {
+    const { tookMs, times } = await this.#write(input, (client, key) =>
+      writePair(client, key, value, { ttlMs: timeToLiveMs }),
+    )
+    return { tookMs, times }
+  }
+
+  /** When the key expires: wall time in ms; null: never; undefined if the cluster does not report it. */
+  async expiry(input: KeyInput): Promise<number | null | undefined> {
+    const client = this.#client()
+    return this.#expiry(client, await keyOfInput(input, this.#reader))
+  }
+
+  /** Timed only for its error: without a leader, an edit already fails here. */
+  async #expiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
+    return (await timeRequest(client, (timed) => readKeyExpiry(timed, key))).result
+  }
+
+  /** @returns the timestamp that identifies the deletion for {@link restore} */
+  async delete(input: KeyInput) {
+    const { result, tookMs, times } = await this.#write(input, (client, key) => deletePair(client, key))
+    return { timestamp: result.timestamp, tookMs, times }
+  }
+
+  /**
+   * Undoes a deletion unless the key was written since (`rewritten`) or the old value has expired. The value keeps its
+   * time of expiry. It is read from the old version in the store, so deleting a large value needs no copy.
+   *
+   * @throws also CLIENT_NOT_FOUND if the store has removed the old version
+   */
+  async restore(input: KeyInput, deletedAt: bigint): Promise<RestoreView> {
+    return this.#write(input, (client, key) => this.#restore(client, key, deletedAt))
+  }
+
+  async #restore(client: ClusterClient, key: Uint8Array, deletedAt: bigint) {
+    const wasRemoved = async () => {
+      const { text: shown } = await this.#view(key)
+      return new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.valueRemoved', { key: shown }))
+    }
+    if (isTransactionalKey(key)) {
+      const result = await restoreRow(client, key, deletedAt)
+      if (result === undefined) throw await wasRemoved()
+      return result
+    }
+    const versions = await client.kv.versions(key, 2)
+    if (versions.some(({ timestamp }) => timestamp > deletedAt)) return 'rewritten'
+    const old = versions.find(({ timestamp }) => timestamp < deletedAt)
+    if (old?.value === undefined) throw await wasRemoved()
+    const { expiresAtMs } = old
+    if (expiresAtMs !== undefined && expiresAtMs <= this.#reader.clock.wallTimeMs()) return 'expired'
+    return (await client.kv.putIfAbsent(key, old.value, { expiresAtMs })) ? 'restored' : 'rewritten'
+  }
+
+  /** Writes the value if the present one is `expected`; undefined: if there is none. */
+  async compareAndSet(input: KeyInput, expected: Uint8Array | undefined, value: Uint8Array, expiry: WantedExpiry = {}) {
+    const { timeToLiveMs, expiresAtMs } = expiry
+    const { client, key } = await this.#toWrite(input)
+    const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
+    // It is not part of the write, and stores report no times for it.
+    const atMs = expiresAtMs ?? (keepsExpiry ? await this.#expiry(client, key) : undefined)
+    const options = { ttlMs: timeToLiveMs ?? undefined, expiresAtMs: atMs ?? undefined }
+    const { result, tookMs, times } = await this.#timed(client, (timed) =>
+      replacePair(timed, key, expected, value, options),
+    )
+    return { isSet: result, tookMs, times }
+  }
+
+  async #view(key: Uint8Array): Promise<KeyView> {
+    return keyViewOf(key, await this.#reader.catalogue())
+  }
+
+  /**
+   * Runs a write and measures its duration, without the time to resolve the key.
+   *
+   * @throws SandboxError INVALID_ARGUMENT for a key of the SQL layer
+   */
+  async #write<Result>(input: KeyInput, write: (client: ClusterClient, key: Uint8Array) => Promise<Result>) {
+    const { client, key } = await this.#toWrite(input)
+    return this.#timed(client, (timed) => write(timed, key))
+  }
+
+  async #toWrite(input: KeyInput) {
+    const client = this.#client()
+    const key = await keyOfInput(input, this.#reader)
+    // A read-only client refuses every change.
+    if (this.#reader.isRemote && !client.isReadOnly) await checkMayChange(this.#reader, key)
+    return { client, key }
+  }
+
+  async #timed<Result>(client: ClusterClient, write: (timed: ClusterClient) => Promise<Result>) {
+    const startedAtMs = this.#reader.clock.monotonicMs()
+    const { result, times } = await timeRequest(client, write)
+    return { result, times, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
+  }
+}
+
+/** When a written value expires. If neither is set, it expires when the replaced value would have. */
+export interface WantedExpiry {
+  /** From the moment of the write; null: never. */
+  readonly timeToLiveMs?: number | null | undefined
+  /** An alternative to the time to live: the wall time at which the key expires. */
+  readonly expiresAtMs?: number | undefined
+}
+
+/** See {@link ClusterKeyspaceViews.prefixes}. */
+export async function keyPrefixes(
+  tableId: number,
+  typed: TypedBytes,
+  reader: ClusterReader,
+): Promise<TableKeyPrefixes> {
+  const table = await tableOf(tableId, reader)
+  const keys = reader.client().tables.keys(table)
+  const starts = keyStarts(table, typed)
+  return { tableName: keys.tableName, prefixes: starts.flatMap((start) => keys.encodePrefix(start)) }
+}
+
+/** The possible beginnings of the typed key, without namespace and partition id. @throws as {@link keyPrefixes} */
+const keyStarts = ({ rows, definition }: CatalogueTable, typed: TypedBytes): readonly Uint8Array[] =>
+  rows === undefined || typeof typed !== 'string' || typed === ''
+    ? [readTyped(typed)]
+    : possibleKeyStarts(rows, typed, codecForNewRows(definition))
+
+/** @throws SandboxError INVALID_ARGUMENT with the input field in `details.field`, CLIENT_NOT_FOUND */
+export async function keyOfInput(input: KeyInput, reader: ClusterReader): Promise<Uint8Array> {
+  if (input.kind === 'row') {
+    const table = await tableOf(input.tableId, reader)
+    const rows = rowsOf(table)
+    const cells: Cell[] = []
+    for (const [place, index] of rows.keyColumns.entries()) cells[index] = input.values[place] ?? null
+    return keyOfRow(table, cells, codecForNewRows(table.definition), reader)
+  }
+  const key = readTyped(input.kind === 'table' ? input.text : input)
+  const vectors = input.kind === 'table' ? (await tableOf(input.tableId, reader)).vectors : undefined
+  if (vectors !== undefined) return keyOfVector(vectors, parseVectorId(new TextDecoder().decode(key)))
+  if (input.kind === 'table') return (await tableKeys(input.tableId, reader)).encode(key)
+  if (key.length > 0) return key
+  throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyKey'), {
+    advice: text('advice.enterHex'),
+    details: { field: 'hex' },
+  })
+}
+
+/** The key of the row with these values in the key columns, or of a new row if there is none. */
+async function keyOfRow(
+  table: CatalogueTable,
+  cells: readonly Cell[],
+  codecVersion: CodecVersion,
+  reader: ClusterReader,
+): Promise<Uint8Array> {
+  const client = reader.client()
+  const keys = client.tables.keys(table)
+  const possible = equalRowKeys(rowsOf(table), cells, codecVersion).map((key) => keys.encode(key))
+  return keyWithValue(client, await reader.catalogue(), possible)
+}
+
+/** @throws SandboxError CLIENT_NOT_FOUND */
+async function tableKeys(tableId: number, reader: ClusterReader): Promise<TableKeys> {
+  return reader.client().tables.keys(await tableOf(tableId, reader))
+}
+
+const tableOf = async (tableId: number, reader: ClusterReader): Promise<CatalogueTable> =>
+  (await reader.catalogue()).table(tableId) ?? reader.freshTable(tableId)
+
+/** @throws SandboxError INVALID_ARGUMENT */
+function rowsOf({ rows, name }: CatalogueTable): RowFormat {
+  if (rows !== undefined) return rows
+  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.noColumns', { table: name }))
+}
+
+const LONGEST_QUOTE = 64
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function readTyped(typed: TypedBytes): Uint8Array {
+  if (typeof typed === 'string') return encodeExactly(typed)
+  const bytes = hexToBytes(typed.hex)
+  if (bytes !== undefined) return bytes
+  const shown = typed.hex.length <= LONGEST_QUOTE ? typed.hex : `${typed.hex.slice(0, LONGEST_QUOTE)}…`
+  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.notHex', { words: shown }), {
+    advice: text('advice.enterHex'),
+    details: { field: 'hex' },
+  })
+}

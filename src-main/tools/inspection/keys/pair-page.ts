@@ -1,0 +1,140 @@
+import { Budget } from '../../../base/budget'
+import { keyAfter, largerKey } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { KeyRange } from '../../../database/model/key-range'
+import { isEmptyRange } from '../../../database/model/key-range'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { Catalogue } from '../tables/catalogue'
+import type { KeyView } from './key-view'
+import { keyViewOf } from './key-view'
+import type { RowTable, RowView } from './row-view'
+import { rowTable, rowView } from './row-view'
+import { scanPairs, WHOLE_KEY_SPACE } from './scan-pairs'
+
+export interface PairView {
+  readonly key: KeyView
+  /** The first {@link VALUE_PREVIEW_BYTES} bytes. */
+  readonly value: Uint8Array
+  /** Length of the whole value. */
+  readonly valueBytes: number
+  /** Undefined for a pair without columns. Long cells are shortened. */
+  readonly row?: RowView | undefined
+  /** Whether a transaction has locked it. Undefined if not, or if unknown. */
+  readonly isLocked?: boolean
+}
+
+/** `from` is inclusive, and empty bytes are open ends. */
+export interface PairPageRequest {
+  readonly from: Uint8Array
+  readonly rangeStart: Uint8Array
+  readonly rangeEnd: Uint8Array
+  /** 1 to 1,000. */
+  readonly limit: number
+}
+
+export const VALUE_PREVIEW_BYTES = 4096
+/** In characters, bytes or elements. */
+const LONGEST_CELL = 1024
+/** For keys, cells and shortened values: a screen must not freeze. */
+const PAGE_BYTES = 1024 * 1024
+/** A page ends when this many bytes were read. It counts whole values, not their previews. */
+const READ_BYTES = 16 * 1024 * 1024
+const LOCKS_TIMEOUT_MS = 3_000
+/** The screen says that vectors and documents are not listed. */
+const onIndexRegion = () => undefined
+
+/**
+ * Reads pairs until its limit, 1 MiB, or unreadable pairs, for which the next page throws.
+ *
+ * @returns the pairs, the tables of those with columns, and the start of the next page, undefined at the end of the range
+ * @throws the errors of a scan
+ */
+export async function readPairs(
+  client: ClusterClient,
+  names: Catalogue,
+  { from, rangeStart, rangeEnd, limit }: PairPageRequest,
+): Promise<{
+  readonly pairs: readonly PairView[]
+  readonly tables: readonly RowTable[]
+  readonly nextKey: Uint8Array | undefined
+}> {
+  const start = largerKey(from, rangeStart)
+  const range = {
+    start: start.length === 0 ? WHOLE_KEY_SPACE.start : start,
+    end: rangeEnd.length === 0 ? WHOLE_KEY_SPACE.end : rangeEnd,
+  }
+  const pairs: PairView[] = []
+  const known = new Map<number, RowTable | undefined>()
+  let last = range.start
+  const pageUntil = async (next: Uint8Array | Promise<Uint8Array | undefined> | undefined) => {
+    const [nextKey, locked] = await Promise.all([
+      next,
+      pairs.length === 0 ? undefined : lockedKeys(client, { start: range.start, end: keyAfter(last) }, limit),
+    ])
+    return {
+      pairs: pairs.map((pair) =>
+        locked?.has(bytesToHex(pair.key.bytes)) === true ? { ...pair, isLocked: true } : pair,
+      ),
+      tables: [...known.values()].filter((table) => table !== undefined),
+      nextKey,
+    }
+  }
+  if (isEmptyRange(range)) return pageUntil(undefined)
+  let pageBytes = 0
+  let readBytes = 0
+  // Each pair keeps its whole answer in memory.
+  const budget = new Budget('rows')
+  try {
+    for await (const { key, value } of scanPairs(client, names, range, {
+      limit,
+      pageSize: limit,
+      budget,
+      onIndexRegion,
+    })) {
+      const preview = value.length > VALUE_PREVIEW_BYTES ? value.subarray(0, VALUE_PREVIEW_BYTES) : value
+      const view = keyViewOf(key, names)
+      const table = view.tableId === undefined ? undefined : names.table(view.tableId)
+      const row = rowView(table, key, value, LONGEST_CELL)
+      pageBytes += key.length + preview.length
+      if (row !== undefined) pageBytes += Math.min(value.length, LONGEST_CELL * row.cells.length)
+      readBytes += key.length + value.length
+      if (pairs.length > 0 && (pageBytes > PAGE_BYTES || readBytes > READ_BYTES)) return pageUntil(key)
+      pairs.push({ key: view, value: preview, valueBytes: value.length, row })
+      if (row !== undefined && table !== undefined && !known.has(table.tableId))
+        known.set(table.tableId, rowTable(table))
+      last = key
+    }
+  } catch (thrown) {
+    // The next page throws the error.
+    if (pairs.length === 0) throw thrown
+    return pageUntil(keyAfter(last))
+  }
+  const isWhole = pairs.length < limit
+  return pageUntil(isWhole ? undefined : firstKeyIn(client, names, { start: keyAfter(last), end: range.end }))
+}
+
+/** Stores read locks without the rows, so it costs little. */
+async function lockedKeys(client: ClusterClient, range: KeyRange, limit: number): Promise<ReadonlySet<string>> {
+  const keys = new Set<string>()
+  if (!isTransactionalKey(range.start)) return keys
+  try {
+    const options = { limit, timeoutMs: LOCKS_TIMEOUT_MS, budget: new Budget('locks') }
+    for await (const { key } of client.transactionalReads.locks(range, options)) keys.add(bytesToHex(key))
+  } catch {
+    // The rows matter more.
+  }
+  return keys
+}
+
+/** So that only the first page can be empty. */
+async function firstKeyIn(client: ClusterClient, names: Catalogue, range: KeyRange): Promise<Uint8Array | undefined> {
+  if (isEmptyRange(range)) return undefined
+  try {
+    for await (const { key } of scanPairs(client, names, range, { limit: 1, keysOnly: true, onIndexRegion })) return key
+    return undefined
+  } catch {
+    // The next page throws the error.
+    return range.start
+  }
+}

@@ -1,0 +1,99 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { noBytes } from '../../../base/bytes/bytes'
+import { decodeRow } from '../../../database/model/rows/decode-row'
+import { isTransactionalKey, partitionIdOf, USER_KEY_AT } from '../../../database/model/keys/store-key'
+import type { TableNames } from './key-view'
+import { DDL_PARTITION } from '../tables/sql-catalogue-keys'
+import { JSON_STRING } from '../../../base/strings/json-string'
+
+type NamedTable = NonNullable<ReturnType<TableNames['tableOfPartition']>>
+
+const HASH_COLUMN = 'AUTHENTICATION_STRING'
+const STAR = '*'.charCodeAt(0)
+/** The value of a JSON field, which is a text. */
+const JSON_TEXT = new RegExp(String.raw`":\s*(${JSON_STRING})`, 'g')
+/** Here and below, `{16,}` would overflow the stack on long texts. */
+const BASE64 = /^[\w+/]{16}[\w+/]*=*$/
+/** Statements such as CREATE USER ... IDENTIFIED BY, SET PASSWORD, and JSON with a password. */
+const WITH_PASSWORD = /\bidentified\b|\bset\s+password\b|\bpassword\b[\s"'`]*[:=(]|authentication_string/i
+
+/** Whether the SQL layer keeps accounts at this key, or DDL jobs with their statements. */
+function confidentialData(key: Uint8Array, table: NamedTable | undefined): 'accounts' | 'statements' | undefined {
+  if (table === undefined) {
+    return isTransactionalKey(key) && partitionIdOf(key) === DDL_PARTITION ? 'statements' : undefined
+  }
+  const { name, schema = '', source } = table
+  // Every tenant has its own. Without the SQL layer's list of tables, the names of schemas are unknown.
+  if (source !== 'regions' && !/^(?:.*\/)?MYSQL$/i.test(schema)) return undefined
+  if (name.toUpperCase() === 'USER') return 'accounts'
+  return /^DINGO_DDL_/i.test(name) ? 'statements' : undefined
+}
+
+/** @param table of the key, if it is known */
+export const mayHavePasswords = (key: Uint8Array, table: NamedTable | undefined): boolean =>
+  confidentialData(key, table) !== undefined
+
+/**
+ * Replaces passwords and their hashes by asterisks: in accounts of the SQL layer the hash, or the whole value if its
+ * columns cannot be read, and in DDL jobs whole statements.
+ */
+export function withoutPasswords(pair: KeyValue, names: TableNames): KeyValue {
+  const { key, value } = pair
+  const table = names.tableOfPartition(partitionIdOf(key) ?? 0)
+  switch (confidentialData(key, table)) {
+    case 'accounts':
+      return { key, value: withoutHash(key, value, table) }
+    case 'statements':
+      return { key, value: withoutStatements(value) }
+    default:
+      return pair
+  }
+}
+
+function withoutHash(key: Uint8Array, value: Uint8Array, table: NamedTable | undefined): Uint8Array {
+  const { rows } = table ?? {}
+  const column = rows?.columns.findIndex(({ name }) => name.toUpperCase() === HASH_COLUMN) ?? -1
+  const hash = rows && decodeRow(rows, key.subarray(USER_KEY_AT), value)?.cells[column]
+  if (hash === null || hash === '') return value
+  const bytes = typeof hash === 'string' ? new TextEncoder().encode(hash) : noBytes
+  const start = Buffer.from(value.buffer, value.byteOffset, value.length).lastIndexOf(bytes)
+  if (bytes.length === 0 || start < 0) return noBytes
+  return value.slice().fill(STAR, start, start + bytes.length)
+}
+
+/** The length stays, so that rows with the JSON in a column can be decoded. */
+function withoutStatements(value: Uint8Array): Uint8Array {
+  let hidden = value
+  // One character for each byte.
+  for (const match of Buffer.from(value).toString('latin1').matchAll(JSON_TEXT)) {
+    const [whole, withQuotes = ''] = match
+    const text = withQuotes.slice(1, -1)
+    if (!WITH_PASSWORD.test(plainText(text))) continue
+    if (hidden === value) hidden = value.slice()
+    const end = match.index + whole.length - 1
+    hidden.fill(STAR, end - text.length, end)
+  }
+  // JSON that is cut off, or has another form than expected.
+  return mentionsPassword(Buffer.from(hidden).toString('latin1')) ? new Uint8Array(value.length).fill(STAR) : hidden
+}
+
+/** Also looks behind escapes and Base64, without relying on the form of the text. */
+function mentionsPassword(text: string): boolean {
+  const plain = text
+    .replace(/\\u([\da-f]{4})/gi, (_escape, code: string) => String.fromCharCode(parseInt(code, 16)))
+    .replace(/\\[nrt]?/g, ' ')
+  const decoded = (plain.match(/[\w+/]{16}[\w+/]*/g) ?? []).map((part) =>
+    Buffer.from(part, 'base64').toString('latin1'),
+  )
+  return [plain, ...decoded].some((each) => WITH_PASSWORD.test(each))
+}
+
+/** Without escapes. Arguments of jobs are JSON in Base64. */
+function plainText(json: string): string {
+  if (BASE64.test(json)) return Buffer.from(json, 'base64').toString('latin1')
+  try {
+    return String(JSON.parse(`"${json}"`))
+  } catch {
+    return json
+  }
+}

@@ -1,0 +1,73 @@
+import type { Cell } from '../../../database/model/rows/cells'
+import { isUnreadable } from '../../../database/model/rows/cells'
+import type { DecodedRow } from '../../../database/model/rows/decode-row'
+import { decodeRow } from '../../../database/model/rows/decode-row'
+import type { RowColumn } from '../../../database/model/rows/row-columns'
+import { isSortedAsText } from '../../../database/model/rows/row-columns'
+import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../../../database/client/table-description'
+import type { CatalogueTable } from '../tables/catalogue'
+
+/** The columns of a pair. `unread` counts bytes of the key from the user key on. */
+export interface RowView extends DecodedRow {
+  /** Of its table, or of the index that it belongs to. */
+  readonly tableId: number
+  /** Indexes of cells that are not complete. */
+  readonly shortened: readonly number[]
+}
+
+/** A table whose rows have columns. */
+export interface RowTable {
+  readonly tableId: number
+  readonly name: string
+  readonly columns: readonly RowColumn[]
+  /** Rows with a lower schema version are older than the columns. */
+  readonly schemaVersion: number
+  /** Of columns of type TIMESTAMP; an IANA name. */
+  readonly timeZone: string
+  /** Whether its rows are in the order of texts, although their key is a number. */
+  readonly isSortedAsText: boolean
+}
+
+/** Undefined for a pair without columns. */
+export function rowView(
+  table: CatalogueTable | undefined,
+  key: Uint8Array,
+  value: Uint8Array,
+  longestCell = Infinity,
+): RowView | undefined {
+  const row = table?.rows && decodeRow(table.rows, key.subarray(PARTITION_PREFIX_LENGTH), value)
+  if (table === undefined || row === undefined) return undefined
+  const shortened: number[] = []
+  const cells = row.cells.map((cell, index) => {
+    const short = shortCell(cell, longestCell)
+    // NaN differs from itself.
+    if (!Object.is(short, cell)) shortened.push(index)
+    return short
+  })
+  return { ...row, cells, tableId: table.tableId, shortened }
+}
+
+function shortCell(cell: Cell, most: number): Cell {
+  if (cell === null) return cell
+  if (isUnreadable(cell)) return cell.bytes.length > most ? { ...cell, bytes: cell.bytes.subarray(0, most) } : cell
+  if (typeof cell === 'string') return cell.length > most ? cell.slice(0, most) : cell
+  if (cell instanceof Uint8Array) return cell.length > most ? cell.subarray(0, most) : cell
+  if (typeof cell !== 'object') return cell
+  // Elements can be long texts.
+  let left = most
+  const elements = cell.filter((element) => (left -= sizeOf(element)) >= 0)
+  return elements.length < cell.length ? elements : cell
+}
+
+const sizeOf = (element: unknown): number =>
+  typeof element === 'string' || element instanceof Uint8Array ? element.length + 1 : 1
+
+/** Undefined for a key-value table. */
+export function rowTable({ tableId, name, rows, definition }: CatalogueTable): RowTable | undefined {
+  if (rows === undefined) return undefined
+  const { columns, timeZone } = rows
+  return {
+    ...{ tableId, name, columns, schemaVersion: definition.version, timeZone: timeZone.name },
+    isSortedAsText: isSortedAsText(rows, codecForNewRows(definition)),
+  }
+}

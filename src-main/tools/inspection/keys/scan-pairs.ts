@@ -1,0 +1,137 @@
+import type { Budget } from '../../../base/budget'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { keyAfter, largerKey, noBytes, smallerKey } from '../../../base/bytes/bytes'
+import type { KeyBounds, KeyRange } from '../../../database/model/key-range'
+import { isEmptyRange } from '../../../database/model/key-range'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { TableNames } from './key-view'
+import { withoutPasswords } from './passwords'
+import type { IndexRegionOptions } from '../../../database/client/client-core'
+
+interface PairScanOptions extends IndexRegionOptions {
+  readonly limit?: number
+  readonly pageSize?: number
+  readonly keysOnly?: boolean
+  readonly timeoutMs?: number
+  readonly budget?: Budget
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Reads rows that transactions have written, without side effects. */
+export interface TransactionalScans {
+  scan(range: KeyRange, options?: PairScanOptions): AsyncIterable<KeyValue>
+}
+
+/** Undefined if the client reads only raw pairs. */
+export const transactionsOf = (client: {
+  readonly kv: unknown
+  readonly transactionalReads?: TransactionalScans
+}): TransactionalScans | undefined => client.transactionalReads
+
+const prefixed = (first: string, end: string): KeyRange => ({
+  start: Uint8Array.of(first.charCodeAt(0)),
+  end: Uint8Array.of(end.charCodeAt(0)),
+})
+
+/** The keys of transactions begin with `t` or `x`. */
+const parts: ReadonlyArray<{ readonly range: KeyBounds; readonly isTransactional: boolean }> = [
+  { range: { end: prefixed('r', 't').end }, isTransactional: false },
+  { range: prefixed('t', 'u'), isTransactional: true },
+  { range: prefixed('u', 'x'), isTransactional: false },
+  { range: prefixed('x', 'y'), isTransactional: true },
+  { range: { start: prefixed('x', 'y').end }, isTransactional: false },
+]
+
+/** All keys of tables. */
+export const WHOLE_KEY_SPACE = prefixed('r', 'y')
+
+/** Raw pairs and rows of transactions, by key, without passwords. @throws the errors of a scan */
+export async function* scanPairs(
+  client: ClusterClient,
+  names: TableNames,
+  range: KeyRange,
+  options: PairScanOptions,
+): AsyncGenerator<KeyValue, void, undefined> {
+  for await (const pair of scanAll(client, range, options)) yield withoutPasswords(pair, names)
+}
+
+async function* scanAll(
+  client: ClusterClient,
+  range: KeyRange,
+  options: PairScanOptions,
+): AsyncGenerator<KeyValue, void, undefined> {
+  const transactions = transactionsOf(client)
+  if (transactions === undefined) {
+    yield* client.kv.scan(range, options)
+    return
+  }
+  let left = options.limit ?? Infinity
+  for (const { range: part, isTransactional } of parts) {
+    const own = {
+      start: largerKey(range.start, part.start ?? noBytes),
+      end: part.end === undefined ? range.end : smallerKey(range.end, part.end),
+    }
+    if (left <= 0 || isEmptyRange(own)) continue
+    const source = isTransactional ? scanTransactions(transactions, client, own, options) : client.kv.scan(own, options)
+    for await (const pair of source) {
+      yield pair
+      left -= 1
+      if (left <= 0) return
+    }
+  }
+}
+
+/** Stores without transactions have raw pairs there. */
+async function* scanTransactions(
+  transactions: TransactionalScans,
+  client: ClusterClient,
+  range: KeyRange,
+  options: PairScanOptions,
+): AsyncGenerator<KeyValue, void, undefined> {
+  let hasRows = false
+  try {
+    for await (const pair of transactions.scan(range, options)) {
+      hasRows = true
+      yield pair
+    }
+  } catch (thrown) {
+    // A second scan would repeat the rows.
+    if (hasRows || errnoOf(thrown) !== Errno.ENOT_SUPPORT) throw thrown
+    yield* client.kv.scan(range, options)
+  }
+}
+
+/** Without passwords. Undefined if there is none. @throws the errors of a scan */
+export async function readValue(
+  client: ClusterClient,
+  names: TableNames,
+  key: Uint8Array,
+  options: Pick<PairScanOptions, 'signal'> = {},
+): Promise<Uint8Array | undefined> {
+  const transactions = transactionsOf(client)
+  if (transactions === undefined || !isTransactionalKey(key)) {
+    const value = await client.kv.get(key, options)
+    return value && withoutPasswords({ key, value }, names).value
+  }
+  const range = { start: key, end: keyAfter(key) }
+  for await (const pair of scanTransactions(transactions, client, range, { ...options, limit: 1 })) {
+    return withoutPasswords(pair, names).value
+  }
+  return undefined
+}
+
+/** The first of the keys that has a value; if none has one, the first. @throws the errors of a scan */
+export async function keyWithValue(
+  client: ClusterClient,
+  names: TableNames,
+  keys: readonly Uint8Array[],
+  options: Pick<PairScanOptions, 'signal'> = {},
+): Promise<Uint8Array> {
+  const [first = noBytes] = keys
+  if (keys.length < 2) return first
+  for (const key of keys) if ((await readValue(client, names, key, options)) !== undefined) return key
+  return first
+}

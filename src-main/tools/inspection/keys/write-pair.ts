@@ -1,0 +1,129 @@
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { KvWriteOptions } from '../../../database/client/kv-client'
+import { PASSING_ERRORS } from '../../../database/client/regions/region-creations'
+import { Op } from '../../../database/rpc/generated/dingodb/store_pb'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { isDate } from '../../../database/model/keys/timestamp'
+import { text } from '../../../words/text'
+
+/**
+ * Writes a pair, or a row of transactions in a transaction of its own.
+ *
+ * @throws SandboxError as `KvClient.put` and `Transaction.commit`; INVALID_ARGUMENT for a row that should expire
+ */
+export async function writePair(
+  client: ClusterClient,
+  key: Uint8Array,
+  value: Uint8Array,
+  { ttlMs, ...options }: OperationOptions & { readonly ttlMs?: number | undefined } = {},
+): Promise<void> {
+  if (!isTransactionalKey(key)) {
+    await client.kv.put(key, value, { ttlMs, ...options })
+    return
+  }
+  if (ttlMs !== undefined) throw cannotExpire()
+  await client.transactions.run((transaction) => transaction.put(key, value), options)
+}
+
+/** Like {@link writePair}. @returns whether there was a value, and the timestamp that identifies the deletion */
+export async function deletePair(
+  client: ClusterClient,
+  key: Uint8Array,
+  options: OperationOptions = {},
+): Promise<{ readonly existed: boolean; readonly timestamp: bigint }> {
+  if (!isTransactionalKey(key)) return client.kv.delete(key, options)
+  return client.transactions.run(async (transaction) => {
+    const existed = (await transaction.get(key)) !== undefined
+    if (existed) await transaction.delete(key)
+    return { existed, timestamp: transaction.startTs }
+  }, options)
+}
+
+/** Compare-and-set sends both values in one request. */
+const LONGEST_COMPARED = 16 * 1024 * 1024
+
+/**
+ * Writes the value if the present one is `expected`; undefined: if there is none. The store compares and writes in one step,
+ * except for empty and very long values.
+ *
+ * @returns whether it was written
+ */
+export async function replacePair(
+  client: ClusterClient,
+  key: Uint8Array,
+  expected: Uint8Array | undefined,
+  value: Uint8Array,
+  expiry: Pick<KvWriteOptions, 'ttlMs' | 'expiresAtMs'>,
+): Promise<boolean> {
+  if (!isTransactionalKey(key)) return replaceRawPair(client, key, expected, value, expiry)
+  if ((expiry.ttlMs ?? expiry.expiresAtMs) !== undefined) throw cannotExpire()
+  return client.transactions.run(async (transaction) => {
+    const isExpected = isSame(await transaction.get(key), expected)
+    if (isExpected) await transaction.put(key, value)
+    return isExpected
+  })
+}
+
+async function replaceRawPair(
+  { kv }: ClusterClient,
+  key: Uint8Array,
+  expected: Uint8Array | undefined,
+  value: Uint8Array,
+  expiry: Pick<KvWriteOptions, 'ttlMs' | 'expiresAtMs'>,
+): Promise<boolean> {
+  if (expected === undefined) return kv.putIfAbsent(key, value, expiry)
+  const isComparable = expected.length > 0 && value.length > 0 && expected.length + value.length <= LONGEST_COMPARED
+  if (isComparable) return kv.compareAndSet(key, expected, value, expiry)
+  // In DingoDB's protocol, an empty value means none.
+  if (!isSame(await kv.get(key), expected)) return false
+  await kv.put(key, value, expiry)
+  return true
+}
+
+const isSame = (one: Uint8Array | undefined, other: Uint8Array | undefined): boolean =>
+  one === undefined || other === undefined ? one === other : compareBytes(one, other) === 0
+
+const cannotExpire = () => new SandboxError('INVALID_ARGUMENT', text('tableErrors.cannotExpire'))
+
+/**
+ * Undoes the deletion of a row of transactions.
+ *
+ * @param deletedAt as {@link deletePair} returned it
+ * @returns undefined if the store has already removed the old value
+ */
+export function restoreRow(
+  client: ClusterClient,
+  key: Uint8Array,
+  deletedAt: bigint,
+): Promise<'restored' | 'rewritten' | undefined> {
+  return client.transactions.run(async (transaction) => {
+    // A later change conflicts with this transaction.
+    const { writes, values } = await client.transactionalReads.versions(key)
+    const [deletion, old] = writes.map(({ info }) => info).filter(({ op }) => op === Op.Put || op === Op.Delete)
+    if (deletion?.startTs !== deletedAt) return 'rewritten'
+    if (old?.op !== Op.Put) return undefined
+    const long = values.find(({ startTs }) => startTs === old.startTs)?.value
+    await transaction.put(key, long ?? old.shortValue)
+    return 'restored'
+  })
+}
+
+/**
+ * When the key expires: wall time in ms; null: never; undefined if the cluster does not report it.
+ *
+ * @throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CLIENT_TIMED_OUT
+ */
+export async function readKeyExpiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
+  if (isTransactionalKey(key)) return null
+  try {
+    const [newest] = await client.kv.versions(key, 1)
+    return newest && (isDate(newest.expiresAtMs ?? Infinity) ? newest.expiresAtMs : null)
+  } catch (thrown) {
+    // The next write might succeed, and would remove the expiry.
+    if (PASSING_ERRORS.has(SandboxError.from(thrown).code)) throw thrown
+    // Some stores do not support this. Reading and writing the value report other problems.
+    return undefined
+  }
+}

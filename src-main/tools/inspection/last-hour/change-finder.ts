@@ -1,0 +1,123 @@
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { isEmptyRange, rangeCovers } from '../../../database/model/key-range'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import { storeIdsOf } from '../../../database/model/region'
+import type { ChangeKind, HourFinding } from './common/last-hour'
+import { changeKinds, HOUR_MS } from './common/last-hour'
+import type { Catalogue } from '../tables/catalogue'
+import type { PlacedChange } from '../heat-map/log-growth'
+import type { StoreView } from '../health/overview'
+import type { FactsOfMaps, RegionFacts } from '../regions/region-facts'
+
+/** A change of more stores or tables becomes one finding. */
+const MOST_SUBJECTS = 3
+
+type Add = (kind: ChangeKind, subject: string | number | undefined) => void
+
+/** Finds what has changed by comparing maps with the previous ones. Makes no calls. */
+export class ChangeFinder {
+  /** In the order of ids. */
+  #regions: readonly MappedRegion[] = []
+  /** Names by id. */
+  #tables: ReadonlyMap<number, string> | undefined
+  /** The last known peak memory of each store. */
+  #peakMemoryBytes = new Map<number, number | undefined>()
+  /** By region: the store that got a replica last. A move adds a replica, and removes another one later. */
+  readonly #added = new Map<number, { readonly storeId: number; readonly atMs: number }>()
+
+  readonly #placed: PlacedChange[] = []
+
+  /** The splits, merges, moves and new leaders that were found since the last call, each with its key. */
+  takePlaced(): readonly PlacedChange[] {
+    return this.#placed.splice(0)
+  }
+
+  /** Finds nothing in the first maps. */
+  async next(
+    { maps, facts }: FactsOfMaps,
+    stores: readonly StoreView[],
+    clock: Pick<Clock, 'atEndOfTurn'>,
+  ): Promise<ReadonlyArray<HourFinding<ChangeKind>>> {
+    const counts = new Map(changeKinds.map((kind) => [kind, new Map<string, number>()]))
+    const add: Add = (kind, subject = '') => {
+      const ofKind = counts.get(kind)
+      ofKind?.set(String(subject), (ofKind.get(String(subject)) ?? 0) + 1)
+    }
+    this.#compareStores(stores, add)
+    this.#compareTables(maps.names, add)
+    for (const [regionId, { atMs }] of this.#added) if (maps.takenAtMs - atMs > HOUR_MS) this.#added.delete(regionId)
+    const before = this.#regions
+    this.#regions = maps.regions
+    let at = 0
+    await inSlices(before === maps.regions || before.length === 0 ? [] : facts, clock, (now) => {
+      const { id } = now.entry
+      while ((before[at]?.entry.id ?? id) < id) at += 1
+      const old = before[at]
+      if (old?.entry.id === id) this.#compareRegion(old, now, maps.takenAtMs, add)
+    })
+    return [...counts].flatMap(([kind, bySubject]) => {
+      const findings = [...bySubject].map(([subject, count]) => ({ kind, subject, count }))
+      if (findings.length <= MOST_SUBJECTS) return findings
+      return { kind, subject: '', count: findings.reduce((sum, { count }) => sum + count, 0) }
+    })
+  }
+
+  #compareStores(stores: readonly StoreView[], add: Add): void {
+    const before = this.#peakMemoryBytes
+    this.#peakMemoryBytes = new Map()
+    for (const { storeId, peakMemoryBytes } of stores) {
+      // The peak of a process never falls, so a lower one means a restart.
+      if ((peakMemoryBytes ?? Infinity) < (before.get(storeId) ?? 0)) add('restarted', storeId)
+      this.#peakMemoryBytes.set(storeId, peakMemoryBytes ?? before.get(storeId))
+    }
+  }
+
+  #compareTables({ tables, sqlError }: Catalogue, add: Add): void {
+    // Tables that cannot be read have not been deleted.
+    if (sqlError !== undefined) return
+    const now = new Map(tables.map(({ tableId, name }) => [tableId, name]))
+    const before = this.#tables ?? now
+    this.#tables = now
+    for (const [tableId, name] of before) if (!now.has(tableId)) add('deleted', name)
+    for (const [tableId, name] of now) if (!before.has(tableId)) add('created', name)
+  }
+
+  /** Only regions in both maps count: the others could also belong to a table that is being created or dropped. */
+  #compareRegion(old: MappedRegion, now: RegionFacts, atMs: number, add: Add): void {
+    const [was, is] = [old.entry.range, now.entry.range]
+    // A split has only prepared the region, or a merge has emptied it.
+    if (isEmptyRange(was) || isEmptyRange(is)) return
+    const place = (kind: PlacedChange['kind'], key: Uint8Array, toStoreId?: number) =>
+      this.#placed.push({ kind, atMs, key: bytesToHex(key), regionId: now.entry.id, toStoreId, decision: undefined })
+    if (!rangeCovers(is, was)) {
+      add('split', now.tableName)
+      place('split', compareBytes(is.start, was.start) > 0 ? is.start : is.end)
+    }
+    if (!rangeCovers(was, is)) {
+      add('merged', now.tableName)
+      place('merge', compareBytes(is.start, was.start) < 0 ? was.start : was.end)
+    }
+    const oldLeaderId = old.status.lastLeaderId
+    const leaderId = now.status.lastLeaderId
+    // New leading coordinators know no leaders at first.
+    if (oldLeaderId !== undefined && leaderId !== undefined && oldLeaderId !== leaderId) {
+      add('led', leaderId)
+      place('transfer', is.start, leaderId)
+    }
+    const oldStoreIds = storeIdsOf(old.entry)
+    const added = now.storeIds.filter((storeId) => !oldStoreIds.includes(storeId))
+    for (const removed of oldStoreIds.filter((storeId) => !now.storeIds.includes(storeId))) {
+      const target = added.pop() ?? this.#added.get(now.entry.id)?.storeId ?? removed
+      this.#added.delete(now.entry.id)
+      add(target === removed ? 'replica-removed' : 'moved', target)
+      if (target !== removed) place('move', is.start, target)
+    }
+    for (const storeId of added) {
+      this.#added.set(now.entry.id, { storeId, atMs })
+      add('replica-added', storeId)
+    }
+  }
+}

@@ -1,0 +1,13 @@
+import type { HourEvent } from './last-hour'
+import { isChangeFinding } from './last-hour'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/text'
+
+/** What happened, without its times. */
+export function eventText({ kind, subject, count, hasVaried }: HourEvent): Text {
+  const parameters = { subject, count }
+  if (kind === 'no-leader' && hasVaried) return text('overview.hour.mostLeaderless', { count })
+  if (kind === 'gap') return text('overview.hour.gap', {})
+  const group = !isChangeFinding({ kind, subject, count }) ? 'failures' : subject === '' ? 'changesOfMany' : 'changes'
+  return { id: `overview.hour.${group}.${kind}` as Text['id'], parameters }
+}

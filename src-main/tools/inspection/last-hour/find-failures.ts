@@ -1,0 +1,86 @@
+import type { ClusterCondition, NodeFaultCondition } from '../../../database/client/common/cluster-conditions'
+import { resourceOf } from '../../../database/client/common/cluster-conditions'
+import type { FailureKind, HourFinding } from './common/last-hour'
+import type { ClusterOverview, StoreView } from '../health/overview'
+
+/** A failure in one overview. */
+export interface FoundFailure extends HourFinding<FailureKind> {
+  /** The same in all overviews, even if the kind changes. */
+  readonly key: string
+  /** Of findings with the same key, the one with the highest weight is kept. */
+  readonly weight: number
+}
+
+const MOST_STORES = 3
+/** This program tries to connect to a lost store at least every 15 s, give or take 20 % (`distantNodes`). */
+const RECONNECT_MS = 20_000
+
+export const found = (kind: FailureKind, more: Partial<FoundFailure> = {}): FoundFailure => ({
+  ...{ kind, key: kind, subject: '', count: 1, weight: 0 },
+  ...more,
+})
+
+/** Conditions of the whole cluster, and nodes that do not answer. */
+export function failuresOfNodes(overview: ClusterOverview, stores: SilentStores): readonly FoundFailure[] {
+  const { conditions, coordinators, leaderWithoutMajority } = overview
+  return [
+    ...(leaderWithoutMajority === undefined ? [] : [found('coordinator-outage')]),
+    ...conditions.flatMap((condition) => ('nodes' in condition ? [] : failureOfCondition(condition))),
+    ...stores.next(overview),
+    ...coordinators
+      .filter(({ answers }) => !answers)
+      .map(({ serverAddress }) => found('coordinator-silent', { key: serverAddress, subject: serverAddress })),
+  ]
+}
+
+export function failuresOfRegions({ concerns }: ClusterOverview): readonly FoundFailure[] {
+  const count = concerns['no-leader']
+  return count === 0 ? [] : [found('no-leader', { count, weight: count })]
+}
+
+interface Silent {
+  readonly wasOffline: boolean
+  /** Wall time from which its heartbeats show that it is running. */
+  readonly runsSinceMs: number | undefined
+}
+
+/** Knows that a store is back by its heartbeats: this program's own connection to it may return later. */
+export class SilentStores {
+  #known = new Map<number, Silent>()
+
+  next({ stores, takenAtMs }: ClusterOverview): readonly FoundFailure[] {
+    const before = this.#known
+    this.#known = new Map()
+    return stores.flatMap((store) =>
+      store.answers ? [] : this.#failureOf(store, before.get(store.storeId), takenAtMs),
+    )
+  }
+
+  #failureOf({ storeId, state, lastAnswer }: StoreView, before: Silent | undefined, nowMs: number): FoundFailure[] {
+    const isOffline = state === 'STORE_OFFLINE'
+    const wasOffline = isOffline || before?.wasOffline === true
+    const runs = !isOffline && (wasOffline || lastAnswer?.hasHeartbeats === true)
+    const runsSinceMs = runs ? (before?.runsSinceMs ?? nowMs) : undefined
+    this.#known.set(storeId, { wasOffline, runsSinceMs })
+    const store = { key: `store ${String(storeId)}`, subject: String(storeId) }
+    if (isOffline) return [found('store-down', { ...store, weight: 2 })]
+    const isUnreachable = nowMs - (runsSinceMs ?? nowMs) >= RECONNECT_MS
+    if (wasOffline) return isUnreachable ? [found('store-unreachable', { ...store, key: `way to ${store.key}` })] : []
+    if (isUnreachable || lastAnswer === undefined) return [found('store-unreachable', { ...store, weight: 1 })]
+    return [found('store-stopped', store)]
+  }
+}
+
+function failureOfCondition(condition: Exclude<ClusterCondition, NodeFaultCondition>): FoundFailure {
+  if (condition.kind !== 'read-only') return found(condition.kind)
+  const { shortages } = condition
+  const resources = new Set(shortages.map(resourceOf))
+  const [resource = 'other'] = resources.size === 1 ? resources : []
+  const ids = shortages.slice(0, MOST_STORES).map(({ storeId }) => String(storeId))
+  return found(resource === 'other' ? 'read-only' : `short-of-${resource}`, {
+    key: 'read-only',
+    subject: ids.join(', ') + (shortages.length > MOST_STORES ? ' …' : ''),
+    count: shortages.length,
+    weight: shortages.length,
+  })
+}

@@ -1,0 +1,120 @@
+import type { ChangeKind, HourFinding, HourEvent, LastHour } from './common/last-hour'
+import { HOUR_MS, isFailure, limitEvents } from './common/last-hour'
+import type { FoundFailure } from './find-failures'
+
+/** Balancing moves regions one after the other, and a store can fail repeatedly. Each appears once. */
+const JOINED_MS = 60_000
+/** Otherwise steady balancing would be one change without a useful time. */
+const LONGEST_CHANGE_MS = 5 * 60_000
+/** Each past state can take several hundred KiB. */
+const MOST_PASTS = 20
+
+/** Each is read at its own times: maps are cached, and without coordinators nothing else is read. */
+export type Source = 'connection' | 'nodes' | 'regions'
+
+type Entry<Past> = { -readonly [Field in keyof HourEvent]: HourEvent[Field] } & {
+  failure?: { readonly source: Source; readonly key: string; weight: number }
+  past?: Past | undefined
+}
+
+/** Turns findings into the events of the last hour. All times are wall times in ms. */
+export class HourLog<Past> {
+  readonly #sinceMs: number
+  #untilMs: number
+  #entries: Array<Entry<Past>> = []
+  #lastId = 0
+  /** When each was last read, since the last gap. */
+  readonly #readMs = new Map<Source, number>()
+  #gapEndMs = Number.NEGATIVE_INFINITY
+
+  constructor(sinceMs: number) {
+    this.#sinceMs = sinceMs
+    this.#untilMs = sinceMs
+  }
+
+  get view(): LastHour {
+    const events = this.#entries.map(({ failure: _, past, ...event }) => ({ ...event, hasPast: past !== undefined }))
+    return { sinceMs: this.#sinceMs, untilMs: this.#untilMs, events }
+  }
+
+  pastOf(eventId: number): Past | undefined {
+    return this.#entries.find(({ id }) => id === eventId)?.past
+  }
+
+  /**
+   * Begins, continues and ends the failures of a source.
+   *
+   * @param past called if a failure is new, or worse than before
+   */
+  noteFailures(source: Source, findings: readonly FoundFailure[], readMs: number, past?: () => Past): void {
+    const afterMs = this.#readMs.get(source)
+    // The clock of this machine can be set back.
+    const atMs = Math.max(readMs, afterMs ?? this.#sinceMs, this.#gapEndMs)
+    this.#readMs.set(source, atMs)
+    const recent = new Map<string, Entry<Past>>()
+    for (const entry of this.#entries) {
+      if (entry.failure?.source !== source) continue
+      if (entry.isLasting || atMs - (entry.toMs ?? 0) < JOINED_MS) recent.set(entry.failure.key, entry)
+    }
+    for (const { key, weight, ...finding } of findings) {
+      const entry = recent.get(key)
+      recent.delete(key)
+      if (entry?.failure === undefined) {
+        this.#add(finding, afterMs, atMs, { isLasting: true, failure: { source, key, weight }, past: past?.() })
+        continue
+      }
+      if (!entry.isLasting) entry.times += 1
+      if (entry.count !== finding.count) entry.hasVaried = true
+      if (weight > entry.failure.weight) {
+        entry.failure.weight = weight
+        Object.assign(entry, finding, { past: past?.() })
+      }
+      Object.assign(entry, { lastMs: atMs, toMs: undefined, isLasting: true })
+    }
+    for (const entry of recent.values()) Object.assign(entry, { toMs: entry.toMs ?? atMs, isLasting: false })
+    this.#tidy(atMs)
+  }
+
+  /** Changes that happened between two times. */
+  noteChanges(findings: ReadonlyArray<HourFinding<ChangeKind>>, afterMs: number, atMs: number): void {
+    // Changes before a failure may be its cause, those after it its effect.
+    const failedMs = this.#entries.findLast(isFailure)?.fromMs ?? 0
+    for (const finding of findings) {
+      const last = this.#entries.findLast(({ kind, subject }) => kind === finding.kind && subject === finding.subject)
+      const isJoined =
+        last !== undefined &&
+        last.fromMs >= Math.max(failedMs, this.#gapEndMs, atMs - LONGEST_CHANGE_MS) &&
+        atMs - last.lastMs < JOINED_MS
+      if (isJoined) Object.assign(last, { count: last.count + finding.count, lastMs: Math.max(last.lastMs, atMs) })
+      else this.#add(finding, Math.min(afterMs, atMs), atMs)
+    }
+    this.#tidy(atMs)
+  }
+
+  /** The program has not watched since its last look. Failures may have ended and begun again meanwhile. */
+  noteGap(endMs: number): void {
+    for (const entry of this.#entries) Object.assign(entry, { isLasting: false, failure: undefined })
+    const fromMs = this.#untilMs
+    this.#add({ kind: 'gap', subject: '', count: 1 }, fromMs, fromMs, { lastMs: endMs, toMs: endMs })
+    this.#readMs.clear()
+    this.#gapEndMs = endMs
+    this.#tidy(endMs)
+  }
+
+  #add(finding: HourFinding, afterMs: number | undefined, atMs: number, more: Partial<Entry<Past>> = {}): void {
+    this.#lastId += 1
+    this.#entries.push({
+      ...{ ...finding, id: this.#lastId, afterMs, fromMs: atMs, lastMs: atMs, toMs: undefined },
+      ...{ isLasting: false, times: 1, hasVaried: false, hasPast: false, ...more },
+    })
+  }
+
+  #tidy(nowMs: number): void {
+    this.#untilMs = Math.max(this.#untilMs, nowMs)
+    const isKept = ({ isLasting, lastMs, toMs = lastMs }: HourEvent) => isLasting || toMs > this.#untilMs - HOUR_MS
+    this.#entries = limitEvents(this.#entries.filter(isKept))
+    const pasts = new Set(this.#entries.flatMap(({ past }) => (past === undefined ? [] : [past])))
+    const dropped = new Set<Past | undefined>([...pasts].slice(0, -MOST_PASTS))
+    for (const entry of this.#entries) if (dropped.has(entry.past)) entry.past = undefined
+  }
+}

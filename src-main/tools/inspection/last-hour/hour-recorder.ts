@@ -1,0 +1,172 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { Emitter } from '../../../base/emitter'
+import type { LastHour } from './common/last-hour'
+import type { ClusterReader } from '../cluster-reader'
+import { LogGrowth } from '../heat-map/log-growth'
+import type { ClusterOverview } from '../health/overview'
+import type { FactsOfMaps } from '../regions/region-facts'
+import type { RemoteOverview } from '../health/remote-overview'
+import { readRemoteOverview } from '../health/remote-overview'
+import { ChangeFinder } from './change-finder'
+import { failuresOfNodes, failuresOfRegions, found, SilentStores } from './find-failures'
+import { HourLog } from './hour-log'
+
+/** The cluster at the worst moment of a failure. */
+export interface PastCluster {
+  readonly overview: ClusterOverview
+  readonly regions: RemoteOverview
+}
+
+/** A longer pause between two reads is a gap. The poll pauses for 10 s, or four times as long as its last read took. */
+const LONGEST_PAUSE_MS = 20_000
+const PAUSE_PER_READ = 4
+/** Longer than any time limit: if a read takes longer, the machine was asleep. */
+const LONGEST_READ_MS = 5 * 60_000
+
+interface Recording {
+  readonly log: HourLog<Promise<PastCluster>>
+  readonly changes: ChangeFinder
+  readonly stores: SilentStores
+  readonly growth: LogGrowth
+  /** How many are in flight. */
+  reads: number
+  /** Wall time at which the next read is overdue. */
+  dueMs: number
+  /** Wall time of the last maps. */
+  mapsMs: number | undefined
+}
+
+/** Records the last hour of a remote cluster from the overviews that are read anyway. Ignores other clusters. */
+export class HourRecorder {
+  readonly #reader: ClusterReader
+  readonly #recordings = new WeakMap<ClusterClient, Recording>()
+  readonly #saved = new WeakMap<ClusterClient, LastHour>()
+  readonly #hours = new Emitter<LastHour>()
+  /** After each look at the open cluster. */
+  readonly onHour = this.#hours.event
+
+  constructor(reader: ClusterReader) {
+    this.#reader = reader
+  }
+
+  /** Undefined if there is no recording of the open cluster. @throws SandboxError CLUSTER_NOT_RUNNING */
+  view(): LastHour | undefined {
+    const client = this.#reader.client()
+    return this.#saved.get(client) ?? this.#recordings.get(client)?.log.view
+  }
+
+  /** For the heat map. Undefined if there is no recording of the open cluster. @throws SandboxError CLUSTER_NOT_RUNNING */
+  logGrowth(): LogGrowth | undefined {
+    return this.#recordings.get(this.#reader.client())?.growth
+  }
+
+  /** Undefined if it is no longer kept. @throws SandboxError CLUSTER_NOT_RUNNING */
+  async past(eventId: number): Promise<PastCluster | undefined> {
+    return this.#recordings.get(this.#reader.client())?.log.pastOf(eventId)
+  }
+
+  /** Sets the hour of a saved cluster. */
+  restore(client: ClusterClient, hour: LastHour): void {
+    this.#saved.set(client, hour)
+  }
+
+  /** Runs a check of the connection, which returns whether the coordinators answer. */
+  async checking(check: () => Promise<boolean>): Promise<boolean> {
+    const recording = this.#current()
+    if (recording !== undefined) {
+      this.#noteGap(recording, this.#reader.nowMs)
+      // Each poll begins with a check, so the pause after earlier slow reads is over.
+      recording.dueMs = this.#reader.nowMs + LONGEST_PAUSE_MS
+    }
+    const answers = await this.#timed(recording, check, 0)
+    if (!answers && this.#isCurrent(recording)) this.noteNoAnswer()
+    return answers
+  }
+
+  /** The coordinators of the open cluster do not answer. */
+  noteNoAnswer(): void {
+    const recording = this.#current()
+    if (recording === undefined) return
+    const nowMs = this.#reader.nowMs
+    this.#noteGap(recording, nowMs)
+    recording.dueMs = Math.max(recording.dueMs, nowMs + LONGEST_PAUSE_MS)
+    recording.log.noteFailures('connection', [found('no-coordinator')], nowMs)
+    this.#hours.fire(recording.log.view)
+  }
+
+  /** Runs a read of an overview, and records it. @throws what `read` throws */
+  async reading(read: () => Promise<{ overview: ClusterOverview; known: FactsOfMaps }>): Promise<ClusterOverview> {
+    const recording = this.#current()
+    const { overview, known } = await this.#timed(recording, read, PAUSE_PER_READ)
+    if (!this.#isCurrent(recording)) return overview
+    // Without a connection, all calls fail at once, and say nothing about the nodes.
+    if (overview.error !== undefined || this.#reader.isDisconnected) this.noteNoAnswer()
+    else await this.#record(recording, overview, known)
+    return overview
+  }
+
+  async #record(recording: Recording, overview: ClusterOverview, known: FactsOfMaps): Promise<void> {
+    const { log, changes, mapsMs: lastMapsMs } = recording
+    const { clock } = this.#reader
+    const mapsMs = known.maps.takenAtMs
+    let kept: Promise<PastCluster> | undefined
+    const past = () => (kept ??= readRemoteOverview(known, clock).then((regions) => ({ overview, regions })))
+    log.noteFailures('connection', [], overview.takenAtMs)
+    // A slow overview can end after one with newer maps.
+    const isOutdated = lastMapsMs !== undefined && mapsMs < lastMapsMs && lastMapsMs <= overview.takenAtMs
+    log.noteFailures('nodes', failuresOfNodes(overview, recording.stores), overview.takenAtMs, past)
+    if (!isOutdated) {
+      recording.mapsMs = mapsMs
+      // Cached maps prove nothing new. Their own time would put effects before the failures of nodes that cause them.
+      if (mapsMs !== lastMapsMs) log.noteFailures('regions', failuresOfRegions(overview), overview.takenAtMs, past)
+      log.noteChanges(await changes.next(known, overview.stores, clock), lastMapsMs ?? mapsMs, overview.takenAtMs)
+      await recording.growth.next(known, changes.takePlaced(), clock)
+    }
+    if (this.#isCurrent(recording)) this.#hours.fire(log.view)
+  }
+
+  /** Finds gaps. A read never counts as a gap, however long it waits for an answer. */
+  async #timed<Result>(
+    recording: Recording | undefined,
+    read: () => Promise<Result>,
+    pausePerRead: number,
+  ): Promise<Result> {
+    if (recording === undefined) return read()
+    const { clock } = this.#reader
+    const startedMs = clock.wallTimeMs()
+    this.#noteGap(recording, startedMs)
+    recording.reads += 1
+    try {
+      return await read()
+    } finally {
+      recording.reads -= 1
+      const nowMs = clock.wallTimeMs()
+      const hasSlept = nowMs - startedMs > LONGEST_READ_MS
+      if (hasSlept) this.#noteGap(recording, nowMs)
+      const pauseMs = LONGEST_PAUSE_MS + (hasSlept ? 0 : pausePerRead * (nowMs - startedMs))
+      recording.dueMs = Math.max(recording.dueMs, nowMs + pauseMs)
+    }
+  }
+
+  #noteGap(recording: Recording, nowMs: number): void {
+    if (nowMs <= recording.dueMs + (recording.reads > 0 ? LONGEST_READ_MS : 0)) return
+    recording.log.noteGap(nowMs)
+    recording.dueMs = nowMs + LONGEST_PAUSE_MS
+  }
+
+  #current(): Recording | undefined {
+    if (!this.#reader.isRemote || this.#reader.isSaved) return undefined
+    const client = this.#reader.client()
+    const { nowMs } = this.#reader
+    const recording = this.#recordings.get(client) ?? {
+      ...{ log: new HourLog(nowMs), changes: new ChangeFinder(), stores: new SilentStores() },
+      ...{ growth: new LogGrowth(), reads: 0, dueMs: nowMs + LONGEST_PAUSE_MS, mapsMs: undefined },
+    }
+    this.#recordings.set(client, recording)
+    return recording
+  }
+
+  #isCurrent(recording: Recording | undefined): recording is Recording {
+    return recording !== undefined && recording === this.#current()
+  }
+}

@@ -1,0 +1,110 @@
+import type { DescService } from '@bufbuild/protobuf'
+import type { PageFailure } from '../../../base/env'
+import { CoordinatorService } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import { DebugService } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { DocumentService } from '../../../database/rpc/generated/dingodb/document_pb'
+import { IndexService } from '../../../database/rpc/generated/dingodb/index_pb'
+import { MetaService } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { NodeService } from '../../../database/rpc/generated/dingodb/node_pb'
+import { PushService } from '../../../database/rpc/generated/dingodb/push_pb'
+import { StoreService } from '../../../database/rpc/generated/dingodb/store_pb'
+import { VersionService } from '../../../database/rpc/generated/dingodb/version_pb'
+
+/** The requests to one method in the last ten seconds. */
+export interface MethodRequests {
+  /** `StoreService.KvGet`; as brpc writes it if the method is unknown. */
+  readonly method: string
+  readonly perSecond: number
+  /** Only calls that failed in brpc. DingoDB puts its own errors into answers. */
+  readonly errorsPerSecond: number
+  /** Latencies in ms; undefined without requests, and if the node does not publish this one. */
+  readonly averageMs: number | undefined
+  readonly p50Ms: number | undefined
+  readonly p99Ms: number | undefined
+}
+
+/** The figures that a node publishes about its requests, or the reason why it has none. */
+export interface NodeRequests {
+  readonly nodeId: number
+  readonly role: 'coordinator' | 'store'
+  readonly methods: readonly MethodRequests[]
+  /** `no-page`: the answer is not a page, but for example a redirect. `other-page`: it has no figures of brpc. */
+  readonly failure: PageFailure | 'no-page' | 'other-page' | undefined
+}
+
+type Latency = 'averageMs' | 'p50Ms' | 'p99Ms'
+type Figures = Partial<Record<'calls' | 'perSecond' | 'errorsPerSecond' | Latency, number>>
+
+const quantiles: Readonly<Record<string, Latency | undefined>> = { avg: 'averageMs', '0.5': 'p50Ms', '0.99': 'p99Ms' }
+
+/**
+ * Reads the page `/brpc_metrics`: Prometheus text with a gauge for each variable of the process, and a summary for each
+ * method (brpc, prometheus_metrics_service.cpp). Most requests first, without methods that were never called.
+ *
+ * @returns undefined if the text is something else
+ */
+export function readBrpcMetrics(text: string): readonly MethodRequests[] | undefined {
+  // A node has two servers, and some services in both.
+  const servers = new Map<string, Figures>()
+  for (const line of text.split('\n')) {
+    if (line === '' || line.startsWith('# ')) continue
+    const [, name, labels = '', value = ''] = /^([A-Za-z_:][\w:]*)(?:\{(.*)\})? (\S.*)$/.exec(line) ?? []
+    if (name === undefined) return undefined
+    const latency = quantiles[/^quantile="([\w.]+)"$/.exec(labels)?.[1] ?? '']
+    // Names of methods can end like this, too: GetRegionCount.
+    const [, method, kind] = (latency === undefined ? /^(.+)_(qps|eps|count)$/ : /^(.+)$/).exec(name) ?? []
+    if (method === undefined || !/^rpc_server_\d+_/.test(method)) continue
+    if (!/^\d+(?:\.\d+)?$/.test(value)) return undefined
+    const figure = Number(value)
+    const figures = servers.get(method) ?? {}
+    servers.set(method, figures)
+    if (kind === 'qps') figures.perSecond = figure
+    else if (kind === 'eps') figures.errorsPerSecond = figure
+    else if (kind === 'count') figures.calls = figure
+    else if (latency !== undefined) figures[latency] = figure / 1000
+  }
+  if (servers.size === 0) return undefined
+  const methods = new Map<string, MethodRequests>()
+  for (const [key, { calls = 0, perSecond, errorsPerSecond = 0, ...latencies }] of servers) {
+    // Others are variables of the server.
+    if (perSecond === undefined || (calls === 0 && errorsPerSecond === 0)) continue
+    const method = methodName(key.replace(/^rpc_server_\d+_/, ''))
+    const other = methods.get(method)
+    const slowest = (name: Latency) => Math.max(latencies[name] ?? 0, other?.[name] ?? 0) || undefined
+    methods.set(method, {
+      method,
+      perSecond: perSecond + (other?.perSecond ?? 0),
+      errorsPerSecond: errorsPerSecond + (other?.errorsPerSecond ?? 0),
+      averageMs: slowest('averageMs'),
+      p50Ms: slowest('p50Ms'),
+      p99Ms: slowest('p99Ms'),
+    })
+  }
+  return [...methods.values()].sort(
+    (one, other) => other.perSecond - one.perSecond || (one.method < other.method ? -1 : 1),
+  )
+}
+
+const services: readonly DescService[] = [
+  ...[CoordinatorService, DebugService, DocumentService, IndexService, MetaService],
+  ...[NodeService, PushService, StoreService, VersionService],
+]
+
+let names: ReadonlyMap<string, string> | undefined
+
+function methodName(underscored: string): string {
+  names ??= new Map(
+    services.flatMap(({ typeName, name, methods }) =>
+      methods.map((method) => [brpcName(`${typeName}.${method.name}`), `${name}.${method.name}`]),
+    ),
+  )
+  return names.get(underscored) ?? underscored
+}
+
+/** `dingodb_pb_store_store_service_kv_get` (bvar, to_underscored_name). */
+export const brpcName = (fullName: string): string =>
+  fullName
+    .replace(/(^|[^A-Z])(?=[A-Z])/g, '$1_')
+    .replace(/[^A-Za-z0-9]+/g, '_')
+    .replace(/^_/, '')
+    .toLowerCase()

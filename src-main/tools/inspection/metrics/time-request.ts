@@ -1,0 +1,30 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { Stopwatch } from '../../../database/client/calls/stopwatch'
+import type { RequestTimes } from '../../../database/tracing/common/request-times'
+import type { ErrorDetail } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+
+/**
+ * Runs a request of the user, and finds out where its time went.
+ *
+ * @param clock one that the debugger stops, if the client's does not
+ * @throws the errors of the request; with `details.times` if it has called the cluster
+ */
+export async function timeRequest<Result>(
+  client: ClusterClient,
+  request: (timed: ClusterClient) => Promise<Result>,
+  clock = client.clock,
+): Promise<{ readonly result: Result; readonly times: RequestTimes }> {
+  const stopwatch = new Stopwatch(clock)
+  const timed = client.timed(stopwatch)
+  try {
+    const result = await stopwatch.run(() => request(timed))
+    return { result, times: stopwatch.times }
+  } catch (thrown) {
+    if (stopwatch.calls === 0 || !SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
+    // Copy the error, because requests that wait for the same look-up share its error.
+    const { code, text, message, advice, cause } = thrown
+    const details = { ...thrown.details, times: stopwatch.times as unknown as ErrorDetail }
+    throw new SandboxError(code, text ?? message, { details, message, advice, cause })
+  }
+}

@@ -1,0 +1,86 @@
+import type { DescField, DescMessage, MessageShape } from '@bufbuild/protobuf'
+import { createRegistry, toJson } from '@bufbuild/protobuf'
+import { decodeMessage } from '../../database/rpc/messages/decode-message'
+import type { ReflectMessage } from '@bufbuild/protobuf/reflect'
+import { isReflectMessage, reflect } from '@bufbuild/protobuf/reflect'
+import { textOfBytes } from '../../base/strings/visible-text'
+import { file_dingodb_common } from '../../database/rpc/generated/dingodb/common_pb'
+import { file_dingodb_coordinator_internal } from '../../database/rpc/generated/dingodb/coordinator_internal_pb'
+import { file_dingodb_coordinator } from '../../database/rpc/generated/dingodb/coordinator_pb'
+import { file_dingodb_meta } from '../../database/rpc/generated/dingodb/meta_pb'
+import { file_dingodb_push } from '../../database/rpc/generated/dingodb/push_pb'
+import { file_dingodb_raft } from '../../database/rpc/generated/dingodb/raft_pb'
+import { file_dingodb_store_internal } from '../../database/rpc/generated/dingodb/store_internal_pb'
+import { file_dingodb_store } from '../../database/rpc/generated/dingodb/store_pb'
+
+/** Longer lists are shortened. */
+const MOST_ITEMS = 64
+
+const registry = createRegistry(
+  file_dingodb_common,
+  file_dingodb_coordinator,
+  file_dingodb_coordinator_internal,
+  file_dingodb_meta,
+  file_dingodb_push,
+  file_dingodb_raft,
+  file_dingodb_store,
+  file_dingodb_store_internal,
+)
+
+/**
+ * For display: enums by name, 64-bit numbers as text, bytes as by {@link textOfBytes}, and no default values.
+ * @param typeName such as `dingodb.pb.store.KvPutRequest`
+ * @returns undefined for other types and invalid bytes
+ */
+export function plainMessage(typeName: string, bytes: Uint8Array): unknown {
+  const schema = registry.getMessage(typeName)
+  if (schema === undefined) return undefined
+  try {
+    return plain(reflectOf(schema, bytes))
+  } catch {
+    // Cut, or of another version.
+    return undefined
+  }
+}
+
+const reflectOf = (schema: DescMessage, bytes: Uint8Array): ReflectMessage =>
+  reflect(schema, decodeMessage(schema, bytes))
+
+function plain(message: ReflectMessage): Record<string, unknown> {
+  const fields: Record<string, unknown> = {}
+  for (const field of message.fields) if (message.isSet(field)) fields[field.name] = fieldOf(message, field)
+  return fields
+}
+
+function fieldOf(message: ReflectMessage, field: DescField): unknown {
+  switch (field.fieldKind) {
+    case 'list': {
+      const shown = [...message.get(field)]
+      const rest = shown.length - MOST_ITEMS
+      const items = shown.slice(0, MOST_ITEMS).map((item) => valueOf(field, item))
+      return rest > 0 ? [...items, `and ${String(rest)} more`] : items
+    }
+    case 'map':
+      return Object.fromEntries([...message.get(field)].map(([key, value]) => [String(key), valueOf(field, value)]))
+    default:
+      return valueOf(field, message.get(field))
+  }
+}
+
+function valueOf({ enum: names }: DescField, value: unknown): unknown {
+  if (isReflectMessage(value)) return plain(value)
+  if (value instanceof Uint8Array) return textOfBytes(value)
+  if (typeof value === 'bigint') return String(value)
+  if (names !== undefined && typeof value === 'number') return names.value[value]?.name ?? value
+  return value
+}
+
+/** Indented, with the field names of the proto files. Omits default values, except ids that are not allocated yet. */
+export function messageJson<Schema extends DescMessage>(schema: Schema, message: MessageShape<Schema>): string {
+  const json = toJson(schema, message, { useProtoFieldName: true })
+  // Only DingoCommonId has the field `entity_type`.
+  const emptyId = { entity_type: '', parent_entity_id: '0', entity_id: '0' }
+  const withIds = (value: unknown) =>
+    typeof value === 'object' && value !== null && 'entity_type' in value ? { ...emptyId, ...value } : value
+  return JSON.stringify(json, (_, value: unknown) => withIds(value), 2)
+}

@@ -1,0 +1,205 @@
+import { Budget, MEBIBYTE, MOST_REGIONS } from '../../../base/budget'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { Region } from '../../../database/model/region'
+import { usesRaft } from '../../../database/model/region'
+import type { Store } from '../../../database/model/store'
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import type { ClusterClient, NodeInspection, OperationOptions } from '../../../database/client/cluster-client'
+import { isUnknownMethod } from '../../../database/rpc/errors/dingo-error'
+import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { timeoutForAllMs } from '../health/node-silence'
+import { runningStoreIds } from '../health/read-stores'
+import { isIncomplete } from './region-map'
+import type { FollowerView, StoreIdOfPeer } from './replica-raft'
+import { replicaRaftOf, storeIdLookup } from './replica-raft'
+import { contactStore } from '../health/store-identity'
+
+/** The regions on which the stores disagree with the coordinators, by id. All others have the leader of the map. */
+export interface LeaderAnswers {
+  /** The store that leads, if the coordinators name another one or none. */
+  readonly elected: ReadonlyMap<number, number>
+  /** No replica says that it leads, or the one that does reaches no majority. */
+  readonly leaderless: ReadonlySet<number>
+  /** The leader reaches a majority, but not all replicas. */
+  readonly degraded: ReadonlySet<number>
+  /** The store that the coordinators name as the leader. It seems to run, but has not answered. */
+  readonly unconfirmed: ReadonlyMap<number, number>
+}
+
+export interface LeaderQuestion {
+  readonly stores: readonly Store[]
+  readonly regions: readonly MappedRegion[]
+  /** Whether to ask which followers the leaders reach. */
+  readonly withFollowers: boolean
+  /** For the first call to each store, in ms. */
+  readonly timeoutMs: number
+}
+
+/** A store's answer about all its replicas. */
+interface StoreClaims {
+  readonly led: ReadonlySet<number>
+  /** Idle replicas of our own stores. They elect a leader at the first request. */
+  readonly closed: ReadonlySet<number>
+  /** Of a sample of the regions that it leads, by region. */
+  readonly followers: ReadonlyMap<number, readonly FollowerView[]>
+  /** By store: whether any leader of the sample reaches it. */
+  readonly links: ReadonlyMap<number, boolean>
+}
+
+/** `unsupported`: an old release or a saved cluster lacks the call. */
+type StoreReply = StoreClaims | 'unsupported' | 'silent'
+
+/** Once a store has answered. The list of 100,000 replicas has 300 KB. */
+const LIST_TIMEOUT_MS = 10_000
+const LIMITS = { bytes: 64 * MEBIBYTE, entries: 10 * MOST_REGIONS }
+const LEAST_SAMPLE = 32
+/** With fewer, one broken replica would look like a broken link. */
+const SAMPLES_PER_LINK = 3
+
+/**
+ * Asks each running store which regions it leads now, with three small calls. The coordinators of DingoDB keep naming the last
+ * leader of a region that has none, and a new leader of the coordinators learns the leaders only from the next reports.
+ * Never rejects.
+ */
+export async function askLeaders(
+  client: Pick<ClusterClient, 'inspection'>,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+  question: LeaderQuestion,
+): Promise<LeaderAnswers> {
+  const regions = question.regions.filter(({ entry }) => entry.state !== 'REGION_NEW' && !isIncomplete(entry))
+  const replies = await askStores(client, question, new Map(regions.map(({ entry }) => [entry.id, entry])))
+  const running = stillRunning(replies)
+  const elected = new Map<number, number>()
+  const leaderless = new Set<number>()
+  const degraded = new Set<number>()
+  const unconfirmed = new Map<number, number>()
+  await inSlices(regions, clock, ({ entry, status: { lastLeaderId = 0 } }) => {
+    const leader = workingLeader(entry, replies, running)
+    const named = replies.get(lastLeaderId)
+    if (leader !== undefined) {
+      if (leader.storeId !== lastLeaderId) elected.set(entry.id, leader.storeId)
+      if (leader.isDegraded) degraded.add(entry.id)
+    } else if (named === undefined || !running.has(lastLeaderId)) leaderless.add(entry.id)
+    else if (named === 'silent') unconfirmed.set(entry.id, lastLeaderId)
+    else if (named !== 'unsupported' && !named.closed.has(entry.id)) leaderless.add(entry.id)
+  })
+  return { elected, leaderless, degraded, unconfirmed }
+}
+
+/** Whether both have the same regions with problems. */
+export function haveSameProblems(left: LeaderAnswers, right: LeaderAnswers): boolean {
+  return (['leaderless', 'degraded', 'unconfirmed'] as const).every(
+    (kind) => left[kind].size === right[kind].size && [...left[kind].keys()].every((id) => right[kind].has(id)),
+  )
+}
+
+/** Fills in the leaders that the coordinators do not know. */
+export function withElected(regions: readonly MappedRegion[], { elected }: LeaderAnswers): readonly MappedRegion[] {
+  return regions.map((region) => {
+    const lastLeaderId = region.status.lastLeaderId ?? elected.get(region.entry.id)
+    return lastLeaderId === region.status.lastLeaderId
+      ? region
+      : { ...region, status: { ...region.status, lastLeaderId } }
+  })
+}
+
+/** Returns the replies of the running stores, by id. */
+async function askStores(
+  client: Pick<ClusterClient, 'inspection'>,
+  { stores, withFollowers, timeoutMs }: LeaderQuestion,
+  regions: ReadonlyMap<number, Region>,
+): Promise<ReadonlyMap<number, StoreReply>> {
+  const running = runningStoreIds(stores)
+  const storeIdOf = storeIdLookup(stores)
+  const first = { timeoutMs: timeoutForAllMs(timeoutMs, running.size), budget: new Budget('replicas', LIMITS) }
+  const options = { ...first, timeoutMs: LIST_TIMEOUT_MS }
+  const ask = async (store: Store): Promise<StoreReply> => {
+    try {
+      const node = await contactStore(client, store, first)
+      const { regionMetaStat } = await node.debug(DebugType.STORE_REGION_META_STAT, [], options)
+      if (regionMetaStat === undefined) return 'silent'
+      const known = (ids: readonly bigint[]) => new Set(ids.map(Number).filter((id) => regions.has(id)))
+      const led = known(regionMetaStat.leaderRegoinIds)
+      const sample = withFollowers ? sampleOf(led, regions) : []
+      const followers = await readFollowers(node, sample, storeIdOf, first)
+      return { led, closed: known(regionMetaStat.sandbox?.regionIds ?? []), followers, links: linksOf(followers) }
+    } catch (thrown) {
+      // Other checks say why a store does not answer.
+      return isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED') ? 'unsupported' : 'silent'
+    }
+  }
+  const asked = stores.filter(({ id }) => running.has(id))
+  return new Map(await Promise.all(asked.map(async (store) => [store.id, await ask(store)] as const)))
+}
+
+/** The first regions, and a few for each other store. All regions of two stores use the same connection. */
+function sampleOf(led: ReadonlySet<number>, regions: ReadonlyMap<number, Region>): readonly number[] {
+  const sample: number[] = []
+  const counts = new Map<number, number>()
+  for (const regionId of led) {
+    const region = regions.get(regionId)
+    // In DingoDB, one region without Raft fails the whole call.
+    if (region === undefined || !usesRaft(region)) continue
+    const isNeeded = region.peers.some(({ storeId }) => (counts.get(storeId) ?? 0) < SAMPLES_PER_LINK)
+    if (!isNeeded && sample.length >= LEAST_SAMPLE) continue
+    sample.push(regionId)
+    for (const { storeId } of region.peers) counts.set(storeId, (counts.get(storeId) ?? 0) + 1)
+  }
+  return sample
+}
+
+async function readFollowers(
+  node: NodeInspection,
+  regionIds: readonly number[],
+  storeIdOf: StoreIdOfPeer,
+  options: OperationOptions,
+): Promise<StoreClaims['followers']> {
+  // The store may have removed a region meanwhile. It has still said that it leads the others.
+  const statuses = regionIds.length === 0 ? [] : await node.raftStatus(regionIds, options).catch(() => [])
+  const followers = new Map<number, readonly FollowerView[]>()
+  for (const { regionId, raftStatus } of statuses.slice(0, regionIds.length)) {
+    if (raftStatus !== undefined) followers.set(Number(regionId), replicaRaftOf(raftStatus, storeIdOf).followers)
+  }
+  return followers
+}
+
+function linksOf(followers: StoreClaims['followers']): StoreClaims['links'] {
+  const links = new Map<number, boolean>()
+  for (const { storeId, isReached } of [...followers.values()].flat()) {
+    if (storeId !== undefined) links.set(storeId, isReached || links.get(storeId) === true)
+  }
+  return links
+}
+
+/** Leaves out stores that answer neither this program nor the other stores: they are down, although no heartbeat is late yet. */
+function stillRunning(replies: ReadonlyMap<number, StoreReply>): ReadonlySet<number> {
+  const isReached = new Map<number, boolean>()
+  for (const reply of replies.values()) {
+    if (typeof reply === 'string') continue
+    for (const [storeId, works] of reply.links) isReached.set(storeId, works || isReached.get(storeId) === true)
+  }
+  return new Set([...replies.keys()].filter((id) => replies.get(id) !== 'silent' || isReached.get(id) !== false))
+}
+
+/** A leader that has lost its majority says that it leads until its election timeout, in DingoDB for 15 s or more. */
+function workingLeader({ id, peers }: Region, replies: ReadonlyMap<number, StoreReply>, running: ReadonlySet<number>) {
+  for (const { storeId } of peers) {
+    const reply = replies.get(storeId)
+    if (typeof reply !== 'object' || !reply.led.has(id)) continue
+    const followers = reply.followers.get(id)
+    const isReached = (peerId: number) =>
+      followers === undefined
+        ? reply.links.get(peerId)
+        : followers.find((follower) => follower.storeId === peerId)?.isReached
+    const lost = peers.filter((peer) => !running.has(peer.storeId) || isReached(peer.storeId) === false)
+    // Raft can know a store by a name that the coordinators do not use.
+    const lostUnnamed = followers?.filter((each) => each.storeId === undefined && !each.isReached).length ?? 0
+    const lostVoters = Math.max(lostUnnamed, lost.filter(isVoter).length)
+    if (2 * lostVoters < peers.filter(isVoter).length) return { storeId, isDegraded: lost.length + lostUnnamed > 0 }
+  }
+  return undefined
+}
+
+const isVoter = ({ role }: Region['peers'][number]): boolean => role === 'voter'

@@ -1,0 +1,449 @@
+// Compares what the coordinators and the stores report about one region, for the tab Metadata and for `region show`.
+import { maxOf } from '../../../../base/collections'
+import type { IndexSummary } from '../../../../database/model/index-summary'
+import { indexSummaryText } from '../../../../database/model/index-summary'
+import type { SerializedSandboxError } from '../../../../base/errors/sandbox-error'
+import type { TableRegionKeys } from '../../../../database/tracing/common/table-stages'
+import type { Sentences, Text, TextValue } from '../../../../words/text'
+import { text } from '../../../../words/text'
+
+/** A region as one node reports it. Its values are numbers and texts, so `===` works. */
+export interface ReplicaFields {
+  /** A `RegionState` in the coordinators, a `StoreRegionState` in a store. */
+  readonly state: string
+  readonly leaderStoreId: number | undefined
+  readonly name: string
+  /** The two parts of the epoch. */
+  readonly confVersion: number
+  readonly version: number
+  readonly startKey: string
+  readonly endKey: string
+  /** Store ids, such as `1001, 1002, 1003 (learner)`. */
+  readonly peers: string
+  readonly storeEngine: string
+  readonly rawEngine: string
+  /** 0 if the region belongs to no table. */
+  readonly tableId: number
+  readonly partitionId: number
+}
+
+/** The part of a `RegionDetail` that is compared. */
+export interface ComparedRegion {
+  readonly row: {
+    readonly hasRaft: boolean
+    readonly leaderStoreId: number | undefined
+    readonly keys: TableRegionKeys | undefined
+  }
+  readonly coordinator: ReplicaFields
+  readonly replicas: readonly ReplicaReport[]
+}
+
+interface ReplicaReport {
+  readonly storeId: number
+  readonly role: 'learner' | 'voter'
+  readonly fields: ReplicaFields | undefined
+  readonly keys?: TableRegionKeys | undefined
+  readonly hasMoreKeys?: boolean
+  readonly error: SerializedSandboxError | undefined
+  readonly index?: IndexSummary | undefined
+  readonly raft: RaftReport | undefined
+}
+
+interface RaftReport {
+  readonly state: string
+  readonly term: number
+  readonly savedIndex: number
+  readonly appliedIndex: number
+  readonly followers: ReadonlyArray<{ readonly storeId: number | undefined; readonly isReached: boolean }>
+}
+
+/** The window and the terminal each have their own way to write these. */
+export interface MetadataNames {
+  readonly store: (storeId: number) => string
+  /** Gets the range in terms of the table, if that is known, and as its two decoded ends. */
+  readonly keys: (keys: TableRegionKeys | undefined, ends: Pick<ReplicaFields, 'startKey' | 'endKey'>) => string
+  /** The raw engine that the stores really run, such as `LevelDB`; undefined if it is unknown. */
+  readonly rawEngine?: string | undefined
+}
+
+/** The facts of the tab Metadata. */
+export interface RegionMetadata extends MetadataVerdict {
+  /** The state in the coordinators' map, without `REGION_`. */
+  readonly coordinatorState: string
+  /** Undefined if no store leads the region. */
+  readonly leaderStoreId: number | undefined
+  readonly stores: readonly MetadataStore[]
+  /** Fields that no node reports are left out. So are the name and the table, unless they differ. */
+  readonly fields: readonly MetadataRow[]
+}
+
+/** The most important finding about a region. */
+export interface MetadataVerdict {
+  /** Is false if any node differs, is between two states, or does not answer. */
+  readonly agrees: boolean
+  readonly headline: Text
+  readonly reason: Sentences
+  /** The stores that the headline names. */
+  readonly concernedStoreIds: readonly number[]
+}
+
+/** A store that should have a replica. */
+export interface MetadataStore {
+  readonly storeId: number
+  readonly role: 'learner' | 'voter'
+  /** `missing` means that the store answers, but has no replica. */
+  readonly answer: 'answered' | 'missing' | 'silent'
+  /** A `StoreRegionState`; undefined unless the store has answered with its replica. */
+  readonly state: string | undefined
+}
+
+/** One field, with the value of each node. */
+export interface MetadataRow {
+  readonly field: MetadataField
+  readonly label: Text
+  /** Is set if the coordinators and all stores that answer have the same value. */
+  readonly shared: TextValue | undefined
+  /** Undefined for fields that only stores have. */
+  readonly coordinator: MetadataCell | undefined
+  /** In the order of `stores`; undefined for a store that does not report the field. */
+  readonly stores: ReadonlyArray<MetadataCell | undefined>
+}
+
+/** The value of a field on one node. */
+export interface MetadataCell {
+  readonly value: TextValue
+  /** Is true if the value is outdated or wrong. A follower that is a few entries behind under load does not differ. */
+  readonly differs: boolean
+}
+
+type DefinitionField = 'keys' | 'version' | 'confVersion' | 'peers' | 'engine' | 'name' | 'table'
+export type MetadataField = DefinitionField | 'leader' | 'term' | 'log' | 'index'
+
+/** A follower that lacks this many log entries is lagging, as in DingoDB's QueryRegionPeers. */
+export const LAGGING_ENTRIES = 1_000
+
+/** Returns whether the store answers, but does not have the replica. */
+export const isMissing = ({ error }: Pick<ReplicaReport, 'error'>): boolean =>
+  error?.details['name'] === 'EREGION_NOT_FOUND'
+
+type Answered = ReplicaReport & { readonly fields: ReplicaFields }
+
+interface Comparison {
+  readonly reports: ComparedRegion
+  readonly names: MetadataNames
+  readonly answered: readonly Answered[]
+  /** The definition with the newest epoch. Among equals, that of the coordinators. */
+  readonly newest: ReplicaFields
+  readonly leader: Answered | undefined
+}
+
+/** Compares the coordinators' entry of a region with its replicas, and says who differs and why. */
+export function regionMetadata(reports: ComparedRegion, names: MetadataNames): RegionMetadata {
+  const { coordinator, replicas } = reports
+  const answered = replicas.filter((replica): replica is Answered => replica.fields !== undefined)
+  const newest = answered.reduce(
+    (best, { fields }) => (changesOf(fields) > changesOf(best) ? fields : best),
+    coordinator,
+  )
+  const leader = leaderOf(reports, answered)
+  const comparison = { reports, names, answered, newest, leader }
+  const fields = rowsOf(comparison)
+  return {
+    ...verdictOf(comparison, fields),
+    coordinatorState: shortState(coordinator),
+    leaderStoreId: leader?.storeId,
+    stores: replicas.map((replica) => ({
+      storeId: replica.storeId,
+      role: replica.role,
+      answer: answerOf(replica),
+      state: replica.fields?.state,
+    })),
+    fields,
+  }
+}
+
+const changesOf = ({ version, confVersion }: ReplicaFields): number => version + confVersion
+const shortState = ({ state }: ReplicaFields): string => state.replace(/^REGION_/, '')
+
+function answerOf(replica: ReplicaReport): MetadataStore['answer'] {
+  if (replica.fields !== undefined) return 'answered'
+  return isMissing(replica) ? 'missing' : 'silent'
+}
+
+/** A leader that is cut off still calls itself the leader, but in an older term. */
+function leaderOf({ row }: ComparedRegion, answered: readonly Answered[]): Answered | undefined {
+  if (row.leaderStoreId === undefined) return undefined
+  const claiming = answered.filter(({ raft }) => raft?.state === 'STATE_LEADER')
+  const term = maxOf(claiming.map(({ raft }) => raft?.term ?? 0))
+  return (
+    claiming.find(({ raft }) => raft?.term === term) ?? answered.find(({ storeId }) => storeId === row.leaderStoreId)
+  )
+}
+
+const engineClasses: Readonly<Record<string, string>> = {
+  STORE_ENG_RAFT_STORE: 'RaftKvEngine',
+  STORE_ENG_MONO_STORE: 'RocksEngine',
+  STORE_ENG_MEMORY: 'MemEngine',
+}
+
+/** Definitions name RocksDB even if a store of this program runs another raw engine, so the caller says which one that is. */
+function engineText({ storeEngine, rawEngine }: ReplicaFields, names: MetadataNames): TextValue {
+  const engine = engineClasses[storeEngine] ?? storeEngine
+  const running = rawEngine === 'RAW_ENG_ROCKSDB' ? names.rawEngine : rawEngine.replace(/^RAW_ENG_/, '')
+  // MemEngine has its own raw engine.
+  if (running === undefined || storeEngine === 'STORE_ENG_MEMORY') return engine
+  return text('regionMetadata.engine', { engine, rawEngine: running })
+}
+
+function peersText({ peers }: ReplicaFields, names: MetadataNames): TextValue {
+  return Array.from(peers.matchAll(/(\d+)( \(learner\))?/g), ([, id, learner]) => {
+    const store = names.store(Number(id))
+    return learner === undefined ? store : text('regionMetadata.learner', { store })
+  })
+}
+
+const comparedFields: Readonly<Record<DefinitionField, ReadonlyArray<keyof ReplicaFields>>> = {
+  keys: ['startKey', 'endKey'],
+  version: ['version'],
+  confVersion: ['confVersion'],
+  peers: ['peers'],
+  engine: ['storeEngine', 'rawEngine'],
+  name: ['name'],
+  table: ['tableId', 'partitionId'],
+}
+
+function rowsOf(comparison: Comparison): readonly MetadataRow[] {
+  const { reports, names, newest, leader } = comparison
+  const { coordinator, replicas, row } = reports
+
+  function rowOf(
+    field: MetadataField,
+    ofCoordinator: MetadataCell | undefined,
+    cellOf: (replica: ReplicaReport) => MetadataCell | undefined,
+  ): MetadataRow {
+    const stores = replicas.map(cellOf)
+    const isSame = (cell: MetadataCell | undefined) =>
+      cell === undefined || (!cell.differs && JSON.stringify(cell.value) === JSON.stringify(ofCoordinator?.value))
+    const shared = isSame(ofCoordinator) && stores.every(isSame) ? ofCoordinator?.value : undefined
+    return { field, label: text(`regionMetadata.field.${field}`), shared, coordinator: ofCoordinator, stores }
+  }
+
+  function definitionRow(
+    field: DefinitionField,
+    valueOf: (fields: ReplicaFields, keys: TableRegionKeys | undefined) => TextValue,
+  ): MetadataRow {
+    const cellOf = (fields: ReplicaFields, keys: TableRegionKeys | undefined) => ({
+      value: valueOf(fields, keys),
+      differs: comparedFields[field].some((name) => fields[name] !== newest[name]),
+    })
+    return rowOf(field, cellOf(coordinator, row.keys), ({ fields, keys }) => fields && cellOf(fields, keys))
+  }
+
+  // Followers of DingoDB sometimes name no leader, although they follow.
+  const leaderCell = ({ leaderStoreId }: ReplicaFields): MetadataCell => ({
+    value: leaderStoreId === undefined ? text('regionMetadata.noLeader') : names.store(leaderStoreId),
+    differs: leaderStoreId !== undefined && leader !== undefined && leaderStoreId !== leader.storeId,
+  })
+  const term = leader?.raft?.term
+  const usual = [
+    definitionRow('keys', (fields, keys) => names.keys(keys, fields)),
+    definitionRow('version', ({ version }) => String(version)),
+    definitionRow('confVersion', ({ confVersion }) => String(confVersion)),
+    definitionRow('peers', (fields) => peersText(fields, names)),
+    definitionRow('engine', (fields) => engineText(fields, names)),
+  ]
+  const ofRaft = [
+    rowOf('leader', leaderCell(coordinator), ({ fields }) => fields && leaderCell(fields)),
+    rowOf(
+      'term',
+      undefined,
+      ({ raft }) => raft && { value: String(raft.term), differs: raft.term !== (term ?? raft.term) },
+    ),
+    rowOf('log', undefined, (replica) => {
+      const { raft } = replica
+      const differs = isBehind(replica, comparison)
+      return raft && { value: `${String(raft.savedIndex)} · ${String(raft.appliedIndex)}`, differs }
+    }),
+  ]
+  const indexRow = rowOf('index', undefined, ({ index }) => index && { value: indexSummaryText(index), differs: false })
+  const rare = [
+    definitionRow('name', ({ name }) => name),
+    definitionRow('table', ({ tableId, partitionId }) => `${String(tableId)} · ${String(partitionId)}`),
+  ]
+  return [
+    ...usual,
+    ...(row.hasRaft ? ofRaft : []),
+    indexRow,
+    ...rare.filter(({ shared }) => shared === undefined),
+  ].filter((each) => each.coordinator !== undefined || each.stores.some((cell) => cell !== undefined))
+}
+
+const isCutOff = ({ storeId }: ReplicaReport, { leader }: Comparison): boolean =>
+  leader?.raft?.followers.some((follower) => follower.storeId === storeId && !follower.isReached) === true
+
+function isBehind(replica: ReplicaReport, comparison: Comparison): boolean {
+  const { leader, newest } = comparison
+  if (replica.raft === undefined || replica.fields === undefined || leader?.raft === undefined) return false
+  const lag = leader.raft.appliedIndex - replica.raft.appliedIndex
+  const hasCause = isCutOff(replica, comparison) || changesOf(replica.fields) < changesOf(newest)
+  return lag >= (hasCause ? 1 : LAGGING_ENTRIES)
+}
+
+/** Says whether the leader reaches a store, and how far each of the two has applied the log. */
+function positionOf(replica: ReplicaReport, comparison: Comparison): readonly Text[] {
+  const { leader, names } = comparison
+  if (leader?.raft === undefined || replica.raft === undefined || leader.storeId === replica.storeId) return []
+  const store = names.store(replica.storeId)
+  const positions = text('regionMetadata.reason.positions', {
+    store,
+    applied: String(replica.raft.appliedIndex),
+    leaderApplied: String(leader.raft.appliedIndex),
+  })
+  if (!isCutOff(replica, comparison)) return [positions]
+  return [text('regionMetadata.reason.cutOff', { leader: names.store(leader.storeId), store }), positions]
+}
+
+interface NamedStores {
+  readonly stores: string
+  readonly count: number
+}
+
+const finding = (headline: Text, reason: Sentences, concernedStoreIds: readonly number[] = []): MetadataVerdict => ({
+  agrees: false,
+  headline,
+  reason,
+  concernedStoreIds,
+})
+
+/** A finding about some stores, whose reason describes the first. Undefined if there are none. */
+function about<Replica extends ReplicaReport>(
+  concerned: readonly Replica[],
+  { names }: Comparison,
+  headline: (named: NamedStores, first: Replica) => Text,
+  reason: (first: Replica) => Sentences,
+): MetadataVerdict | undefined {
+  const [first] = concerned
+  if (first === undefined) return undefined
+  const storeIds = concerned.map(({ storeId }) => storeId)
+  const stores = storeIds.map((storeId) => names.store(storeId)).join(', ')
+  return finding(headline({ stores, count: storeIds.length }, first), reason(first), storeIds)
+}
+
+function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): MetadataVerdict {
+  const { reports, names } = comparison
+  const { replicas } = reports
+  const difference = otherDefinition(comparison, rows) ?? otherState(comparison) ?? otherRaft(comparison)
+  const missing = about(
+    replicas.filter(isMissing),
+    comparison,
+    (named) => text('regionMetadata.headline.missing', named),
+    ({ storeId }) => text('regionMetadata.reason.missing', { store: names.store(storeId) }),
+  )
+  const others = comparison.answered.length > 0 ? [text('regionMetadata.reason.othersAgree')] : []
+  const silent = about(
+    replicas.filter((replica) => answerOf(replica) === 'silent'),
+    comparison,
+    (named) => text('regionMetadata.headline.silent', named),
+    ({ storeId }) => [
+      text('regionMetadata.reason.silent', { store: names.store(storeId) }),
+      ...(difference === undefined ? others : [difference.reason]),
+    ],
+  )
+  const agreement = {
+    agrees: true,
+    headline: text('regionMetadata.headline.agree', { count: replicas.length }),
+    reason: text('regionMetadata.reason.agree'),
+    concernedStoreIds: [],
+  }
+  return missing ?? withoutLeader(comparison, silent) ?? difference ?? silent ?? agreement
+}
+
+function withoutLeader({ reports }: Comparison, silent: MetadataVerdict | undefined): MetadataVerdict | undefined {
+  if (reports.row.leaderStoreId !== undefined) return undefined
+  const voters = reports.replicas.filter(({ role }) => role === 'voter').length
+  const reason =
+    voters > 1
+      ? text('regionMetadata.reason.noLeader', { majority: Math.floor(voters / 2) + 1, voters })
+      : text('regionMetadata.reason.noStore')
+  return finding(text('regionMetadata.headline.noLeader'), reason, silent?.concernedStoreIds)
+}
+
+function otherDefinition(comparison: Comparison, rows: readonly MetadataRow[]): MetadataVerdict | undefined {
+  const { reports, answered, newest } = comparison
+  const notApplied = (first: Answered) => [text('regionMetadata.reason.notApplied'), ...positionOf(first, comparison)]
+  const olderRange = about(
+    answered.filter(({ fields }) => fields.version < newest.version),
+    comparison,
+    (named, { hasMoreKeys = false }) =>
+      text(hasMoreKeys ? 'regionMetadata.headline.splitNotApplied' : 'regionMetadata.headline.rangeNotApplied', named),
+    notApplied,
+  )
+  const olderPeers = about(
+    answered.filter(({ fields }) => fields.confVersion < newest.confVersion),
+    comparison,
+    (named) => text('regionMetadata.headline.peersNotApplied', named),
+    notApplied,
+  )
+  const olderMap =
+    newest === reports.coordinator
+      ? undefined
+      : finding(text('regionMetadata.headline.coordinatorsBehind'), text('regionMetadata.reason.coordinatorsBehind'))
+  const row = rows.find(({ field, stores }) => field in comparedFields && stores.some((cell) => cell?.differs))
+  const otherValue = about(
+    reports.replicas.filter((_, place) => row?.stores[place]?.differs),
+    comparison,
+    (named) => text('regionMetadata.headline.otherValue', named),
+    () => text('regionMetadata.reason.otherValue', { field: row?.label ?? '' }),
+  )
+  return olderRange ?? olderPeers ?? olderMap ?? otherValue
+}
+
+function otherState(comparison: Comparison): MetadataVerdict | undefined {
+  const { answered, reports } = comparison
+  const unusual = answered.find(({ fields }) => fields.state !== 'NORMAL')?.fields.state
+  const ofStores = about(
+    answered.filter(({ fields }) => fields.state === unusual),
+    comparison,
+    (named, { fields }) => text('regionMetadata.headline.otherState', { ...named, state: fields.state }),
+    () => text('regionMetadata.reason.otherState'),
+  )
+  const state = shortState(reports.coordinator)
+  if (ofStores !== undefined || state === 'NORMAL') return ofStores
+  return finding(
+    text('regionMetadata.headline.coordinatorsState', { state }),
+    text('regionMetadata.reason.coordinatorsState'),
+  )
+}
+
+function otherRaft(comparison: Comparison): MetadataVerdict | undefined {
+  const { reports, names, answered, leader } = comparison
+  if (leader?.raft === undefined) return undefined
+  const { term } = leader.raft
+  const leaderName = names.store(leader.storeId)
+  const namesOther = ({ leaderStoreId = leader.storeId }: ReplicaFields) => leaderStoreId !== leader.storeId
+  const cutOff = about(
+    answered.filter((replica) => isCutOff(replica, comparison)),
+    comparison,
+    (named) => text('regionMetadata.headline.cutOff', named),
+    (first) => positionOf(first, comparison),
+  )
+  const behind = about(
+    answered.filter((replica) => isBehind(replica, comparison)),
+    comparison,
+    (named) => text('regionMetadata.headline.behind', named),
+    (first) => positionOf(first, comparison),
+  )
+  const otherLeader = about(
+    answered.filter(({ fields, raft }) => namesOther(fields) || (raft?.term ?? term) !== term),
+    comparison,
+    (named) => text('regionMetadata.headline.otherLeader', named),
+    () => text('regionMetadata.reason.otherLeader', { leader: leaderName, term: String(term) }),
+  )
+  const olderMap = namesOther(reports.coordinator)
+    ? finding(
+        text('regionMetadata.headline.coordinatorsLeader'),
+        text('regionMetadata.reason.coordinatorsLeader', { leader: leaderName }),
+      )
+    : undefined
+  return cutOff ?? behind ?? otherLeader ?? olderMap
+}

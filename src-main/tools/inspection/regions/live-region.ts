@@ -1,0 +1,89 @@
+import { decodeMessage } from '../../../database/rpc/messages/decode-message'
+import type { RaftEvent } from '../../../database/raft/core/model/event'
+import type { ReplicaMoment as MomentMessage } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import { WatchReplicaResponseSchema } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import type { IndexSummary } from '../../../database/model/index-summary'
+import type { IndexEvent } from '../../../database/model/index-state'
+import type { ShortEntry } from './log-entry'
+import { shortEntry } from './log-entry'
+
+/** An event in the Raft group of a region. The node ids in it are store ids. */
+export type ReplicaEvent = RaftEvent
+
+/** `pre-candidate`: it asks whether it could win, and has not entered a new term yet. */
+export type ReplicaRole = 'leader' | 'candidate' | 'pre-candidate' | 'follower' | 'learner'
+
+/** A replica of a watched region right after a change. */
+export interface ReplicaMoment {
+  readonly regionId: number
+  readonly storeId: number
+  /** Wall time. */
+  readonly atMs: number
+  /** Undefined if only the state has changed. */
+  readonly event: ReplicaEvent | undefined
+  readonly role: ReplicaRole
+  readonly term: number
+  /** 0 if unknown. */
+  readonly leaderId: number
+  /** 0 if it has not voted in this term. */
+  readonly votedFor: number
+  /** The time since it last heard from a leader or began an election; 0 for a leader. */
+  readonly silentMs: number
+  /** The votes that a candidate has received, in the order of arrival, including its own. */
+  readonly votes: ReadonlyArray<{ readonly storeId: number; readonly granted: boolean }>
+  readonly firstIndex: number
+  readonly lastIndex: number
+  /** Entries up to here are on its disk. */
+  readonly savedIndex: number
+  readonly committedIndex: number
+  readonly appliedIndex: number
+  /** The last entry that each follower has confirmed; empty unless this replica leads. */
+  readonly followers: ReadonlyArray<{ readonly storeId: number; readonly savedIndex: number }>
+  /** Number of heartbeats that it has received from its leaders since it was opened. The Lab does not record them. */
+  readonly heartbeats?: number
+  /** Its group is idle, so it expects no heartbeats. */
+  readonly isAsleep?: boolean
+  /** Only while it leads a region with vectors. */
+  readonly index?: IndexSummary | undefined
+  /** The latest event of that index. */
+  readonly indexEvent?: IndexEvent | undefined
+  /** The last 16 entries of its log. */
+  readonly entries: readonly ShortEntry[]
+}
+
+/** @param bytes a WatchReplicaResponse */
+export function readMoments(bytes: Uint8Array, regionId: number, storeId: number): readonly ReplicaMoment[] {
+  return decodeMessage(WatchReplicaResponseSchema, bytes).moments.flatMap((moment) =>
+    momentView(moment, regionId, storeId),
+  )
+}
+
+function momentView(message: MomentMessage, regionId: number, storeId: number): readonly ReplicaMoment[] {
+  const { atMs, event, indexEvent, silentMs, state, entries } = message
+  if (state === undefined) return []
+  const moment = {
+    regionId,
+    storeId,
+    atMs,
+    // Both ends have the same version.
+    event: event === undefined ? undefined : (JSON.parse(event) as ReplicaEvent),
+    role: state.role as ReplicaRole,
+    term: state.term,
+    leaderId: state.leaderId,
+    votedFor: state.votedFor,
+    silentMs,
+    votes: state.votes.map((vote) => ({ storeId: vote.storeId, granted: vote.granted })),
+    firstIndex: state.firstIndex,
+    lastIndex: state.lastIndex,
+    savedIndex: state.savedIndex,
+    committedIndex: state.committedIndex,
+    appliedIndex: state.appliedIndex,
+    followers: state.followers.map((follower) => ({ storeId: follower.storeId, savedIndex: follower.savedIndex })),
+    heartbeats: state.heartbeats,
+    isAsleep: state.isAsleep,
+    ...(state.index !== undefined && { index: JSON.parse(state.index) as IndexSummary }),
+    ...(indexEvent !== undefined && { indexEvent: JSON.parse(indexEvent) as IndexEvent }),
+    entries: entries.map(shortEntry),
+  }
+  return [moment]
+}

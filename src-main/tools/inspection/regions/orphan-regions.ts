@@ -1,0 +1,81 @@
+import { isEmptyRange } from '../../../database/model/key-range'
+import type { Region } from '../../../database/model/region'
+import { commandsOf } from '../../../database/model/job'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import { keyRangeOf } from '../../../database/rpc/messages/region'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { unanswered } from '../health/read-conditions'
+import { contactStore } from '../health/store-identity'
+import { isPlanned } from './region-map'
+
+const STORE_TIMEOUT_MS = 3_000
+
+/** The ids of running jobs by the new regions of their splits. @throws the errors of the client */
+export async function runningSplits(
+  client: ClusterClient,
+  options: OperationOptions = {},
+): Promise<ReadonlyMap<number, number>> {
+  const splits = new Map<number, number>()
+  for (const job of await client.inspection.jobs(options)) {
+    for (const command of commandsOf(job)) if (command.type === 'CMD_SPLIT') splits.set(command.childId, job.id)
+  }
+  return splits
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if a split into the region still runs; the errors of the client */
+export async function expectNoSplit(client: ClusterClient, regionId: number, options: OperationOptions): Promise<void> {
+  const job = (await runningSplits(client, options)).get(regionId)
+  if (job === undefined) return
+  const details = { regionId }
+  throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.splitRuns', { region: regionId, job }), { details })
+}
+
+/**
+ * Drops a region that a split has prepared and not finished. The coordinators learn late that a split has happened, and then the
+ * region has rows. So all its stores must confirm that it has no keys: only the leader may have applied the split so far.
+ *
+ * @param options.wasNeverSplit the stores were not told to split, so that most of them are enough
+ * @throws SandboxError INVALID_ARGUMENT if it has or may have keys, or its split still runs; the errors of the client
+ */
+export async function dropOrphan(
+  client: ClusterClient,
+  regionId: number,
+  { wasNeverSplit = false, ...options }: OperationOptions & { readonly wasNeverSplit?: boolean } = {},
+) {
+  const details = { regionId }
+  await expectNoSplit(client, regionId, options)
+  const { entry: region } = await client.regions.get(regionId, options)
+  const answers = isPlanned(region) ? await askStores(client, region, options) : [true]
+  if (answers.includes(true)) {
+    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noOrphan', { region: regionId }), { details })
+  }
+  const confirmed = answers.filter((hasKeys) => hasKeys === false).length
+  if (2 * confirmed <= answers.length || (!wasNeverSplit && confirmed < answers.length)) {
+    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.mayHaveKeys', { region: regionId }), { details })
+  }
+  await client.regions.drop(regionId, options)
+}
+
+/** For each peer, whether its replica has keys; undefined if its store does not answer. */
+export async function askStores(client: ClusterClient, { id, peers }: Region, { signal }: OperationOptions) {
+  const stores = await client.inspection.stores({ signal })
+  const options = { signal, timeoutMs: STORE_TIMEOUT_MS }
+  return Promise.all(
+    peers.map(async ({ storeId }): Promise<boolean | undefined> => {
+      const store = stores.find((each) => each.id === storeId)
+      if (store === undefined) return undefined
+      try {
+        const [replica] = await (await contactStore(client, store, options)).regionInfo([id], options)
+        const range = replica?.definition?.range
+        return range && !isEmptyRange(keyRangeOf(range))
+      } catch (thrown) {
+        if (errnoOf(thrown) === Errno.EREGION_NOT_FOUND) return false
+        unanswered(thrown)
+        return undefined
+      }
+    }),
+  )
+}

@@ -1,0 +1,192 @@
+import { toJsonString } from '@bufbuild/protobuf'
+import { decodeMessage } from '../../../database/rpc/messages/decode-message'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { Request } from '../../../database/rpc/generated/dingodb/raft_pb'
+import { CmdType, RaftCmdRequestSchema } from '../../../database/rpc/generated/dingodb/raft_pb'
+import type { LogEntry } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import { EntryKind } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import type { ClusterReader } from '../cluster-reader'
+import { inspectNode } from '../health/inspect-node'
+import type { TableNames } from '../keys/key-view'
+import { decodeStoredKey } from '../keys/key-view'
+import type { ShortEntry } from './log-entry'
+import { shortEntry } from './log-entry'
+import { enumName } from '../../../database/rpc/messages/enums'
+
+/** Consecutive entries of one replica's Raft log, and the state of the whole log. */
+export interface RaftLogPage {
+  readonly storeId: number
+  /** The oldest entry that is still in the log. */
+  readonly firstIndex: number
+  readonly lastIndex: number
+  /** Entries up to here are on this replica's disk. */
+  readonly savedIndex: number
+  readonly committedIndex: number
+  readonly appliedIndex: number
+  readonly entries: RaftLogEntryView[]
+  /** The files of the log. */
+  readonly segments: Array<{ readonly name: string; readonly firstIndex: number; readonly bytes: number }>
+}
+
+/** A log entry in a list. `segment`, `offset` and `recordBytes` are undefined while it is only in memory. */
+export interface RaftLogEntryView extends ShortEntry {
+  /** Each with its `CmdType` and one line of text. Empty for Raft's own entries, and if the store has cut the data. */
+  readonly commands: Array<{ readonly type: string; readonly summary: string }>
+  /** The length of its whole data. */
+  readonly dataBytes: number
+  /** The name of the file that holds it. */
+  readonly segment: string | undefined
+  /** Its position in that file, in bytes. */
+  readonly offset: number | undefined
+  /** Its size on disk. */
+  readonly recordBytes: number | undefined
+}
+
+/** A log entry with its bytes. */
+export interface RaftLogEntryDetail extends RaftLogEntryView {
+  /** Its `RaftCmdRequest` as protobuf JSON; undefined if it has none that can be read. */
+  readonly json: string | undefined
+  /** The first 64 KiB of its data. */
+  readonly data: Uint8Array
+  /** The first 64 KiB of its record on disk, with header and padding; undefined while it is only in memory. */
+  readonly record: Uint8Array | undefined
+}
+
+/** Longer data and records are cut. */
+const MAX_DATA_BYTES = 64 * 1024
+
+/** Reads at most `limit` entries (1 to 500) from an index on. @throws SandboxError CLIENT_NOT_FOUND, DINGODB_ERROR, RPC_* */
+export async function readLogPage(
+  reader: ClusterReader,
+  request: { readonly regionId: number; readonly storeId: number; readonly fromIndex: number; readonly limit: number },
+): Promise<RaftLogPage> {
+  const { regionId, storeId, fromIndex, limit } = request
+  const { node, maps } = await inspectNode(reader, storeId)
+  const { entries, state } = await asNotFound(regionId, node.raftLog(regionId, { fromIndex, limit }))
+  return {
+    storeId,
+    firstIndex: state?.firstIndex ?? 0,
+    lastIndex: state?.lastIndex ?? 0,
+    savedIndex: state?.savedIndex ?? 0,
+    committedIndex: state?.committedIndex ?? 0,
+    appliedIndex: state?.appliedIndex ?? 0,
+    entries: entries.map((entry) => entryView(entry, maps.names)),
+    segments: (state?.segments ?? []).map(({ name, firstIndex, bytes }) => ({ name, firstIndex, bytes })),
+  }
+}
+
+/** @throws SandboxError CLIENT_NOT_FOUND, DINGODB_ERROR, RPC_* */
+export async function readLogEntry(
+  reader: ClusterReader,
+  { regionId, storeId, index }: { readonly regionId: number; readonly storeId: number; readonly index: number },
+): Promise<RaftLogEntryDetail> {
+  const { node, maps } = await inspectNode(reader, storeId)
+  const { entry, record } = await asNotFound(regionId, node.raftLogEntry(regionId, index))
+  if (entry === undefined) throw notFound(regionId)
+  return {
+    ...entryView(entry, maps.names),
+    json: isWholeCommand(entry) ? decodeCommands(entry.data, maps.names, { withJson: true }).json : undefined,
+    data: entry.data.subarray(0, MAX_DATA_BYTES),
+    record: record.length > 0 ? record.subarray(0, MAX_DATA_BYTES) : undefined,
+  }
+}
+
+function entryView(entry: LogEntry, names: TableNames): RaftLogEntryView {
+  const isStored = entry.segment !== undefined
+  return {
+    ...shortEntry(entry),
+    commands: isWholeCommand(entry) ? decodeCommands(entry.data, names).commands : [],
+    dataBytes: entry.dataBytes,
+    segment: entry.segment,
+    offset: isStored ? entry.offset : undefined,
+    recordBytes: isStored ? entry.recordBytes : undefined,
+  }
+}
+
+/** In a list of entries, the store cuts long data, which then cannot be decoded. */
+const isWholeCommand = ({ kind, data, dataBytes }: LogEntry): boolean =>
+  kind === EntryKind.NORMAL && data.length === dataBytes
+
+async function asNotFound<Answer>(regionId: number, answer: Promise<Answer>): Promise<Answer> {
+  try {
+    return await answer
+  } catch (thrown) {
+    const errno = errnoOf(thrown)
+    if (errno === Errno.EREGION_NOT_FOUND || errno === Errno.EILLEGAL_PARAMTETERS) throw notFound(regionId, thrown)
+    throw thrown
+  }
+}
+
+function notFound(regionId: number, cause?: unknown): SandboxError {
+  const words =
+    cause === undefined ? text('regionErrors.noEntry', { region: regionId }) : SandboxError.from(cause).words
+  return new SandboxError('CLIENT_NOT_FOUND', words, { details: { regionId }, cause })
+}
+
+/** One line per command, such as `data: users/user-42 +2`, or the reason why there is none. */
+export function decodeCommands(data: Uint8Array, names: TableNames, { withJson = false } = {}) {
+  try {
+    const request = decodeMessage(RaftCmdRequestSchema, data)
+    const commands = request.requests.map((each) => ({
+      type: enumName(CmdType, each.cmdType),
+      summary: summaryOf(each, names),
+    }))
+    return { commands, json: withJson ? toJsonString(RaftCmdRequestSchema, request) : undefined }
+  } catch (thrown) {
+    const summary = `not readable as a command: ${SandboxError.from(thrown).message}`
+    return { commands: [{ type: enumName(CmdType, CmdType.NONE), summary }], json: undefined }
+  }
+}
+
+function summaryOf({ cmdBody, ttl }: Request, names: TableNames): string {
+  // Commands have keys in their stored form.
+  const keyText = (key: Uint8Array | undefined) => (key === undefined ? '' : decodeStoredKey(key, names).text)
+  const expiry = ttl > 0n ? ', with expiry' : ''
+  switch (cmdBody.case) {
+    case 'put':
+    case 'putIfAbsent':
+    case 'compareAndSet': {
+      const { cfName, kvs } = cmdBody.value
+      return `${cfName}: ${listed(kvs.length, keyText(kvs[0]?.key))}${expiry}`
+    }
+    case 'deleteBatch': {
+      const { cfName, keys } = cmdBody.value
+      return `${cfName}: ${listed(keys.length, keyText(keys[0]))}`
+    }
+    case 'deleteRange': {
+      const { cfName, ranges } = cmdBody.value
+      const [first] = ranges
+      return `${cfName}: ${listed(ranges.length, `${keyText(first?.startKey)} … ${keyText(first?.endKey)}`)}`
+    }
+    case 'vectorAdd': {
+      const { vectors } = cmdBody.value
+      return `${listed(vectors.length, `vector ${String(vectors[0]?.id)}`)}${expiry}`
+    }
+    case 'vectorDelete':
+      return listed(cmdBody.value.ids.length, `vector ${String(cmdBody.value.ids[0])}`)
+    case 'txnRaftReq': {
+      const { cmdBody: changes } = cmdBody.value
+      if (changes.case !== 'multiCfPutAndDelete') return ''
+      const deletes = changes.value.deletesWithCf.filter(({ keys }) => keys.length > 0)
+      const texts = deletes.map(
+        ({ cfName, keys }) => `${new TextDecoder().decode(cfName)}: delete ${listed(keys.length, keyText(keys[0]))}`,
+      )
+      return texts.join(', ')
+    }
+    case 'split':
+      return `${String(cmdBody.value.fromRegionId)} → ${String(cmdBody.value.toRegionId)} at ${keyText(cmdBody.value.splitKey)}`
+    case 'prepareMerge':
+    case 'rollbackMerge':
+      return `→ ${String(cmdBody.value.targetRegionId)}`
+    case 'commitMerge':
+      return `${String(cmdBody.value.sourceRegionId)} →`
+    default:
+      return ''
+  }
+}
+
+/** `users/user-42 +2` */
+const listed = (count: number, first: string): string => (count <= 1 ? first : `${first} +${String(count - 1)}`)

@@ -1,0 +1,20 @@
+import type { Job } from '../../../database/model/job'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Sentences } from '../../../words/text'
+import { text } from '../../../words/text'
+import { fromErrorMessage } from '../../../database/rpc/errors/dingo-error'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { lastErrorOf } from '../../../database/client/regions/region-changes'
+
+/** Reads a job, even one that has ended. @throws SandboxError CLIENT_NOT_FOUND; the errors of the client */
+export async function readJob(client: ClusterClient, jobId: number): Promise<Job> {
+  const [job] = await client.inspection.jobs({ jobId })
+  if (job !== undefined) return job
+  throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noSuchJob', { job: jobId }), { details: { jobId } })
+}
+
+/** Why the last failed attempt of a job failed; undefined if none did. */
+export function lastFailureOf(job: Job): Sentences | string | undefined {
+  const error = lastErrorOf(job)
+  return error && fromErrorMessage(error).words
+}

@@ -1,0 +1,253 @@
+import { toJsonString } from '@bufbuild/protobuf'
+import { decodeMessage } from '../../../database/rpc/messages/decode-message'
+import { Budget, tooManyEntries } from '../../../base/budget'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { IndexSummary } from '../../../database/model/index-summary'
+import type { ReplicaFields } from './common/region-metadata'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../../database/model/key-range'
+import type { Region } from '../../../database/model/region'
+import type { Peer } from '../../../database/model/peer'
+import { RegionState, StoreRegionState } from '../../../database/rpc/generated/dingodb/common_pb'
+import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { RegionSchema } from '../../../database/rpc/generated/dingodb/store_internal_pb'
+import { regionStateMoves } from '../../../database/rpc/region-moves'
+import { replicaStateMoves } from '../../../database/model/replica'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { askIndexes, newestIndex } from '../vectors/ask-indexes'
+import type { Catalogue } from '../tables/catalogue'
+import type { KeyView, TableNames } from '../keys/key-view'
+import { keyViewOf } from '../keys/key-view'
+import { enumName } from '../../../database/rpc/messages/enums'
+import type { RegionNeighbours } from '../changes/region-change'
+import { neighboursOf } from '../changes/region-change'
+import { readRegionFacts } from './region-facts'
+import type { RegionKeys } from './region-keys'
+import type { ReplicaChangeEvent } from './region-jobs'
+import { changesOf } from './region-jobs'
+import type { ClusterReader } from '../cluster-reader'
+import type { ReplicaRaft, StoreIdOfPeer } from './replica-raft'
+import { replicaRaftOf, storeIdLookup } from './replica-raft'
+import type { RegionRow } from './region-row'
+import { keysOfRegion, regionRow } from './region-row'
+import { replicaAnswerOf } from './replica-answer'
+
+/** Everything that the API returns for one region: the coordinators' entry, and the answer of each replica. */
+export interface RegionDetail {
+  /** Wall time at which the region map was read. The replicas are asked later. */
+  readonly takenAtMs: number
+  readonly row: RegionRow
+  readonly neighbours: RegionNeighbours
+  /** The region has the keys in `[startKey, endKey)`. */
+  readonly startKey: KeyView
+  readonly endKey: KeyView
+  /** The region as the coordinators know it. */
+  readonly coordinator: ReplicaFields
+  /** One for each peer in the coordinators' entry, in the order of store ids, at most 100. */
+  readonly replicas: ReplicaView[]
+  /** The fields on which the coordinators and the replicas disagree. */
+  readonly differing: ReadonlyArray<keyof ReplicaFields>
+  /** The events that all replicas have recorded, oldest first. */
+  readonly changes: ReplicaChangeEvent[]
+  /** The states that a region can have in the coordinators. */
+  readonly regionStates: StateMachineView
+  /** The states that a replica can have in a store. */
+  readonly peerStates: StateMachineView
+}
+
+/** A replica of a region, as its store describes it. */
+export interface ReplicaView {
+  readonly storeId: number
+  readonly role: 'learner' | 'voter'
+  /** Undefined if the store does not have the replica, or did not answer. */
+  readonly fields: ReplicaFields | undefined
+  /** The replica's range in terms of the table's own keys. */
+  readonly keys?: RegionKeys
+  /** Whether its range reaches beyond that in the coordinators' entry, as it does before a split. */
+  readonly hasMoreKeys?: boolean
+  /** Why the store gave no answer. It has 2 seconds. */
+  readonly error: SerializedSandboxError | undefined
+  /** Undefined if the store reports no Raft node for the region. */
+  readonly raft: ReplicaRaft | undefined
+  /** Only in a region with vectors, and if the store has reported it. */
+  readonly index?: IndexSummary | undefined
+  /** The store that got its vote in this term. Stores of DingoDB do not report it. */
+  readonly votedFor: number | undefined
+  /** The version of the store's record, which grows with each change of the replica's state. Stores of DingoDB have none. */
+  readonly recordEpoch?: number | undefined
+  /** The last 20 states that the replica had before, oldest first. */
+  readonly earlierStates?: readonly string[] | undefined
+  /** The store's record `META_REGION_<id>`, also as protobuf JSON; undefined if the store does not report it. */
+  readonly record: { readonly key: string; readonly bytes: Uint8Array; readonly json: string } | undefined
+}
+
+/** The states and the allowed transitions of a state diagram, by DingoDB's names. */
+export interface StateMachineView {
+  readonly states: string[]
+  readonly moves: Array<{ readonly from: string; readonly to: string }>
+}
+
+export type { ReplicaFields }
+
+const REPLICA_TIMEOUT_MS = 2_000
+
+/** Each split adds two states to a replica's history. */
+const MOST_STATES = 20
+
+/** Each replica gets up to six calls at once. */
+const MOST_REPLICAS = 100
+
+/** @throws SandboxError CLIENT_NOT_FOUND, CLIENT_TOO_LARGE */
+export async function readRegionDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
+  const client = reader.client()
+  const { facts, maps } = await readRegionFacts(reader)
+  const known = facts.find((each) => each.entry.id === regionId)
+  if (known === undefined) {
+    throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
+      details: { regionId },
+    })
+  }
+  const { names, stores } = maps
+  const { entry, status } = known
+  const { peers, range } = entry
+  if (peers.length > MOST_REPLICAS) throw tooManyEntries('replicas', MOST_REPLICAS)
+  const budget = new Budget('replicas', { entries: 500_000 })
+  const storeIdOf = storeIdLookup(stores)
+  const addresses = new Map(stores.map(({ id, serverLocation }) => [id, formatLocation(serverLocation)]))
+  const addressOf = ({ storeId, serverLocation }: Peer) => addresses.get(storeId) ?? formatLocation(serverLocation)
+  const replicas = await Promise.all(
+    peers
+      .toSorted((one, other) => one.storeId - other.storeId)
+      .map((peer) => inspectReplica(client, entry, peer, addressOf(peer), names, storeIdOf, budget)),
+  )
+  const coordinator = fieldsOf(entry, entry.state, status.lastLeaderId, names)
+  const ofLeader = replicas.find(({ view }) => view.storeId === known.leaderStoreId)?.view.index
+  const index = ofLeader?.state === 'absent' ? known.index : newestIndex(ofLeader, known.index)
+  return {
+    takenAtMs: maps.takenAtMs,
+    row: regionRow({ ...known, index }, names),
+    neighbours: neighboursOf(entry, maps.regions),
+    startKey: keyViewOf(range.start, names),
+    endKey: keyViewOf(range.end, names),
+    coordinator,
+    replicas: replicas.map(({ view }) => (ofLeader && view.index === ofLeader ? { ...view, index } : view)),
+    differing: differingFields(
+      coordinator,
+      replicas.flatMap(({ view }) => view.fields ?? []),
+    ),
+    changes: replicas
+      .flatMap(({ changes }) => changes)
+      .sort((left, right) => (left.atMs ?? 0) - (right.atMs ?? 0) || left.storeId - right.storeId),
+    regionStates,
+    peerStates,
+  }
+}
+
+/** Never rejects; errors are part of the result. */
+async function inspectReplica(
+  { inspection }: ClusterClient,
+  region: Region,
+  { storeId, role }: Peer,
+  address: string,
+  names: Catalogue,
+  storeIdOf: StoreIdOfPeer,
+  budget: Budget,
+): Promise<{ readonly view: ReplicaView; readonly changes: ReplicaChangeEvent[] }> {
+  const options = { timeoutMs: REPLICA_TIMEOUT_MS, budget }
+  const node = inspection.node(address)
+  const regionId = region.id
+  const [regions, statuses, state, record, debug, indexes] = await Promise.allSettled([
+    node.regionInfo([regionId], options),
+    node.raftStatus([regionId], options),
+    node.raftState(regionId, options),
+    node.regionRecord(regionId, options),
+    node.debug(DebugType.STORE_REGION_CHANGE_RECORD, [regionId], options),
+    region.vectorIndex === undefined ? undefined : askIndexes(node, [region], options),
+  ])
+  const info = valueOf(regions)?.[0]
+  const status = valueOf(statuses)?.[0]?.raftStatus
+  const raft = status && replicaRaftOf(status, storeIdOf)
+  const replica = info && replicaAnswerOf(info, undefined, storeIdOf)
+  // The Raft node is more recent than the record.
+  const leaderStoreId = raft?.leaderStoreId ?? replica?.recordedLeaderId
+  const votedFor = valueOf(state)?.votedFor ?? 0
+  const { key, record: bytes } = valueOf(record) ?? {}
+  return {
+    view: {
+      storeId,
+      role,
+      fields: replica && fieldsOf(replica.region, replica.state, leaderStoreId, names),
+      keys: replica && keysOfRegion(replica.region, names),
+      hasMoreKeys: replica !== undefined && reachesBeyond(replica.region.range, region.range),
+      error: regions.status === 'rejected' ? SandboxError.from(regions.reason).serialize() : undefined,
+      raft,
+      ...(region.vectorIndex && { index: valueOf(indexes)?.get(regionId) }),
+      votedFor: votedFor > 0 ? votedFor : undefined,
+      recordEpoch: info?.sandbox?.recordEpoch,
+      earlierStates: info?.historyStates.slice(-MOST_STATES).map((each) => enumName(StoreRegionState, each)),
+      record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes) },
+    },
+    changes: changesOf(storeId, valueOf(debug)?.regionChangeRecord?.records ?? []),
+  }
+}
+
+const reachesBeyond = (range: KeyRange, other: KeyRange): boolean =>
+  compareBytes(range.start, other.start) < 0 || compareBytes(range.end, other.end) > 0
+
+const valueOf = <Value>(settled: PromiseSettledResult<Value>): Value | undefined =>
+  settled.status === 'fulfilled' ? settled.value : undefined
+
+/** A record that is damaged, or of another version, yields JSON that says why it cannot be read. */
+function recordJson(record: Uint8Array): string {
+  try {
+    return toJsonString(RegionSchema, decodeMessage(RegionSchema, record))
+  } catch (thrown) {
+    return JSON.stringify({ unreadable: SandboxError.from(thrown).message })
+  }
+}
+
+function fieldsOf(region: Region, state: string, leaderStoreId: number | undefined, names: TableNames): ReplicaFields {
+  const { name, epoch, range, storeEngine, rawEngine, tableId, partitionId } = region
+  const peers = region.peers.map(({ storeId, role }) => `${String(storeId)}${role === 'learner' ? ' (learner)' : ''}`)
+  return {
+    state,
+    leaderStoreId,
+    name,
+    ...epoch,
+    startKey: keyViewOf(range.start, names).text,
+    endKey: keyViewOf(range.end, names).text,
+    peers: peers.sort().join(', '),
+    storeEngine,
+    rawEngine,
+    tableId,
+    partitionId,
+  }
+}
+
+/** Coordinators have other states than stores. */
+const COMPARED_BETWEEN_STORES: ReadonlySet<keyof ReplicaFields> = new Set(['state'])
+
+function differingFields(
+  coordinator: ReplicaFields,
+  replicas: readonly ReplicaFields[],
+): ReadonlyArray<keyof ReplicaFields> {
+  return (Object.keys(coordinator) as Array<keyof ReplicaFields>).filter((field) => {
+    const compared = COMPARED_BETWEEN_STORES.has(field) ? replicas : [coordinator, ...replicas]
+    return new Set(compared.map((fields) => fields[field])).size > 1
+  })
+}
+
+const stateMachine = (names: object, moves: ReadonlyArray<readonly [number, readonly number[]]>): StateMachineView => ({
+  states: moves.map(([state]) => enumName(names, state)),
+  moves: moves.flatMap(([from, next]) => next.map((to) => ({ from: enumName(names, from), to: enumName(names, to) }))),
+})
+
+const regionStates = stateMachine(RegionState, [...regionStateMoves])
+
+const peerStates: StateMachineView = {
+  states: Object.keys(replicaStateMoves),
+  moves: Object.entries(replicaStateMoves).flatMap(([from, next]) => next.map((to) => ({ from, to }))),
+}

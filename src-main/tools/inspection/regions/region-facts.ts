@@ -1,0 +1,226 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { Clock } from '../../../base/env'
+import { sortInSlices, inSlices } from '../../../base/env/time/in-slices'
+import type { IndexSummary } from '../../../database/model/index-summary'
+import { indexProblemOf } from '../../../database/model/index-summary'
+import type { Voter } from '../../../words/problems'
+import type { RegionConcern } from '../../../database/model/region-choices'
+import { LAGGING_ENTRIES } from './common/region-metadata'
+import { noConcerns } from '../../../database/model/region-choices'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { Region } from '../../../database/model/region'
+import type { Store } from '../../../database/model/store'
+import type { Peer } from '../../../database/model/peer'
+import { isSameEpoch } from '../../../database/model/epoch'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { newestIndex, reportedIndex } from '../vectors/ask-indexes'
+import type { LeaderAnswers } from './ask-leaders'
+import { labelOfTable } from '../tables/catalogue'
+import type { ClusterMaps, ClusterReader } from '../cluster-reader'
+import { isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
+import type { ReplicaRaft } from './replica-raft'
+import { lagOf } from './replica-raft'
+import type { LeaderFigures } from '../metrics/report-reducer'
+import { runningStoreIds } from '../health/read-stores'
+
+/** Until then, a new region normally has no leader, and replicas that are still being created. */
+const SETTLED_AFTER_MS = 10_000
+
+/** A region of the map, with what follows from the stores, their reports and the tables. Cheap enough for every region. */
+export interface RegionFacts extends MappedRegion, PeerStores {
+  /** For a region of an index, the name of the indexed table. */
+  readonly tableName: string | undefined
+  /** The name of the index if the region belongs to one, otherwise `tableName`. */
+  readonly ownTableName: string | undefined
+  /** Undefined unless a store leads the region now, and reaches a majority of the voters. */
+  readonly leaderStoreId: number | undefined
+  /** From the last report of the store that the coordinators name as the leader. */
+  readonly figures: LeaderFigures | undefined
+  /** Only for a region with vectors: the state of its leader's index. */
+  readonly index?: IndexSummary | undefined
+  /** Empty if the region is healthy, or younger than 10 seconds. */
+  readonly concerns: readonly RegionConcern[]
+}
+
+interface PeerStores {
+  /** The stores that have a replica, voters first. */
+  readonly storeIds: number[]
+  readonly learnerStoreIds: number[]
+}
+
+export interface FactsOfMaps {
+  readonly maps: ClusterMaps
+  /** In the order of ids. */
+  readonly facts: readonly RegionFacts[]
+  readonly concerns: Readonly<Record<RegionConcern, number>>
+  /** By store: how many regions it has and leads. */
+  readonly shares: ReadonlyMap<number, StoreShare>
+}
+
+interface StoreShare {
+  copies: number
+  leaders: number
+  /** The first five regions that the store leads. */
+  readonly firstLed: RegionFacts[]
+}
+
+const MOST_FIRST_LED = 5
+
+const knownFacts = new WeakMap<ClusterMaps, Promise<FactsOfMaps>>()
+const inKeyOrder = new WeakMap<FactsOfMaps, Promise<readonly RegionFacts[]>>()
+
+/** Computes the facts of all regions, once for each reading of the maps. */
+export function factsOfMaps(maps: ClusterMaps, clock: Pick<Clock, 'atEndOfTurn'>): Promise<FactsOfMaps> {
+  const facts = knownFacts.get(maps) ?? readFacts(maps, clock)
+  knownFacts.set(maps, facts)
+  return facts
+}
+
+/** Sorts the regions by start key, once for each set of facts. */
+export function factsInKeyOrder(
+  known: FactsOfMaps,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<readonly RegionFacts[]> {
+  const ordered =
+    inKeyOrder.get(known) ??
+    sortInSlices(known.facts, clock, (left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
+  inKeyOrder.set(known, ordered)
+  return ordered
+}
+
+async function readFacts(maps: ClusterMaps, clock: Pick<Clock, 'atEndOfTurn'>): Promise<FactsOfMaps> {
+  const normalStores = runningStoreIds(maps.stores)
+  const facts: RegionFacts[] = []
+  const concerns = noConcerns()
+  const shares = new Map<number, StoreShare>(maps.stores.map(({ id }) => [id, { copies: 0, leaders: 0, firstLed: [] }]))
+  await inSlices(maps.regions, clock, (region) => {
+    if (isPlanned(region.entry)) return
+    const known = factsOf(region, maps, normalStores)
+    facts.push(known)
+    for (const concern of known.concerns) concerns[concern] += 1
+    for (const storeId of known.storeIds) {
+      const share = shares.get(storeId)
+      if (share !== undefined) share.copies += 1
+    }
+    const led = shares.get(known.leaderStoreId ?? 0)
+    if (led === undefined) return
+    led.leaders += 1
+    if (led.leaders <= MOST_FIRST_LED) led.firstLed.push(known)
+  })
+  return { maps, facts, concerns, shares }
+}
+
+function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: ReadonlySet<number>): RegionFacts {
+  const { entry, status } = region
+  const { storeIds, learnerStoreIds } = storesOf(entry.peers)
+  const figures = maps.reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader
+  const leaderStoreId = runningLeader(region, normalStores, maps.leaders)
+  const index = entry.vectorIndex && indexOf(region, leaderStoreId !== undefined, maps)
+  // A report that says "not ready" may be out of date.
+  const isIndexKnown = index?.state === 'failed' || maps.askedIndexes?.has(entry.id) === true
+  const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
+  const concerns: RegionConcern[] = []
+  if (maps.takenAtMs - entry.createdAtMs >= SETTLED_AFTER_MS) {
+    if (indexProblem !== undefined) concerns.push(indexProblem)
+    if (leaderStoreId === undefined) concerns.push('no-leader')
+    else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, normalStores, figures?.raft)) {
+      concerns.push('degraded')
+    }
+    if ((lagOf(figures?.raft) ?? 0) >= LAGGING_ENTRIES) concerns.push('replication-lag')
+    if (differsInEpoch(entry, maps)) concerns.push('other-epoch')
+  }
+  return {
+    entry,
+    status,
+    tableName: labelOfTable(maps.names, listedTableIdOf(entry)) ?? tableNameIn(entry.name),
+    ownTableName: labelOfTable(maps.names, ownTableIdOf(entry)) ?? tableNameIn(entry.name),
+    leaderStoreId,
+    storeIds,
+    learnerStoreIds,
+    figures,
+    index,
+    concerns: concerns.length === 0 ? NO_CONCERNS : concerns,
+  }
+}
+
+function indexOf(region: MappedRegion, hasLeader: boolean, { reports, askedIndexes }: ClusterMaps): IndexSummary {
+  if (!hasLeader) return { state: 'leaderless' }
+  const index = newestIndex(askedIndexes?.get(region.entry.id), reportedIndex(region, reports))
+  // The store has not become the leader yet, or another one has.
+  return index === undefined || index.state === 'absent' ? { state: 'unreported' } : index
+}
+
+/**
+ * The store that leads a region. Undefined if it or half of the voters do not run: coordinators then still name the last leader.
+ *
+ * @param running the ids of the stores that run
+ * @param answers the stores' answers, which take precedence over the coordinators' map
+ */
+export function runningLeader(
+  { entry, status }: MappedRegion,
+  running: ReadonlySet<number>,
+  answers?: LeaderAnswers,
+): number | undefined {
+  if (answers?.leaderless.has(entry.id) === true) return undefined
+  const leaderId = answers?.elected.get(entry.id) ?? status.lastLeaderId
+  const voters = entry.peers.filter(({ role }) => role === 'voter')
+  const canElect = 2 * voters.filter(({ storeId }) => running.has(storeId)).length > voters.length
+  return canElect && running.has(leaderId ?? 0) ? leaderId : undefined
+}
+
+const NO_CONCERNS: readonly RegionConcern[] = []
+
+/** A cache: many regions of a large cluster share one array of peers. */
+const knownStores = new WeakMap<readonly Peer[], PeerStores>()
+
+function storesOf(peers: readonly Peer[]): PeerStores {
+  const known = knownStores.get(peers)
+  if (known !== undefined) return known
+  const idsOf = (wanted: Peer['role']) => peers.filter(({ role }) => role === wanted).map(({ storeId }) => storeId)
+  const learnerStoreIds = idsOf('learner')
+  const stores = { storeIds: [...idsOf('voter'), ...learnerStoreIds], learnerStoreIds }
+  knownStores.set(peers, stores)
+  return stores
+}
+
+/** Whether a store with a replica is down, or the leader cannot reach it. */
+function isDegraded(
+  storeIds: readonly number[],
+  normalStores: ReadonlySet<number>,
+  leader: ReplicaRaft | undefined,
+): boolean {
+  if (storeIds.some((storeId) => !normalStores.has(storeId))) return true
+  return leader?.followers.some(({ isStable, isReached }) => !isStable && !isReached) === true
+}
+
+const differsInEpoch = ({ id, epoch, peers }: Region, { reports }: ClusterMaps): boolean =>
+  peers.some(({ storeId }) => !isSameEpoch(reports.get(storeId)?.regions.get(id)?.epoch ?? epoch, epoch))
+
+/** The stores with a replica that votes. */
+export function votersOf(
+  { storeIds, learnerStoreIds }: RegionFacts,
+  stores: readonly Store[],
+  answers: (storeId: number) => boolean,
+): readonly Voter[] {
+  return storeIds
+    .filter((storeId) => !learnerStoreIds.includes(storeId))
+    .map((storeId) => {
+      const store = stores.find(({ id }) => id === storeId)
+      return { storeId, raftAddress: formatLocation(store?.raftLocation), answers: answers(storeId) }
+    })
+}
+
+/**
+ * Names of DingoDB's regions contain the table: `T_50001_USERS_part_60003[80001]`, or of an index
+ * `I_50001_USERS.BY_NAME_part_60004[80002]`. Undefined for other names.
+ */
+export function tableNameIn(regionName: string): string | undefined {
+  const [, kind, name] = /^([TI])_\d+_(.+)_part_\d+(?:\[|$)/.exec(regionName) ?? []
+  return kind === 'I' ? name?.split('.')[0] : name
+}
+
+/** Reads the facts of all regions for a screen. @throws the errors of {@link ClusterReader.mapsOrLast} */
+export async function readRegionFacts(reader: ClusterReader): Promise<FactsOfMaps> {
+  const { maps } = await reader.mapsOrLast()
+  return factsOfMaps(maps, reader.clock)
+}

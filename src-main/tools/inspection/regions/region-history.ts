@@ -1,0 +1,141 @@
+import type { Sentences } from '../../../words/text'
+import type { DecisionView } from '../../../words/decisions'
+import type { Job } from '../../../database/model/job'
+import { commandsOf } from '../../../database/model/job'
+import type { CommandOf, CommandType } from '../../../database/model/region-command'
+import { storeIdsOf } from '../../../database/model/region'
+import { hexToBytes } from '../../../base/bytes/hex'
+import type { UnplacedChange } from '../heat-map/heat-marks'
+import type { TableNames } from '../keys/key-view'
+import { keyViewOf } from '../keys/key-view'
+import type { ClusterReader } from '../cluster-reader'
+import { lastFailureOf } from './read-job'
+
+const MAX_EVENTS = 50
+
+/** The regions that a change concerns, or the stores of one region. */
+export interface HistorySide {
+  readonly regionIds: readonly number[]
+  readonly storeIds: readonly number[]
+}
+
+/** Changes of regions, newest first. */
+export type RegionHistory = RegionHistoryEvent[]
+
+/** A change of a region, and the job that made it. */
+export interface RegionHistoryEvent extends Change {
+  /** 0 if the change had no job, or if the program only saw its result. */
+  readonly jobId: number
+  /** The region of the job's first command. */
+  readonly regionId: number
+  /** Wall time at which the job was created. */
+  readonly atMs: number | undefined
+  /** A cancelled job counts as failed. */
+  readonly state: 'running' | 'done' | 'failed'
+  /** Why the last failed attempt failed. */
+  readonly error: Sentences | string | undefined
+  /** Set if a scheduler of this program made the change. */
+  readonly decision?: DecisionView | undefined
+}
+
+interface Change {
+  readonly kind: 'create' | 'delete' | 'split' | 'merge' | 'move' | 'add' | 'remove' | 'leader'
+  readonly before: HistorySide
+  readonly after: HistorySide
+  /** Set for a split: the new start key of the region that was split. */
+  readonly key?: string
+}
+
+/**
+ * The changes of a region, newest first. Includes those of the region that it was split from, up to the split, and of regions
+ * that were merged into it.
+ */
+export function historyOf(jobs: readonly Job[], regionId: number, names: TableNames): RegionHistory {
+  /** The last job of each region that is part of this history. */
+  const until = new Map([[regionId, Infinity]])
+  return changesOfJobs(jobs, names)
+    .filter(({ jobId, state, before, after, ...change }) => {
+      const isKnown = (id: number) => jobId <= (until.get(id) ?? -1)
+      if (![change.regionId, ...before.regionIds, ...after.regionIds].some(isKnown)) return false
+      for (const id of state === 'failed' ? [] : before.regionIds) if (!until.has(id)) until.set(id, jobId)
+      return true
+    })
+    .slice(0, MAX_EVENTS)
+}
+
+/** Returns the changes that jobs made to any region, newest first. */
+export function changesOfJobs(jobs: readonly Job[], names: TableNames): RegionHistory {
+  return jobs
+    .toSorted((left, right) => right.id - left.id)
+    .flatMap((job): RegionHistory => {
+      const change = changeOf(job, names)
+      const [first] = commandsOf(job)
+      if (change === undefined || first === undefined) return []
+      const state = job.finishedAtMs === undefined ? 'running' : job.status === 'DONE' ? 'done' : 'failed'
+      const atMs = job.createdAtMs || undefined
+      return [{ ...change, jobId: job.id, regionId: first.regionId, atMs, state, error: lastFailureOf(job) }]
+    })
+}
+
+/** Returns a change that had no job, or that the program noticed between two region maps. */
+export function changeWithoutJob(seen: UnplacedChange, names: TableNames): RegionHistoryEvent {
+  const { kind, regionId, atMs, toStoreId } = seen
+  const key = kind === 'split' && seen.key !== undefined ? hexToBytes(seen.key) : undefined
+  return {
+    kind: kind === 'transfer' ? 'leader' : kind,
+    jobId: 0,
+    regionId,
+    atMs,
+    state: 'done',
+    error: undefined,
+    before: storesSide([]),
+    after: storesSide(toStoreId === undefined ? [] : [toStoreId]),
+    ...(key && { key: keyViewOf(key, names).text }),
+  }
+}
+
+const regionsSide = (...regionIds: readonly number[]): HistorySide => ({ regionIds, storeIds: [] })
+const storesSide = (storeIds: Iterable<number>): HistorySide => ({
+  regionIds: [],
+  storeIds: [...storeIds].sort((a, b) => a - b),
+})
+
+/** Undefined for jobs that change nothing that users see, such as snapshots. */
+function changeOf(job: Job, names: TableNames): Change | undefined {
+  const commands = commandsOf(job)
+  const of = <Type extends CommandType>(type: Type) =>
+    commands.filter((command): command is CommandOf<Type> => command.type === type)
+  const storesWith = (type: CommandType) => of(type).map(({ storeId }) => storeId)
+  const [split] = of('CMD_SPLIT')
+  if (split !== undefined) {
+    const { regionId: parentId, childId } = split
+    const key = keyViewOf(split.key, names).text
+    return { kind: 'split', before: regionsSide(parentId), after: regionsSide(childId, parentId), key }
+  }
+  const [merge] = of('CMD_MERGE')
+  if (merge !== undefined) {
+    return { kind: 'merge', before: regionsSide(merge.sourceId, merge.targetId), after: regionsSide(merge.targetId) }
+  }
+  const [peerChange] = of('CMD_CHANGE_PEER')
+  if (peerChange !== undefined) {
+    const after = storeIdsOf(peerChange.region)
+    const added = storesWith('CMD_CREATE')
+    const before = new Set([...after.filter((id) => !added.includes(id)), ...storesWith('CMD_DELETE')])
+    const kind = before.size === after.length ? 'move' : before.size < after.length ? 'add' : 'remove'
+    return { kind, before: storesSide(before), after: storesSide(after) }
+  }
+  const [transfer] = of('CMD_TRANSFER_LEADER')
+  if (transfer !== undefined) {
+    return { kind: 'leader', before: storesSide([transfer.storeId]), after: storesSide([transfer.peer.storeId]) }
+  }
+  const created = storesWith('CMD_CREATE')
+  if (created.length > 0) return { kind: 'create', before: storesSide([]), after: storesSide(created) }
+  const deleted = storesWith('CMD_DELETE')
+  return deleted.length === 0 ? undefined : { kind: 'delete', before: storesSide(deleted), after: storesSide([]) }
+}
+
+/** Reads all jobs of the last days, so call it only to show the history. @throws the errors of the client */
+export async function readRegionHistory(reader: ClusterReader, regionId: number): Promise<RegionHistory> {
+  const [jobs, names] = await Promise.all([reader.client().inspection.jobs({ finished: true }), reader.catalogue()])
+  return historyOf(jobs, regionId, names)
+}

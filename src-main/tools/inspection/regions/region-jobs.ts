@@ -1,0 +1,144 @@
+import { parseWallTime } from '../../../database/model/keys/timestamp'
+import type { Store } from '../../../database/model/store'
+import type { Job, JobCheck, JobOperation } from '../../../database/model/job'
+import type { RegionCommand } from '../../../database/model/region-command'
+import { storeIdsOf } from '../../../database/model/region'
+import type { RegionChangeRecord } from '../../../database/rpc/generated/dingodb/store_internal_pb'
+
+/** A job of the coordinators, in DingoDB's terms. */
+export interface JobDetail {
+  readonly jobId: number
+  /** Such as `CreateRegion`. */
+  readonly name: string
+  /** `RUNNING`, `CANCELLING`, or a result such as `DONE`. */
+  readonly status: string
+  readonly isFinished: boolean
+  /** Wall time, like the next two; undefined if the job does not have it. */
+  readonly createdAtMs: number | undefined
+  readonly updatedAtMs: number | undefined
+  readonly finishedAtMs: number | undefined
+  /** An index into `tasks`; undefined once the job has finished. */
+  readonly currentTask: number | undefined
+  /** Each task starts when the previous one is done. */
+  readonly tasks: Array<{ readonly commands: JobCommandView[]; readonly checks: JobCheckView[] }>
+  /** The regions that its commands change, in ascending order. */
+  readonly regionIds: number[]
+  /** The error of the first command that has failed. */
+  readonly lastError: string | undefined
+}
+
+/** One change to one region on one store. */
+interface JobCommandView {
+  readonly commandId: number
+  /** A `RegionCmdType`, such as `CMD_SPLIT`. */
+  readonly type: string
+  readonly regionId: number
+  readonly storeId: number
+  /** A `RegionCmdStatus`, such as `STATUS_DONE`. */
+  readonly status: string
+  /** Undefined unless the command has failed. */
+  readonly error: string | undefined
+}
+
+/** A condition that must hold before the next task starts. */
+interface JobCheckView {
+  /** The store to ask; undefined if the coordinators can check the condition themselves. */
+  readonly storeId: number | undefined
+  readonly regionId: number
+  /** Selects the text `inspector.check.*`. */
+  readonly waitsFor: 'members' | 'leader' | 'leads' | 'frozen' | 'keys' | 'replica' | 'serves'
+  readonly isDone: boolean
+}
+
+/** An event that a store has recorded while a job changed its replica. */
+export interface ReplicaChangeEvent {
+  readonly storeId: number
+  readonly jobId: number
+  /** What happened, in the store's own words. */
+  readonly event: string
+  /** The store's description of the job. */
+  readonly content: string
+  /** Wall time; undefined if the store's text for it cannot be read. */
+  readonly atMs: number | undefined
+}
+
+export function jobDetail(job: Job): JobDetail {
+  const tasks = job.steps.map((operations) => ({
+    commands: operations.flatMap(({ commands }) => commands).map(commandView),
+    checks: operations.flatMap(checkView),
+  }))
+  const commands = tasks.flatMap((task) => task.commands)
+  const isFinished = job.finishedAtMs !== undefined
+  return {
+    jobId: job.id,
+    name: job.name,
+    status: job.status,
+    isFinished,
+    createdAtMs: knownTime(job.createdAtMs),
+    updatedAtMs: knownTime(job.updatedAtMs),
+    finishedAtMs: knownTime(job.finishedAtMs),
+    currentTask: isFinished ? undefined : job.nextStep,
+    tasks,
+    regionIds: [...new Set(commands.map(({ regionId }) => regionId))].sort((left, right) => left - right),
+    lastError: commands.find(({ error }) => error !== undefined)?.error,
+  }
+}
+
+const knownTime = (ms: number | undefined): number | undefined => (ms === 0 ? undefined : ms)
+
+/** The stores that the current task of a job still needs, in the order of their ids. */
+export function awaitedStores({ steps, nextStep, finishedAtMs }: Job): readonly number[] {
+  const current = finishedAtMs === undefined ? (steps[nextStep] ?? []) : []
+  const needed = current.flatMap(({ storeId, isDone, check, commands }) => {
+    // DingoDB leaves the status of the commands unchanged.
+    if (isDone) return []
+    // The region has its new members only when all of them have the data.
+    if (check?.kind === 'entry') return storeIdsOf({ peers: check.peers ?? [] })
+    if (check !== undefined) return [storeId]
+    return commands
+      .filter(({ status }) => status !== 'STATUS_DONE')
+      .flatMap((command) => [
+        command.storeId,
+        ...(command.type === 'CMD_CHANGE_PEER' ? storeIdsOf(command.region) : []),
+      ])
+  })
+  return [...new Set(needed)].filter((storeId) => storeId > 0).sort((left, right) => left - right)
+}
+
+/** The stores that do not run, and without which a job cannot continue. */
+export const missingStores = (job: Job, stores: readonly Store[]): readonly number[] =>
+  awaitedStores(job).filter((storeId) => stores.some(({ id, state }) => id === storeId && state !== 'STORE_NORMAL'))
+
+const commandView = ({ id, type, regionId, storeId, status, error }: RegionCommand): JobCommandView => ({
+  commandId: id,
+  type,
+  regionId,
+  storeId,
+  status,
+  error: status === 'STATUS_FAIL' ? error?.message || status : undefined,
+})
+
+function checkView({ storeId, isDone, check }: JobOperation): JobCheckView[] {
+  if (check === undefined) return []
+  return [{ storeId: storeId > 0 ? storeId : undefined, regionId: check.regionId, waitsFor: waitsFor(check), isDone }]
+}
+
+function waitsFor(check: JobCheck): JobCheckView['waitsFor'] {
+  if (check.kind === 'entry') return check.peers === undefined ? 'leader' : 'members'
+  if (check.mustLead === true) return 'leads'
+  if (check.state === 'MERGING') return 'frozen'
+  if (check.range !== undefined) return 'keys'
+  return check.peers === undefined ? 'serves' : 'replica'
+}
+
+/** Lists the events in the change records of a store, oldest first. */
+export const changesOf = (storeId: number, records: readonly RegionChangeRecord[]): ReplicaChangeEvent[] =>
+  records.flatMap(({ jobId, jobContent, timeline }) =>
+    timeline.map(({ time, event }) => ({
+      storeId,
+      jobId: Number(jobId),
+      event,
+      content: jobContent,
+      atMs: parseWallTime(time),
+    })),
+  )

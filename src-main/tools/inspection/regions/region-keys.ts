@@ -1,0 +1,114 @@
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import { partitionIdOf, USER_KEY_AT } from '../../../database/model/keys/store-key'
+import { VECTOR_ID_END, vectorIdOf, vectorIdsOf } from '../../../database/model/keys/vector-key'
+import type { KeyRange } from '../../../database/model/key-range'
+import type { Region } from '../../../database/model/region'
+import type { TableRegionKeys } from '../../../database/tracing/common/table-stages'
+import { tableLabel } from '../common/table-label'
+import { layoutOf } from '../../../database/client/table-description'
+import type { Catalogue, CatalogueTable } from '../tables/catalogue'
+import { boundaryText, keyViewOf } from '../keys/key-view'
+
+/**
+ * The keys of a table that belong to one region: a range, whose open ends are empty, or a part of all hashes. Undefined if the
+ * table does not say. With `areIds`, the ends are the ids of vectors.
+ */
+export type RegionKeys = TableRegionKeys | undefined
+
+/** By partition id. Tables are objects of a cache, so their keys are decoded once. */
+const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>>()
+
+export function regionKeys(
+  region: Pick<Region, 'partitionId' | 'range' | 'vectorIndex'>,
+  table: CatalogueTable | undefined,
+): RegionKeys {
+  const { partitionId, range, vectorIndex } = region
+  if (vectorIndex !== undefined) return vectorIdRange(range, table?.partitions ?? [])
+  if (table === undefined) return undefined
+  let keys = keysOfTables.get(table)
+  if (keys === undefined) keysOfTables.set(table, (keys = partitionKeys(table)))
+  const partition = keys.get(partitionId)
+  // A split region begins or ends within its partition.
+  const from = boundaryText(range.start.subarray(USER_KEY_AT), table.rows)
+  const to = boundaryText(range.end.subarray(USER_KEY_AT), table.rows)
+  if (from === '' && to === '') return partition
+  if (partition === undefined) return { from, to }
+  if ('hashPart' in partition) return { from, to, within: partition }
+  return { from: from || partition.from, to: to || partition.to }
+}
+
+/**
+ * Returns both ends of a region in English: `people/g` and `end of people`. The stored ends of a partition, such as `r/1002`, say
+ * nothing to users. Undefined if the region belongs to no known table.
+ */
+export function tableRangeTexts(
+  range: KeyRange,
+  names: Pick<Catalogue, 'tableOfPartition'>,
+): readonly [start: string, end: string] | undefined {
+  const partitionId = partitionIdOf(range.start) ?? 0
+  const table = names.tableOfPartition(partitionId)
+  const keys = regionKeys({ partitionId, range, vectorIndex: undefined }, table)
+  if (table === undefined || keys === undefined) return undefined
+  return endTexts(tableLabel(table), keys)
+}
+
+/** Returns both ends of some keys of the table `name` in English, as {@link tableRangeTexts} does. */
+export function endTexts(name: string, keys: TableRegionKeys): readonly [start: string, end: string] {
+  const { from, to, within } = 'hashPart' in keys ? { from: '', to: '', within: keys } : keys
+  const part = within === undefined ? '' : `, hash part ${String(within.hashPart + 1)} of ${String(within.hashParts)}`
+  const start = from === '' ? `start of ${name}` : `${name}/${from}`
+  const end = to === '' ? `end of ${name}` : `${name}/${to}`
+  return [start + part, end + part]
+}
+
+/**
+ * Returns both ends of a range that may be damaged. Only the exact ends of its partition get the words of
+ * {@link tableRangeTexts}, so that a wrong end never looks like the right one.
+ */
+export function comparedEndTexts(range: KeyRange, names: Catalogue): readonly [start: string, end: string] {
+  const partitionId = partitionIdOf(range.start) ?? 0
+  const hasVectors = names.vectorTableOfPartition?.(partitionId) !== undefined
+  const [start, end] = (hasVectors ? undefined : tableRangeTexts(range, names)) ?? []
+  const shown = (key: Uint8Array, borderId: number, words: string | undefined) =>
+    words !== undefined && key.length === USER_KEY_AT && partitionIdOf(key) === borderId
+      ? words
+      : keyViewOf(key, names).text
+  return [shown(range.start, partitionId, start), shown(range.end, partitionId + 1, end)]
+}
+
+/** Returns whether a range partition begins at the key. Its first region may be stored with an earlier start, which no row can have. */
+export function beginsPartition(key: Uint8Array, names: Pick<Catalogue, 'tableOfPartition'>): boolean {
+  const table = names.tableOfPartition(partitionIdOf(key) ?? 0)
+  const layout = table && layoutOf(table.definition)
+  if (table === undefined || layout?.strategy !== 'range') return false
+  const index = table.partitions.findIndex(({ partitionId }) => partitionId === partitionIdOf(key))
+  const boundary = layout.boundaries[index - 1]
+  return boundary !== undefined && compareBytes(boundary, key.subarray(USER_KEY_AT)) === 0
+}
+
+/** The ids of a region with vectors. Each partition's keys reach to the largest id, but the next one gets those from its own first id. */
+export function vectorIdRange(range: KeyRange, partitions: CatalogueTable['partitions']) {
+  const { start, end } = vectorIdsOf(range)
+  const firstIds = partitions.map((partition) => vectorIdOf(partition.range.start))
+  const to = firstIds.reduce((least, id) => (id > start && id < least ? id : least), end)
+  return { from: start > 0n ? String(start) : '', to: to < VECTOR_ID_END ? String(to) : '', areIds: true } as const
+}
+
+function partitionKeys({ definition, rows, partitions }: CatalogueTable): ReadonlyMap<number, RegionKeys> {
+  const layout = layoutOf(definition)
+  const keysOf = (index: number): RegionKeys => {
+    switch (layout.strategy) {
+      case 'single':
+        return { from: '', to: '' }
+      case 'range': {
+        const boundary = (at: number) => boundaryText(layout.boundaries[at] ?? noBytes, rows)
+        return { from: boundary(index - 1), to: boundary(index) }
+      }
+      case 'hash':
+        return { hashPart: index, hashParts: partitions.length }
+      case 'unknown':
+        return undefined
+    }
+  }
+  return new Map(partitions.map(({ partitionId }, index) => [partitionId, keysOf(index)]))
+}

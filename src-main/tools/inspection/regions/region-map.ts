@@ -1,0 +1,120 @@
+import type { Message } from '@bufbuild/protobuf'
+import { isMessage } from '@bufbuild/protobuf'
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import type { Epoch } from '../../../database/model/epoch'
+import { epochText } from '../../../database/model/epoch'
+import { isEmptyRange } from '../../../database/model/key-range'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { Peer } from '../../../database/model/peer'
+import type { Region, RegionEntry, RegionStateName } from '../../../database/model/region'
+import type { RegionMap } from '../../../database/rpc/generated/dingodb/common_pb'
+import { RegionMapSchema } from '../../../database/rpc/generated/dingodb/common_pb'
+import { mappedRegionOf } from '../../../database/rpc/messages/mapped-region'
+import type { MapOptions } from '../../../database/client/client-core'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+
+/** Reads all regions, in the order of their ids. @throws the errors of the client */
+export async function readRegionMap(
+  { inspection }: Pick<ClusterClient, 'inspection'>,
+  options: MapOptions = {},
+): Promise<MappedRegion[]> {
+  const converter = new RegionMapConverter()
+  const regions = converter.regionsOf(await inspection.regionMap({ ...options, onSlice: converter.onSlice }))
+  return regions.sort((left, right) => left.entry.id - right.entry.id)
+}
+
+/**
+ * Whether a merge has taken the keys of the region, or a split has not given it any yet. False for an entry without a range:
+ * that one is damaged, and users should see it.
+ */
+export const lacksKeys = ({ range }: Region): boolean => range.start.length > 0 && isEmptyRange(range)
+
+/**
+ * Whether a split has only prepared the region: NEW without replicas, STANDBY with some. Its range begins above its end. If the
+ * split fails or is cancelled, DingoDB keeps it like this.
+ */
+export const isPlanned = (entry: RegionEntry): boolean =>
+  (entry.state === 'REGION_NEW' || entry.state === 'REGION_STANDBY') && lacksKeys(entry)
+
+const removedRegion: ReadonlySet<RegionStateName> = new Set([
+  'REGION_DELETE',
+  'REGION_DELETING',
+  'REGION_DELETED',
+  'REGION_TOMBSTONE',
+] as const)
+
+/** Whether the coordinators are removing or still preparing the region, so that not all stores have a replica. */
+export const isIncomplete = (region: RegionEntry): boolean => removedRegion.has(region.state) || isPlanned(region)
+
+/** The id of the index if the region belongs to one, otherwise that of its table; 0 for neither. */
+export const ownTableIdOf = ({ indexId, tableId }: Region): number => indexId || tableId
+
+/** The table under which a region is listed: that of its index, or the index itself if it is a vector table. 0 if there is none. */
+export const listedTableIdOf = ({ indexId, tableId }: Region): number => tableId || indexId
+
+/** The size of the buffers that keys are copied into. */
+const KEY_BUFFER_BYTES = 64 * 1024
+
+/**
+ * Converts the map while it is decoded, into a third of the memory of its messages. Regions share equal epochs and peers, and
+ * their keys no longer keep the whole answer in memory.
+ */
+export class RegionMapConverter {
+  /** A call that is repeated decodes another message. */
+  readonly #converted = new WeakMap<RegionMap, MappedRegion[]>()
+  readonly #epochs = new Map<string, Epoch>()
+  readonly #peers = new Map<string, readonly Peer[]>()
+  #keys = noBytes
+  #usedBytes = 0
+  /** Most regions begin where another one ends. */
+  #lastKey = noBytes
+
+  /** Pass it in the options of the call. */
+  readonly onSlice = (message: Message): void => {
+    if (isMessage(message, RegionMapSchema)) this.regionsOf(message)
+  }
+
+  /** Takes the regions out of the message. @returns all that the message has had so far */
+  regionsOf(map: RegionMap | undefined): MappedRegion[] {
+    if (map === undefined) return []
+    const regions = this.#converted.get(map) ?? []
+    this.#converted.set(map, regions)
+    for (const message of map.regions.splice(0)) {
+      const { entry, status } = mappedRegionOf(message)
+      regions.push({ entry: this.#compact(entry), status })
+    }
+    return regions
+  }
+
+  #compact(entry: RegionEntry): RegionEntry {
+    const { epoch, peers, range } = entry
+    return {
+      ...entry,
+      epoch: share(this.#epochs, epochText(epoch), epoch),
+      peers: share(this.#peers, peers.map(describePeer).join(), peers),
+      range: { start: this.#key(range.start), end: this.#key(range.end) },
+    }
+  }
+
+  #key(key: Uint8Array): Uint8Array {
+    if (compareBytes(key, this.#lastKey) === 0) return this.#lastKey
+    if (this.#usedBytes + key.length > this.#keys.length) {
+      this.#keys = new Uint8Array(Math.max(KEY_BUFFER_BYTES, key.length))
+      this.#usedBytes = 0
+    }
+    this.#lastKey = this.#keys.subarray(this.#usedBytes, this.#usedBytes + key.length)
+    this.#lastKey.set(key)
+    this.#usedBytes += key.length
+    return this.#lastKey
+  }
+}
+
+/** Returns the first value that had this description. */
+function share<Value>(known: Map<string, Value>, description: string, value: Value): Value {
+  const first = known.get(description)
+  if (first === undefined) known.set(description, value)
+  return first ?? value
+}
+
+const describePeer = ({ storeId, role, incarnation, serverLocation: server, raftLocation: raft }: Peer): string =>
+  [storeId, role, incarnation, server.host, server.port, raft.host, raft.port].join(' ')

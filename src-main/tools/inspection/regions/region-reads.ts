@@ -1,0 +1,63 @@
+import type { ErrorCode } from '../../../base/errors/error-codes'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+
+/** A region that could not be read. */
+export interface RegionFailure {
+  readonly regionId: number
+  readonly error: SerializedSandboxError
+}
+
+/** Others, such as CANCELLED, would end the reading of any region. */
+const OF_A_REGION: ReadonlySet<ErrorCode> = new Set([
+  'CLIENT_NO_REGION',
+  'CLIENT_TIMED_OUT',
+  'CLIENT_TOO_LARGE',
+  'DINGODB_ERROR',
+  'RPC_DEADLINE_EXCEEDED',
+  'RPC_FAILED',
+  'RPC_UNAVAILABLE',
+])
+
+/** The id or address of the leading store; undefined for a region without a leader. */
+type Leader = string | undefined
+
+/** Reads many regions, of which some may not answer. */
+export class RegionReads {
+  readonly #hasAnswered: Map<Leader, boolean>
+
+  /** @param silent leaders that need not be asked */
+  constructor(silent: readonly Leader[] = []) {
+    this.#hasAnswered = new Map(silent.map((leader) => [leader, false]))
+  }
+
+  /**
+   * Does not ask a leader again that has never answered, so that its regions together cost little time.
+   *
+   * @returns the error if the region cannot be read
+   * @throws errors that do not depend on the region
+   */
+  async read<Result>(regionId: number, leader: Leader, read: () => Promise<Result>): Promise<Result | SandboxError> {
+    if (this.#hasAnswered.get(leader) === false) return notAsked(regionId, leader)
+    try {
+      const result = await read()
+      this.#hasAnswered.set(leader, true)
+      return result
+    } catch (thrown) {
+      const error = SandboxError.from(thrown)
+      if (!OF_A_REGION.has(error.code)) throw error
+      const isSilent = error.code === 'CLIENT_TIMED_OUT' && this.#hasAnswered.get(leader) !== true
+      this.#hasAnswered.set(leader, !isSilent)
+      return error
+    }
+  }
+}
+
+function notAsked(regionId: number, leader: Leader): SandboxError {
+  const why =
+    leader === undefined
+      ? text('regionErrors.unfinished', { progress: text('regionErrors.withoutLeader', { region: regionId }) })
+      : text('data.storeSilent', { store: leader })
+  return new SandboxError('CLIENT_TIMED_OUT', why)
+}

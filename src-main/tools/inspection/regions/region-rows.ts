@@ -1,0 +1,206 @@
+import type { Clock } from '../../../base/env'
+import { sortInSlices, inSlices } from '../../../base/env/time/in-slices'
+import type { ClusterMaps } from '../cluster-reader'
+import type { TableNames } from '../keys/key-view'
+import { listedTableIdOf } from './region-map'
+import { keyViewOf } from '../keys/key-view'
+import type { RegionConcern, RegionGrouping, RegionSortField } from '../../../database/model/region-choices'
+import type { FactsOfMaps, RegionFacts } from './region-facts'
+import { factsOfMaps } from './region-facts'
+import type { RegionRow } from './region-row'
+import { regionRow } from './region-row'
+import { lagOf } from './replica-raft'
+
+/** One page of the regions that match a {@link RegionRowsQuery}, with totals. */
+export interface RegionRowsPage {
+  /** Wall time at which the region map was read. */
+  readonly takenAtMs: number
+  /** At most `limit` rows, beginning at `offset`. */
+  readonly rows: readonly RegionRow[]
+  /** The number of regions that match, on all pages. */
+  readonly total: number
+  /** The number of regions in the cluster. */
+  readonly all: number
+  /** How many regions of the whole cluster have each concern. */
+  readonly concerns: Readonly<Record<RegionConcern, number>>
+  /** Only if the cluster has a region with vectors. */
+  readonly hasVectors?: true
+  /** The groups on all pages; empty unless the query groups the rows. */
+  readonly groups: RegionGroup[]
+}
+
+export interface RegionRowsQuery {
+  /** Part of the name, the table's name or the start key, or a region id. Empty for all. */
+  readonly text: string
+  /** Empty for all. */
+  readonly concerns: readonly RegionConcern[]
+  readonly tableId: number | undefined
+  readonly storeId: number | undefined
+  readonly sortBy: RegionSortField
+  readonly descending: boolean
+  /** Groups are sorted by name. */
+  readonly groupBy: RegionGrouping
+  readonly offset: number
+  /** 1 to 1,000. */
+  readonly limit: number
+}
+
+/** Consecutive rows with the same table or leader. `offset` is the index of the first one. */
+export interface RegionGroup {
+  readonly key: string
+  readonly label: string
+  readonly offset: number
+  count: number
+}
+
+/** Caches the last selection, so that scrolling through 100,000 rows sorts them once. */
+export class RegionRowsReader {
+  readonly #clock: Pick<Clock, 'atEndOfTurn'>
+  #selected:
+    | { readonly of: FactsOfMaps; readonly key: string; readonly selection: Promise<SelectedRegions> }
+    | undefined
+
+  constructor(clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#clock = clock
+  }
+
+  /** Drops the cache. */
+  forget(): void {
+    this.#selected = undefined
+  }
+
+  async page(maps: ClusterMaps, { offset, limit, ...choice }: RegionRowsQuery): Promise<RegionRowsPage> {
+    const of = await factsOfMaps(maps, this.#clock)
+    const key = JSON.stringify(Object.entries(choice).sort())
+    if (this.#selected?.of !== of || this.#selected.key !== key) {
+      this.#selected = { of, key, selection: selectRegions(of, choice, this.#clock) }
+    }
+    const { regions, ...totals } = await this.#selected.selection
+    const rows: readonly RegionRow[] = regions
+      .slice(offset, offset + limit)
+      .map((facts) => regionRow(facts, maps.names))
+    return {
+      takenAtMs: maps.takenAtMs,
+      rows,
+      total: regions.length,
+      all: of.facts.length,
+      concerns: of.concerns,
+      ...(of.facts.some(({ index }) => index !== undefined) && { hasVectors: true }),
+      ...totals,
+    }
+  }
+}
+
+/** A query without its page. */
+type RegionChoice = Omit<RegionRowsQuery, 'offset' | 'limit'>
+
+interface SelectedRegions {
+  readonly regions: readonly RegionFacts[]
+  readonly groups: RegionGroup[]
+}
+
+/** Filters, sorts and groups in slices, so that the thread can do other work in between. */
+async function selectRegions(
+  { facts, maps }: FactsOfMaps,
+  choice: RegionChoice,
+  clock: Pick<Clock, 'atEndOfTurn'>,
+): Promise<SelectedRegions> {
+  const isWanted = wantedBy(choice, maps.names)
+  const valueOf = sortValues[choice.sortBy]
+  const wanted: Sorted[] = []
+  await inSlices(facts, clock, (region) => {
+    if (isWanted(region)) wanted.push({ facts: region, value: valueOf(region) })
+  })
+  const isInOrder = choice.sortBy === 'regionId' && !choice.descending && choice.groupBy === 'none'
+  const sorted = isInOrder ? wanted : await sortInSlices(wanted, clock, comparing(choice))
+  const regions: RegionFacts[] = []
+  const groups: RegionGroup[] = []
+  await inSlices(sorted, clock, ({ facts: region }) => {
+    if (choice.groupBy !== 'none') addToGroup(groups, groupOf(region, choice.groupBy), regions.length)
+    regions.push(region)
+  })
+  return { regions, groups }
+}
+
+function wantedBy(choice: RegionChoice, names: TableNames): (facts: RegionFacts) => boolean {
+  const { tableId, storeId } = choice
+  const text = choice.text.trim().toLowerCase()
+  const concerns = new Set(choice.concerns)
+  return (facts) =>
+    (tableId === undefined || listedTableIdOf(facts.entry) === tableId) &&
+    (storeId === undefined || facts.storeIds.includes(storeId)) &&
+    (concerns.size === 0 || facts.concerns.some((concern) => concerns.has(concern))) &&
+    (text === '' || hasText(facts, text, names))
+}
+
+/** Decoding the key is expensive, so check it last. */
+function hasText({ entry, tableName }: RegionFacts, text: string, names: TableNames): boolean {
+  if (String(entry.id) === text || entry.name.toLowerCase().includes(text)) return true
+  if (tableName?.toLowerCase().includes(text) === true) return true
+  return keyViewOf(entry.range.start, names).text.toLowerCase().includes(text)
+}
+
+type Sortable = number | string | undefined
+
+/** The value by which each field of a row is sorted. Rows are only built for one page. */
+const sortValues = {
+  regionId: ({ entry }) => entry.id,
+  name: ({ entry }) => entry.name,
+  state: ({ entry }) => entry.state,
+  startKey: ({ entry }) => bytesInOrder(entry.range.start),
+  leaderStoreId: ({ leaderStoreId }) => leaderStoreId,
+  tableName: ({ tableName }) => tableName,
+  sizeBytes: ({ figures }) => figures?.sizeBytes,
+  keyCount: ({ figures }) => figures?.keyCount,
+  appliedIndex: ({ figures }) => figures?.raft?.appliedIndex,
+  lag: ({ figures }) => lagOf(figures?.raft),
+  term: ({ figures }) => figures?.raft?.term,
+} satisfies Readonly<Record<RegionSortField, (facts: RegionFacts) => Sortable>>
+
+/** Sorts like the bytes, but many times faster. */
+function bytesInOrder(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
+}
+
+/** A region with its sort value, which is computed once instead of in each comparison. */
+interface Sorted {
+  readonly facts: RegionFacts
+  readonly value: Sortable
+}
+
+/** The id makes the order stable. */
+function comparing({ descending, groupBy }: RegionChoice): (left: Sorted, right: Sorted) => number {
+  const direction = descending ? -1 : 1
+  return (left, right) =>
+    (groupBy === 'none' ? 0 : compareGroups(left.facts, right.facts, groupBy)) ||
+    compareValues(left.value, right.value, direction) ||
+    left.facts.entry.id - right.facts.entry.id
+}
+
+/** Unknown values come last in both directions. */
+function compareValues(left: Sortable, right: Sortable, direction: number): number {
+  if (left === undefined || right === undefined) {
+    return left === right ? 0 : left === undefined ? 1 : -1
+  }
+  if (typeof left === 'number' && typeof right === 'number') return (left - right) * direction
+  return left < right ? -direction : left > right ? direction : 0
+}
+
+type Grouping = Exclude<RegionChoice['groupBy'], 'none'>
+
+/** Two schemas may have tables of the same name. */
+function compareGroups(left: RegionFacts, right: RegionFacts, groupBy: Grouping): number {
+  if (groupBy === 'leader') return compareValues(left.leaderStoreId, right.leaderStoreId, 1)
+  return compareValues(left.tableName, right.tableName, 1) || listedTableIdOf(left.entry) - listedTableIdOf(right.entry)
+}
+
+const groupOf = ({ entry, tableName = '', leaderStoreId }: RegionFacts, groupBy: Grouping) =>
+  groupBy === 'leader'
+    ? { key: String(leaderStoreId ?? 0), label: leaderStoreId?.toString() ?? '' }
+    : { key: String(listedTableIdOf(entry)), label: tableName }
+
+function addToGroup(groups: RegionGroup[], group: Pick<RegionGroup, 'key' | 'label'>, offset: number): void {
+  const last = groups.at(-1)
+  if (last?.key === group.key) last.count += 1
+  else groups.push({ ...group, offset, count: 1 })
+}

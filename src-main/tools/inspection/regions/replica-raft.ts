@@ -1,0 +1,90 @@
+import type { Store } from '../../../database/model/store'
+import type { BRaftStatus } from '../../../database/rpc/generated/dingodb/common_pb'
+import { RaftNodeState } from '../../../database/rpc/generated/dingodb/common_pb'
+import { enumName } from '../../../database/rpc/messages/enums'
+import { lenient } from '../../../database/rpc/messages/lenient'
+import { plainOf } from '../../../database/rpc/messages/plain'
+
+/** The Raft state of a replica (`BRaftStatus` in DingoDB's common.proto), with store ids instead of addresses. */
+export interface ReplicaRaft {
+  /** A `RaftNodeState`, such as `STATE_FOLLOWER`. */
+  readonly state: string
+  /** Undefined if the replica knows no leader, or no store has the leader's address. */
+  readonly leaderStoreId: number | undefined
+  readonly term: number
+  /** The oldest entry that is still in the log. */
+  readonly firstIndex: number
+  readonly lastIndex: number
+  /** Entries up to here are on this replica's disk. */
+  readonly savedIndex: number
+  readonly committedIndex: number
+  readonly appliedIndex: number
+  /** The first entry that waits to be committed. */
+  readonly pendingIndex: number
+  /** The number of entries that wait to be committed. */
+  readonly pendingQueueSize: number
+  /** The read-only flag of braft. */
+  readonly readonly: boolean
+  /** In the order of store ids; empty unless this replica leads. */
+  readonly followers: readonly FollowerView[]
+}
+
+/** A follower, as its leader sees it. */
+export interface FollowerView {
+  /** Undefined if no store has its address. */
+  readonly storeId: number | undefined
+  /** False while it is catching up (braft's `unstable_followers`). */
+  readonly isStable: boolean
+  /** Whether the leader has a connection to it, and its last call has succeeded. */
+  readonly isReached: boolean
+  /** The next log entry that the leader sends to it. */
+  readonly nextIndex: number
+  readonly installingSnapshot: boolean
+  /** How many calls to it have failed in a row. */
+  readonly consecutiveErrorTimes: number
+}
+
+const plainStatus = lenient(plainOf<BRaftStatus>)
+
+export function replicaRaftOf(message: BRaftStatus, storeIdOf: StoreIdOfPeer): ReplicaRaft {
+  const status = plainStatus(message)
+  const followersOf = (peers: typeof status.stableFollowers, isStable: boolean) =>
+    Object.entries(peers).map(([peer, { valid, nextIndex, installingSnapshot, consecutiveErrorTimes }]) => {
+      const isReached = valid && consecutiveErrorTimes <= 0
+      return { storeId: storeIdOf(peer), isStable, isReached, nextIndex, installingSnapshot, consecutiveErrorTimes }
+    })
+  return {
+    state: enumName(RaftNodeState, status.raftState),
+    leaderStoreId: storeIdOf(status.leaderPeerId),
+    term: status.term,
+    firstIndex: status.firstIndex,
+    lastIndex: status.lastIndex,
+    savedIndex: status.diskIndex,
+    committedIndex: status.committedIndex,
+    appliedIndex: status.knownAppliedIndex,
+    pendingIndex: status.pendingIndex,
+    pendingQueueSize: status.pendingQueueSize,
+    readonly: status.readonly,
+    followers: followersOf(status.stableFollowers, true)
+      .concat(followersOf(status.unstableFollowers, false))
+      .sort((left, right) => (left.storeId ?? 0) - (right.storeId ?? 0)),
+  }
+}
+
+/** The number of log entries that the slowest follower lacks; undefined without a Raft state. */
+export const lagOf = (leader: ReplicaRaft | undefined): number | undefined =>
+  leader?.followers.reduce((lag, { nextIndex }) => Math.max(lag, leader.lastIndex - nextIndex + 1), 0)
+
+/** Returns the store id of a peer in a Raft status; undefined for unknown stores. */
+export type StoreIdOfPeer = (peer: string) => number | undefined
+
+export function storeIdLookup(stores: readonly Store[]): StoreIdOfPeer {
+  const storeIds = new Map(stores.map(({ id, raftLocation: { host, port } }) => [`${host}:${String(port)}`, id]))
+  return (peer) => (/^\d+$/.test(peer) ? Number(peer) : storeIds.get(addressOfPeer(peer)))
+}
+
+/**
+ * The Raft address, `host:port`. DingoDB names peers `host:port:index:role`, nodes of this program without the role, or by
+ * their id if the leader did not know the address.
+ */
+export const addressOfPeer = (peer: string): string => peer.replace(/^(.*?:\d+)(?::\d+){1,2}$/, '$1')

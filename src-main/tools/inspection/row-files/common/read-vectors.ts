@@ -1,0 +1,238 @@
+import type { VectorIndexDefinition } from '../../../../database/model/vector-index'
+import { declaredType } from '../../../../database/model/vector-index'
+import type { VectorRow } from '../../../../database/model/vector-row'
+import { checkRowId, checkRowValues } from '../../../../database/model/vector-row'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/text'
+import type { CsvRecord } from './csv-records'
+import { csvRecords, isEmptyRecord } from './csv-records'
+import { fileLines } from './file-lines'
+import { readNpyRows } from './npy'
+import { shortWords } from './row-json'
+import { ColumnTypeChoice, parseScalarWord } from './scalar-words'
+import { parseVectorId, parseVectorRow, parseVectorValues, vectorValuesOf } from './vector-json'
+
+/** A vector of a file, or the reason why it is invalid. In a .npy file, `line` counts the rows of the array, from 1. */
+export type FileVector =
+  | { readonly line: number; readonly row: VectorRow; readonly error?: undefined }
+  | { readonly line: number; readonly row?: undefined; readonly error: SandboxError }
+
+export type VectorFileFormat = 'csv' | 'json' | 'npy'
+
+/** A file that can be looked through once before it is read. Both functions start at its first byte. */
+export interface PeekableFile {
+  peek(): AsyncIterable<Uint8Array>
+  read(): AsyncIterable<Uint8Array>
+}
+
+export interface VectorFileOptions {
+  /** Rows without an id get this one plus their position in the file. */
+  readonly firstId: bigint
+  /** Whether the first line of a CSV file is a vector, even if it looks like names of columns. */
+  readonly noHeader: boolean
+  /** Gets an English sentence for each choice that the user should know of, before the first vector. */
+  readonly onNote: (note: string) => void
+}
+
+interface Unparsed {
+  readonly line: number
+  /** @param id for a row that has none */
+  readonly parse: (id: bigint) => VectorRow
+}
+
+const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
+
+/**
+ * Parses vectors while the file is being read, and checks them against the table.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if the file has another format; the errors of the file
+ */
+export async function* readVectors(
+  file: PeekableFile,
+  format: VectorFileFormat,
+  table: { readonly name: string; readonly index: VectorIndexDefinition },
+  options: VectorFileOptions,
+): AsyncGenerator<FileVector, void, undefined> {
+  const read = { csv: csvVectors, json: jsonVectors, npy: npyVectors }[format]
+  let id = options.firstId
+  for await (const { line, parse } of read(file, table.index, options)) {
+    let found: FileVector
+    try {
+      const row = parse(id++)
+      checkRowId(row.id)
+      checkRowValues(table, row.values)
+      found = { line, row }
+    } catch (thrown) {
+      found = { line, error: SandboxError.from(thrown) }
+    }
+    yield found
+  }
+}
+
+async function* npyVectors(file: PeekableFile, index: VectorIndexDefinition): AsyncIterable<Unparsed> {
+  let line = 0
+  for await (const numbers of readNpyRows(file.read())) {
+    yield { line: ++line, parse: (id) => ({ id, values: vectorValuesOf(index, numbers) }) }
+  }
+}
+
+async function* jsonVectors(file: PeekableFile, index: VectorIndexDefinition): AsyncIterable<Unparsed> {
+  for await (const { line, words } of fileLines(file.read())) {
+    const parse = (id: bigint) => {
+      if (/^\s*\[\s*[[{]/.test(words)) throw invalid(text('vectorTables.notJsonLines'))
+      return parseVectorRow(index, words, id)
+    }
+    if (words.trim() !== '') yield { line, parse }
+  }
+}
+
+const numberIn = (field: string | null): number => (field === null || field.trim() === '' ? NaN : Number(field))
+
+/** NumPy's `savetxt` separates them with spaces unless it is given a delimiter. */
+function numbersIn(fields: CsvRecord['fields']): number[] {
+  const [first] = fields
+  return (fields.length === 1 && typeof first === 'string' ? first.trim().split(/\s+/) : fields).map(numberIn)
+}
+
+/** pandas names the columns of an array 0, 1, 2 and so on. A shorter line of that kind is more likely a vector. */
+const isNumbering = (fields: CsvRecord['fields']): boolean =>
+  fields.length > 2 && fields.every((field, at) => field === String(at))
+
+async function* csvVectors(
+  file: PeekableFile,
+  index: VectorIndexDefinition,
+  { noHeader, onNote }: VectorFileOptions,
+): AsyncIterable<Unparsed> {
+  const layout = noHeader ? undefined : await layoutOf(file.peek(), index)
+  if (layout !== undefined) for (const note of notesOn(layout)) onNote(note)
+  for await (const record of csvRecords(file.read())) {
+    if (isEmptyRecord(record) || record.line === layout?.names.line) continue
+    yield { line: record.line, parse: (id) => vectorOfRecord(index, layout, record, id) }
+  }
+}
+
+/** The columns of a CSV file, as inferred from its first line and all its rows. */
+interface CsvLayout {
+  readonly names: CsvRecord
+  readonly header: CsvHeader
+  /** For the scalar values that have no type in the table's schema and are not always empty, by name. */
+  readonly chosen: Map<string, ColumnTypeChoice>
+}
+
+/** Reads only as far as a row can change a type. @returns undefined if the file has only numbers, as NumPy's `savetxt` writes them */
+async function layoutOf(file: AsyncIterable<Uint8Array>, index: VectorIndexDefinition): Promise<CsvLayout | undefined> {
+  let names: CsvRecord | undefined
+  let header: CsvHeader | undefined
+  let undecided: CsvHeader['scalars'] = []
+  const chosen = new Map<string, ColumnTypeChoice>()
+  for await (const record of csvRecords(file)) {
+    const { fields, quoted, isBroken } = record
+    if (isEmptyRecord(record)) continue
+    if (names === undefined) {
+      if (isBroken)
+        throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongQuotes'), {
+          advice: text('advice.fixFirstLine'),
+        })
+      if (!numbersIn(fields).some(Number.isNaN) && !isNumbering(fields)) return undefined
+      names = record
+      continue
+    }
+    // The import refuses such a row.
+    if (fields.length !== names.fields.length) continue
+    if (header === undefined) {
+      header = headerOf(names.fields, fields)
+      undecided = header.scalars.filter(([key]) => declaredType(index, key) === undefined)
+    }
+    for (const [key, at] of undecided) {
+      const word = fields[at] ?? null
+      if (word === null) continue
+      const column = chosen.get(key) ?? new ColumnTypeChoice()
+      column.add(word, quoted.includes(at))
+      chosen.set(key, column)
+    }
+    undecided = undecided.filter(([key]) => chosen.get(key)?.type !== 'STRING')
+    if (undecided.length === 0) break
+  }
+  // The names are checked even if no row follows.
+  return names && { names, header: header ?? headerOf(names.fields, []), chosen }
+}
+
+function* notesOn({ names: { line, fields }, chosen }: CsvLayout): Iterable<string> {
+  if (isNumbering(fields)) {
+    yield `Line ${String(line)} is read as the names of the columns, as pandas writes them. If it is a vector, use --no-header.`
+  }
+  for (const [at, name] of fields.entries()) {
+    if (name === null || name === '') yield `Column ${String(at + 1)} has no name, so it is not imported.`
+  }
+  if (chosen.size === 0) return
+  const types = Array.from(chosen, ([key, { type }]) => `${shortWords(key)} is ${type}`)
+  yield `Types chosen from the file: ${types.join(', ')}. For other types, create the table with --column NAME:TYPE.`
+}
+
+/** The positions of the columns. */
+interface CsvHeader {
+  readonly id: number | undefined
+  /** Of a list, or of each number. */
+  readonly vector: number | readonly number[]
+  readonly scalars: ReadonlyArray<readonly [name: string, at: number]>
+}
+
+const isList = (field: string): boolean => /^\s*[[{]\s*(?:[-+.\d]|np\.)/.test(field)
+
+/** @param firstRow shows which column has the vectors, if no name does */
+function headerOf(fields: CsvRecord['fields'], firstRow: CsvRecord['fields']): CsvHeader {
+  const others = new Map<string, number>()
+  for (const [at, field] of fields.entries()) {
+    const column = (field ?? '').replace(/^(?:id|vector)$/i, (name) => name.toLowerCase())
+    if (others.has(column)) throw invalid(text('tableErrors.columnTwice', { column }))
+    // pandas writes the numbers of its rows into a column without a name.
+    if (column !== '') others.set(column, at)
+  }
+  const take = (name: string): number | undefined => {
+    const at = others.get(name)
+    others.delete(name)
+    return at
+  }
+  const id = take('id')
+  // A list instead of a column name means that the file has no header line.
+  const lists = [...others].filter(([name, at]) => isList(firstRow[at] ?? '') && !isList(name))
+  const onlyList = lists.length === 1 && !others.has('0') ? lists[0]?.[0] : undefined
+  const list = take('vector') ?? (onlyList === undefined ? undefined : take(onlyList))
+  const numbered: number[] = []
+  if (list === undefined) {
+    for (let at = take('0'); at !== undefined; at = take(String(numbered.length))) numbered.push(at)
+    if (numbered.length === 0) throw invalid(text('vectorTables.noVectorColumn'))
+  }
+  return { id, vector: list ?? numbered, scalars: [...others] }
+}
+
+function vectorOfRecord(
+  index: VectorIndexDefinition,
+  layout: CsvLayout | undefined,
+  { fields, isBroken }: CsvRecord,
+  defaultId: bigint,
+): VectorRow {
+  if (isBroken) throw invalid(text('tableErrors.wrongQuotes'))
+  if (layout === undefined) return { id: defaultId, values: vectorValuesOf(index, numbersIn(fields)) }
+  const { id, vector, scalars } = layout.header
+  const { length } = layout.names.fields
+  if (fields.length !== length)
+    throw invalid(text('tableErrors.valueCount', { count: fields.length, expected: length }))
+  const cells = scalars.flatMap(([key, at]) => {
+    const word = fields[at] ?? null
+    const type = declaredType(index, key) ?? layout.chosen.get(key)?.type ?? 'STRING'
+    return word === null ? [] : [[key, parseScalarWord(key, word, type)] as const]
+  })
+  return {
+    id: id === undefined ? defaultId : parseVectorId(fields[id] ?? ''),
+    values:
+      typeof vector === 'number'
+        ? parseVectorValues(index, fields[vector] ?? '')
+        : vectorValuesOf(
+            index,
+            vector.map((at) => numberIn(fields[at] ?? null)),
+          ),
+    scalars: Object.fromEntries(cells),
+  }
+}

@@ -1,0 +1,44 @@
+import { MEBIBYTE } from '../../../../base/budget'
+import type { Cell } from '../../../../database/model/rows/cells'
+import type { FileRow } from './read-rows'
+
+/** The most rows of one batch. DingoDB accepts up to 4,096 keys in a call of a transaction. */
+export const BATCH_ROWS = 1_000
+const BATCH_BYTES = 8 * MEBIBYTE
+
+/** Groups rows into batches of at most `most` rows and 8 MiB. A larger row is a batch of its own. */
+export async function* batchesWithin<Row>(
+  rows: AsyncIterable<Row>,
+  most: number,
+  bytesOf: (row: Row) => number,
+): AsyncGenerator<readonly Row[], void, undefined> {
+  let batch: Row[] = []
+  let bytes = 0
+  for await (const row of rows) {
+    const rowBytes = bytesOf(row)
+    if (batch.length > 0 && bytes + rowBytes > BATCH_BYTES) {
+      yield batch
+      batch = []
+      bytes = 0
+    }
+    bytes += rowBytes
+    if (batch.push(row) < most) continue
+    yield batch
+    batch = []
+    bytes = 0
+  }
+  if (batch.length > 0) yield batch
+}
+
+/** Groups rows into batches that a cluster can write at once. */
+export const inBatches = (rows: AsyncIterable<FileRow>): AsyncGenerator<readonly FileRow[], void, undefined> =>
+  batchesWithin(rows, BATCH_ROWS, ({ cells = [] }) => mostBytesOf(cells))
+
+const mostBytesOf = (cells: readonly Cell[]): number => cells.reduce((sum: number, cell) => sum + cellBytes(cell), 0)
+
+/** A character takes up to 3 bytes in UTF-8, and a number or the length of a text up to 8. */
+function cellBytes(cell: Cell): number {
+  if (Array.isArray(cell)) return mostBytesOf(cell as readonly Cell[])
+  if (typeof cell === 'string') return 8 + 3 * cell.length
+  return 8 + (cell instanceof Uint8Array ? cell.length : 0)
+}

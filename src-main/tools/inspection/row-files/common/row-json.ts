@@ -1,0 +1,161 @@
+import { visit } from 'jsonc-parser'
+import { ExactNumber, parseExactJson } from '../../../../base/strings/exact-json'
+import { bytesToHex, hexToBytes } from '../../../../base/bytes/hex'
+import type { Cell, ScalarValue } from '../../../../database/model/rows/cells'
+import { cellText, isUnreadable } from '../../../../database/model/rows/cells'
+import type { RowFormat, ValueKind } from '../../../../database/model/rows/row-columns'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { decodeText } from '../../../../base/strings/visible-text'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/text'
+
+// Rows as JSON objects, in files and on the command line.
+
+/** `text` is missing for binary data. */
+export interface BytesJson {
+  readonly hex: string
+  readonly text?: string
+}
+
+export function bytesJson(bytes: Uint8Array): BytesJson {
+  const hex = bytesToHex(bytes)
+  const shown = decodeText(bytes)
+  return shown === undefined ? { hex } : { hex, text: shown }
+}
+
+/** 64-bit integers become strings, because many parsers lose their digits. */
+export function cellJson(cell: Cell): unknown {
+  if (cell === null) return null
+  if (isUnreadable(cell)) return { problem: cell.problem, ...bytesJson(cell.bytes) }
+  if (cell instanceof Uint8Array) return bytesJson(cell)
+  if (typeof cell === 'object') return cell.map(cellJson)
+  if (typeof cell === 'bigint') return String(cell)
+  // JSON has only finite numbers, and `JSON.stringify` writes -0 as 0.
+  return typeof cell === 'number' && (!Number.isFinite(cell) || Object.is(cell, -0)) ? cellText(cell) : cell
+}
+
+/**
+ * Reads the columns of a row, alone or as `row` in a line of `scan --json`. Missing columns are null.
+ *
+ * @param table its name, for errors
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function cellsOfJson(format: RowFormat, table: string, line: string): readonly Cell[] {
+  const { columns, types } = format
+  const given = objectOf(line)
+  if (given === undefined) {
+    throw refused(text('tableErrors.notARowOf', { words: shortWords(line), table }), giveRow(format))
+  }
+  const placeOf = (name: string) => columnNamed(columns, name)
+  // Each name ends like this, so most lines show at once that no member was lost.
+  if (line.match(/"\s*:/g)?.length !== Object.keys(given).length) checkNamesDiffer(line)
+  const row = placeOf('row') < 0 ? unwrappedRow(given, ['key', 'storeKey', 'found']) : given
+  const places = new Set<number>()
+  const cells = columns.map((): Cell => null)
+  for (const [name, value] of Object.entries(row)) {
+    const place = placeOf(name)
+    if (place < 0) throw refused(text('tableErrors.noColumn', { table, column: shortWords(name) }), giveRow(format))
+    if (places.has(place)) throw nameTwice(name)
+    places.add(place)
+    cells[place] = cellOf(name, value, types[place]?.kind)
+  }
+  return cells
+}
+
+/** The error INVALID_ARGUMENT for a row that has two values with this name. */
+export const nameTwice = (name: string): SandboxError =>
+  refused(text('tableErrors.nameTwice', { name: shortWords(name) }))
+
+/** `JSON.parse` keeps only the last of two members with the same name. @throws SandboxError INVALID_ARGUMENT if there are such members */
+export function checkNamesDiffer(json: string): void {
+  const objects: Array<Set<string>> = []
+  visit(json, {
+    onObjectBegin: () => void objects.push(new Set()),
+    onObjectEnd: () => void objects.pop(),
+    onObjectProperty(name) {
+      if (objects.at(-1)?.has(name) === true) throw nameTwice(name)
+      objects.at(-1)?.add(name)
+    },
+  })
+}
+
+/**
+ * Returns the member `row`, in which `get --json` and `scan --json` print a row, or else the object itself.
+ *
+ * @param printed the members that these commands print beside it
+ * @throws SandboxError INVALID_ARGUMENT if it has others, which would be lost
+ */
+export function unwrappedRow(
+  given: Readonly<Record<string, unknown>>,
+  printed: readonly string[],
+): Readonly<Record<string, unknown>> {
+  const { row } = given
+  if (!isObject(row) || row instanceof ExactNumber) return given
+  const other = Object.keys(given).find((name) => name !== 'row' && !printed.includes(name))
+  if (other === undefined) return row
+  throw refused(text('tableErrors.besideRow', { name: shortWords(other) }))
+}
+
+/** Reads what {@link bytesJson} writes. @returns undefined for anything else, also if it has more members */
+export function bytesOfJson(value: unknown): Uint8Array | undefined {
+  if (!isObject(value) || typeof value['hex'] !== 'string') return undefined
+  return Object.keys(value).every((name) => name === 'hex' || name === 'text') ? hexToBytes(value['hex']) : undefined
+}
+
+const LONGEST_QUOTE = 200
+
+/** Words of a file, for an error. */
+export const shortWords = (words: string): string =>
+  words.length > LONGEST_QUOTE ? `${words.slice(0, LONGEST_QUOTE)}…` : words
+
+const refused = (words: Text, advice?: Text) => new SandboxError('INVALID_ARGUMENT', words, { advice })
+
+/** Advises to give a row as JSON, with an example. */
+export function giveRow({ columns }: RowFormat): Text {
+  const named = columns.filter(({ isHidden }) => !isHidden).map(({ name }) => `${JSON.stringify(name)}: …`)
+  return text('advice.giveRow', { example: `'{${named.join(', ')}}'` })
+}
+
+/** Finds a column by its name, which is case-insensitive in SQL. @returns its index, or -1 */
+export function columnNamed(columns: RowFormat['columns'], name: string): number {
+  // Other clients can create columns whose names differ only in their case.
+  const exact = columns.findIndex((column) => column.name === name)
+  return exact >= 0 ? exact : columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase())
+}
+
+function objectOf(line: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    const value = parseExactJson(line)
+    return isObject(value) ? value : undefined
+  } catch {
+    return undefined
+  }
+}
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+/** The opposite of {@link cellJson}. @throws SandboxError INVALID_ARGUMENT */
+function cellOf(name: string, value: unknown, kind: ValueKind | undefined): Cell {
+  if (value === null) return null
+  return Array.isArray(value) ? value.map((element) => scalarOf(name, element, kind)) : scalarOf(name, value, kind)
+}
+
+function scalarOf(name: string, value: unknown, kind: ValueKind | undefined): ScalarValue {
+  if (typeof value === 'string' || typeof value === 'boolean') return value
+  // `encodeRow` must refuse a number for a column of text or bytes, but would accept its digits as text.
+  if (value instanceof ExactNumber) return kind === 'text' || kind === 'bytes' ? Number(value.text) : value.text
+  const bytes = bytesOfJson(value)
+  if (bytes !== undefined) return bytes
+  throw refused(text('tableErrors.columnCannotBe', { column: name, value: shortWords(JSON.stringify(value)) }))
+}
+
+/** Parses a list in JSON. @returns undefined if the text is something else */
+export function listOfJson(line: string, name: string, kind: ValueKind): Cell | undefined {
+  try {
+    const value = parseExactJson(line)
+    return Array.isArray(value) ? cellOf(name, value, kind) : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,22 @@
+import { crc32c } from '../../../../base/bytes/crc32c'
+import { encodeRowKey } from '../../../../database/model/rows/encode-row'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { FileTable } from './file-table'
+import { pairFormat, pairOfCells } from './file-table'
+import type { FileRow } from './read-rows'
+
+/** For rows whose keys cannot be compared here: their batches wait for each other. */
+export const ANY_KEY = 'any'
+
+/** The `keyOf` of `feedBatches` for the rows of a table. It is a checksum: if two keys share one, a batch only waits longer. */
+export function fileRowKey({ rows }: FileTable, { cells }: FileRow): number | string | undefined {
+  if (cells === undefined) return undefined
+  try {
+    // Keys that are equal in one codec version are equal in the other.
+    return crc32c(rows === pairFormat ? pairOfCells([cells[0] ?? null, '']).key : encodeRowKey(rows, cells, 1))
+  } catch (thrown) {
+    // The writer refuses this row, and says why.
+    if (SandboxError.is(thrown, 'INVALID_ARGUMENT')) return undefined
+    throw thrown
+  }
+}

@@ -1,0 +1,192 @@
+import { ExactNumber, jsonText, parseExactJson } from '../../../../base/strings/exact-json'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import type { VectorIndexDefinition } from '../../../../database/model/vector-index'
+import { isBinaryIndex, isScalarTypeName } from '../../../../database/model/vector-index'
+import type { ScalarCells, ScalarItem, VectorRow } from '../../../../database/model/vector-row'
+import { checkRowId, checkRowValues, invalidVectorId } from '../../../../database/model/vector-row'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { shortFloat } from '../../../../base/strings/short-float'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/text'
+import { bytesOfJson, checkNamesDiffer, nameTwice, shortWords, unwrappedRow } from './row-json'
+
+const PRINTED_NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
+
+const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function parseVectorId(word: string): bigint {
+  if (!/^\d{1,19}$/.test(word)) throw invalidVectorId(`"${shortWords(word)}"`)
+  return checkRowId(BigInt(word))
+}
+
+/** Does not check their number. @throws SandboxError INVALID_ARGUMENT for bits that are not given as bytes */
+export function vectorValuesOf(index: VectorIndexDefinition, numbers: readonly number[]): VectorRow['values'] {
+  if (!isBinaryIndex(index)) return Float32Array.from(numbers)
+  if (numbers.every((each) => each === (each & 0xff))) return Uint8Array.from(numbers)
+  throw invalid(text('vectorTables.notBytes'))
+}
+
+/**
+ * Reads a list such as `[0.5, 1]` or `{0.5,1}`, also as Python prints it: `[0.5 1.]` or `[np.float32(0.5), np.float32(1.0)]`.
+ *
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function parseVectorValues(index: VectorIndexDefinition, words: string): VectorRow['values'] {
+  const inner = /^[[{](.*)[\]}]$/s.exec(words.trim())?.[1] ?? ''
+  const items = inner
+    .replaceAll(/np\.\w+\(([^()]*)\)/g, '$1')
+    .trim()
+    .split(/\s*,\s*|\s+/)
+  if (items.includes('...')) throw invalid(text('vectorTables.shortened'))
+  if (!items.every((item) => PRINTED_NUMBER.test(item))) throw invalid(text('vectorTables.notAList'))
+  return vectorValuesOf(index, items.map(Number))
+}
+
+/**
+ * Parses pasted numbers: with commas or spaces, with or without brackets, as NumPy prints them, or as PostgreSQL
+ * takes them: `'[1,2]'::vector`.
+ *
+ * @throws SandboxError INVALID_ARGUMENT unless they fit the table
+ */
+export function parseTypedVector(table: Parameters<typeof checkRowValues>[0], words: string): VectorRow['values'] {
+  const bare = words
+    .replace(/\b(?:array|tensor|np\.\w+)[([]|dtype=[\w.]+|::[a-z]\w*(?:\(\d+\))?/gi, ' ')
+    .replaceAll('−', '-')
+  const parts = bare.split(/[\s,;，[\](){}'"]+/).filter((part) => part !== '')
+  if (parts.includes('...')) throw invalid(text('vectorTables.shortened'))
+  const wrong = parts.find((part) => !PRINTED_NUMBER.test(part))
+  if (wrong !== undefined) throw invalid(text('vectorTables.notANumber', { word: shortWords(wrong) }))
+  const values = vectorValuesOf(table.index, parts.map(Number))
+  checkRowValues(table, values)
+  return values
+}
+
+function valuesOfJson(index: VectorIndexDefinition, list: unknown): VectorRow['values'] {
+  if (!Array.isArray(list) || !list.every((each) => each instanceof ExactNumber)) {
+    throw invalid(text('vectorTables.notAList'))
+  }
+  const numbers = list.map((each) => Number(each.text))
+  return vectorValuesOf(index, numbers)
+}
+
+function jsonOf(words: string): unknown {
+  try {
+    return parseExactJson(words)
+  } catch {
+    return undefined
+  }
+}
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof ExactNumber)
+
+/**
+ * Reads what {@link vectorRowJson} writes, also inside `{"row": ...}`. Other members than `id`, `vector` and `scalars` are scalar values, too,
+ * except those of {@link detailsOfJson} in a row that has `scalars`.
+ *
+ * @param defaultId for a row without an id, or a list alone
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function parseVectorRow(index: VectorIndexDefinition, words: string, defaultId?: bigint): VectorRow {
+  const json = jsonOf(words)
+  const row = Array.isArray(json) ? { vector: json } : isRecord(json) ? unwrappedRow(json, ['id', 'found']) : json
+  const notARow = () => invalid(text('vectorTables.notARow', { words: shortWords(words) }))
+  if (!isRecord(row)) throw notARow()
+  checkNamesDiffer(words)
+  const { id: given, vector, scalars = {}, ...others } = row
+  const word = given instanceof ExactNumber ? given.text : given
+  const id = typeof word === 'string' ? parseVectorId(word) : word === undefined ? defaultId : undefined
+  if (id === undefined || vector === undefined || !isRecord(scalars)) throw notARow()
+  // Without `scalars`, the row is from the user's own file, whose columns can have any name.
+  const { rest, ...details } = 'scalars' in row ? detailsOfJson(others) : { rest: others }
+  const twice = Object.keys(rest).find((name) => Object.hasOwn(scalars, name))
+  if (twice !== undefined) throw nameTwice(twice)
+  return { id, values: valuesOfJson(index, vector), scalars: cellsOfJson({ ...rest, ...scalars }), ...details }
+}
+
+function detailsOfJson({ scalarTypes, tableData, expiresAtMs, ...rest }: Readonly<Record<string, unknown>>) {
+  const wrong = (member: string) => invalid(text('vectorTables.wrongDetail', { member }))
+  const details: { -readonly [Name in 'scalarTypes' | 'tableData' | 'expiresAtMs']?: VectorRow[Name] } = {}
+  if (scalarTypes !== undefined) {
+    if (!isRecord(scalarTypes) || !Object.values(scalarTypes).every(isScalarTypeName)) throw wrong('scalarTypes')
+    details.scalarTypes = scalarTypes as VectorRow['scalarTypes']
+  }
+  if (tableData !== undefined) {
+    const [tableKey, tableValue] = isRecord(tableData) ? [tableData['key'], tableData['value']].map(bytesOfJson) : []
+    if (tableKey === undefined || tableValue === undefined) throw wrong('tableData')
+    details.tableData = { tableKey, tableValue }
+  }
+  if (expiresAtMs !== undefined) {
+    details.expiresAtMs = expiresAtMs instanceof ExactNumber ? Number(expiresAtMs.text) : NaN
+    if (!Number.isSafeInteger(details.expiresAtMs)) throw wrong('expiresAtMs')
+  }
+  return { rest, ...details }
+}
+
+/** Parses the output of {@link scalarCellsJson}. @throws SandboxError INVALID_ARGUMENT */
+export function parseScalarCells(words: string): ScalarCells {
+  const json = jsonOf(words)
+  if (!isRecord(json)) throw invalid(text('vectorTables.notScalars'))
+  checkNamesDiffer(words)
+  return cellsOfJson(json)
+}
+
+function cellsOfJson(members: Readonly<Record<string, unknown>>): ScalarCells {
+  const cells = Object.entries(members)
+    .filter(([, value]) => value !== null)
+    .map(([key, value]) => [key, Array.isArray(value) ? value.map((item) => itemOf(key, item)) : itemOf(key, value)])
+  return Object.fromEntries(cells) as ScalarCells
+}
+
+function itemOf(key: string, value: unknown): ScalarItem {
+  if (typeof value === 'string' || typeof value === 'boolean') return value
+  if (value instanceof ExactNumber) return parseScalarNumber(key, value.text)
+  const special = isRecord(value) && Object.keys(value).length === 1 ? value['number'] : undefined
+  if (special === 'NaN' || special === 'Infinity' || special === '-Infinity') return Number(special)
+  const bytes = bytesOfJson(value)
+  if (bytes === undefined) throw invalid(text('vectorTables.scalarType', { key }))
+  return bytes
+}
+
+/**
+ * Reads a number of JSON. A whole number keeps all its digits.
+ *
+ * @param key the name of the value, for errors
+ * @throws SandboxError INVALID_ARGUMENT if it would become Infinity or 0
+ */
+export function parseScalarNumber(key: string, word: string): bigint | number {
+  const number = Number(word)
+  if (!Number.isFinite(number) || (number === 0 && /^[^e]*[1-9]/i.test(word))) {
+    throw invalid(text('vectorTables.numberRange', { key, word: shortWords(word) }))
+  }
+  return /^-?\d+$/.test(word) ? BigInt(word) : number
+}
+
+/** As a list in JSON. */
+export const vectorValuesJson = (values: VectorRow['values']): string => jsonText(Array.from(values, shortFloat))
+
+/** Keeps the types: whole numbers have all their digits and no point, others always a point or an exponent. */
+export function scalarCellJson(cell: ScalarCells[string]): string {
+  if (cell instanceof Uint8Array) return JSON.stringify({ hex: bytesToHex(cell) })
+  if (typeof cell === 'object') return `[${cell.map(scalarCellJson).join()}]`
+  if (typeof cell === 'bigint') return String(cell)
+  if (typeof cell !== 'number') return JSON.stringify(cell)
+  return Number.isFinite(cell) ? String(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify({ number: String(cell) })
+}
+
+/** By name, each as {@link scalarCellJson}. */
+export function scalarCellsJson(cells: ScalarCells = {}): string {
+  const members = Object.entries(cells).sort(([left], [right]) => (left < right ? -1 : 1))
+  return `{${members.map(([key, cell]) => `${JSON.stringify(key)}:${scalarCellJson(cell)}`).join()}}`
+}
+
+/** On one line. The id is a string, because many parsers lose the digits of large numbers. */
+export function vectorRowJson({ id, values, scalars, scalarTypes, tableData, expiresAtMs }: VectorRow): string {
+  const data = tableData && {
+    key: { hex: bytesToHex(tableData.tableKey) },
+    value: { hex: bytesToHex(tableData.tableValue) },
+  }
+  const details = JSON.stringify({ scalarTypes, tableData: data, expiresAtMs }).slice(1, -1)
+  return `{"id":"${String(id)}","vector":${vectorValuesJson(values)},"scalars":${scalarCellsJson(scalars)}${details && `,${details}`}}`
+}

@@ -1,0 +1,112 @@
+import { csvLine } from '../../../../base/strings/csv'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import type { Cell, RowValue } from '../../../../database/model/rows/cells'
+import { cellText, isUnreadable } from '../../../../database/model/rows/cells'
+import { isDecimal } from '../../../../database/model/rows/decimals'
+import { splitOffset, withOffset } from '../../../../database/model/rows/moments'
+import type { RowColumn, ValueKind } from '../../../../database/model/rows/row-columns'
+import { isShown } from '../../../../database/model/rows/row-columns'
+import type { TimeZone } from '../../../../database/model/rows/time-zone'
+import type { FileTable, RowFileFormat } from './file-table'
+import { cellJson } from './row-json'
+
+/** Converts rows to text. Columns that cannot be decoded are written as bytes. */
+export interface RowWriter {
+  /** Precedes the first row. */
+  readonly head: string
+  /** @param cells by column, as `decodeRow` returns them */
+  row(cells: readonly Cell[]): string
+}
+
+export function rowWriter(format: RowFileFormat, table: FileTable): RowWriter {
+  switch (format) {
+    case 'csv':
+      return csvWriter(table)
+    case 'json':
+      return jsonWriter(table)
+    case 'sql':
+      return sqlWriter(table)
+  }
+}
+
+interface WrittenColumn extends RowColumn {
+  /** Its position among all columns of the table, including those that are not written. */
+  readonly index: number
+  readonly kind: ValueKind | undefined
+}
+
+const columnsOf = ({ rows: { columns, types } }: FileTable): readonly WrittenColumn[] =>
+  columns.map((column, index) => ({ ...column, index, kind: types[index]?.kind })).filter(isShown)
+
+function csvWriter(table: FileTable): RowWriter {
+  const columns = columnsOf(table)
+  const { timeZone } = table.rows
+  return {
+    head: csvLine(columns.map(({ name }) => name)),
+    row: (cells) =>
+      csvLine(
+        columns.map(({ index, kind }) => {
+          const cell = withZone(cells[index] ?? null, kind, timeZone)
+          if (cell === null) return null
+          return isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
+        }),
+      ),
+  }
+}
+
+function jsonWriter(table: FileTable): RowWriter {
+  const columns = columnsOf(table)
+  const { timeZone } = table.rows
+  const valueOf = (cell: Cell, kind: ValueKind | undefined) => cellJson(withZone(cell, kind, timeZone))
+  return {
+    head: '',
+    row: (cells) => {
+      const row = columns.map(({ name, index, kind }) => [name, valueOf(cells[index] ?? null, kind)] as const)
+      return `${JSON.stringify(Object.fromEntries(row))}\n`
+    },
+  }
+}
+
+/** DingoDB quotes names as in MySQL, and texts as in standard SQL. */
+function sqlWriter(table: FileTable): RowWriter {
+  // The SQL layer fills hidden columns.
+  const columns = columnsOf(table).filter(({ isHidden }) => !isHidden)
+  const names = columns.map(({ name }) => quoteName(name)).join(', ')
+  const into = `INSERT INTO ${quoteName(table.schema)}.${quoteName(table.name)} (${names}) VALUES`
+  // Its TIMESTAMP literals have no offset.
+  const hasTimes = columns.some(({ kind }) => kind === 'timestamp')
+  return {
+    head: hasTimes ? `-- Each TIMESTAMP is a time in ${table.rows.timeZone.name}.\n` : '',
+    row: (cells) => `${into} (${columns.map((column) => sqlValue(cells[column.index] ?? null, column)).join(', ')});\n`,
+  }
+}
+
+const quoteName = (name: string): string => `\`${name.replaceAll('`', '``')}\``
+
+function sqlValue(cell: Cell, column: WrittenColumn): string {
+  if (cell === null) return 'NULL'
+  if (isUnreadable(cell)) return `X'${bytesToHex(cell.bytes)}'`
+  if (cell instanceof Uint8Array) return `X'${bytesToHex(cell)}'`
+  if (isList(cell)) {
+    const elements = cell.map((element) => sqlValue(element, column)).join(', ')
+    return `${column.sqlType.toUpperCase() === 'MULTISET' ? 'MULTISET' : 'ARRAY'}[${elements}]`
+  }
+  if (column.kind === 'timestamp') {
+    // Only repeated times have an offset. The SQL layer cannot read it.
+    const [localTime, offset] = splitOffset(String(cell))
+    return `'${localTime}'${offset === '' ? '' : ` /* ${offset} */`}`
+  }
+  // A DECIMAL is stored as text, which other programs may have written.
+  const isNumber = column.kind === 'decimal' && typeof cell === 'string' && isDecimal(cell)
+  const isBare = typeof cell === 'number' ? Number.isFinite(cell) : typeof cell !== 'string' || isNumber
+  return isBare ? cellText(cell) : `'${cellText(cell).replaceAll("'", "''")}'`
+}
+
+const isList = (cell: Cell): cell is Extract<RowValue, readonly unknown[]> => Array.isArray(cell)
+
+/** Adds the offset to times, because the file may be read in another time zone. */
+function withZone(cell: Cell, kind: ValueKind | undefined, timeZone: TimeZone): Cell {
+  if (kind !== 'timestamp') return cell
+  if (isList(cell)) return cell.map((element) => withOffset(String(element), timeZone))
+  return typeof cell === 'string' ? withOffset(cell, timeZone) : cell
+}

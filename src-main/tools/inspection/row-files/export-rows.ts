@@ -1,0 +1,62 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import { rangeContains } from '../../../database/model/key-range'
+import type { RowFileFormat } from './common/file-table'
+import { rowWriter } from './common/write-rows'
+import { isUnreadable } from '../../../database/model/rows/cells'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { Catalogue, CatalogueTable } from '../tables/catalogue'
+import { fileTableOf, rowOfPair } from './row-files'
+import { scanPairs } from '../keys/scan-pairs'
+
+const PART_CHARACTERS = 1024 * 1024
+/** Per part of an export, so that each request ends. */
+const MOST_SKIPPED = 100_000
+/** Pairs per read. */
+const PAGE_SIZE = 1_000
+
+/** A part of a file with all rows of a table. */
+export interface RowFilePart {
+  readonly text: string
+  /** The number of rows in this part of the file. */
+  readonly rows: number
+  /** Pairs that are not rows. */
+  readonly skipped: number
+  /** Rows with values that cannot be decoded, of which the text has the bytes. */
+  readonly damaged: number
+  /** Where the next part begins; undefined at the end of the table. */
+  readonly next: Uint8Array | undefined
+}
+
+/**
+ * Reads about 1 MiB of rows, or the rest of a partition.
+ *
+ * @param from `next` of the part before; undefined for the beginning of the file
+ * @throws the errors of a scan
+ */
+export async function exportRows(
+  client: ClusterClient,
+  names: Catalogue,
+  table: CatalogueTable,
+  format: RowFileFormat,
+  from: Uint8Array | undefined,
+): Promise<RowFilePart> {
+  const writer = rowWriter(format, fileTableOf(table))
+  const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0 }
+  const partitions = client.tables.keys(table).ranges(noBytes, undefined)
+  const place = from === undefined ? 0 : partitions.findIndex((range) => rangeContains(range, from))
+  const partition = partitions[place]
+  if (partition === undefined) return { ...part, next: undefined }
+  const rest = { start: from ?? partition.start, end: partition.end }
+  for await (const pair of scanPairs(client, names, rest, { pageSize: PAGE_SIZE })) {
+    if (part.text.length >= PART_CHARACTERS || part.skipped >= MOST_SKIPPED) return { ...part, next: pair.key }
+    const cells = rowOfPair(table, pair)
+    if (cells === undefined) {
+      part.skipped += 1
+      continue
+    }
+    part.text += writer.row(cells)
+    part.rows += 1
+    if (cells.some(isUnreadable)) part.damaged += 1
+  }
+  return { ...part, next: partitions[place + 1]?.start }
+}

@@ -1,0 +1,78 @@
+import type { DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import type { Clock } from '../../../base/env'
+import type { SavedAnswer } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import { SavedAnswerSchema } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import type { RpcChannel, RpcChannels } from '../../../database/rpc/rpc-channel'
+import { wrapChannels } from '../../../database/rpc/rpc-channel'
+import type { Budget } from '../../../base/budget'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { errorIn } from '../../../database/client/regions/region-caller'
+import type { KeyOrder } from './key-order'
+import { pack } from './packed'
+import { HIDDEN_REASON, removeData } from './remove-data'
+import type { SavedRequest } from './saved-request'
+import { savedKey, savedRequest } from './saved-request'
+
+/** Records the answers of nodes, without keys, values and secrets. */
+export class AnswerRecorder {
+  readonly #clock: Clock
+  readonly #order: KeyOrder | undefined
+  readonly #budget: Budget
+  /** The last one for each request. */
+  readonly #answers = new Map<string, SavedAnswer>()
+
+  /** @param order see removeData @param budget of the file; beyond it, calls fail with CLIENT_TOO_LARGE */
+  constructor(clock: Clock, order: KeyOrder | undefined, budget: Budget) {
+    this.#budget = budget
+    this.#clock = clock
+    this.#order = order
+  }
+
+  get answers(): SavedAnswer[] {
+    return [...this.#answers.values()]
+  }
+
+  /** Removes the answer to a request, if there is one. */
+  forget(request: SavedRequest): void {
+    this.#answers.delete(savedKey(request))
+  }
+
+  around(channels: RpcChannels): RpcChannels {
+    return wrapChannels(channels, (channel) => (method, request, options) => {
+      const call = channel.unary(method, request, options)
+      return this.#record(channel, method, savedRequest(channel.address, method, request), call)
+    })
+  }
+
+  async #record<Method extends DescMethodUnary>(
+    { address }: RpcChannel,
+    { output }: Method,
+    request: SavedRequest,
+    call: Promise<MessageShape<Method['output']>>,
+  ): Promise<MessageShape<Method['output']>> {
+    const { node, method, request: bytes } = request
+    const saved = { node, method, request: bytes }
+    // The client tries another coordinator.
+    const isFinal = node === address
+    let response: MessageShape<Method['output']>
+    try {
+      response = await call
+    } catch (thrown) {
+      const { code, message } = SandboxError.from(thrown)
+      const errorMessage = this.#order === undefined ? message : HIDDEN_REASON
+      if (isFinal) this.#keep(create(SavedAnswerSchema, { ...saved, errorCode: code, errorMessage }))
+      throw thrown
+    }
+    if (isFinal || errorIn(response) === undefined) {
+      await removeData(output, response, this.#order, this.#clock)
+      this.#keep(create(SavedAnswerSchema, { ...saved, response: await pack(output, response, this.#clock) }))
+    }
+    return response
+  }
+
+  #keep(answer: SavedAnswer): void {
+    this.#budget.take(answer.response.length + answer.errorMessage.length)
+    this.#answers.set(savedKey(answer), answer)
+  }
+}

@@ -1,0 +1,143 @@
+import type { Clock } from '../../../base/env'
+import { inSlices } from '../../../base/env/time/in-slices'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { epochText } from '../../../database/model/epoch'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { Store } from '../../../database/model/store'
+import { storeIdsOf } from '../../../database/model/region'
+import type { CatalogueTable } from '../tables/catalogue'
+import type { ClusterMaps } from '../cluster-reader'
+import { ClusterReader } from '../cluster-reader'
+import { keyViewOf, NO_TABLES } from '../keys/key-view'
+import { comparedEndTexts } from '../regions/region-keys'
+import type { OpenedFile } from './open-saved-cluster'
+
+export type ComparedThing = 'coordinator' | 'store' | 'region' | 'table'
+
+/** One thing that is new, gone, or has another value. */
+export interface ClusterDifference {
+  readonly thing: ComparedThing
+  /** The id; the address of a coordinator. */
+  readonly id: string
+  /** Of a region or table; empty for others. */
+  readonly name: string
+  /** Undefined if the whole thing is new or gone. */
+  readonly field: string | undefined
+  /** Undefined if it did not exist, or had no value. */
+  readonly before: string | undefined
+  readonly after: string | undefined
+}
+
+/** By name: texts that can be compared. Undefined for no value. */
+type Fields = Readonly<Record<string, string | undefined>>
+type Things = ReadonlyMap<string, Thing>
+
+interface Thing {
+  readonly name: string
+  readonly fields: Fields
+  /** The words for fields that are compared in another form. */
+  readonly shown?: Fields
+}
+
+/** Nodes first, then tables and regions. Leaves out ranges if a file hides keys. @throws the errors of the clients */
+export async function compareClusters(
+  before: ComparedCluster,
+  after: ComparedCluster,
+  clock: Clock,
+): Promise<readonly ClusterDifference[]> {
+  const hidesKeys = before.hidesKeys || after.hidesKeys
+  const [old, current] = [await read(before, hidesKeys, clock), await read(after, hidesKeys, clock)]
+  return (['coordinator', 'store', 'table', 'region'] as const).flatMap((thing) =>
+    differences(thing, old[thing], current[thing]),
+  )
+}
+
+type ComparedCluster = Pick<OpenedFile, 'client' | 'savedAtMs' | 'hidesKeys'>
+
+async function read(
+  { client, savedAtMs }: ComparedCluster,
+  hidesKeys: boolean,
+  clock: Clock,
+): Promise<Record<ComparedThing, Things>> {
+  const reader = new ClusterReader(
+    () => client,
+    clock,
+    () => ({ timeZone: undefined, savedAtMs }),
+  )
+  const maps = await reader.maps()
+  const regions = new Map<string, Thing>()
+  await inSlices(maps.regions, clock, (region) => {
+    const { id, name, range } = region.entry
+    const [start, end] = comparedEndTexts(range, maps.names)
+    const shown = { 'start key': start, 'end key': end }
+    regions.set(String(id), { name, fields: regionFields(region, hidesKeys), shown })
+  })
+  return {
+    coordinator: coordinatorsOf(maps),
+    store: new Map(maps.stores.map((store) => [String(store.id), { name: '', fields: storeFields(store) }])),
+    table: new Map([
+      ...maps.names.tables.map((table) => tableThing(table.tableId, table, tableFields(table))),
+      ...maps.names.vectorTables.map((table) => tableThing(table.indexId, table, {})),
+    ]),
+    region: regions,
+  }
+}
+
+const tableThing = (id: number, { schema, name }: { schema: string; name: string }, fields: Fields) =>
+  [String(id), { name: `${schema}.${name}`, fields }] as const
+
+function coordinatorsOf({ coordinators }: ClusterMaps): Things {
+  const roleOf = (address: string) => (address === coordinators.leaderAddress ? 'leader' : 'follower')
+  return new Map(coordinators.addresses.map((address) => [address, { name: '', fields: { role: roleOf(address) } }]))
+}
+
+const storeFields = ({ state, serverLocation }: Store): Fields => ({
+  state,
+  address: formatLocation(serverLocation),
+})
+
+const regionFields = ({ entry, status }: MappedRegion, hidesKeys: boolean): Fields => ({
+  state: entry.state,
+  leader: status.lastLeaderId === undefined ? undefined : `store ${String(status.lastLeaderId)}`,
+  replicas: storeIdsOf(entry).map(String).sort().join(', '),
+  epoch: epochText(entry.epoch),
+  // Without names of tables, so that a renamed one does not change its regions.
+  ...(!hidesKeys && {
+    'start key': keyViewOf(entry.range.start, NO_TABLES).text,
+    'end key': keyViewOf(entry.range.end, NO_TABLES).text,
+  }),
+})
+
+const tableFields = ({ name, schema, definition, indexes }: CatalogueTable): Fields => ({
+  name: `${schema}.${name}`,
+  columns: definition.columns.map((column) => `${column.name} ${column.sqlType}`).join(', '),
+  partitions: String(definition.tablePartition?.partitions.length ?? 0),
+  indexes: indexes.map((index) => index.name).join(', '),
+})
+
+function differences(thing: ComparedThing, before: Things, after: Things): ClusterDifference[] {
+  const found: ClusterDifference[] = []
+  for (const [id, { name, fields, shown }] of before) {
+    const current = after.get(id)
+    if (current === undefined) {
+      found.push({ thing, id, name, field: undefined, before: name || id, after: undefined })
+      continue
+    }
+    for (const [field, value] of Object.entries(fields)) {
+      if (value !== current.fields[field]) {
+        found.push({
+          thing,
+          id,
+          name: current.name,
+          field,
+          before: shown?.[field] ?? value,
+          after: current.shown?.[field] ?? current.fields[field],
+        })
+      }
+    }
+  }
+  for (const [id, { name }] of after) {
+    if (!before.has(id)) found.push({ thing, id, name, field: undefined, before: undefined, after: name || id })
+  }
+  return found
+}

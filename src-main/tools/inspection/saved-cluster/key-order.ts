@@ -1,0 +1,35 @@
+import type { Clock } from '../../../base/env'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { lowerBound } from '../../../base/collections'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import { sortInSlices } from '../../../base/env/time/in-slices'
+
+/** Enough for five million boundaries, and short enough not to look like the key of a table. */
+const DIGITS = 7
+
+/** Replaces keys by their place among the boundaries of all regions, so that ranges can still be compared. */
+export class KeyOrder {
+  readonly #boundaries: readonly Uint8Array[]
+
+  private constructor(boundaries: readonly Uint8Array[]) {
+    this.#boundaries = boundaries
+  }
+
+  static async of(regions: readonly MappedRegion[], clock: Pick<Clock, 'atEndOfTurn'>): Promise<KeyOrder> {
+    const keys = regions.flatMap(({ entry: { range } }) => [range.start, range.end])
+    const sorted = await sortInSlices(keys, clock, compareBytes)
+    return new KeyOrder(sorted.filter((key, at) => at === 0 || compareBytes(key, sorted[at - 1] ?? key) !== 0))
+  }
+
+  /** Such as `t0000012`. Keeps the first byte, which names the kind of data, and an empty key, which is an open end. */
+  hide(key: Uint8Array): Uint8Array {
+    const [first] = key
+    if (first === undefined) return key
+    const place = lowerBound(this.#boundaries, (boundary) => compareBytes(boundary, key) < 0)
+    const boundary = this.#boundaries[place]
+    const isBoundary = boundary !== undefined && compareBytes(boundary, key) === 0
+    // Even numbers are between two boundaries.
+    const digits = String(2 * place + (isBoundary ? 1 : 0)).padStart(DIGITS, '0')
+    return Uint8Array.from([first, ...new TextEncoder().encode(digits)])
+  }
+}

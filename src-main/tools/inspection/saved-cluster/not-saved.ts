@@ -1,0 +1,10 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+
+/**
+ * @param what completes "does not contain"
+ * @param why a sentence
+ */
+export const notSaved = (what: Text, why = text('sessionErrors.neverSaved')): SandboxError =>
+  new SandboxError('NOT_SAVED', text('sessionErrors.notInFile', { what, why }))

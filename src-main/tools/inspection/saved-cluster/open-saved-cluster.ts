@@ -1,0 +1,44 @@
+import { ClusterClient } from '../../../database/client/cluster-client'
+import type { Clock, Random } from '../../../base/env'
+import type { LastHour } from '../last-hour/common/last-hour'
+import { isDate } from '../../../database/model/keys/timestamp'
+import { SavedChannels } from './saved-channels'
+import { damagedSavedFile, decodeSavedCluster } from './saved-file'
+import { readSavedHour } from './saved-hour'
+
+export interface SavedClusterEnv {
+  readonly clock: Clock
+  readonly random: Random
+}
+
+export interface OpenedFile {
+  /** Reads the file like a cluster. Everything else throws NOT_SAVED or CLIENT_READ_ONLY. */
+  readonly client: ClusterClient
+  /** Wall time in ms. */
+  readonly savedAtMs: number
+  readonly name: string
+  /** Such as `v4.0.0`; empty if unknown. */
+  readonly versionTag: string
+  /** Whether the boundaries of regions are only numbers. */
+  readonly hidesKeys: boolean
+  /** Undefined if none was recorded. */
+  readonly lastHour: LastHour | undefined
+}
+
+/** @throws SandboxError SAVED_CLUSTER_UNKNOWN, SAVED_CLUSTER_VERSION, SAVED_CLUSTER_DAMAGED */
+export function openSavedCluster(file: Uint8Array, { clock, random }: SavedClusterEnv): OpenedFile {
+  const cluster = decodeSavedCluster(file)
+  const savedAtMs = Number(cluster.savedAtMs)
+  if (!isDate(savedAtMs)) throw damagedSavedFile('The time when it was saved is not a date')
+  const lastHour = cluster.lastHour && readSavedHour(cluster.lastHour)
+  const channels = new SavedChannels(cluster, clock)
+  return {
+    // The address makes no difference.
+    client: new ClusterClient({ clock, random, channels, coordinators: ['saved:1'], readOnly: true }),
+    savedAtMs,
+    name: cluster.name,
+    versionTag: cluster.versionTag,
+    hidesKeys: cluster.hidesKeys,
+    lastHour,
+  }
+}

@@ -1,0 +1,91 @@
+import type { DescMessage, Message, MessageShape } from '@bufbuild/protobuf'
+import type { Clock } from '../../../base/env'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../../../database/rpc/errors/call-errors'
+import { decodeInSlices } from '../../../database/rpc/messages/decode-in-slices'
+import { ElementCounter } from '../../../database/rpc/messages/decode-message'
+import { encodeInSlices } from '../../../database/rpc/messages/encode-in-slices'
+import type { CallOptions } from '../../../database/rpc/rpc-channel'
+import { Budget, MEBIBYTE } from '../../../base/budget'
+import { Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { compress, expand } from '../../../base/bytes/compression'
+import { damagedSavedFile } from './saved-file'
+
+type TurnClock = Pick<Clock, 'atEndOfTurn'>
+
+/** Encodes a message, and compresses it with gzip. */
+export async function pack(schema: DescMessage, message: Message, clock: TurnClock): Promise<Uint8Array> {
+  return compress(await encodeInSlices(schema, message, clock), 'gzip')
+}
+
+/** All parts of a file may expand to this much, and to more in a long file. Real answers expand about ten times. */
+const EXPANDED_BYTES = 128 * MEBIBYTE
+const EXPANDED_BYTES_PER_BYTE = 50
+const BEST_GZIP_RATIO = 1_032
+const ELEMENTS = 5_000_000
+const ELEMENTS_PER_BYTE = 5
+
+/** Reads the compressed answers of a file that anybody may have written, with one limit for all of them together. */
+export class AnswerUnpacker {
+  readonly #clock: TurnClock
+  readonly #total: Budget
+  readonly #counted = new WeakSet<object>()
+  /** Otherwise thousands of parts could expand before the first one is counted. */
+  readonly #oneAtATime = new Slots(1)
+
+  /** @param packedBytes the compressed size of all parts */
+  constructor(packedBytes: number, clock: TurnClock) {
+    this.#clock = clock
+    this.#total = new Budget('savedCluster', {
+      bytes: EXPANDED_BYTES + MEBIBYTE * Math.floor((EXPANDED_BYTES_PER_BYTE * packedBytes) / MEBIBYTE),
+      entries: ELEMENTS + ELEMENTS_PER_BYTE * packedBytes,
+    })
+  }
+
+  /**
+   * Decodes a part. It counts only the first time.
+   *
+   * @throws SandboxError SAVED_CLUSTER_DAMAGED, also if it would take too much memory; CLIENT_TOO_LARGE
+   */
+  unpack<Desc extends DescMessage>(
+    schema: Desc,
+    part: { readonly response: Uint8Array },
+    options: CallOptions,
+  ): Promise<MessageShape<Desc>> {
+    return this.#oneAtATime.run(async () => {
+      if (this.#counted.has(part)) return unpack(schema, part.response, this.#clock, options)
+      this.#total.check()
+      const message = await unpack(schema, part.response, this.#clock, options, this.#total)
+      this.#counted.add(part)
+      return message
+    })
+  }
+}
+
+/**
+ * Reads a message of a file that anybody may have written.
+ *
+ * @throws SandboxError SAVED_CLUSTER_DAMAGED, also if it would take too much memory; CLIENT_TOO_LARGE
+ */
+export async function unpack<Desc extends DescMessage>(
+  schema: Desc,
+  packed: Uint8Array,
+  clock: TurnClock,
+  options: CallOptions = {},
+  total?: Budget,
+): Promise<MessageShape<Desc>> {
+  try {
+    const bytes = await expand(packed, 'gzip', DEFAULT_MAX_MESSAGE_BYTES)
+    if (total !== undefined) {
+      const counter = new ElementCounter(schema, bytes, { onLeftOut: options.onLeftOut })
+      while (!counter.countSlice());
+      total.take(bytes.length, counter.objects)
+    }
+    return await decodeInSlices(schema, bytes, clock, options.onSlice, options)
+  } catch (thrown) {
+    if (SandboxError.is(thrown, 'CLIENT_TOO_LARGE')) throw thrown
+    // It may have expanded this far before the damage showed.
+    total?.take(Math.min(DEFAULT_MAX_MESSAGE_BYTES, BEST_GZIP_RATIO * packed.length))
+    throw damagedSavedFile(`A part of the type ${schema.name} cannot be read`, thrown)
+  }
+}

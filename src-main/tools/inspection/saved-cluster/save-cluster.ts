@@ -1,0 +1,311 @@
+import { create, toBinary } from '@bufbuild/protobuf'
+import { decodeMessage } from '../../../database/rpc/messages/decode-message'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import type { Clock } from '../../../base/env'
+import { RegionMapSchema } from '../../../database/rpc/generated/dingodb/common_pb'
+import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { TableDefinitionWithIdSchema } from '../../../database/rpc/generated/dingodb/meta_pb'
+import type { SavedRange } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import {
+  SavedClusterSchema,
+  SavedPairsSchema,
+  SavedRangeSchema,
+} from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import { Budget, MEBIBYTE } from '../../../base/budget'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { keyAfter } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../../database/model/key-range'
+import { isEmptyRange } from '../../../database/model/key-range'
+import type { Region } from '../../../database/model/region'
+import type { Store } from '../../../database/model/store'
+import { roleOfReplicas } from '../../../database/model/store'
+import type { LastHour } from '../last-hour/common/last-hour'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import type { Catalogue } from '../tables/catalogue'
+import { readListedIndexes } from '../tables/catalogue'
+import { readRegionsOfStore } from '../comparison/compare-cluster'
+import { ClusterReader, MAX_REGIONS_IN_ONE_ANSWER } from '../cluster-reader'
+import { COORDINATOR_GROUP } from '../health/overview'
+import { scanPairs } from '../keys/scan-pairs'
+import { readCataloguePairs } from '../tables/sql-catalogue'
+import { DEFINITIONS, decodeCatalogueKey, SCHEMA_VERSIONS } from '../tables/sql-catalogue-keys'
+import { coordinatorListOf } from '../health/coordinator-list'
+import { readBackupState, SwitchReader } from '../health/read-switches'
+import { readRegionMap, RegionMapConverter } from '../regions/region-map'
+import { AnswerRecorder } from './answer-recorder'
+import { KeyOrder } from './key-order'
+import { pack } from './packed'
+import { removeDataNow } from './remove-data'
+import { MOST_FILE_BYTES } from './file-limit'
+import { encodeSavedCluster } from './saved-file'
+import { saveIndexes } from './save-indexes'
+import { savedHour } from './saved-hour'
+import { mayHavePasswords } from '../keys/passwords'
+
+export interface SaveOptions {
+  /** Shown when the cluster is opened. */
+  readonly name: string
+  /** Rows of each region to save with their values: 0 to {@link MOST_KEYS_PER_REGION}. */
+  readonly keysPerRegion: number
+  /** Replaces the boundaries of regions by their order. */
+  readonly hideKeys: boolean
+  /** Only the window records one. */
+  readonly lastHour?: LastHour | undefined
+  readonly signal?: AbortSignal | undefined
+  /** @param part such as `store 20001` */
+  readonly onProgress?: ((part: string) => void) | undefined
+}
+
+export interface SavedFile {
+  readonly bytes: Uint8Array
+  readonly missing: MissingParts
+}
+
+/** Missing in the file, because nodes did not answer. */
+export interface MissingParts {
+  /** They say nothing about their replicas. */
+  readonly storeIds: readonly number[]
+  /** The regions whose rows were wanted, but could not be read. */
+  readonly regionIds: readonly number[]
+  /** Whether the tables of the SQL layer are missing. */
+  readonly sqlTables: boolean
+}
+
+export const MOST_KEYS_PER_REGION = 1_000
+const MOST_SAMPLE_BYTES = 1024 * 1024
+const AT_ONCE = 8
+/** For all regions of a store. */
+const TIMEOUT_MS = 30_000
+/** For the first call to a node. */
+const FIRST_TIMEOUT_MS = 5_000
+/** Reading the catalogue needs stores, which may not answer. */
+const CATALOGUE_TIMEOUT_MS = 3_000
+/** A region can disappear between two calls. */
+const ATTEMPTS = 3
+/** The schema with the accounts of the SQL layer. */
+const ACCOUNTS = /(^|\/)MYSQL$/i
+
+/**
+ * Reads the state of a cluster into a file, without keys, values and secrets. Continues if nodes do not answer.
+ *
+ * @throws SandboxError INVALID_ARGUMENT, CANCELLED; CLIENT_TOO_LARGE if the file could not be opened again; the errors of the client if the coordinators do not answer
+ */
+export async function saveCluster(source: ClusterClient, clock: Clock, options: SaveOptions): Promise<SavedFile> {
+  const { name, keysPerRegion, hideKeys, signal, onProgress = () => undefined } = options
+  if (hideKeys && keysPerRegion > 0) {
+    throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.savedOrHidden'))
+  }
+  const savedAtMs = clock.wallTimeMs()
+  onProgress('regions')
+  const needsBoundaries = hideKeys || keysPerRegion > 0
+  const known = needsBoundaries ? await readRegionMap(source, { signal }) : []
+  const order = hideKeys ? await KeyOrder.of(known, clock) : undefined
+  // The rest is for the requests, and the boundaries of ranges.
+  const budget = new Budget('savedCluster', { bytes: MOST_FILE_BYTES - 64 * MEBIBYTE, entries: 1_000_000 })
+  const recorder = new AnswerRecorder(clock, order, budget)
+  const client = source.observed((channels) => recorder.around(channels))
+  const { stores, withVectors } = await readCoordinators(client, { signal })
+  // The rest of the answer has names of people.
+  const versionTag = await source.inspection.versionTag({ signal }).catch(() => '')
+  const sqlTimeZone = await source.transactionalReads.sqlTimeZone({ signal }).catch(() => undefined)
+  const storeIds: number[] = []
+  await inParallel(stores, async (store) => {
+    onProgress(`store ${String(store.id)}`)
+    const led = withVectors.filter(({ status }) => status.lastLeaderId === store.id).map(({ entry }) => entry)
+    if (!(await readStore(client, recorder, store, led, signal))) storeIds.push(store.id)
+    budget.check()
+  })
+  checkWanted(signal)
+  const catalogue = await readCatalogue(source, order, clock)
+  const ranges = catalogue ?? []
+  for (const { pairs } of ranges) budget.take(pairs.length)
+  const unreadRanges = catalogue === undefined ? [SCHEMA_VERSIONS, DEFINITIONS].map(unreadRange) : []
+  const regionIds: number[] = []
+  if (keysPerRegion > 0) {
+    const { names } = await new ClusterReader(() => source, clock).maps()
+    const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && isSampled(entry, names))
+    await inParallel(wanted, async ({ entry: { id, range }, status }) => {
+      checkWanted(signal)
+      onProgress(`keys of region ${String(id)}`)
+      // Waiting for silent stores again would take long.
+      const isSilent = storeIds.includes(status.lastLeaderId ?? 0)
+      const sample = isSilent
+        ? undefined
+        : await readSample(source, names, range, keysPerRegion, clock).catch(() => undefined)
+      budget.take(sample?.pairs.length ?? 0)
+      if (sample === undefined) {
+        unreadRanges.push(unreadRange(range))
+        regionIds.push(id)
+      } else ranges.push(sample)
+    })
+  }
+  const bytes = encodeSavedCluster(
+    create(SavedClusterSchema, {
+      savedAtMs: BigInt(Math.floor(savedAtMs)),
+      name,
+      versionTag,
+      hidesKeys: hideKeys,
+      sqlTimeZone: sqlTimeZone ?? '',
+      answers: recorder.answers,
+      ranges,
+      unreadRanges,
+      ...(options.lastHour && { lastHour: savedHour(options.lastHour) }),
+    }),
+  )
+  const missing = { storeIds: storeIds.sort(byNumber), regionIds: regionIds.sort(byNumber) }
+  return { bytes, missing: { ...missing, sqlTables: catalogue === undefined } }
+}
+
+const byNumber = (left: number, right: number) => left - right
+const unreadRange = ({ start, end }: KeyRange) => create(SavedRangeSchema, { startKey: start, endKey: end })
+
+function checkWanted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted === true) throw new SandboxError('CANCELLED', 'Saving the cluster was cancelled.')
+}
+
+/** Makes all calls that screens and commands make. */
+async function readCoordinators(client: ClusterClient, options: { readonly signal: AbortSignal | undefined }) {
+  const { inspection, tables } = client
+  const listed = await inspection.coordinatorMap(options)
+  const stores = await inspection.stores(options)
+  const regions = (await inspection.regionMap(options))?.regions ?? []
+  await inspection.regionCount(options)
+  // Old releases lack them.
+  const soon = { ...options, timeoutMs: FIRST_TIMEOUT_MS }
+  await Promise.allSettled([inspection.clusterState(soon), inspection.safePoint(soon)])
+  const nodes = { coordinators: coordinatorListOf(listed), stores, takenAtMs: 0 }
+  await Promise.all([
+    new SwitchReader().read(client, nodes, options.signal),
+    readBackupState(client, nodes, options.signal),
+  ])
+  const storeIds = regions.length <= MAX_REGIONS_IN_ONE_ANSWER ? [undefined] : stores.map(({ id }) => id)
+  for (const storeId of storeIds) await inspection.storeMetrics(storeId, options)
+  await inspection.jobs({ ...options, finished: true })
+  await inspection.jobs(options)
+  for (const table of await tables.list(options)) await tables.regions(table, options)
+  const { vectorTables, documentIndexes } = await readListedIndexes(client, options)
+  for (const index of documentIndexes) await tables.regions(index, options)
+  for (const table of vectorTables) await client.vectors.regions(table, options)
+  await inParallel(listed.coordinatorMap?.coordinators ?? [], async ({ location }) => {
+    const node = inspection.node(formatLocation(location))
+    const first = { ...options, timeoutMs: FIRST_TIMEOUT_MS }
+    await Promise.allSettled([node.nodeInfo(first), node.raftStatus([COORDINATOR_GROUP], first)])
+  })
+  const ofIndexes = regions.filter(({ definition }) => definition?.indexParameter !== undefined)
+  const withVectors = new RegionMapConverter()
+    .regionsOf(create(RegionMapSchema, { regions: ofIndexes }))
+    .filter(({ entry }) => entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL')
+  return { stores, withVectors }
+}
+
+/** Failures are part of the saved state. @returns whether the store answered */
+async function readStore(
+  client: ClusterClient,
+  recorder: AnswerRecorder,
+  store: Store,
+  ledWithVectors: readonly Region[],
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const address = formatLocation(store.serverLocation)
+  const node = client.inspection.node(address)
+  const options = { signal, timeoutMs: TIMEOUT_MS }
+  try {
+    await node.nodeInfo({ signal, timeoutMs: FIRST_TIMEOUT_MS })
+    await saveIndexes(client, recorder, address, ledWithVectors, options)
+    await node.debug(DebugType.STORE_REGION_CHANGE_RECORD, [], options).catch(() => undefined)
+    for (let attempt = 1; ; attempt += 1) {
+      const { regionMetaStat } = await node.debug(DebugType.STORE_REGION_META_STAT, [], {
+        ...options,
+        budget: new Budget('regions', { bytes: 8 * MEBIBYTE }),
+      })
+      const { leaderRegoinIds = [], followerRegoinIds = [] } = regionMetaStat ?? {}
+      const regionIds = [...leaderRegoinIds, ...followerRegoinIds].map(Number)
+      try {
+        await readRegionsOfStore(node, regionIds, options)
+        return true
+      } catch (thrown) {
+        if (attempt === ATTEMPTS) throw thrown
+      }
+    }
+  } catch {
+    checkWanted(signal)
+    return false
+  }
+}
+
+/** The tables of the SQL layer. Undefined if they cannot be read: their names are still in those of the regions. */
+async function readCatalogue(
+  source: ClusterClient,
+  order: KeyOrder | undefined,
+  clock: Clock,
+): Promise<SavedRange[] | undefined> {
+  const ranges: SavedRange[] = []
+  try {
+    for (const range of [SCHEMA_VERSIONS, DEFINITIONS]) {
+      const found = await readCataloguePairs(source.transactionalReads, range, CATALOGUE_TIMEOUT_MS)
+      const pairs = found.map(({ key, value }) => ({
+        key,
+        value: order === undefined ? value : withoutBoundaries(key, value, order),
+      }))
+      ranges.push(await savedRange(range, pairs, clock))
+    }
+    return ranges
+  } catch {
+    return undefined
+  }
+}
+
+function withoutBoundaries(key: Uint8Array, value: Uint8Array, order: KeyOrder): Uint8Array {
+  const field = new TextDecoder().decode(decodeCatalogueKey(key)?.field)
+  if (!/^(Table|Index):/.test(field)) return value
+  const definition = decodeMessage(TableDefinitionWithIdSchema, value)
+  removeDataNow(TableDefinitionWithIdSchema, definition, order)
+  return toBinary(TableDefinitionWithIdSchema, definition)
+}
+
+/** Not the accounts of the SQL layer, and not its own data, which can quote statements with passwords. */
+function isSampled({ range, tableId }: Region, names: Catalogue): boolean {
+  if (isEmptyRange(range)) return false
+  const table = names.table(tableId)
+  if (mayHavePasswords(range.start, table)) return false
+  return table === undefined ? !isTransactionalKey(range.start) : !ACCOUNTS.test(table.schema)
+}
+
+async function readSample(
+  source: ClusterClient,
+  names: Catalogue,
+  range: KeyRange,
+  limit: number,
+  clock: Clock,
+): Promise<SavedRange> {
+  const pairs: KeyValue[] = []
+  let bytes = 0
+  for await (const pair of scanPairs(source, names, range, {
+    limit: limit + 1,
+    pageSize: limit + 1,
+    budget: new Budget('rows'),
+  })) {
+    if (pairs.length === limit || bytes > MOST_SAMPLE_BYTES) {
+      return savedRange({ start: range.start, end: keyAfter(pairs.at(-1)?.key ?? range.start) }, pairs, clock)
+    }
+    pairs.push(pair)
+    bytes += pair.key.length + pair.value.length
+  }
+  return savedRange(range, pairs, clock)
+}
+
+async function savedRange({ start, end }: KeyRange, pairs: readonly KeyValue[], clock: Clock): Promise<SavedRange> {
+  const packed = await pack(SavedPairsSchema, create(SavedPairsSchema, { pairs: [...pairs] }), clock)
+  return create(SavedRangeSchema, { startKey: start, endKey: end, pairs: packed })
+}
+
+async function inParallel<Item>(items: readonly Item[], each: (item: Item) => Promise<void>): Promise<void> {
+  const waiting = items.values()
+  const next = async (): Promise<void> => {
+    for (const item of waiting) await each(item)
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, next))
+}

@@ -1,0 +1,36 @@
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { IndexService } from '../../../database/rpc/generated/dingodb/index_pb'
+import { epochMessage } from '../../../database/rpc/messages/region'
+import type { Region } from '../../../database/model/region'
+import { askIndexes } from '../vectors/ask-indexes'
+import { VectorCounter } from '../vectors/count-vectors'
+import { unanswered } from '../health/read-conditions'
+import type { AnswerRecorder } from './answer-recorder'
+import { savedRequest } from './saved-request'
+
+/**
+ * Records the indexes of the regions that a store leads, and the counts of their stored vectors. It reads no vector. Call it before
+ * the store's replicas are recorded, because counting records the Raft status of a single region.
+ *
+ * @param client whose answers `recorder` records
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function saveIndexes(
+  { inspection }: ClusterClient,
+  recorder: AnswerRecorder,
+  address: string,
+  led: readonly Region[],
+  options: OperationOptions,
+): Promise<void> {
+  if (led.length === 0) return
+  const node = inspection.node(address)
+  const indexes = await askIndexes(node, led, options).catch(unanswered)
+  const counter = new VectorCounter(node, options)
+  for (const region of led) {
+    const count = indexes?.get(region.id)?.count
+    if (count === undefined || (await counter.count(region, count)) !== undefined) continue
+    // In the file, a busy region would seem to be at rest, and its counts would differ.
+    const context = { regionId: BigInt(region.id), regionEpoch: epochMessage(region.epoch) }
+    recorder.forget(savedRequest(address, IndexService.method.vectorCount, { context }))
+  }
+}

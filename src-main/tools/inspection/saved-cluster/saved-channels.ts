@@ -1,0 +1,152 @@
+import type { DescMessage, DescMethodUnary, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import type { Clock } from '../../../base/env'
+import { dingoError } from '../../../database/rpc/errors/dingo-error'
+import type { QueryRegionRequest, ScanRegionsRequest } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import { CoordinatorService } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import { NodeService } from '../../../database/rpc/generated/dingodb/node_pb'
+import type { SavedAnswer, SavedCluster } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import type { CallOptions, RpcChannel, RpcChannels } from '../../../database/rpc/rpc-channel'
+import { mappedRegionMessage } from '../../../database/rpc/messages/mapped-region'
+import { compareBytes, keyAfter } from '../../../base/bytes/bytes'
+import type { ErrorCode } from '../../../base/errors/error-codes'
+import { errorCodes } from '../../../base/errors/error-codes'
+import { isEmptyRange, rangesOverlap } from '../../../database/model/key-range'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { RegionMapConverter } from '../regions/region-map'
+import { notSaved } from './not-saved'
+import { AnswerUnpacker } from './packed'
+import { SavedKeys } from './saved-keys'
+import { savedKeyAnswers } from './saved-key-answers'
+import { savedKey, savedRequest } from './saved-request'
+
+type Answer = (request: never) => Promise<object>
+
+/** Answers from a saved cluster, as its nodes did. Every call for something else throws NOT_SAVED. */
+export class SavedChannels implements RpcChannels {
+  readonly #unpacker: AnswerUnpacker
+  readonly #hidesKeys: boolean
+  readonly #answers: ReadonlyMap<string, SavedAnswer>
+  /** Answers that are composed of saved ones, by the name of the method. */
+  readonly #composed: ReadonlyMap<string, Answer>
+  #regions: Promise<readonly MappedRegion[]> | undefined
+
+  constructor(cluster: SavedCluster, clock: Clock) {
+    const packedBytes = cluster.answers.reduce((sum, { response }) => sum + response.length, 0)
+    this.#unpacker = new AnswerUnpacker(packedBytes, clock)
+    this.#hidesKeys = cluster.hidesKeys
+    this.#answers = new Map(cluster.answers.map((answer) => [savedKey(answer), answer]))
+    this.#composed = new Map<string, Answer>(
+      Object.entries({
+        Hello: () => Promise.resolve({ versionInfo: { gitTagName: cluster.versionTag } }),
+        KvRange: () => Promise.resolve({ kvs: [{ kv: { value: new TextEncoder().encode(cluster.sqlTimeZone) } }] }),
+        QueryRegion: (request: QueryRegionRequest) => this.#queryRegion(request),
+        ScanRegions: (request: ScanRegionsRequest) => this.#scanRegions(request),
+        ...savedKeyAnswers(new SavedKeys(cluster, clock)),
+      }),
+    )
+  }
+
+  to(address: string): RpcChannel {
+    return { address, unary: (method, request, options) => this.#call(address, method, request, options) }
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  async #call<Input extends DescMessage, Output extends DescMessage>(
+    address: string,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CallOptions = {},
+  ): Promise<MessageShape<Output>> {
+    const isForState =
+      method.name === 'Hello' && !('isJustVersionInfo' in request && request.isJustVersionInfo === true)
+    const composed = isForState ? undefined : this.#composed.get(method.name)
+    if (composed !== undefined) {
+      const answer = await composed(create(method.input, request) as never)
+      return create(method.output, answer as MessageInitShape<Output>)
+    }
+    const { ids, ...wanted } = savedRequest(address, method, request)
+    const answer = this.#answers.get(savedKey(wanted))
+    if (answer === undefined) throw notSaved(text('sessionErrors.answers', { method: method.name }))
+    if (answer.errorCode !== '') {
+      const code = Object.hasOwn(errorCodes, answer.errorCode) ? (answer.errorCode as ErrorCode) : 'RPC_FAILED'
+      throw new SandboxError(code, answer.errorMessage)
+    }
+    const response = await this.#unpacker.unpack(method.output, answer, options)
+    if (ids.length > 0 && !selectElements(response, new Set(ids)) && method.parent === NodeService) {
+      throw dingoError(Errno.EREGION_NOT_FOUND, `${address} did not have region ${ids.join(', ')}.`)
+    }
+    return response
+  }
+
+  /** By start key, without merged ones. */
+  #readRegions(): Promise<readonly MappedRegion[]> {
+    this.#regions ??= this.#decodeRegions()
+    return this.#regions
+  }
+
+  async #decodeRegions(): Promise<readonly MappedRegion[]> {
+    const { getRegionMap } = CoordinatorService.method
+    const converter = new RegionMapConverter()
+    const request = { epoch: 0n, tenantId: -1n }
+    // The overview says how many are left out.
+    const options = { onSlice: converter.onSlice, onLeftOut: () => undefined }
+    const { regionmap } = await this.#call('', getRegionMap, request, options)
+    return converter
+      .regionsOf(regionmap)
+      .filter(({ entry }) => !isEmptyRange(entry.range))
+      .sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
+  }
+
+  async #queryRegion({ regionId }: QueryRegionRequest) {
+    const region = (await this.#readRegions()).find(({ entry }) => entry.id === Number(regionId))
+    if (region !== undefined) return { region: mappedRegionMessage(region) }
+    throw dingoError(Errno.EREGION_NOT_FOUND, `The saved cluster has no region ${String(regionId)}.`)
+  }
+
+  async #scanRegions({ key, rangeEnd, limit }: ScanRegionsRequest) {
+    const range = { start: key, end: rangeEnd.length === 0 ? keyAfter(key) : rangeEnd }
+    // Their boundaries say nothing about real keys.
+    if (this.#hidesKeys) return { regions: [{ regionId: 1n, range: wholeKeySpace, regionEpoch: {}, leader }] }
+    const found = (await this.#readRegions()).filter(({ entry }) => rangesOverlap(entry.range, range))
+    return {
+      regions: found
+        .slice(0, limit > 0n ? Number(limit) : undefined)
+        .map(mappedRegionMessage)
+        .map(({ id, regionType, definition }) => ({
+          regionId: id,
+          range: definition?.range,
+          regionEpoch: definition?.epoch,
+          leader,
+          status: { regionType },
+        })),
+    }
+  }
+}
+
+/** Of all regions: the address makes no difference to {@link SavedKeys}. */
+const leader = { host: 'saved', port: 1 }
+const wholeKeySpace = { startKey: Uint8Array.of(0), endKey: new Uint8Array(16).fill(0xff) }
+
+/** Removes the elements of other regions or jobs from all lists of an answer. @returns whether any is left */
+function selectElements(answer: Message, ids: ReadonlySet<bigint>): boolean {
+  const fields = answer as unknown as Record<string, unknown>
+  let isAnyLeft = false
+  for (const [name, value] of Object.entries(fields)) {
+    if (Array.isArray(value)) {
+      const elements = value as ReadonlyArray<{ readonly id?: bigint; readonly regionId?: bigint }>
+      const selected = elements.filter(({ id, regionId = id }) => regionId !== undefined && ids.has(regionId))
+      fields[name] = selected
+      isAnyLeft ||= selected.length > 0
+    } else if (typeof value === 'object' && value !== null && '$typeName' in value) {
+      isAnyLeft = selectElements(value as Message, ids) || isAnyLeft
+    }
+  }
+  return isAnyLeft
+}

@@ -1,0 +1,42 @@
+import { create } from '@bufbuild/protobuf'
+import type { SavedHour, SavedHourEvent } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import { SavedHourSchema } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import type { HourEvent, LastHour } from '../last-hour/common/last-hour'
+import { hourEventKinds, limitEvents, MOST_HOUR_EVENTS } from '../last-hour/common/last-hour'
+import { isDate } from '../../../database/model/keys/timestamp'
+import { damagedSavedFile } from './saved-file'
+
+const LONGEST_SUBJECT = 200
+/** Leaves room for later versions that keep more. */
+const MOST_READ_EVENTS = 10 * MOST_HOUR_EVENTS
+
+export function savedHour({ sinceMs, untilMs, events }: LastHour): SavedHour {
+  return create(SavedHourSchema, { sinceMs, untilMs, events: events.map(({ id: _, hasPast: __, ...event }) => event) })
+}
+
+/**
+ * Checks and limits the hour in a file, which can come from anywhere. Leaves out kinds of events that this version does not know.
+ *
+ * @throws SandboxError SAVED_CLUSTER_DAMAGED
+ */
+export function readSavedHour({ sinceMs, untilMs, events }: SavedHour): LastHour {
+  checkOrder([sinceMs, untilMs])
+  const known = events.slice(-MOST_READ_EVENTS).flatMap((event, id) => readEvent(event, id, untilMs) ?? [])
+  return { sinceMs, untilMs, events: limitEvents(known) }
+}
+
+function readEvent(event: SavedHourEvent, id: number, untilMs: number): HourEvent | undefined {
+  const { subject, count, afterMs, fromMs, lastMs, toMs, isLasting, times, hasVaried } = event
+  const kind = hourEventKinds.find((each) => each === event.kind)
+  if (kind === undefined) return undefined
+  checkOrder([afterMs ?? fromMs, fromMs, lastMs, toMs ?? lastMs, untilMs])
+  return {
+    ...{ id, kind, subject: subject.slice(0, LONGEST_SUBJECT), count, afterMs, fromMs, lastMs, toMs },
+    ...{ isLasting: isLasting && toMs === undefined, times, hasVaried, hasPast: false },
+  }
+}
+
+function checkOrder(timesMs: readonly number[]): void {
+  if (timesMs.every((timeMs, at) => isDate(timeMs) && timeMs >= (timesMs[at - 1] ?? timeMs))) return
+  throw damagedSavedFile('The times of its last hour are not dates in the right order')
+}

@@ -1,0 +1,51 @@
+import type {
+  KvBatchGetRequest,
+  KvGetRequest,
+  KvScanBeginRequestV2,
+  KvScanContinueRequestV2,
+  TxnBatchGetRequest,
+  TxnScanRequest,
+} from '../../../database/rpc/generated/dingodb/store_pb'
+import { keyRangeOf } from '../../../database/rpc/messages/region'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { keyAfter, noBytes } from '../../../base/bytes/bytes'
+import { notSaved } from './not-saved'
+import type { SavedKeys } from './saved-keys'
+import { pushAll } from '../../../base/collections'
+import { text } from '../../../words/text'
+
+/** Answers reads of keys like a store. By the name of the method. */
+export function savedKeyAnswers(keys: SavedKeys) {
+  /** Scans that reach beyond the saved keys. */
+  const cutScans = new Set<bigint>()
+  const readAll = async (wanted: readonly Uint8Array[]): Promise<KeyValue[]> => {
+    const found: KeyValue[] = []
+    for (const key of wanted) pushAll(found, (await keys.read({ start: key, end: keyAfter(key) })).pairs)
+    return found
+  }
+  return {
+    KvGet: async ({ key }: KvGetRequest) => ({ value: (await readAll([key]))[0]?.value ?? noBytes }),
+    KvBatchGet: async (request: KvBatchGetRequest) => ({ kvs: await readAll(request.keys) }),
+    TxnBatchGet: async (request: TxnBatchGetRequest) => ({ kvs: await readAll(request.keys) }),
+    TxnScan: async ({ range, limit }: TxnScanRequest) => {
+      const { pairs, end } = await keys.read(wholeRange(range), limit)
+      // The client continues after this key.
+      return { kvs: [...pairs], hasMore: end !== undefined, endKey: end?.subarray(0, -1) ?? noBytes }
+    },
+    KvScanBeginV2: async ({ scanId, range }: KvScanBeginRequestV2) => {
+      const { pairs, end } = await keys.read(wholeRange(range))
+      if (end !== undefined) cutScans.add(scanId)
+      return { scanId, kvs: [...pairs] }
+    },
+    KvScanContinueV2: ({ scanId }: KvScanContinueRequestV2) =>
+      cutScans.delete(scanId)
+        ? Promise.reject(notSaved(text('sessionErrors.moreRows'), text('sessionErrors.onlyFirstSaved')))
+        : Promise.resolve({ kvs: [], hasMore: false }),
+    TxnScanLock: () => Promise.reject(notSaved(text('sessionErrors.locks'))),
+    TxnDump: () => Promise.reject(notSaved(text('sessionErrors.versions'))),
+    KvScanReleaseV2: () => Promise.resolve({}),
+  }
+}
+
+const wholeRange = (range: TxnScanRequest['range']) =>
+  keyRangeOf(range?.range ?? { startKey: noBytes, endKey: noBytes })

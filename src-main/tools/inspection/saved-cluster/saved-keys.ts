@@ -1,0 +1,46 @@
+import type { Clock } from '../../../base/env'
+import type { SavedCluster, SavedRange } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import { SavedPairsSchema } from '../../../database/rpc/generated/sandbox/saved_cluster_pb'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { compareBytes, keyAfter } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../../database/model/key-range'
+import { rangeContains } from '../../../database/model/key-range'
+import { unpack } from './packed'
+import { notSaved } from './not-saved'
+import { text } from '../../../words/text'
+
+/** The keys that a saved cluster has: the catalogue of the SQL layer, and samples of regions. */
+export class SavedKeys {
+  readonly #cluster: Pick<SavedCluster, 'ranges' | 'unreadRanges'>
+  readonly #clock: Clock
+  /** Otherwise each page of a scan would expand the whole range again. */
+  #last: { readonly saved: SavedRange; readonly read: Promise<{ readonly pairs: readonly KeyValue[] }> } | undefined
+
+  constructor(cluster: Pick<SavedCluster, 'ranges' | 'unreadRanges'>, clock: Clock) {
+    this.#cluster = cluster
+    this.#clock = clock
+  }
+
+  /**
+   * The pairs of a range, as far as they were saved.
+   *
+   * @returns `end`: where the next page starts; undefined at the end of the range
+   * @throws SandboxError NOT_SAVED if the first key of the range was not saved
+   */
+  async read(range: KeyRange, limit = Infinity): Promise<{ pairs: readonly KeyValue[]; end: Uint8Array | undefined }> {
+    const hasStart = ({ startKey, endKey }: SavedRange) => rangeContains({ start: startKey, end: endKey }, range.start)
+    const saved = this.#cluster.ranges.find(hasStart)
+    if (saved === undefined) {
+      const why = this.#cluster.unreadRanges.some(hasStart)
+        ? text('sessionErrors.storeWasSilent')
+        : text('sessionErrors.notAskedFor')
+      throw notSaved(text('sessionErrors.rows'), why)
+    }
+    if (this.#last?.saved !== saved) this.#last = { saved, read: unpack(SavedPairsSchema, saved.pairs, this.#clock) }
+    const { pairs: all } = await this.#last.read
+    const wanted = all.filter(({ key }) => rangeContains(range, key))
+    const last = wanted[limit - 1]
+    if (wanted.length > limit && last !== undefined) return { pairs: wanted.slice(0, limit), end: keyAfter(last.key) }
+    return { pairs: wanted, end: compareBytes(saved.endKey, range.end) < 0 ? saved.endKey : undefined }
+  }
+}

@@ -1,0 +1,249 @@
+import { largerKey, smallerKey } from '../../../base/bytes/bytes'
+import { groupBy } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { RowFormat } from '../../../database/model/rows/row-columns'
+import { rowFormatOf } from '../../../database/model/rows/row-columns'
+import { TimeZone } from '../../../database/model/rows/time-zone'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { tableLabel } from '../common/table-label'
+import { text } from '../../../words/text'
+import type { Region, RegionEntry } from '../../../database/model/region'
+import type { KeyRange } from '../../../database/model/key-range'
+import { TableDefinitionSchema } from '../../../database/rpc/generated/dingodb/meta_pb'
+import { messageOf } from '../../../database/rpc/messages/plain'
+import { keyRangeOf, wireRangeOf } from '../../../database/rpc/messages/region'
+import { indexParameterMessage } from '../../../database/rpc/messages/vector-index'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import { expectNoDocuments } from '../../../database/client/document-indexes'
+import { PASSING_ERRORS } from '../../../database/client/regions/region-creations'
+import type { NamedSchema } from '../../../database/client/table-calls'
+import type { DefinedTable } from '../../../database/client/table-client'
+import type { SchemaName } from '../../../database/client/tenants'
+import { expectDefaultTenant } from '../../../database/client/tenants'
+import type { ListedIndexes } from '../../../database/client/vectors/vector-client'
+import type { VectorTable } from '../../../database/client/vectors/vector-table'
+import { vectorTableOfDefinition } from '../../../database/client/vectors/vector-table'
+import { isKeyValueTable, rowColumnsOf } from '../../../database/client/table-description'
+import type { TableNames, TableSource } from '../keys/key-view'
+import { ownTableIdOf } from '../regions/region-map'
+
+export interface CatalogueTable extends DefinedTable {
+  readonly source: TableSource
+  /** Undefined for a key-value table, and if the columns are unknown. */
+  readonly rows: RowFormat | undefined
+  /** Set for a vector table, and for a vector index of the SQL layer. */
+  readonly vectors?: VectorTable | undefined
+  /** In the order of the definition. */
+  readonly partitions: readonly TablePartition[]
+  /** The indexes of the SQL layer are tables of their own. */
+  readonly indexes: readonly CatalogueTable[]
+}
+
+export interface TablePartition {
+  /** 0 if the definition has none. */
+  readonly partitionId: number
+  readonly range: KeyRange
+}
+
+export interface ListedSchema extends SchemaName {
+  readonly schemaId: number
+}
+
+export const listedSchemaOf = ({ id, name, tenant }: NamedSchema): ListedSchema => ({ schemaId: id, name, tenant })
+
+/** All tables of a cluster. */
+export interface Catalogue extends TableNames {
+  readonly schemas: readonly ListedSchema[]
+  /** All tables without their indexes, and the coordinators' document indexes. */
+  readonly tables: readonly CatalogueTable[]
+  /** The coordinators' vector tables. They are not among `tables`, because they have neither SQL rows nor key-value pairs. */
+  readonly vectorTables: readonly VectorTable[]
+  vectorTableOfPartition(partitionId: number): VectorTable | undefined
+  /** Finds a table, a vector table or an index by its id. */
+  table(tableId: number): CatalogueTable | undefined
+  /** Finds the table or index to which a partition belongs. */
+  tableOfPartition(partitionId: number): CatalogueTable | undefined
+  /** Entries of the SQL layer's list that could not be read. */
+  readonly unreadableEntries: number
+  /** Why the SQL layer's list could not be read. Its tables are then missing, old, or known by name only. */
+  readonly sqlError: SandboxError | undefined
+}
+
+/** A table as a source lists it. */
+export interface ListedTable extends DefinedTable {
+  readonly source: TableSource
+  readonly indexes: readonly DefinedTable[]
+}
+
+export interface TableList {
+  readonly schemas: readonly ListedSchema[]
+  readonly tables: readonly ListedTable[]
+  readonly vectorTables?: readonly VectorTable[]
+}
+
+/** @param timeZone for columns of type TIMESTAMP; UTC if this system does not know it */
+export function catalogueOf(
+  lists: readonly TableList[],
+  timeZone: string,
+  problems: Pick<Catalogue, 'unreadableEntries' | 'sqlError'>,
+): Catalogue {
+  const zone = timeZoneOf(timeZone)
+  const withRows = (table: DefinedTable, source: TableSource, indexes: readonly CatalogueTable[]): CatalogueTable => {
+    const vectors = vectorTableOfDefinition(table)
+    const isUnknown = source === 'regions' || vectors !== undefined || isKeyValueTable(table.definition)
+    const rows =
+      isUnknown || table.isDocumentIndex === true ? undefined : rowFormatOf(rowColumnsOf(table.definition), zone)
+    const partitions = (table.definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
+      partitionId: Number(id?.entityId ?? 0n),
+      range: keyRangeOf(range),
+    }))
+    return { ...table, source, rows, partitions, indexes, ...(vectors && { vectors }) }
+  }
+  const tables = lists.flatMap((list) =>
+    list.tables.map((table) => {
+      const indexes = table.indexes.map((index) => withRows(index, table.source, []))
+      return withRows(table, table.source, indexes)
+    }),
+  )
+  const byTableId = new Map<number, CatalogueTable>()
+  const byPartition = new Map<number, CatalogueTable>()
+  const vectorTables = lists.flatMap((list) => list.vectorTables ?? [])
+  const withVectors = vectorTables.map((table) => withRows(definedVectorTable(table), 'coordinator', []))
+  for (const table of [...withVectors, ...tables.flatMap((each) => [each, ...each.indexes])]) {
+    byTableId.set(table.tableId, table)
+    for (const { partitionId } of table.partitions) if (partitionId !== 0) byPartition.set(partitionId, table)
+  }
+  return {
+    vectorTables,
+    vectorTableOfPartition: (partitionId) => byPartition.get(partitionId)?.vectors,
+    schemas: lists.flatMap(({ schemas }) => schemas),
+    tables,
+    table: (tableId) => byTableId.get(tableId),
+    tableOfPartition: (partitionId) => byPartition.get(partitionId),
+    ...problems,
+  }
+}
+
+/** Returns the {@link tableLabel} of a table or index; undefined if the catalogue lacks it. */
+export function labelOfTable(names: Pick<Catalogue, 'table'>, tableId: number): string | undefined {
+  const table = names.table(tableId)
+  return table && tableLabel(table)
+}
+
+/** In the form of other tables, and of the SQL layer's vector indexes. */
+export function definedVectorTable(table: VectorTable): DefinedTable {
+  const { indexId: tableId, name, schemaId, schema, tenant, replicas: replica } = table
+  const tablePartition = { partitions: table.partitions.map(partitionMessage) }
+  const definition = messageOf(TableDefinitionSchema, { name, replica, tablePartition })
+  definition.indexParameter = indexParameterMessage(table.index)
+  return { tableId, name, schemaId, schema, tenant, definition }
+}
+
+const partitionMessage = ({ partitionId, range }: TablePartition) => ({
+  id: { entityId: partitionId },
+  range: wireRangeOf(range),
+})
+
+/** None if the cluster refuses the call, or was saved by a version that did not make it. @throws if it does not answer */
+export async function readListedIndexes(client: ClusterClient, options: OperationOptions): Promise<ListedIndexes> {
+  try {
+    return await client.vectors.listWithDocuments(options)
+  } catch (thrown) {
+    if (PASSING_ERRORS.has(SandboxError.from(thrown).code)) throw thrown
+    return { vectorTables: [], documentIndexes: [] }
+  }
+}
+
+function timeZoneOf(name: string): TimeZone {
+  try {
+    return new TimeZone(name)
+  } catch {
+    return new TimeZone('UTC')
+  }
+}
+
+/** Such as `T_1006_PRODUCTS_part_1098[80051]`, and `I_1006_PRODUCTS.BY_TITLE_part_1102[80053]` for an index. */
+const REGION_NAME = /^[TI]_\d+_(.+)_part_\d+(?:\[\d+\])?$/
+
+/**
+ * The tables of the SQL layer by their regions: names and partitions, without columns.
+ *
+ * @param isListed for tables of the coordinators, whose regions have similar names
+ */
+export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: number) => boolean): TableList {
+  const unlisted = regions.filter(({ tableId }) => !isListed(tableId))
+  const schemas = new Map<number, ListedSchema>()
+  const listed = new Map<number, DefinedTable & { readonly parentId: number }>()
+  for (const [ownId, own] of groupBy(unlisted, ownTableIdOf)) {
+    const [{ name: regionName, schemaId, tableId } = { name: '', schemaId: 0, tableId: 0 }] = own
+    const [, name] = REGION_NAME.exec(regionName) ?? []
+    if (name === undefined || ownId === 0) continue
+    const vectorIndex = own[0]?.vectorIndex
+    const partitions = (vectorIndex ? wholePartitions(own) : own).map(partitionMessage)
+    const definition = messageOf(TableDefinitionSchema, { name, tablePartition: { partitions } })
+    if (vectorIndex !== undefined) definition.indexParameter = indexParameterMessage(vectorIndex)
+    const schema = String(schemaId)
+    schemas.set(schemaId, { schemaId, name: schema })
+    listed.set(ownId, { tableId: ownId, name, schemaId, schema, definition, parentId: tableId })
+  }
+  const all = [...listed.values()]
+  const byParent = groupBy(all, ({ parentId }) => parentId)
+  return {
+    schemas: [...schemas.values()],
+    tables: all
+      // A vector index can be read without its table.
+      .filter(({ tableId, parentId, definition }) =>
+        listed.has(parentId) ? tableId === parentId : definition.indexParameter !== undefined,
+      )
+      .map((table) => ({
+        ...table,
+        source: 'regions',
+        indexes: (byParent.get(table.tableId) ?? []).filter(({ tableId }) => tableId !== table.tableId),
+      })),
+  }
+}
+
+/** Joins the regions of each partition. */
+const wholePartitions = (regions: readonly Region[]): TablePartition[] =>
+  [...groupBy(regions, ({ partitionId }) => partitionId)].map(([partitionId, own]) => ({
+    partitionId,
+    range: own
+      .map(({ range }) => range)
+      .reduce((all, { start, end }) => ({ start: smallerKey(all.start, start), end: largerKey(all.end, end) })),
+  }))
+
+/** Whether a region is like those that the SQL layer creates for a vector index. */
+export const isOfSqlVectors = ({ vectorIndex, range, state }: RegionEntry): boolean =>
+  vectorIndex !== undefined && isTransactionalKey(range.start) && !state.startsWith('REGION_DELET')
+
+/** As {@link tablesOfRegions}, without those that the coordinators list. @param regions see {@link isOfSqlVectors} */
+export function vectorIndexesOfRegions(regions: readonly Region[], { vectorTables = [] }: TableList): TableList {
+  const listed = new Set(vectorTables.map(({ indexId }) => indexId))
+  return tablesOfRegions(
+    regions.filter(({ indexId }) => !listed.has(indexId)),
+    () => false,
+  )
+}
+
+/**
+ * Refuses changes to tables of the SQL layer, to those of other tenants, and to document indexes.
+ *
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function expectChangeable(table: CatalogueTable): void {
+  if (table.source !== 'coordinator') throw managedBySql(table)
+  expectDefaultTenant(table)
+  expectNoDocuments(table)
+}
+
+/** Changes that bypass the SQL layer would damage its indexes and its list of tables. */
+function managedBySql({ schema, name, tableId }: CatalogueTable): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', text('tableErrors.ofSqlLayer', { schema, table: name }), {
+    advice: text('advice.useSql'),
+    details: { tableId },
+  })
+}
+
+/** Whether DingoDB's SQL layer uses the cluster. A list of its tables that cannot be read counts as a yes. */
+export const mayHaveSqlLayer = ({ tables, sqlError, unreadableEntries }: Catalogue): boolean =>
+  sqlError !== undefined || unreadableEntries > 0 || tables.some(({ source }) => source !== 'coordinator')

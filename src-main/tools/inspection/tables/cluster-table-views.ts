@@ -1,0 +1,208 @@
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { TableDescription } from '../../../database/model/rows/table-description'
+import {
+  checkTable,
+  DEFAULT_SCHEMA,
+  invalidTable,
+  partitionCountOf,
+} from '../../../database/model/rows/table-description'
+import type { AskedTable, TableRegionKeys } from '../../../database/tracing/common/table-stages'
+import { MOST_SHOWN_REGIONS } from '../../../database/tracing/common/table-stages'
+import type { ClusterClient, VectorTableDescription } from '../../../database/client/cluster-client'
+import type { CreateTableOptions } from '../../../database/client/table-client'
+import { exampleTable, writeExampleRows } from './example-table'
+import { definedVectorTable, expectChangeable } from './catalogue'
+import type { ClusterReader } from '../cluster-reader'
+import { regionKeys } from '../regions/region-keys'
+import type { JobDescription, JobProgress } from './table-jobs'
+import { runCreation, runDrop, TableJobs } from './table-jobs'
+import type { DropPreview, PlannedRegionView, SchemaNode, TableDetail, TablePreview } from './table-answers'
+import type { TableJob } from './tables'
+import { previewTable, readDropPreview, readTableDetail, readTableRegions, tableTree } from './tables'
+
+export interface TableCompleteness {
+  /** Tables, schemas and indexes of the SQL layer that could not be read. */
+  readonly unreadableEntries: number
+  /** Why the SQL layer's tables are missing, old, or known by name only. */
+  readonly sqlError: SerializedSandboxError | undefined
+}
+
+/** With `each`, a job pauses at each stage of its trace. */
+type JobStep = 'each' | false
+
+/** The part of `ClusterStepping` that traces jobs. This layer does not know the tracer. */
+export interface TableTracer {
+  traceTable(
+    operation: 'CreateTable' | 'DropTable',
+    table: AskedTable,
+    step: JobStep,
+    work: (traceId: string) => Promise<void>,
+  ): Promise<{ readonly traceId: string }>
+}
+
+export class ClusterTableViews {
+  readonly #reader: ClusterReader
+  readonly #client: () => ClusterClient
+  readonly #tracing: () => TableTracer | undefined
+  readonly #jobs: TableJobs
+  /** Calls back at every step of a job. @returns stops it */
+  readonly onJob: TableJobs['onJob']
+
+  /**
+   * @param client creates and drops tables; its deadlines may pause, those of the reader must not
+   * @param tracing records the jobs; undefined if the cluster's nodes cannot be traced
+   */
+  constructor(
+    reader: ClusterReader,
+    client: () => ClusterClient = reader.client,
+    tracing: () => TableTracer | undefined = () => undefined,
+  ) {
+    this.#tracing = tracing
+    this.#reader = reader
+    this.#client = client
+    this.#jobs = new TableJobs(reader.clock)
+    this.onJob = this.#jobs.onJob
+  }
+
+  async tree(): Promise<readonly SchemaNode[]> {
+    return tableTree(await this.#reader.catalogue(0))
+  }
+
+  /** How complete {@link tree} is. */
+  async completeness(): Promise<TableCompleteness> {
+    const { unreadableEntries, sqlError } = await this.#reader.catalogue()
+    return { unreadableEntries, sqlError: sqlError?.serialize() }
+  }
+
+  /** @throws SandboxError CLIENT_NOT_FOUND */
+  async detail(tableId: number): Promise<TableDetail> {
+    const client = this.#reader.client()
+    const table = await this.#reader.freshTable(tableId)
+    return readTableDetail(client, table, await this.#reader.catalogue(), this.#reader)
+  }
+
+  async preview(description: TableDescription): Promise<TablePreview> {
+    return previewTable(this.#reader.client(), description)
+  }
+
+  async create(description: TableDescription, step: JobStep = false): Promise<TableJob> {
+    const client = this.#reader.client()
+    const writer = this.#client()
+    const { problems, replicas, regions } = await previewTable(client, description)
+    const allProblems = [...checkTable(description), ...problems]
+    if (allProblems.length > 0) throw invalidTable(description.name, allProblems)
+    const { schema = DEFAULT_SCHEMA, name: table } = description
+    const total = partitionCountOf(description)
+    const job = { client, kind: 'create', schema, table, tableId: undefined, total } as const
+    const hasRaft = (description.engine ?? 'raft') === 'raft'
+    return this.#begin(job, { keys: regions.map(plannedKeys), hasRaft }, step, (progress) =>
+      runCreation(progress, (options) => writer.tables.create({ ...description, replicas }, options), this.#reader),
+    )
+  }
+
+  /** Works like {@link create}, for a vector table. */
+  async createVectors(description: VectorTableDescription, step: JobStep = false) {
+    const client = this.#reader.client()
+    const writer = this.#client()
+    const { name, schema = DEFAULT_SCHEMA, boundaries = [] } = description
+    // Vectors and ordinary tables can be on different nodes, so only the name is checked here.
+    const problems = [...checkTable({ name }), ...(await previewTable(client, { name, schema })).problems]
+    const ofName = problems.filter(({ path }) => path === 'name')
+    if (ofName.length > 0) throw invalidTable(name, ofName)
+    const create = async (options: CreateTableOptions) => {
+      const vectors = await writer.vectors.create(description, options)
+      return { ...definedVectorTable(vectors), vectors }
+    }
+    const ids = boundaries.map(String)
+    const keys = ['', ...ids].map((from, at) => ({ from, to: ids[at] ?? '', areIds: true }) as const)
+    const job = { client, kind: 'create', schema, table: name, tableId: undefined, total: keys.length } as const
+    return this.#begin(job, { keys }, step, (progress) => runCreation(progress, create, this.#reader))
+  }
+
+  /** Creates the table `people` with its rows, in the background. */
+  createExample(): TableJob {
+    const client = this.#reader.client()
+    const { name: table } = exampleTable
+    const total = partitionCountOf(exampleTable)
+    const job = { client, kind: 'create', schema: DEFAULT_SCHEMA, table, tableId: undefined, total } as const
+    return this.#jobs.begin(job, async (progress) => {
+      const writer = this.#client()
+      await runCreation(progress, (options) => writer.tables.create(exampleTable, options), this.#reader)
+      await writeExampleRows(writer)
+    })
+  }
+
+  async dropPreview(tableId: number): Promise<DropPreview> {
+    const client = this.#reader.client()
+    return readDropPreview(client, await this.#reader.freshTable(tableId))
+  }
+
+  /**
+   * Starts a drop, which continues in the background.
+   *
+   * @throws SandboxError CLIENT_NOT_FOUND, INVALID_ARGUMENT for a table of the SQL layer
+   */
+  async drop(tableId: number, step: JobStep = false): Promise<TableJob> {
+    const client = this.#reader.client()
+    const writer = this.#client()
+    const table = await this.#reader.freshTable(tableId)
+    expectChangeable(table)
+    const regions = (await readTableRegions(client, table))
+      .map(({ entry }) => entry)
+      .sort((one, other) => one.id - other.id)
+    const regionIds = regions.map(({ id }) => id)
+    const keys = regions.flatMap((region) => regionKeys(region, table) ?? [])
+    const { schema, name } = table
+    const job = { client, kind: 'drop', schema, table: name, tableId, total: regionIds.length } as const
+    return this.#begin(job, { keys }, step, (progress) => runDrop(progress, writer, table, regionIds, this.#reader))
+  }
+
+  /**
+   * Starts a job. It is traced, so that users can look at it later, unless it is large and runs at full speed.
+   */
+  async #begin(
+    job: JobDescription,
+    table: Omit<AskedTable, 'name'>,
+    step: JobStep,
+    work: (progress: JobProgress) => Promise<void>,
+  ): Promise<TableJob> {
+    const tracing = this.#tracing()
+    if (tracing === undefined || (step === false && job.total > MOST_SHOWN_REGIONS)) return this.#jobs.begin(job, work)
+    const progress = this.#jobs.add(job)
+    const operation = job.kind === 'create' ? 'CreateTable' : 'DropTable'
+    const begun = await tracing.traceTable(operation, { ...table, name: job.table }, step, (traceId) => {
+      progress.step({ traceId })
+      const done = work(progress)
+      progress.follow(done)
+      return done
+    })
+    // The work has not begun if the trace is paused at its first stage.
+    progress.step(begun)
+    return progress.job
+  }
+
+  /** Empty without a cluster. */
+  jobs(): readonly TableJob[] {
+    try {
+      return this.#jobs.of(this.#reader.client())
+    } catch (thrown) {
+      if (SandboxError.is(thrown, 'CLUSTER_NOT_RUNNING')) return []
+      throw thrown
+    }
+  }
+
+  /** @throws SandboxError CLIENT_NOT_FOUND */
+  giveUp(jobId: string): void {
+    this.#jobs.giveUp(jobId)
+  }
+
+  /** Call it when the cluster closes. */
+  forget(): void {
+    this.#jobs.forgetEnded()
+  }
+}
+
+function plannedKeys({ from, to, hashOf }: PlannedRegionView): TableRegionKeys {
+  return hashOf === undefined ? { from, to } : { hashPart: hashOf.remainder, hashParts: hashOf.count }
+}

@@ -1,0 +1,32 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { TableDescription } from '../../../database/model/rows/table-description'
+
+const encode = (text: string) => new TextEncoder().encode(text)
+
+/** In three regions: before g, g to m, from m. */
+export const exampleTable = {
+  name: 'people',
+  partitions: { boundaries: [encode('g'), encode('m')] },
+} satisfies TableDescription
+
+/** Short, so that a log entry shows key and value. Without `ada`: the first step-by-step write adds her. */
+const rows = {
+  alan: 'green',
+  barbara: 'gold',
+  donald: 'red',
+  edsger: 'pink',
+  frances: 'red',
+  grace: 'white',
+  john: 'green',
+  katherine: 'tan',
+  leslie: 'black',
+  margaret: 'grey',
+  radia: 'violet',
+  tony: 'brown',
+}
+
+/** @throws the errors of the client */
+export async function writeExampleRows(client: ClusterClient): Promise<void> {
+  const keys = client.tables.keys(await client.tables.get(exampleTable.name))
+  await Promise.all(Object.entries(rows).map(([key, value]) => client.kv.put(keys.encode(encode(key)), encode(value))))
+}

@@ -1,0 +1,59 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { DefinedTable } from '../../../database/client/table-client'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { TableList } from './catalogue'
+import { tablesOfRegions } from './catalogue'
+import { lacksKeys, readRegionMap } from '../regions/region-map'
+import { transactionsOf } from '../keys/scan-pairs'
+import type { VersionedSqlCatalogue } from './sql-catalogue'
+import { readSqlCatalogue } from './sql-catalogue'
+
+/** After an error, the SQL layer's tables are not read for this long: its stores may not answer. */
+const SQL_RETRY_MS = 15_000
+/** A list that was too large is unlikely to shrink. */
+const LARGE_SQL_RETRY_MS = 300_000
+
+/** The tables of DingoDB's SQL layer. With `error`, they may be old or incomplete. */
+export interface SqlTables {
+  readonly known: VersionedSqlCatalogue | undefined
+  readonly list: TableList
+  readonly error: SandboxError | undefined
+}
+
+const NO_SQL_TABLES: SqlTables = { known: undefined, list: { schemas: [], tables: [] }, error: undefined }
+
+/** How long to wait before they are read again. */
+export function sqlRetryMs({ error }: SqlTables): number {
+  if (error === undefined) return 0
+  return error.code === 'CLIENT_TOO_LARGE' ? LARGE_SQL_RETRY_MS : SQL_RETRY_MS
+}
+
+/** If they cannot be read, returns the `last` ones, or those that the regions name. */
+export async function readSqlTables(
+  client: ClusterClient,
+  listing: Promise<readonly DefinedTable[]>,
+  last: VersionedSqlCatalogue | undefined,
+  timeouts: { readonly tablesMs: number; readonly regionsMs: number },
+): Promise<SqlTables> {
+  const transactions = transactionsOf(client)
+  if (transactions === undefined) return NO_SQL_TABLES
+  try {
+    const known = await readSqlCatalogue(transactions, last, timeouts.tablesMs)
+    return { known, list: known.catalogue, error: undefined }
+  } catch (thrown) {
+    const list = last?.catalogue ?? (await tablesByRegion(client, await listing, timeouts.regionsMs))
+    return { known: last, list, error: SandboxError.from(thrown) }
+  }
+}
+
+async function tablesByRegion(
+  client: ClusterClient,
+  listed: readonly DefinedTable[],
+  timeoutMs: number,
+): Promise<TableList> {
+  const tableIds = new Set(listed.map(({ tableId }) => tableId))
+  // The caller reports that tables may be missing.
+  const regions = await readRegionMap(client, { timeoutMs, onLeftOut: () => undefined })
+  const entries = regions.map(({ entry }) => entry).filter((entry) => !lacksKeys(entry))
+  return tablesOfRegions(entries, (tableId) => tableIds.has(tableId))
+}

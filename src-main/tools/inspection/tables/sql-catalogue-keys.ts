@@ -1,0 +1,48 @@
+import type { KeyRange } from '../../../database/model/key-range'
+import { decodeGroups, encodedLengthAt } from '../../../database/model/keys/memcomparable'
+
+// DingoDB's SQL layer keeps its tables in transactional keys, as TiDB does (dingo, CodecKvUtil.java): namespace `t`,
+// partition id, `m`, a name, and either `h` with a field of that map, or `s` for a single value.
+
+const PARTITION_BYTES = 8
+const NAME_AT = 10
+const TYPE_BYTES = 8
+const FIELD = 'h'.charCodeAt(0)
+const VALUE = 's'.charCodeAt(0)
+const META_MARK = 'm'.charCodeAt(0)
+
+const metaKey = (partitionId: number, ...rest: readonly number[]) =>
+  Uint8Array.from(['t'.charCodeAt(0), ...new Uint8Array(PARTITION_BYTES - 1), partitionId, ...rest])
+
+/** Tenants, schemas, tables and indexes. */
+export const DEFINITIONS: KeyRange = { start: metaKey(0), end: metaKey(1) }
+
+/** Schema versions and finished DDL jobs. */
+export const DDL_PARTITION = 3
+
+/** The schema version of each tenant. Its keys are encoded twice, so their names begin with `m`. */
+export const SCHEMA_VERSIONS: KeyRange = {
+  start: metaKey(DDL_PARTITION, META_MARK, META_MARK),
+  end: metaKey(DDL_PARTITION, META_MARK, META_MARK + 1),
+}
+
+export interface SqlCatalogueKey {
+  /** Of the map, such as `DB:50001`, or of a single value. */
+  readonly name: Uint8Array
+  /** Such as `Table:60005`; undefined for a single value. */
+  readonly field: Uint8Array | undefined
+}
+
+/** Undefined for a key that does not belong to the SQL layer's catalogue. */
+export function decodeCatalogueKey(key: Uint8Array): SqlCatalogueKey | undefined {
+  if (key[NAME_AT - 1] !== META_MARK) return undefined
+  const typeAt = NAME_AT + encodedLengthAt(key, NAME_AT)
+  const name = decodeGroups(key.subarray(NAME_AT, typeAt))
+  const type = key[typeAt + TYPE_BYTES - 1]
+  const rest = key.subarray(typeAt + TYPE_BYTES)
+  if (name === undefined) return undefined
+  // The writer leaves zeros at the end.
+  if (type === VALUE) return { name, field: undefined }
+  const field = type === FIELD ? decodeGroups(rest) : undefined
+  return field && { name, field }
+}

@@ -1,0 +1,156 @@
+import { decodeMessage } from '../../../database/rpc/messages/decode-message'
+import { Budget, MEBIBYTE } from '../../../base/budget'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { groupBy } from '../../../base/collections'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { KeyRange } from '../../../database/model/key-range'
+import { TableDefinitionWithIdSchema } from '../../../database/rpc/generated/dingodb/meta_pb'
+import type { DefinedTable } from '../../../database/client/table-client'
+import type { Tenant } from '../../../database/client/tenants'
+import { schemaNamer } from '../../../database/client/tenants'
+import type { ListedTable, TableList } from './catalogue'
+import { decodeCatalogueKey, DEFINITIONS, SCHEMA_VERSIONS } from './sql-catalogue-keys'
+import type { TransactionalScans } from '../keys/scan-pairs'
+
+/** The tables that the SQL layer keeps itself, since DingoDB 1.0. */
+export interface SqlCatalogue extends TableList {
+  readonly tenants: readonly Tenant[]
+  /** Entries that could not be read. */
+  readonly unreadableEntries: number
+}
+
+const PAGE_SIZE = 1_000
+const MOST_ENTRIES = 200_000
+/** Of a schema or tenant. Parsed, JSON can take twenty times the memory. */
+const MOST_JSON_BYTES = MEBIBYTE
+
+/**
+ * Reads {@link SCHEMA_VERSIONS} or {@link DEFINITIONS}.
+ *
+ * @throws the errors of a scan; SandboxError CLIENT_TOO_LARGE beyond 200,000 entries, or 128 MiB of definitions and 4 MiB of versions
+ */
+export async function readCataloguePairs(
+  transactions: TransactionalScans,
+  range: KeyRange,
+  timeoutMs: number,
+): Promise<KeyValue[]> {
+  const bytes = (range === DEFINITIONS ? 128 : 4) * MEBIBYTE
+  const kept = new Budget('tables', { bytes, entries: MOST_ENTRIES })
+  // Answers can contain more than their rows.
+  const budget = new Budget('tables', { bytes })
+  const pairs: KeyValue[] = []
+  for await (const pair of transactions.scan(range, { pageSize: PAGE_SIZE, timeoutMs, budget })) {
+    kept.take(pair.key.length + pair.value.length)
+    pairs.push(pair)
+  }
+  return pairs
+}
+
+/**
+ * Reads the whole catalogue, or returns the known one if no schema has changed.
+ *
+ * @throws as {@link readCataloguePairs} and {@link decodeSqlCatalogue}
+ */
+export async function readSqlCatalogue(
+  transactions: TransactionalScans,
+  known: VersionedSqlCatalogue | undefined,
+  timeoutMs: number,
+): Promise<VersionedSqlCatalogue> {
+  // A change during the scan has a newer version than this, so the next call reads again.
+  const versions = await readCataloguePairs(transactions, SCHEMA_VERSIONS, timeoutMs)
+  const version = versions.map(({ value }) => `${bytesToHex(value)} `).join('')
+  if (known?.version === version && version !== '') return known
+  const pairs = await readCataloguePairs(transactions, DEFINITIONS, timeoutMs)
+  return { version, catalogue: decodeSqlCatalogue(pairs) }
+}
+
+export interface VersionedSqlCatalogue {
+  /** Changes with every schema of any tenant; empty if there is none. */
+  readonly version: string
+  readonly catalogue: SqlCatalogue
+}
+
+const texts = new TextDecoder()
+
+/**
+ * @param pairs of the range {@link DEFINITIONS}, in any order
+ * @throws SandboxError CLIENT_TOO_LARGE if the tables have millions of columns and partitions
+ */
+export function decodeSqlCatalogue(pairs: readonly KeyValue[]): SqlCatalogue {
+  const tenants = new Map<number, string>()
+  const schemas = new Map<number, { readonly tenantId: number; readonly name: string }>()
+  const tables: Array<Omit<DefinedTable, 'schema'>> = []
+  const indexes: Array<Omit<DefinedTable, 'schema' | 'schemaId'> & { readonly parentId: number }> = []
+  let unreadableEntries = 0
+  const budget = new Budget('tables')
+  for (const { key, value } of pairs) {
+    try {
+      const entry = decodeCatalogueKey(key)
+      if (entry?.field === undefined) throw new Error('This key has another format.')
+      const [map = '', id] = texts.decode(entry.name).split(':')
+      const parentId = Number(id)
+      switch (`${map} ${texts.decode(entry.field).split(':')[0] ?? ''}`) {
+        case 'tenants tenant': {
+          const tenant = readNamed(value, 'id')
+          tenants.set(tenant.id, tenant.name)
+          break
+        }
+        case 'tenant DB': {
+          const schema = readNamed(value, 'schemaId')
+          schemas.set(schema.id, { tenantId: parentId, name: schema.name })
+          break
+        }
+        case 'DB Table':
+          tables.push({ ...readDefinition(value, budget), schemaId: parentId })
+          break
+        case 'Table Index':
+          indexes.push({ ...readDefinition(value, budget), parentId })
+          break
+        default:
+        // Later versions may have more.
+      }
+    } catch {
+      budget.check()
+      unreadableEntries += 1
+    }
+  }
+  const indexesOf = groupBy(indexes, ({ parentId }) => parentId)
+  const tenantList = [...tenants].map(([tenantId, name]) => ({ tenantId, name }))
+  const nameOf = schemaNamer(tenantList)
+  const schemaName = (schemaId: number) => {
+    const { tenantId, name } = schemas.get(schemaId) ?? { tenantId: 0, name: String(schemaId) }
+    return nameOf(tenantId, name)
+  }
+  return {
+    tenants: tenantList,
+    schemas: [...new Set([...schemas.keys(), ...tables.map(({ schemaId }) => schemaId)])].map((schemaId) => ({
+      schemaId,
+      ...schemaName(schemaId),
+    })),
+    tables: tables.map((table): ListedTable => {
+      const { name: schema, tenant } = schemaName(table.schemaId)
+      const own = indexesOf.get(table.tableId) ?? []
+      return {
+        ...table,
+        schema,
+        tenant,
+        source: 'sql',
+        indexes: own.map((index) => ({ ...index, schemaId: table.schemaId, schema, tenant })),
+      }
+    }),
+    unreadableEntries,
+  }
+}
+
+function readNamed(value: Uint8Array, idField: string) {
+  if (value.length > MOST_JSON_BYTES) throw new Error('The entry is too large.')
+  const { [idField]: id, name } = JSON.parse(texts.decode(value)) as Readonly<Record<string, unknown>>
+  if (typeof name !== 'string') throw new Error('The entry has no name.')
+  return { id: Number(id), name }
+}
+
+function readDefinition(value: Uint8Array, budget: Budget) {
+  const { tableId, tableDefinition } = decodeMessage(TableDefinitionWithIdSchema, value, { budget })
+  if (tableId === undefined || tableDefinition === undefined) throw new Error('The definition is empty.')
+  return { tableId: Number(tableId.entityId), name: tableDefinition.name, definition: tableDefinition }
+}

@@ -1,0 +1,118 @@
+import type { VectorIndexDefinition } from '../../../database/model/vector-index'
+import type { RowColumn } from '../../../database/model/rows/row-columns'
+import type { TableProblem } from '../../../database/model/rows/table-description'
+import type { KeyView, TableSource } from '../keys/key-view'
+import type { MeasuredSize } from '../../../database/model/mapped-region'
+
+/** A schema in the tree of tables. */
+export interface SchemaNode {
+  readonly schemaId: number
+  readonly name: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
+  /** In the order of their names. */
+  readonly tables: TableNode[]
+}
+
+/** A table in the tree of tables. */
+export interface TableNode {
+  readonly tableId: number
+  readonly name: string
+  /** `TENANT/SCHEMA` if it has a `tenant`. */
+  readonly schema: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
+  readonly source: TableSource
+  /** `key-value`: keys and values have no columns. `unknown`: the definition cannot be read. */
+  readonly rowFormat: 'columns' | 'key-value' | 'vectors' | 'documents' | 'unknown'
+  /** Set if `rowFormat` is `vectors`. */
+  readonly vectorIndex?: VectorIndexDefinition | undefined
+  /** Indexes can be read like tables. */
+  readonly indexes: Array<{ readonly tableId: number; readonly name: string }>
+  /** The number of partitions. A partition that was split has several regions. */
+  readonly partitions: number
+  /** The number of replicas per region, as the definition asks for. */
+  readonly replicas: number
+  /** The name of the engine, or its number if this program does not know it. */
+  readonly engine: string
+  /** The number of columns. */
+  readonly columns: number
+  /** Whether a lesson has created the table. */
+  readonly isOfLesson: boolean
+}
+
+/** The sum over the regions of a table. */
+export interface TableSizeView {
+  /** Undefined until all regions have reported it. */
+  readonly sizeBytes: number | undefined
+  /** Undefined until all regions have reported it. */
+  readonly keyCount: number | undefined
+  /** Whether the table holds keys of transactions, which DingoDB does not count. */
+  readonly isTransactional: boolean
+}
+
+/** A table with its columns and regions. */
+export interface TableDetail extends TableSizeView {
+  /** Wall time. */
+  readonly takenAtMs: number
+  readonly table: TableNode
+  readonly schemaId: number
+  readonly columns: readonly RowColumn[]
+  /** How keys are assigned to partitions. */
+  readonly strategy: 'single' | 'range' | 'hash' | 'unknown'
+  /** One for each region, and one for each partition that has no region yet. */
+  readonly partitions: PartitionView[]
+  /** An invented key that shows how the table's keys are encoded. */
+  readonly example: KeyView
+  /** The table's definition as protobuf JSON. */
+  readonly json: string
+}
+
+/** A region of a partition, or a partition that has no region yet. */
+export interface PartitionView extends MeasuredSize {
+  readonly partitionId: number
+  readonly regionId: number | undefined
+  /** The region, or else the partition, has the keys in `[startKey, endKey)`. */
+  readonly startKey: KeyView
+  readonly endKey: KeyView
+  /** The partition's boundaries as text, empty for an open end. Undefined unless the table is partitioned by range. */
+  readonly userRange: { readonly from: string; readonly to: string } | undefined
+  /** Undefined unless the leader's store and a majority of the voters run. */
+  readonly leaderStoreId: number | undefined
+  /** The stores that have a replica. */
+  readonly storeIds: number[]
+  /** The coordinators' `RegionState`, such as `REGION_NORMAL`. */
+  readonly state: string | undefined
+  /** Whether it holds keys of transactions, which DingoDB does not count. */
+  readonly isTransactional: boolean
+}
+
+/** The request and the regions that a table description would lead to. */
+export interface TablePreview {
+  /** The problems that only the cluster can find; `checkTable` finds the others. */
+  readonly problems: TableProblem[]
+  /** The `CreateTablesRequest` as protobuf JSON; undefined if there are problems. */
+  readonly requestJson: string | undefined
+  /** The number of replicas per region: from the description, or else the cluster's default. */
+  readonly replicas: number
+  /** Empty if the partitions have problems. */
+  readonly regions: PlannedRegionView[]
+}
+
+/** A region of a table that does not exist yet. Its name and keys contain the partition ids 1, 2, 3 as placeholders. */
+export interface PlannedRegionView {
+  readonly name: string
+  /** The boundaries of its partition as text; empty for an open end. */
+  readonly from: string
+  readonly to: string
+  /** Set for one of several hash partitions: it has the keys with `hash mod count = remainder`. */
+  readonly hashOf: { readonly remainder: number; readonly count: number } | undefined
+  readonly startKey: KeyView
+  readonly endKey: KeyView
+}
+
+/** The data that dropping a table deletes. */
+export interface DropPreview extends TableSizeView {
+  readonly table: TableNode
+  readonly regionIds: number[]
+}

@@ -1,0 +1,267 @@
+import { isDeepStrictEqual } from 'node:util'
+import { Emitter } from '../../../base/emitter'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import { storeIdsOf } from '../../../database/model/region'
+import type { Clock } from '../../../base/env'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { CreateTableOptions, DefinedTable } from '../../../database/client/table-client'
+import type { CatalogueTable } from './catalogue'
+import type { ClusterReader } from '../cluster-reader'
+import type { TableJob } from './tables'
+import { readTableRegions } from './tables'
+
+/** Jobs are listed for this long after their end. */
+const KEPT_FOR_MS = 600_000
+const MOST_JOBS = 50
+/** A running job is also reported without changes, because its duration changes. */
+const REPORT_INTERVAL_MS = 1_000
+/** A job waits until it is given up: in practice, for a week. */
+const WAIT_AT_MOST_MS = 7 * 24 * 3_600_000
+
+/** The constant part of a job. */
+export interface JobDescription extends Pick<TableJob, 'kind' | 'schema' | 'table' | 'tableId' | 'total'> {
+  /** The client with which the job began. It may have closed since. */
+  readonly client: ClusterClient
+}
+
+export class TableJobs {
+  readonly #clock: Clock
+  readonly #steps = new Emitter<TableJob>()
+  /** Calls back at every step of a job. @returns stops it */
+  readonly onJob = this.#steps.event
+  /** Oldest first. */
+  #jobs: JobProgress[] = []
+  #count = 0
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** @param work resolves when the job is done */
+  begin(description: JobDescription, work: (progress: JobProgress) => Promise<void>): TableJob {
+    const progress = this.add(description)
+    progress.follow(work(progress))
+    return progress.job
+  }
+
+  /** Adds a job to the list. The caller then passes its work to `follow`. */
+  add(description: JobDescription): JobProgress {
+    // Pages may still show jobs from before a restart.
+    const jobId = `${String(Math.floor(this.#clock.wallTimeMs()))}-${String(++this.#count)}`
+    const progress = new JobProgress(jobId, description, this.#clock, (job) => {
+      this.#steps.fire(job)
+    })
+    this.#jobs.push(progress)
+    this.#forgetOld()
+    return progress
+  }
+
+  /** Newest first. */
+  of(client: ClusterClient): TableJob[] {
+    this.#forgetOld()
+    return this.#jobs
+      .filter((progress) => progress.client === client)
+      .map((progress) => progress.job)
+      .reverse()
+  }
+
+  /** Also frees the clients of closed clusters. */
+  forgetEnded(): void {
+    this.#jobs = this.#jobs.filter(({ endedAtMs }) => endedAtMs === undefined)
+  }
+
+  /** @throws SandboxError CLIENT_NOT_FOUND */
+  giveUp(jobId: string): void {
+    const progress = this.#jobs.find(({ job }) => job.jobId === jobId)
+    if (progress === undefined) {
+      throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noJob', { job: jobId }), { details: { jobId } })
+    }
+    progress.giveUp()
+  }
+
+  #forgetOld(): void {
+    const nowMs = this.#clock.monotonicMs()
+    this.#jobs = this.#jobs.filter(({ endedAtMs }) => endedAtMs === undefined || nowMs - endedAtMs < KEPT_FOR_MS)
+    while (this.#jobs.length > MOST_JOBS) {
+      const ended = this.#jobs.findIndex(({ endedAtMs }) => endedAtMs !== undefined)
+      const [oldest] = this.#jobs.splice(Math.max(0, ended), 1)
+      oldest?.giveUp()
+    }
+  }
+}
+
+export class JobProgress {
+  readonly client: ClusterClient
+  /** Monotonic; undefined while the job runs. */
+  endedAtMs: number | undefined
+  readonly #clock: Clock
+  readonly #startedAtMs: number
+  readonly #onStep: (job: TableJob) => void
+  readonly #givingUp = new AbortController()
+  #job: TableJob
+  #reportedAtMs: number
+
+  constructor(
+    jobId: string,
+    { client, ...description }: JobDescription,
+    clock: Clock,
+    onStep: (job: TableJob) => void,
+  ) {
+    this.client = client
+    this.#clock = clock
+    this.#onStep = onStep
+    this.#startedAtMs = clock.monotonicMs()
+    this.#reportedAtMs = this.#startedAtMs
+    const startedAtMs = clock.wallTimeMs()
+    const progress = { state: 'running', elapsedMs: 0, regions: [], ready: 0, error: undefined } as const
+    this.#job = { jobId, ...description, startedAtMs, ...progress }
+  }
+
+  get job(): TableJob {
+    return { ...this.#job, elapsedMs: (this.endedAtMs ?? this.#clock.monotonicMs()) - this.#startedAtMs }
+  }
+
+  /** Aborts when the user stops following the job. */
+  get signal(): AbortSignal {
+    return this.#givingUp.signal
+  }
+
+  /** Ends the job when `work` ends. */
+  follow(work: Promise<void>): void {
+    void work.then(
+      () => {
+        this.end('done')
+      },
+      (thrown: unknown) => {
+        this.fail(thrown)
+      },
+    )
+  }
+
+  /** Does nothing after the end. */
+  step(step: Partial<Pick<TableJob, 'traceId' | 'tableId' | 'regions' | 'ready' | 'deletion' | 'error'>>): void {
+    if (this.endedAtMs !== undefined) return
+    const next = { ...this.#job, ...step }
+    const isDue = this.#clock.monotonicMs() - this.#reportedAtMs >= REPORT_INTERVAL_MS
+    const hasChanged = !isDeepStrictEqual(next, this.#job)
+    this.#job = next
+    if (hasChanged || isDue) this.#report()
+  }
+
+  /** If the cluster was closed, the job has not failed. */
+  fail(thrown: unknown): void {
+    if (!SandboxError.is(thrown, 'CLIENT_CLOSED')) {
+      this.end('failed', SandboxError.from(thrown))
+      return
+    }
+    const closed = text('tableErrors.continuesLater', { table: this.#job.table })
+    this.end('given-up', new SandboxError('CLIENT_CLOSED', closed, { cause: thrown }))
+  }
+
+  /** The cluster still completes the job. */
+  giveUp(): void {
+    this.end('given-up')
+    this.#givingUp.abort()
+  }
+
+  /** Does nothing after the end. */
+  end(state: Exclude<TableJob['state'], 'running'>, error?: SandboxError): void {
+    if (this.endedAtMs !== undefined) return
+    this.endedAtMs = this.#clock.monotonicMs()
+    this.#job = { ...this.#job, state, error: error?.serialize() }
+    this.#report()
+  }
+
+  #report(): void {
+    this.#reportedAtMs = this.#clock.monotonicMs()
+    this.#onStep(this.job)
+  }
+}
+
+/**
+ * Creates a table and follows its regions until each has a leader.
+ *
+ * @param create sends only the change, with a client of its own, so that a paused deadline does not stop the reports of progress
+ * @throws SandboxError what TableClient.create throws; CLIENT_NOT_FOUND if the table is dropped meanwhile; CANCELLED
+ */
+export async function runCreation(
+  progress: JobProgress,
+  create: (options: CreateTableOptions) => Promise<DefinedTable & Pick<CatalogueTable, 'vectors'>>,
+  reader: ClusterReader,
+): Promise<void> {
+  const { client, signal } = progress
+  const { total, traceId } = progress.job
+  const table = await create({ wait: false, signal, traceId })
+  progress.step({ tableId: table.tableId })
+  reader.forgetTables()
+  const look = async () => {
+    const regions = (await readTableRegions(client, table, { signal })).sort(
+      (left, right) => left.entry.id - right.entry.id,
+    )
+    if (regions.length === 0 || regions.some(isBeingDeleted)) {
+      const deleted = text('tableErrors.deletedMeanwhile', { schema: table.schema, table: table.name })
+      throw new SandboxError('CLIENT_NOT_FOUND', deleted, { details: { tableId: table.tableId } })
+    }
+    const waiting = regions.filter(
+      ({ entry, status }) => entry.state === 'REGION_NEW' || status.lastLeaderId === undefined,
+    )
+    const ready = regions.length - waiting.length
+    progress.step({ regions: regions.map(jobRegion), ready })
+    return ready >= total ? undefined : waiting.map(({ entry }) => entry.id)
+  }
+  await client.regions.awaitLeaders(
+    {
+      look,
+      progress: () => text('regionErrors.tableIncomplete', { table: table.name }),
+      onObstacle: (obstacle) => {
+        progress.step({ error: obstacle?.serialize() })
+      },
+    },
+    { signal, timeoutMs: WAIT_AT_MOST_MS },
+  )
+  reader.forgetTables()
+}
+
+const isBeingDeleted = ({ entry: { state } }: MappedRegion): boolean =>
+  state === 'REGION_DELETE' || state === 'REGION_DELETING' || state === 'REGION_DELETED'
+
+/**
+ * Drops a table, and resolves when more than half of the stores of each region have deleted it.
+ *
+ * @param writer sends only the change, as in {@link runCreation}
+ * @throws SandboxError CANCELLED, and the errors of TableClient.drop
+ */
+export async function runDrop(
+  progress: JobProgress,
+  writer: ClusterClient,
+  table: CatalogueTable,
+  regionIds: readonly number[],
+  reader: ClusterReader,
+): Promise<void> {
+  const { client, signal } = progress
+  const options = { signal, traceId: progress.job.traceId }
+  await (table.vectors ? writer.vectors.drop(table.vectors, options) : writer.tables.drop(table, options))
+  reader.forgetTables()
+  await client.regions.awaitDeletion('table', regionIds, {
+    signal,
+    timeoutMs: WAIT_AT_MOST_MS,
+    onProgress: ({ left, count }) => {
+      const ready = regionIds.length - left.length
+      progress.step({ regions: left.map(jobRegion), ready, deletion: count, error: undefined })
+    },
+    onObstacle: (obstacle) => {
+      progress.step({ error: obstacle.serialize() })
+    },
+  })
+  reader.forgetTables()
+}
+
+const jobRegion = ({ entry, status }: MappedRegion): TableJob['regions'][number] => ({
+  regionId: entry.id,
+  partitionId: entry.partitionId,
+  state: entry.state,
+  leaderStoreId: status.lastLeaderId,
+  storeIds: storeIdsOf(entry),
+})

@@ -1,0 +1,401 @@
+import { create } from '@bufbuild/protobuf'
+import { Budget, MEBIBYTE } from '../../../base/budget'
+import { isLessonColourTable } from '../../../database/client/common/colour-vector'
+import { LESSON_TABLE } from '../../lessons/common/lesson-table'
+import { compareBytes, noBytes } from '../../../base/bytes/bytes'
+import { groupBy } from '../../../base/collections'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import type { RowValue } from '../../../database/model/rows/cells'
+import { encodeRowKey } from '../../../database/model/rows/encode-row'
+import type { RowFormat, ValueKind } from '../../../database/model/rows/row-columns'
+import type { TableDescription, TableProblem } from '../../../database/model/rows/table-description'
+import {
+  checkTable,
+  DEFAULT_SCHEMA,
+  partitionCountOf,
+  tableProblem,
+} from '../../../database/model/rows/table-description'
+import { describedRows } from '../../../database/model/rows/table-rows'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import { storeIdsOf } from '../../../database/model/region'
+import type { KeyRange } from '../../../database/model/key-range'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { keyRangeOf } from '../../../database/rpc/messages/region'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import {
+  CreateTablesRequestSchema,
+  ReservedSchemaIds,
+  TableDefinitionSchema,
+} from '../../../database/rpc/generated/dingodb/meta_pb'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { DeletionCount } from '../../../database/client/regions/region-deletions'
+import type { DefinedTable } from '../../../database/client/table-client'
+import {
+  codecForNewRows,
+  createTablesRequest,
+  rowColumnsOf,
+  storageEngineName,
+} from '../../../database/client/table-description'
+import type { TableKeys } from '../../../database/client/table-description'
+import { partitionRange } from '../../../database/client/table-description'
+import type { Catalogue, CatalogueTable } from './catalogue'
+import type { TableNames, TableSource } from '../keys/key-view'
+import { boundaryText, keyViewOf, NO_TABLES } from '../keys/key-view'
+import { messageJson } from '../plain-message'
+import { readStores, runningStoreIds } from '../health/read-stores'
+import type { ClusterReader } from '../cluster-reader'
+import { runningLeader } from '../regions/region-facts'
+import { vectorIdRange } from '../regions/region-keys'
+import type {
+  DropPreview,
+  PartitionView,
+  PlannedRegionView,
+  SchemaNode,
+  TableDetail,
+  TableNode,
+  TablePreview,
+  TableSizeView,
+} from './table-answers'
+
+/** The creation or deletion of a table. It continues even if no page is open. */
+export interface TableJob {
+  readonly jobId: string
+  readonly kind: 'create' | 'drop'
+  readonly schema: string
+  readonly table: string
+  readonly tableId: number | undefined
+  /** Its trace, which Live shows. Remote clusters, the example table and tables with more than 64 regions have none. */
+  readonly traceId?: string | undefined
+  readonly state: 'running' | 'done' | 'failed' | 'given-up'
+  readonly startedAtMs: number
+  readonly elapsedMs: number
+  /** When dropping, only those that still exist. */
+  readonly regions: ReadonlyArray<{
+    readonly regionId: number
+    readonly partitionId: number
+    readonly state: string
+    readonly leaderStoreId: number | undefined
+    readonly storeIds: readonly number[]
+  }>
+  /** The number of regions that have a leader or, when dropping, are gone. */
+  readonly ready: number
+  readonly total: number
+  /** While a drop waits for the stores, their reports for the slowest region. DingoDB does not count them. */
+  readonly deletion?: DeletionCount | undefined
+  /** While the job runs, what delays it. */
+  readonly error: SerializedSandboxError | undefined
+}
+
+/** Schemas with their tables, without the root schema, which cannot have tables. */
+export function tableTree({ schemas, tables, vectorTables, table }: Catalogue): SchemaNode[] {
+  const withVectors = [
+    ...vectorTables.flatMap(({ indexId }) => table(indexId) ?? []),
+    ...tables.flatMap(({ indexes }) => indexes.filter(({ vectors }) => vectors !== undefined)),
+  ]
+  const tablesBySchema = groupBy([...tables, ...withVectors], ({ schema }) => schema)
+  // The coordinators and the SQL layer have schemas of the same names.
+  return [...groupBy(schemas, ({ name }) => name)]
+    .map(([name, [schema]]) => ({ schemaId: schema?.schemaId ?? 0, name, tenant: schema?.tenant }))
+    .filter(({ schemaId }) => schemaId !== (ReservedSchemaIds.ROOT_SCHEMA as number))
+    .sort((left, right) => left.schemaId - right.schemaId)
+    .map((schema) => ({
+      ...schema,
+      tables: (tablesBySchema.get(schema.name) ?? [])
+        .map(tableNode)
+        .sort((left, right) => (left.name < right.name ? -1 : 1)),
+    }))
+}
+
+const tableNode = ({
+  tableId,
+  name,
+  schema,
+  tenant,
+  isDocumentIndex,
+  definition,
+  source,
+  rows,
+  indexes,
+  vectors,
+}: CatalogueTable): TableNode => ({
+  tableId,
+  name,
+  schema,
+  tenant,
+  source,
+  rowFormat: vectors === undefined ? rowFormatName(source, rows, isDocumentIndex) : 'vectors',
+  ...(vectors && { vectorIndex: vectors.index }),
+  indexes: indexes.map((index) => ({ tableId: index.tableId, name: index.name })),
+  partitions: definition.tablePartition?.partitions.length ?? 0,
+  replicas: definition.replica,
+  engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
+  columns: definition.columns.length,
+  isOfLesson: definition.comment === LESSON_TABLE || (vectors !== undefined && isLessonColourTable(vectors)),
+})
+
+function rowFormatName(
+  source: TableSource,
+  rows: RowFormat | undefined,
+  isDocumentIndex = false,
+): TableNode['rowFormat'] {
+  if (isDocumentIndex) return 'documents'
+  if (rows !== undefined) return 'columns'
+  return source === 'regions' ? 'unknown' : 'key-value'
+}
+
+const EXAMPLE_USER_KEY = new TextEncoder().encode('user-42')
+const exampleValues: Readonly<Record<ValueKind, RowValue>> = {
+  boolean: true,
+  int: 42,
+  long: 42n,
+  float: 4,
+  double: 4,
+  decimal: '4',
+  text: 'user-42',
+  bytes: EXAMPLE_USER_KEY,
+  date: '2024-08-15',
+  time: '12:34:56',
+  timestamp: '2024-08-15 12:34:56',
+}
+
+/** @throws the errors of the client */
+export async function readTableDetail(
+  client: ClusterClient,
+  table: CatalogueTable,
+  names: TableNames,
+  reader: Pick<ClusterReader, 'clock' | 'isRemote' | 'askLeaders'>,
+): Promise<TableDetail> {
+  const { clock } = reader
+  const [regions, stores] = await Promise.all([readTableRegions(client, table), readStores(client, clock.wallTimeMs())])
+  const running = runningStoreIds(stores)
+  const leaders = reader.isRemote ? await reader.askLeaders(client, stores, regions) : undefined
+  const leaderOf = (region: MappedRegion) => runningLeader(region, running, leaders)
+  regions.sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
+  const keys = client.tables.keys(table)
+  return {
+    takenAtMs: clock.wallTimeMs(),
+    table: tableNode(table),
+    schemaId: table.schemaId,
+    columns: rowColumnsOf(table.definition),
+    strategy: keys.layout.strategy,
+    partitions: table.partitions.flatMap(({ partitionId, range }, index) => {
+      const own = regions.filter(({ entry }) => entry.partitionId === partitionId)
+      const userRange = (of: KeyRange) =>
+        table.vectors ? vectorIdRange(of, table.partitions) : userRangeOf(keys, index, table.rows)
+      // A split partition has several regions, a new one none.
+      if (own.length === 0) return [partitionView(partitionId, undefined, range, userRange(range), names, leaderOf)]
+      return own.map((region) =>
+        partitionView(partitionId, region, region.entry.range, userRange(region.entry.range), names, leaderOf),
+      )
+    }),
+    ...sizeOfRegions(regions),
+    example: exampleKey(keys, table, names),
+    json: messageJson(TableDefinitionSchema, table.definition),
+  }
+}
+
+function userRangeOf({ layout }: TableKeys, index: number, rows: RowFormat | undefined): PartitionView['userRange'] {
+  if (layout.strategy !== 'range') return undefined
+  const { boundaries } = layout
+  const boundary = (at: number) => boundaryText(boundaries[at] ?? noBytes, rows)
+  return { from: boundary(index - 1), to: boundary(index) }
+}
+
+function partitionView(
+  partitionId: number,
+  region: MappedRegion | undefined,
+  range: KeyRange,
+  userRange: PartitionView['userRange'],
+  names: TableNames,
+  leaderOf: (region: MappedRegion) => number | undefined,
+): PartitionView {
+  return {
+    partitionId,
+    regionId: region?.entry.id,
+    startKey: keyViewOf(range.start, names),
+    endKey: keyViewOf(range.end, names),
+    userRange,
+    leaderStoreId: region && leaderOf(region),
+    storeIds: region === undefined ? [] : storeIdsOf(region.entry),
+    state: region?.entry.state,
+    sizeBytes: region?.status.size?.sizeBytes,
+    keyCount: region?.status.size?.keyCount,
+    isTransactional: isTransactionalKey(range.start),
+  }
+}
+
+/** Adds up the sizes that the stores have last reported for the regions of a table. */
+export function sizeOfRegions(regions: readonly MappedRegion[]): TableSizeView {
+  return {
+    sizeBytes: totalOf(regions.map(({ status }) => status.size?.sizeBytes)),
+    keyCount: totalOf(regions.map(({ status }) => status.size?.keyCount)),
+    isTransactional: regions.some(({ entry }) => isTransactionalKey(entry.range.start)),
+  }
+}
+
+function totalOf(figures: ReadonlyArray<number | undefined>): number | undefined {
+  const known = figures.filter((figure) => figure !== undefined)
+  return known.length === 0 || known.length < figures.length ? undefined : known.reduce((sum, each) => sum + each, 0)
+}
+
+/** An unknown layout uses the first partition. */
+function exampleKey(keys: TableKeys, table: CatalogueTable, names: TableNames) {
+  const userKey = exampleUserKey(table)
+  if (keys.layout.strategy !== 'unknown') return keyViewOf(keys.encode(userKey), names)
+  return keyViewOf(keys.ranges(userKey, undefined)[0]?.start ?? userKey, names)
+}
+
+function exampleUserKey({ rows, definition }: CatalogueTable): Uint8Array {
+  const types = rows?.types ?? []
+  // Other programs can create tables without a key, or with a key of an unknown type.
+  const isReadable = rows !== undefined && rows.keyColumns.length > 0
+  if (!isReadable || rows.keyColumns.some((index) => types[index]?.isList !== false)) return EXAMPLE_USER_KEY
+  const cells = types.map((type) => (type === undefined ? null : exampleValues[type.kind]))
+  return encodeRowKey(rows, cells, codecForNewRows(definition))
+}
+
+/** @throws the errors of the client */
+export async function readDropPreview(client: ClusterClient, table: CatalogueTable): Promise<DropPreview> {
+  const regions = await readTableRegions(client, table)
+  return { table: tableNode(table), regionIds: regions.map(({ entry }) => entry.id), ...sizeOfRegions(regions) }
+}
+
+const PARALLEL_READS = 8
+
+/** Reads the regions of a table, in any order; empty if the table was dropped. @throws the errors of the client */
+export async function readTableRegions(
+  client: ClusterClient,
+  table: DefinedTable & Partial<Pick<CatalogueTable, 'source' | 'vectors'>>,
+  options: OperationOptions = {},
+): Promise<MappedRegion[]> {
+  if ((table.source ?? 'coordinator') !== 'coordinator') return readRegionsByRange(client, table, options)
+  try {
+    const ranges = await (table.vectors
+      ? client.vectors.regions(table.vectors, options)
+      : client.tables.regions(table, options))
+    const regionIds = ranges.map(({ id }) => Number(id?.entityId ?? 0n))
+    return await readRegionsById(client, regionIds, options)
+  } catch (thrown) {
+    if (
+      errnoOf(thrown) ===
+      (table.vectors !== undefined || table.isDocumentIndex === true ? Errno.EINDEX_NOT_FOUND : Errno.ETABLE_NOT_FOUND)
+    )
+      return []
+    throw thrown
+  }
+}
+
+/** The coordinators do not know the tables of the SQL layer. */
+async function readRegionsByRange(
+  client: ClusterClient,
+  table: DefinedTable,
+  options: OperationOptions,
+): Promise<MappedRegion[]> {
+  const ranges = (table.definition.tablePartition?.partitions ?? []).flatMap(({ range }) => range ?? [])
+  const slots = new Slots(PARALLEL_READS)
+  const limited = { ...options, budget: new Budget('regions') }
+  const found = await Promise.all(
+    ranges.map((range) => slots.run(() => client.regions.scan(keyRangeOf(range), limited))),
+  )
+  return readRegionsById(client, [...new Set(found.flat().map(({ id }) => id))], options)
+}
+
+/** Reads regions in the order of the ids, without missing ones. @throws the errors of the client */
+export async function readRegionsById(
+  client: ClusterClient,
+  regionIds: readonly number[],
+  options: OperationOptions = {},
+): Promise<MappedRegion[]> {
+  const regions: Array<MappedRegion | undefined> = []
+  const waiting = regionIds.entries()
+  const limited = { ...options, budget: new Budget('regions', { bytes: 256 * MEBIBYTE, entries: 5_000_000 }) }
+  const readNext = async (): Promise<void> => {
+    for (const [place, regionId] of waiting) {
+      regions[place] = await client.regions.get(regionId, limited).catch(undefinedIfMissing)
+    }
+  }
+  await Promise.all(Array.from({ length: PARALLEL_READS }, readNext))
+  return regions.filter((region) => region !== undefined)
+}
+
+function undefinedIfMissing(thrown: unknown): undefined {
+  if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
+}
+
+/**
+ * Checks a table against the cluster, and shows its regions, without creating it. The coordinators assign ids at the
+ * creation: here they are 0 in the request, and 1, 2, 3 for the partitions in keys and names of regions.
+ *
+ * @throws the errors of the client
+ */
+export async function previewTable(client: ClusterClient, description: TableDescription): Promise<TablePreview> {
+  const { name, schema = DEFAULT_SCHEMA, engine } = description
+  const [schemas, known, allStores, usualReplicas, isServed] = await Promise.all([
+    client.tables.schemas(),
+    name === '' || schema === '' ? undefined : client.tables.get(name, { schema }).catch(undefinedIfMissing),
+    client.inspection.stores(),
+    client.regions.defaultReplicas(engine),
+    client.inspection.servesEngine(engine ?? 'raft'),
+  ])
+  const stores = allStores.filter(
+    ({ state, inState, type }) => type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && inState === 'STORE_IN',
+  ).length
+  const listed = schemas.find((each) => each.name === schema && each.tenant === undefined)
+  const schemaId = listed?.id ?? 0
+  const replicas = description.replicas ?? usualReplicas
+
+  const ownProblems = checkTable(description)
+  const isWrong = (field: string) => ownProblems.some(({ path }) => path === field)
+  const problems: TableProblem[] = []
+  const hasIndexes = listed?.hasIndexes ?? false
+  const vectors =
+    hasIndexes && name !== '' ? await client.vectors.table(name, { schema }).catch(undefinedIfMissing) : undefined
+  if ((known ?? vectors) !== undefined && !isWrong('name'))
+    problems.push(tableProblem('name', 'nameTaken', { name, schema }))
+  if (schemaId === 0) problems.push(tableProblem('schema', 'schemaUnknown', { schema }))
+  if (replicas > stores && !isWrong('replicas')) {
+    problems.push(tableProblem('replicas', 'replicasAboveStores', { stores }))
+  }
+  if (!isServed) problems.push(tableProblem('engine', 'engineRefused'))
+  const isGood = ownProblems.length === 0 && problems.length === 0
+  return {
+    problems,
+    requestJson: isGood ? requestJson(description, schemaId, replicas) : undefined,
+    replicas,
+    regions: ownProblems.some(({ path }) => path.startsWith('partitions')) ? [] : plannedRegions(description),
+  }
+}
+
+const placeholderIds = (description: TableDescription): number[] =>
+  Array.from({ length: partitionCountOf(description) }, (_, index) => index + 1)
+
+function requestJson(description: TableDescription, schemaId: number, replicas: number): string {
+  const ids = { schemaId, tableId: 0, partitionIds: placeholderIds(description) }
+  const request = create(CreateTablesRequestSchema, createTablesRequest(description, ids, replicas))
+  for (const { id } of request.tableDefinitionWithIds[0]?.tableDefinition?.tablePartition?.partitions ?? []) {
+    if (id !== undefined) id.entityId = 0n
+  }
+  return messageJson(CreateTablesRequestSchema, request)
+}
+
+function plannedRegions(description: TableDescription): PlannedRegionView[] {
+  const { name, schema = DEFAULT_SCHEMA, partitions, namespace = 'r' } = description
+  const ids = placeholderIds(description)
+  const rows = describedRows(description)
+  const boundaries =
+    typeof partitions === 'object' ? partitions.boundaries.map((boundary) => boundaryText(boundary, rows)) : []
+  return ids.map((partitionId, index) => {
+    const range = partitionRange(namespace, partitionId)
+    return {
+      name: `T_${schema}_${name}_part_${String(partitionId)}`,
+      from: boundaries[index - 1] ?? '',
+      to: boundaries[index] ?? '',
+      hashOf: typeof partitions === 'number' && ids.length > 1 ? { remainder: index, count: ids.length } : undefined,
+      startKey: keyViewOf(range.start, NO_TABLES),
+      endKey: keyViewOf(range.end, NO_TABLES),
+    }
+  })
+}

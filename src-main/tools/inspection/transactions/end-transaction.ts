@@ -1,0 +1,51 @@
+import type { EndEffect } from '../../../words/locks'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { ClusterReader } from '../cluster-reader'
+import type { BlockingTransaction } from './locks'
+import { readBlockingTransaction } from './locks'
+
+/** The effect of ending a transaction, which the user is asked to confirm. */
+export interface EndPlan {
+  /** Identifies the transaction. */
+  readonly startTs: bigint
+  readonly effect: EndEffect
+  readonly rowCount: number
+  /** Whether it may have locked more rows. */
+  readonly hasMore: boolean
+}
+
+/**
+ * What ending the transaction that has locked a key would do. Changes nothing.
+ *
+ * @throws SandboxError CLIENT_NOT_FOUND if the key is not locked
+ */
+export async function planEnd(reader: ClusterReader, key: Uint8Array): Promise<EndPlan> {
+  const { holder, locks, hasMore } = await read(reader, key)
+  const isAsynchronous = holder.state !== 'ended' && locks.some(({ useAsyncCommit }) => useAsyncCommit)
+  const effect = isAsynchronous ? 'asynchronous' : effects[holder.state]
+  return { startTs: holder.startTs, effect, rowCount: locks.length, hasMore }
+}
+
+const effects = { running: 'alive', expired: 'abandoned', unknown: 'unknown', ended: 'ended' } as const
+
+/**
+ * Ends the transaction that has locked a key, and removes its locks. Only after the user has confirmed the {@link planEnd plan}.
+ *
+ * @param startTs of the confirmed transaction
+ * @returns whether it had committed; otherwise it was rolled back
+ * @throws SandboxError CLIENT_NOT_FOUND if it no longer locks the key; CLIENT_READ_ONLY, CLIENT_TIMED_OUT
+ */
+export async function endTransaction(reader: ClusterReader, key: Uint8Array, startTs: bigint): Promise<boolean> {
+  const { holder, locks } = await read(reader, key)
+  if (holder.startTs !== startTs) {
+    const locked = text('tableErrors.lockedSince', { key: holder.rows[0]?.key.text ?? '' })
+    throw new SandboxError('CLIENT_NOT_FOUND', locked, { advice: text('advice.decideAgain') })
+  }
+  return (await reader.client().transactions.end(locks)) > 0n
+}
+
+async function read(reader: ClusterReader, key: Uint8Array): Promise<BlockingTransaction> {
+  const { regions, names } = await reader.maps()
+  return readBlockingTransaction(reader.client(), regions, key, names)
+}

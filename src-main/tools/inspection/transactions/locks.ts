@@ -1,0 +1,331 @@
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { LockInfo } from '../../../database/rpc/generated/dingodb/store_pb'
+import { Op } from '../../../database/rpc/generated/dingodb/store_pb'
+import { Budget, MEBIBYTE } from '../../../base/budget'
+import { compareBytes, keyAfter, noBytes } from '../../../base/bytes/bytes'
+import { firstIf, groupBy, lowerBound } from '../../../base/collections'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { KeyRange } from '../../../database/model/key-range'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import { Slots } from '../../../base/queues'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isDate, TIMESTAMP_EPOCH_MS, timestampWallMs } from '../../../database/model/keys/timestamp'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { text } from '../../../words/text'
+import type { KeyView, TableNames } from '../keys/key-view'
+import { keyViewOf } from '../keys/key-view'
+import type { LockWaiter } from './lock-waits'
+import { budgetOfWaits, readLockWaits } from './lock-waits'
+import { withoutPasswords } from '../keys/passwords'
+import type { RegionFailure } from '../regions/region-reads'
+import { RegionReads } from '../regions/region-reads'
+import type { ClusterReader } from '../cluster-reader'
+
+/** A row that a transaction has locked. All times are wall times of the coordinators. */
+export interface LockedRow {
+  readonly key: KeyView
+  readonly regionId: number
+  /** `TABLE.INDEX` for an index. */
+  readonly tableName: string | undefined
+  /** `lock`: reserved by a pessimistic transaction, which blocks only other writes. The others also block reads. */
+  readonly operation: 'put' | 'delete' | 'lock'
+  /** The row after a `put`. Undefined if the lock does not contain it: for other operations, and for long values. */
+  readonly value: Uint8Array | undefined
+  /** Undefined if it never does, as with DingoDB's Python SDK. */
+  readonly expiresAtMs: number | undefined
+}
+
+/** A transaction with its locks. */
+export interface LockHolder {
+  /** Identifies the transaction. */
+  readonly startTs: bigint
+  readonly startedAtMs: number
+  /**
+   * - `running`: its client still extends the lock of the primary key;
+   * - `expired`: its client has probably ended; the next one that meets a lock rolls the transaction back;
+   * - `ended`: committed or rolled back; the next client that meets one of the remaining locks removes it;
+   * - `unknown`: the store of the primary key, or the coordinators, did not answer.
+   */
+  readonly state: 'running' | 'expired' | 'ended' | 'unknown'
+  /** When the lock of the primary key expires, unless its client extends it. Undefined if it never does, has ended or is unknown. */
+  readonly expiresAtMs: number | undefined
+  /** Decides whether the transaction commits. */
+  readonly primaryKey: KeyView
+  /** Of the SQL layer, as in the coordinators' list of executors. Undefined for other clients. */
+  readonly executorId: string | undefined
+  /** Start of the latest transaction, usually a reader, that met one of the locks while this one was running. Undefined if none did. */
+  readonly blockedReaderAtMs: number | undefined
+  /** The transactions that wait for this one. Undefined if the stores do not know them: those of DingoDB do not. */
+  readonly waiters: readonly LockWaiter[] | undefined
+  /** Its locked rows, in key order. */
+  readonly rows: readonly LockedRow[]
+}
+
+export interface LocksView {
+  /** The oldest first. */
+  readonly holders: readonly LockHolder[]
+  /** Whether there may be more locks, or more transactions that wait for them. */
+  readonly hasMore: boolean
+  readonly failures: readonly RegionFailure[]
+}
+
+/** A transaction that blocks others. */
+export interface BlockingTransaction {
+  readonly holder: LockHolder
+  readonly locks: readonly [LockInfo, ...LockInfo[]]
+  /** Whether it may have more locks. */
+  readonly hasMore: boolean
+}
+
+/** Each is one call to a store. */
+const MAX_REGIONS = 1_000
+const CALLS_AT_ONCE = 8
+const TIMEOUT_MS = 3_000
+/** Locks of one transaction that are removed at once. Other clients remove the rest when they meet them. */
+const MOST_OF_TRANSACTION = 10_000
+
+interface FoundLock {
+  readonly lock: LockInfo
+  readonly region: MappedRegion
+}
+
+/** Selects the locks of a table with its indexes, or of a region; without either, all. */
+export interface LockSelection {
+  readonly tableId: number | undefined
+  readonly regionId: number | undefined
+  /** 1 to 1,000 locks. */
+  readonly limit: number
+}
+
+/** With the duration of reading. Wait several times as long before you read them again, to limit the load of the stores. */
+export type TimedLocksView = LocksView & { readonly tookMs: number }
+
+/** Reads locks for the page, by transaction. @throws SandboxError CLIENT_NOT_FOUND for an unknown region; as {@link readLocks} */
+export async function readSelectedLocks(reader: ClusterReader, selection: LockSelection): Promise<TimedLocksView> {
+  const startedMs = reader.clock.monotonicMs()
+  const { tableId, regionId, limit } = selection
+  const client = reader.client()
+  const { maps } = await reader.mapsOrLast()
+  if (regionId !== undefined && maps.regions.every(({ entry }) => entry.id !== regionId)) {
+    throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
+      details: { regionId },
+    })
+  }
+  const isWanted = ({ entry }: MappedRegion): boolean =>
+    regionId === undefined ? tableId === undefined || entry.tableId === tableId : entry.id === regionId
+  const view = await readLocks(client, maps.regions, isWanted, maps.names, limit)
+  return { ...view, tookMs: reader.clock.monotonicMs() - startedMs }
+}
+
+/**
+ * Reads locks without any effect on them.
+ *
+ * @param regions of the whole cluster
+ * @param isWanted whether to list the locks of a region; those without transactional keys are skipped
+ * @param limit of locks
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED, NOT_SAVED
+ */
+export async function readLocks(
+  client: ClusterClient,
+  regions: readonly MappedRegion[],
+  isWanted: (region: MappedRegion) => boolean,
+  names: TableNames,
+  limit: number,
+): Promise<LocksView> {
+  const reader = new LockReader(client, regions)
+  // At the same time, because a store may not answer.
+  const budget = budgetOfWaits()
+  const waits = readLockWaits(client, reader.regions, names, budget)
+  const { found, hasMore, failures } = await findLocks(reader, reader.regions.filter(isWanted), limit)
+  const holders = await readHolders(client, reader, found, await waits, names)
+  return { holders, hasMore: hasMore || budget.error !== undefined, failures }
+}
+
+/**
+ * Reads the lock of a key, and finds the other locks of its transaction.
+ *
+ * @param regions of the whole cluster
+ * @throws SandboxError CLIENT_NOT_FOUND if the key is not locked; the errors of its region
+ */
+export async function readBlockingTransaction(
+  client: ClusterClient,
+  regions: readonly MappedRegion[],
+  key: Uint8Array,
+  names: TableNames,
+): Promise<BlockingTransaction> {
+  const reader = new LockReader(client, regions)
+  const region = reader.regionOf(key)
+  const lock = await reader.lockOf(key)
+  if (SandboxError.is(lock)) throw lock
+  if (lock === undefined || region === undefined) {
+    throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.notLocked', { key: keyViewOf(key, names).text }))
+  }
+  const isOther = (other: LockInfo) => other.lockTs === lock.lockTs && compareBytes(other.key, key) !== 0
+  const isSameTable = ({ entry }: MappedRegion) => entry.tableId === region.entry.tableId
+  // Begin with the regions of the same table, because not all regions of a large cluster are read.
+  const nearFirst = [...reader.regions].sort(firstIf(isSameTable))
+  const { found, hasMore, failures } = await findLocks(reader, nearFirst, MOST_OF_TRANSACTION, isOther)
+  const [holder] = await readHolders(client, reader, [{ lock, region }, ...found], undefined, names)
+  if (holder === undefined) throw new Error('A lock has a holder.')
+  return { holder, locks: [lock, ...found.map((other) => other.lock)], hasMore: hasMore || failures.length > 0 }
+}
+
+/** Reads at most 1,000 regions. @param limit of wanted locks in total, and of all locks in each region */
+export async function findLocks(
+  reader: LockReader,
+  wanted: readonly MappedRegion[],
+  limit: number,
+  isWanted: (lock: LockInfo) => boolean = () => true,
+) {
+  const found: FoundLock[] = []
+  const failures: RegionFailure[] = []
+  const last = Math.min(wanted.length, MAX_REGIONS)
+  let next = 0
+  for (; next < last && found.length <= limit; next += CALLS_AT_ONCE) {
+    const some = wanted.slice(next, Math.min(next + CALLS_AT_ONCE, last))
+    const lists = await Promise.all(some.map((region) => reader.locksIn(region, region.entry.range, limit + 1)))
+    for (const [index, region] of some.entries()) {
+      const list = lists[index] ?? []
+      if (!Array.isArray(list)) failures.push({ regionId: region.entry.id, error: list.serialize() })
+      else for (const lock of list) if (isWanted(lock)) found.push({ lock, region })
+    }
+  }
+  return { found: found.slice(0, limit), hasMore: found.length > limit || next < wanted.length, failures }
+}
+
+export class LockReader {
+  /** The regions with transactional keys, in their order. */
+  readonly regions: readonly MappedRegion[]
+  readonly #client: ClusterClient
+  readonly #reads = new RegionReads([undefined])
+  /** Stores answer few calls at a time, and the time limit of a call includes its wait. */
+  readonly #slots = new Slots(CALLS_AT_ONCE)
+  /** When it is used up, the other regions fail. */
+  readonly #budget = new Budget('locks', { bytes: 256 * MEBIBYTE })
+
+  constructor(client: ClusterClient, regions: readonly MappedRegion[]) {
+    this.#client = client
+    this.regions = regions
+      .filter(({ entry }) => isTransactionalKey(entry.range.start))
+      .sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
+  }
+
+  /** The region of the key, or the next one if no region has it. */
+  regionOf(key: Uint8Array): MappedRegion | undefined {
+    return this.regions[lowerBound(this.regions, (each) => compareBytes(each.entry.range.end, key) <= 0)]
+  }
+
+  /** @param range within the region @returns the error if it does not answer */
+  locksIn({ entry, status }: MappedRegion, range: KeyRange, limit: number): Promise<LockInfo[] | SandboxError> {
+    const leader = status.lastLeaderId?.toString()
+    return this.#slots.run(() =>
+      this.#reads.read(entry.id, leader, async () => {
+        const locks: LockInfo[] = []
+        const options = { limit, timeoutMs: TIMEOUT_MS, budget: this.#budget }
+        for await (const lock of this.#client.transactionalReads.locks(range, options)) locks.push(lock)
+        return locks
+      }),
+    )
+  }
+
+  /** Undefined if there is none. @returns an error if its region does not answer */
+  async lockOf(key: Uint8Array): Promise<LockInfo | SandboxError | undefined> {
+    const region = this.regionOf(key)
+    if (region === undefined) return undefined
+    const locks = await this.locksIn(region, { start: key, end: keyAfter(key) }, 1)
+    return Array.isArray(locks) ? locks[0] : locks
+  }
+}
+
+/** The transactions of the locks, the oldest first. */
+export async function readHolders(
+  client: ClusterClient,
+  reader: LockReader,
+  found: readonly FoundLock[],
+  waits: Awaited<ReturnType<typeof readLockWaits>>,
+  names: TableNames,
+): Promise<LockHolder[]> {
+  if (found.length === 0) return []
+  const nowMs = await client.transactionalReads.currentTimeMs({ timeoutMs: TIMEOUT_MS }).catch(() => undefined)
+  const byTransaction = groupBy(found, ({ lock }) => lock.lockTs)
+  const holders = [...byTransaction].map(async ([startTs, locks]): Promise<LockHolder> => {
+    const primaryKey = locks[0]?.lock.primaryLock ?? noBytes
+    const own = locks.find(({ lock }) => compareBytes(lock.key, primaryKey) === 0)
+    const primary = own?.lock ?? (await reader.lockOf(primaryKey))
+    const readerTs = locks.reduce(
+      (latest, { lock }) => (blockedReader(lock) > latest ? blockedReader(lock) : latest),
+      0n,
+    )
+    return {
+      startTs,
+      startedAtMs: timestampWallMs(startTs),
+      ...stateOf(startTs, primary, nowMs),
+      primaryKey: keyViewOf(primaryKey, names),
+      executorId: executorOf(locks[0]?.lock.extraData ?? noBytes),
+      blockedReaderAtMs: readerTs === 0n ? undefined : timestampWallMs(readerTs),
+      waiters: waits && (waits.get(startTs) ?? []),
+      rows: locks.map(({ lock, region }) => lockedRow(lock, region.entry.id, region.entry.name, names)),
+    }
+  })
+  return (await Promise.all(holders)).sort((left, right) => left.startedAtMs - right.startedAtMs)
+}
+
+/** @param nowMs on the clock of the timestamps, as the locks' end; undefined if unknown */
+function stateOf(
+  startTs: bigint,
+  primary: LockInfo | SandboxError | undefined,
+  nowMs: number | undefined,
+): Pick<LockHolder, 'state' | 'expiresAtMs'> {
+  if (SandboxError.is(primary)) return { state: 'unknown', expiresAtMs: undefined }
+  if (primary?.lockTs !== startTs) return { state: 'ended', expiresAtMs: undefined }
+  const state = nowMs === undefined ? 'unknown' : primary.lockTtl < nowMs ? 'expired' : 'running'
+  return { state, expiresAtMs: expiryOf(primary) }
+}
+
+function expiryOf({ lockTtl }: LockInfo): number | undefined {
+  const expiresAtMs = Number(lockTtl) + TIMESTAMP_EPOCH_MS
+  return isDate(expiresAtMs) ? expiresAtMs : undefined
+}
+
+/**
+ * The start of the latest reader that has met the lock: it makes the transaction commit later than itself. 0 for none.
+ * Asynchronous commits have such a limit from the start.
+ */
+const blockedReader = ({ lockTs, minCommitTs, useAsyncCommit }: LockInfo): bigint =>
+  useAsyncCommit || minCommitTs <= lockTs + 1n ? 0n : minCommitTs - 1n
+
+const operations: ReadonlyMap<Op, LockedRow['operation']> = new Map([
+  [Op.Delete, 'delete'],
+  [Op.Lock, 'lock'],
+])
+
+/** @param regionName as in DingoDB: `T_<schema id>_<TABLE>_part_<partition id>`, or `I_` for indexes */
+export function lockedRow(lock: LockInfo, regionId: number, regionName: string, names: TableNames): LockedRow {
+  const key = keyViewOf(lock.key, names)
+  return {
+    key,
+    regionId,
+    tableName: key.tableName ?? tableOfRegion(regionName),
+    operation: operations.get(lock.lockType) ?? 'put',
+    value:
+      lock.lockType === Op.Put && lock.shortValue.length > 0
+        ? withoutPasswords({ key: lock.key, value: lock.shortValue }, names).value
+        : undefined,
+    expiresAtMs: expiryOf(lock),
+  }
+}
+
+/** Undefined for regions outside of tables. */
+export const tableOfRegion = (regionName: string): string | undefined => /^[TI]_\d+_(.+)_part_\d+/.exec(regionName)?.[1]
+
+/**
+ * The SQL layer adds four ids to its locks, each with a type (1 byte) and a parent (8 bytes): table, partition,
+ * transaction and executor. One byte follows.
+ */
+const EXTRA_DATA_BYTES = 69
+const EXECUTOR_AT = 60
+
+function executorOf(extraData: Uint8Array): string | undefined {
+  if (extraData.length !== EXTRA_DATA_BYTES) return undefined
+  return String(BigInt(`0x${bytesToHex(extraData.subarray(EXECUTOR_AT, EXECUTOR_AT + 8))}`))
+}

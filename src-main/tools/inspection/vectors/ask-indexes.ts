@@ -1,0 +1,150 @@
+import { Budget } from '../../../base/budget'
+import { groupBy } from '../../../base/collections'
+import type { IndexSummary } from '../../../database/model/index-summary'
+import { indexAnswers, indexProblemOf } from '../../../database/model/index-summary'
+import type { MappedRegion } from '../../../database/model/mapped-region'
+import type { Region } from '../../../database/model/region'
+import type { Store } from '../../../database/model/store'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import type { DebugResponse_VectorIndexMetricsEntry } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import { reportedIndexOf } from '../../../database/rpc/messages/index-state'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { NodeInspection } from '../../../database/client/inspection-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import type { StoreReport } from '../metrics/report-reducer'
+
+/** By region id. */
+export type IndexSummaries = ReadonlyMap<number, IndexSummary>
+
+/** For each reading of the maps. */
+const MOST_REFRESHED = 16
+/** All screens wait for it. */
+const LOCAL_TIMEOUT_MS = 300
+const REMOTE_TIMEOUT_MS = 1_000
+
+/** The index in the last report of the store that the coordinators name as the leader. */
+export const reportedIndex = (
+  { entry, status }: MappedRegion,
+  reports: ReadonlyMap<number, StoreReport>,
+): IndexSummary | undefined => reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader?.index
+
+/**
+ * Asks a store about its indexes. That reads no vectors, and starts no build. Regions that it does not report are left out.
+ *
+ * @throws the errors of `NodeInspection`
+ */
+export async function askIndexes(
+  node: NodeInspection,
+  regions: readonly Region[],
+  given: OperationOptions,
+): Promise<IndexSummaries> {
+  const options = { ...given, budget: new Budget('replicas') }
+  const regionIds = regions.map(({ id }) => id)
+  const { regionMetrics } = await node.debug(DebugType.STORE_REGION_METRICS, regionIds, options)
+  const own = regionMetrics?.regionMetricses.filter(({ sandbox }) => sandbox !== undefined) ?? []
+  if (own.length > 0) return new Map(own.map((report) => [Number(report.id), reportedIndexOf(report)]))
+  const { vectorIndexMetrics } = await node.debug(DebugType.INDEX_VECTOR_INDEX_METRICS, regionIds, options)
+  const ready = new Map(vectorIndexMetrics?.entries.map((entry) => [Number(entry.id), entry]))
+  const indexes = new Map<number, IndexSummary>()
+  for (const region of regions) {
+    const entry = ready.get(region.id)
+    const index = entry === undefined ? await whyNotListed(node, region, options) : listedIndex(entry, region)
+    if (index === undefined) continue
+    const isEmptied = index.count === 0 && (await lacksAllVectors(node, region, options))
+    indexes.set(region.id, isEmptied ? { state: 'incomplete', count: 0 } : index)
+  }
+  return indexes
+}
+
+/** After a split or merge, a DingoDB store answers with the index of another region or epoch, whose count is not the region's. */
+function listedIndex(entry: DebugResponse_VectorIndexMetricsEntry, { epoch, vectorIndex }: Region): IndexSummary {
+  // A saved cluster with hidden keys has no comments.
+  const isOld = entry.entries.some(
+    (part) => !['own index', ''].includes(part.comment) || Number(part.epoch?.version ?? 0n) < epoch.version,
+  )
+  if (isOld || entry.entries.length > 1) return { state: 'rebuilding' }
+  // These keep no vectors in memory.
+  const isCounted = vectorIndex?.type !== 'bruteforce' && vectorIndex?.type !== 'diskann'
+  return { state: 'ready', count: isCounted ? Number(entry.keyCount - entry.deletedKeyCount) : undefined }
+}
+
+/** Asks twice, because the first vector of a region reaches the disk a moment before it reaches the index. */
+async function lacksAllVectors(node: NodeInspection, region: Region, options: OperationOptions): Promise<boolean> {
+  const isEmptied = async () => {
+    const { count, hasStored } = await node.indexedVectors(region, options)
+    return count === 0 && hasStored
+  }
+  try {
+    return (await isEmptied()) && (await isEmptied())
+  } catch (thrown) {
+    // The store no longer leads, or the region has changed.
+    if (errnoOf(thrown) !== undefined) return false
+    throw thrown
+  }
+}
+
+async function whyNotListed(
+  node: NodeInspection,
+  region: Region,
+  options: OperationOptions,
+): Promise<IndexSummary | undefined> {
+  try {
+    await node.indexedVectors(region, options)
+    return { state: 'ready' }
+  } catch (thrown) {
+    const errno = errnoOf(thrown)
+    if (errno === undefined) throw thrown
+    if (errno === Errno.EVECTOR_INDEX_NOT_READY) return { state: 'not-ready' }
+    return errno === Errno.ERAFT_NOTLEADER ? { state: 'absent' } : undefined
+  }
+}
+
+/** A leader's answer is newer than its report. But a DingoDB store mentions a failed build only in its report. */
+export function newestIndex(asked: IndexSummary | undefined, reported: IndexSummary | undefined) {
+  if (asked === undefined) return reported
+  const hasFailed = reported?.failure === undefined && reported?.state.endsWith('failed') === true
+  if (!hasFailed || asked.state === 'absent' || asked.state === 'incomplete') return asked
+  return { state: indexAnswers(asked) ? 'rebuild-failed' : 'failed' } satisfies IndexSummary
+}
+
+/**
+ * Asks the leaders of up to 16 vector regions, because reports lag: by seconds from our stores, and by up to a minute from
+ * DingoDB's. If there are more, it begins with regions whose report does not say "ready", then those that report no vectors. Never rejects.
+ */
+export async function refreshIndexes(
+  { inspection }: Pick<ClusterClient, 'inspection'>,
+  maps: {
+    readonly stores: readonly Store[]
+    readonly regions: readonly MappedRegion[]
+    readonly reports: ReadonlyMap<number, StoreReport>
+  },
+  isRemote: boolean,
+): Promise<IndexSummaries> {
+  const all = maps.regions.filter(({ entry }) => entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL')
+  const reported = (region: MappedRegion) => reportedIndex(region, maps.reports)
+  const unready = all.filter((region) => reported(region)?.state !== 'ready')
+  const uncounted = all.filter((region) => reported(region)?.state === 'ready' && reported(region)?.count === undefined)
+  const wanted = all.length > MOST_REFRESHED ? [...unready, ...uncounted].slice(0, MOST_REFRESHED) : all
+  const options = { timeoutMs: isRemote ? REMOTE_TIMEOUT_MS : LOCAL_TIMEOUT_MS }
+  const indexes = new Map<number, IndexSummary>()
+  await Promise.allSettled(
+    [...groupBy(wanted, ({ status }) => status.lastLeaderId)].map(async ([leaderId, led]) => {
+      const store = maps.stores.find(({ id, state }) => id === leaderId && state === 'STORE_NORMAL')
+      if (store === undefined) return
+      const regions = led.map(({ entry }) => entry)
+      const asked = await askIndexes(inspection.node(formatLocation(store.serverLocation)), regions, options)
+      for (const [regionId, index] of asked) indexes.set(regionId, index)
+    }),
+  )
+  return indexes
+}
+
+/** Whether each index of the newer answers has the same problem as before, or none in both. */
+export function haveSameIndexProblems(before: IndexSummaries | undefined, now: IndexSummaries): boolean {
+  return [...now].every(([regionId, index]) => {
+    const earlier = before?.get(regionId)
+    return indexProblemOf(index) === (earlier && indexProblemOf(earlier))
+  })
+}

@@ -1,0 +1,256 @@
+import type { VectorRow } from '../../../database/model/vector-row'
+import { nameKeyOf } from '../../../database/model/vector-row'
+import type { WatchedSearch } from '../../../database/model/watched-search'
+import { vectorValuesOf } from '../row-files/common/vector-json'
+import type { RequestTimes } from '../../../database/tracing/common/request-times'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isBinaryIndex } from '../../../database/model/vector-index'
+import { text } from '../../../words/text'
+import { isColourTable } from '../../../database/client/common/colour-vector'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { ClusterClient, OperationOptions, VectorTable } from '../../../database/client/cluster-client'
+import { ensureColourTable } from '../../../database/client/vectors/colour-table'
+import { firstVectors } from '../../../database/client/vectors/vector-pages'
+import type { WatchOptions } from '../../../database/client/vectors/watch-search'
+import { areScalarsSafe, neverExpires } from '../../../database/client/vectors/vector-reads'
+import { expectChangeable } from '../tables/catalogue'
+import type { ClusterReader } from '../cluster-reader'
+import { timeRequest } from '../metrics/time-request'
+import type { SearchSubject, SimilarVectors, TimedVectorRow, VectorPage, WaitingForRegion } from './vector-answers'
+import { SearchWatching } from './watch-searches'
+
+/** Lists get at most this many numbers of each vector. */
+const LISTED_NUMBERS = 8
+/** After this time, the page says what a read waits for. Remote clusters keep the time limit of their client. */
+const PATIENCE_MS = 2_500
+
+/** The vectors of the open cluster, for the page. Every method throws the errors of the client, and CLIENT_NOT_FOUND for an unknown table. */
+export class ClusterVectors {
+  readonly #reader: ClusterReader
+  readonly #writer: () => ClusterClient
+  readonly #isDingoDb: () => boolean
+  /** The ids of the tables of {@link allowScalars}, for each connection. */
+  readonly #allowed = new WeakMap<ClusterClient, Set<number>>()
+  readonly #watching: SearchWatching
+
+  /**
+   * @param writer its requests can be paused at breakpoints
+   * @param isDingoDb whether the nodes are DingoDB's own, not those of this program
+   */
+  constructor(reader: ClusterReader, writer: () => ClusterClient = reader.client, isDingoDb = () => false) {
+    this.#reader = reader
+    this.#writer = writer
+    this.#isDingoDb = isDingoDb
+    this.#watching = new SearchWatching(reader)
+  }
+
+  /** A vector table, or a vector index of the SQL layer; `withoutScalars` if reading them could crash a node. */
+  async table(tableId: number): Promise<VectorTable> {
+    return (await this.#listed(tableId)).vectors
+  }
+
+  /** See {@link ensureColourTable}. @returns the id of the table */
+  async createColours(): Promise<number> {
+    try {
+      return (await ensureColourTable(this.#writer())).indexId
+    } finally {
+      this.#reader.forgetTables()
+    }
+  }
+
+  /** Reads the scalar values of a table from now on, until the cluster is closed. */
+  async allowScalars(tableId: number): Promise<void> {
+    const client = this.#reader.client()
+    const { indexId } = await this.table(tableId)
+    this.#allowed.set(client, (this.#allowed.get(client) ?? new Set<number>()).add(indexId))
+    this.#watching.forget()
+  }
+
+  /** @param from the lowest id */
+  async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
+    const table = await this.table(tableId)
+    const { result: rows, times } = await this.#timedRead((client) =>
+      firstVectors(client, table, { start: from, limit: limit + 1 }),
+    )
+    return {
+      rows: rows.slice(0, limit).map(shortened),
+      next: rows[limit]?.id,
+      lacksScalars: table.withoutScalars === true,
+      times,
+    }
+  }
+
+  /** With all its numbers. */
+  async row(tableId: number, id: bigint): Promise<TimedVectorRow> {
+    const table = await this.table(tableId)
+    const { result: row, times } = await this.#timedRead((client) => this.#wholeRow(table, id, client))
+    return { row, times, isPartial: this.#isPartial(table) }
+  }
+
+  /**
+   * Searches widely on the stores of this program. It changes nothing, so it never sends `efSearch`.
+   *
+   * @throws SandboxError CLIENT_NOT_FOUND for an unknown row, INVALID_ARGUMENT for numbers that do not fit the table
+   */
+  async search(tableId: number, subject: SearchSubject, count: number): Promise<SimilarVectors | WaitingForRegion> {
+    const table = await this.table(tableId)
+    const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : PATIENCE_MS }
+    try {
+      const { like, values } = await this.#resolve(table, subject, options)
+      const lacksScalars = table.withoutScalars === true
+      const { result: found, times } = await this.#timedRead(({ vectors }) =>
+        vectors.search(table, values, { ...options, count, except: like?.id, isWide: true }),
+      )
+      return { values, like, rows: found.map(shortened), lacksScalars, times }
+    } catch (thrown) {
+      const waitsFor = obstacleOf(thrown)
+      if (waitsFor === undefined) throw thrown
+      return { waitsFor }
+    }
+  }
+
+  /** As {@link search}, with the steps of one index. @throws as `SearchWatching.watch`, too */
+  async watch(
+    tableId: number,
+    subject: SearchSubject,
+    wanted: Pick<WatchOptions, 'count' | 'efSearch' | 'regionId'>,
+  ): Promise<(WatchedSearch & { readonly waitsFor?: undefined }) | WaitingForRegion> {
+    const table = await this.table(tableId)
+    const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : PATIENCE_MS }
+    try {
+      const { like, values } = await this.#resolve(table, subject, options)
+      // A wide search compares all of the few colours, and would not show how an index saves work.
+      const isWide = !isColourTable(table)
+      return await this.#watching.watch(table, values, { ...options, ...wanted, like, isWide })
+    } catch (thrown) {
+      const waitsFor = obstacleOf(thrown)
+      if (waitsFor === undefined) throw thrown
+      return { waitsFor }
+    }
+  }
+
+  /** @throws as {@link checkPut} */
+  async put(...wanted: Parameters<ClusterVectors['checkPut']>): Promise<{ readonly times: RequestTimes }> {
+    const { table, row } = await this.checkPut(...wanted)
+    return { times: await this.#change(({ vectors }) => vectors.put(table, [row])) }
+  }
+
+  /**
+   * Returns what to write. Stores cannot write a vector only if it is absent, so without `replaces` it looks first.
+   * A replaced row keeps the types of its scalar values, and its `table_data` and time of expiry unless it `isPartial`.
+   *
+   * @throws SandboxError CLIENT_KEY_EXISTS; INVALID_ARGUMENT for a row that does not fit or has expired, for an index of the SQL layer,
+   * and for replacing a row whose scalar values are not read
+   */
+  async checkPut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
+    const table = await this.#toChange(tableId, replaces)
+    const { vectors } = this.#writer()
+    const present = await this.#rowToChange(table, row.id)
+    if (present !== undefined && !replaces) {
+      throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
+    }
+    // Another client may have changed them since the page read the row.
+    const { scalarTypes, tableData, expiresAtMs } = present ?? row
+    const written = { ...row, values: vectorValuesOf(table.index, row.values), scalarTypes, tableData, expiresAtMs }
+    vectors.check(table, written)
+    return { table, row: written }
+  }
+
+  /** @returns the deleted row, for undo. @throws SandboxError INVALID_ARGUMENT as {@link checkPut} for replacing it */
+  async delete(tableId: number, id: bigint): Promise<TimedVectorRow> {
+    const table = await this.#toChange(tableId, true)
+    const row = await this.#rowToChange(table, id)
+    const times = row && (await this.#change(({ vectors }) => vectors.delete(table, [id])))
+    return { row, times, isPartial: this.#isPartial(table) }
+  }
+
+  /** Only the writer's clock shows whether the debugger has paused the cluster. */
+  #timedRead<Result>(read: (client: ClusterClient) => Promise<Result>) {
+    return timeRequest(this.#reader.client(), read, this.#writer().clock)
+  }
+
+  async #listed(tableId: number) {
+    const listed = (await this.#reader.catalogue()).table(tableId) ?? (await this.#reader.freshTable(tableId))
+    const { vectors, name } = listed
+    if (vectors === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: name }))
+    const isAllowed = this.#allowed.get(this.#reader.client())?.has(tableId) === true
+    const readsScalars = isAllowed || !this.#isDingoDb() || areScalarsSafe(vectors)
+    return { ...listed, vectors: readsScalars ? vectors : { ...vectors, withoutScalars: true as const } }
+  }
+
+  async #toChange(tableId: number, needsScalars: boolean): Promise<VectorTable> {
+    const listed = await this.#listed(tableId)
+    expectChangeable(listed)
+    if (!needsScalars || listed.vectors.withoutScalars !== true) return listed.vectors
+    throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.losesScalars', { table: listed.name }))
+  }
+
+  /** A copy for watching is outdated afterwards, also one that began during the write. */
+  async #change(write: (client: ClusterClient) => Promise<unknown>): Promise<RequestTimes> {
+    const { times } = await timeRequest(this.#writer(), write).finally(() => this.#watching.forget())
+    return times
+  }
+
+  /** See {@link TimedVectorRow}. */
+  #isPartial(table: VectorTable): boolean {
+    return this.#isDingoDb() && !neverExpires(table)
+  }
+
+  #wholeRow(table: VectorTable, id: bigint, client?: ClusterClient): Promise<VectorRow | undefined> {
+    return this.#row(this.#isPartial(table) ? table : { ...table, withTableData: true }, id, {}, client)
+  }
+
+  /** Timed only for its error: without a leader, a change already fails here. */
+  async #rowToChange(table: VectorTable, id: bigint): Promise<VectorRow | undefined> {
+    return (await this.#timedRead((client) => this.#wholeRow(table, id, client))).result
+  }
+
+  /** A scan also finds it in a table that is partitioned by hash. */
+  async #row(table: VectorTable, id: bigint, options: OperationOptions, client = this.#reader.client()) {
+    return (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+  }
+
+  async #resolve(table: VectorTable, subject: SearchSubject, options: OperationOptions) {
+    if ('values' in subject) return { like: undefined, values: vectorValuesOf(table.index, subject.values) }
+    const id = 'id' in subject ? subject.id : await this.#idOfName(table, subject.name, options)
+    const like = id === undefined ? undefined : await this.#row(table, id, options)
+    if (like !== undefined) return { like, values: like.values }
+    const missing =
+      'id' in subject
+        ? text('vectorTables.noRowWithId', { table: table.name, id: String(subject.id) })
+        : text('vectorTables.noRowWithName', { table: table.name, name: subject.name })
+    throw new SandboxError('CLIENT_NOT_FOUND', missing)
+  }
+
+  /** The stores filter by the name, so that the vectors need not be read. The first row shows which scalar value is the name. */
+  async #idOfName(table: VectorTable, name: string, options: OperationOptions): Promise<bigint | undefined> {
+    if (table.withoutScalars === true) {
+      throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.scalarsUnread', { table: table.name }))
+    }
+    const client = this.#reader.client()
+    const [first] = await firstVectors(client, table, { ...options, limit: 1 })
+    if (first === undefined) return undefined
+    const key = nameKeyOf(first.scalars) ?? 'name'
+    const { index } = table
+    const any = isBinaryIndex(index) ? new Uint8Array(index.dimension / 8) : new Float32Array(index.dimension).fill(1)
+    for (const spelling of new Set([name, name.toLowerCase()])) {
+      const where = { [key]: spelling }
+      const [found] = await client.vectors.search(table, any, { ...options, where, count: 1, withoutValues: true })
+      if (found !== undefined) return found.id
+    }
+    return undefined
+  }
+}
+
+const shortened = <Row extends VectorRow>(row: Row): Row => ({ ...row, values: row.values.slice(0, LISTED_NUMBERS) })
+
+/** Undefined for an error that is not transient, and for a search that was only slow. */
+function obstacleOf(thrown: unknown): WaitingForRegion['waitsFor'] | undefined {
+  if (!SandboxError.is(thrown, 'CLIENT_TIMED_OUT')) return undefined
+  const { cause } = thrown
+  const errno = errnoOf(cause)
+  if (errno === Errno.EVECTOR_INDEX_NOT_READY) return 'index'
+  const lacksLeader = errno === Errno.ERAFT_NOTLEADER || errno === Errno.EREGION_NEW
+  return lacksLeader || SandboxError.is(cause, 'RPC_UNAVAILABLE') ? 'leader' : undefined
+}

@@ -1,0 +1,147 @@
+import { MEBIBYTE } from '../../../base/budget'
+import type { IndexSummary } from '../../../database/model/index-summary'
+import type { Region } from '../../../database/model/region'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { vectorIdsOf } from '../../../database/model/keys/vector-key'
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { NodeInspection } from '../../../database/client/inspection-client'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { askIndexes, newestIndex } from './ask-indexes'
+import type { ClusterMaps } from '../cluster-reader'
+import { unanswered } from '../health/read-conditions'
+import type { RegionFacts } from '../regions/region-facts'
+
+/** To count, a store reads all keys of the region. These limits are for each store. */
+const MOST_COUNTED_REGIONS = 200
+const MOST_COUNTED_VECTORS = 2_000_000
+/** Looking for invalid vectors reads all their numbers, in pages of at most a million. */
+const MOST_SCANNED_PAGES = 100
+const MOST_INVALID_IDS = 5
+/** To find a moment without writes. */
+const COUNT_ATTEMPTS = 3
+const ASK_TIMEOUT_MS = 2_000
+const CALL_TIMEOUT_MS = 30_000
+
+/** Compares the indexes of one store with its stored vectors, within limits for its load. Use it only if the user has asked. */
+export class VectorCounter {
+  readonly #node: NodeInspection
+  readonly #options: OperationOptions
+  #regionsLeft = MOST_COUNTED_REGIONS
+  #vectorsLeft = MOST_COUNTED_VECTORS
+  #pagesLeft = MOST_SCANNED_PAGES
+
+  constructor(node: NodeInspection, options: OperationOptions) {
+    this.#node = node
+    this.#options = options
+  }
+
+  /**
+   * Returns the state `ready` or `incomplete`, with the vectors that may be the cause. Returns undefined as {@link count} does.
+   *
+   * @throws SandboxError CANCELLED, CLIENT_CLOSED
+   */
+  async check(region: Region, expected: number): Promise<IndexSummary | undefined> {
+    const counts = await this.count(region, expected)
+    if (counts === undefined) return undefined
+    const { stored, indexed } = counts
+    // An index with more is normal: expired vectors stay in DingoDB's.
+    if (stored <= indexed) return { state: 'ready', count: indexed }
+    const invalidIds = await this.#findInvalid(region)
+    return { state: 'incomplete', count: indexed, stored, ...(invalidIds.length > 0 && { invalidIds }) }
+  }
+
+  /**
+   * Returns both counts, or undefined if the region is busy, the limits are reached, or the store does not answer.
+   *
+   * @param expected the number of vectors in the index
+   * @throws SandboxError CANCELLED, CLIENT_CLOSED
+   */
+  async count(region: Region, expected: number) {
+    if (this.#regionsLeft === 0 || expected > this.#vectorsLeft) return undefined
+    this.#regionsLeft -= 1
+    try {
+      const counts = await this.#countAtRest(region)
+      this.#vectorsLeft -= counts?.stored ?? 0
+      return counts
+    } catch (thrown) {
+      unanswered(thrown)
+      // A store that did not answer in time gets no more of these calls.
+      if (errnoOf(thrown) === undefined && !SandboxError.is(thrown, 'NOT_SAVED')) this.#regionsLeft = 0
+      return undefined
+    }
+  }
+
+  /** From a period in which the region applied no entry. */
+  async #countAtRest(region: Region) {
+    const node = this.#node
+    const options = this.#options
+    const position = async () => (await node.raftStatus([region.id], options))[0]?.raftStatus
+    for (let attempt = 0; attempt < COUNT_ATTEMPTS; attempt++) {
+      const before = await position()
+      if (before === undefined) return undefined
+      if (before.knownAppliedIndex < before.lastIndex) continue
+      // In this order, a vector that expires in between is not missed.
+      const { count: indexed } = await node.indexedVectors(region, options)
+      const stored = await node.storedVectors(region, { ...options, isRequested: true })
+      // A busy region is not read again.
+      return (await position())?.lastIndex === before.lastIndex ? { stored, indexed } : undefined
+    }
+    return undefined
+  }
+
+  /** Stops at the first call that fails: the counts are true without the cause. */
+  async #findInvalid(region: Region): Promise<readonly string[]> {
+    const limit = Math.max(1, Math.min(1_024, Math.floor(MEBIBYTE / (region.vectorIndex?.dimension ?? 1))))
+    const { start, end } = vectorIdsOf(region.range)
+    const ids: string[] = []
+    let from = start > 0n ? start : 1n
+    while (this.#pagesLeft > 0 && from < end && ids.length < MOST_INVALID_IDS) {
+      this.#pagesLeft -= 1
+      const rows = (await this.#node.scanVectors(region, from, limit, this.#options).catch(unanswered)) ?? []
+      for (const { id, hasBadDimension } of rows) if (hasBadDimension === true) ids.push(String(id))
+      const last = rows.at(-1)
+      if (last === undefined || rows.length < limit) break
+      from = last.id + 1n
+    }
+    return ids.slice(0, MOST_INVALID_IDS)
+  }
+}
+
+/** The store that leads a region. Undefined without a leader. */
+export function leaderNodeOf(
+  { inspection }: Pick<ClusterClient, 'inspection'>,
+  { leaderStoreId }: RegionFacts,
+  { stores }: Pick<ClusterMaps, 'stores'>,
+): NodeInspection | undefined {
+  const store = stores.find(({ id }) => id === leaderStoreId)
+  return store && inspection.node(formatLocation(store.serverLocation))
+}
+
+/**
+ * Asks the leader of one region about its index, and lets it count its stored vectors. Use it only if the user has asked for this region.
+ *
+ * @returns `isUncounted` if the index is ready, but may lack vectors
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function examineIndex(
+  client: Pick<ClusterClient, 'inspection'>,
+  facts: RegionFacts,
+  maps: Pick<ClusterMaps, 'stores'>,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly index: IndexSummary | undefined; readonly isUncounted: boolean }> {
+  const { entry } = facts
+  const node = leaderNodeOf(client, facts, maps)
+  if (node === undefined || facts.index === undefined || facts.index.state === 'closed') {
+    return { index: facts.index, isUncounted: false }
+  }
+  const options = { signal, timeoutMs: CALL_TIMEOUT_MS }
+  const asked = (await askIndexes(node, [entry], { signal, timeoutMs: ASK_TIMEOUT_MS }).catch(unanswered))?.get(
+    entry.id,
+  )
+  const index = asked?.state === 'absent' ? { state: 'unreported' as const } : newestIndex(asked, facts.index)
+  if (asked === undefined) return { index, isUncounted: index?.state === 'ready' }
+  if (index?.count === undefined || entry.vectorIndex?.type === 'bruteforce') return { index, isUncounted: false }
+  const counted = await new VectorCounter(node, options).check(entry, index.count)
+  return { index: counted ?? index, isUncounted: counted === undefined && index.state === 'ready' }
+}

@@ -1,0 +1,123 @@
+import { COLOUR_SEED } from '../../../database/client/common/colour-vector'
+import type { VectorRow } from '../../../database/model/vector-row'
+import { checkRowValues } from '../../../database/model/vector-row'
+import type { DrawnVector, WatchedSearch } from '../../../database/model/watched-search'
+import { missedNearest, namePartOf, WATCH_LIMITS } from '../../../database/model/watched-search'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import type { ClusterClient, VectorTable } from '../../../database/client/cluster-client'
+import type { WatchOptions } from '../../../database/client/vectors/watch-search'
+import { tableAnswerOf } from '../../../database/client/vectors/watch-search'
+import { createVectorIndex } from '../../../database/vector-index/create-index'
+import { recordSearch } from '../../../database/vector-index/record-search'
+import type { VectorIndex } from '../../../database/vector-index/vector-index'
+import type { ClusterReader } from '../cluster-reader'
+
+/** From the end of its build. Others may change the table meanwhile. */
+const COPY_KEPT_MS = 60_000
+const SLICE_MS = 8
+/** These parameters come from the cluster, and larger ones would block the thread for each vector. */
+const MOST_LINKS = 256
+const MOST_CANDIDATES = 1_024
+
+interface CopiedVectors {
+  readonly index: VectorIndex
+  readonly names: ReadonlyMap<string, Pick<DrawnVector, 'name'>>
+}
+
+interface KeptCopy {
+  readonly tableId: number
+  readonly vectors: Promise<CopiedVectors>
+  /** Monotonic. */
+  keptUntilMs: number
+}
+
+/** Records searches: on the leaders of a cluster of this program, and in a copy of the vectors for a remote one. */
+export class SearchWatching {
+  readonly #reader: ClusterReader
+  /** One table for each connection. */
+  #copies = new WeakMap<ClusterClient, KeptCopy>()
+
+  constructor(reader: ClusterReader) {
+    this.#reader = reader
+  }
+
+  /**
+   * A remote cluster never gets `efSearch`: it only applies to the copy.
+   *
+   * @throws the errors of the client; CLIENT_TOO_LARGE if a remote table has too many vectors
+   */
+  async watch(table: VectorTable, values: VectorRow['values'], options: WatchOptions): Promise<WatchedSearch> {
+    const client = this.#reader.client()
+    if (!this.#reader.isRemote) {
+      // The Lab's client is read-only, and would refuse it.
+      return client.vectors.watch(table, values, { ...options, ...(client.isReadOnly && { efSearch: undefined }) })
+    }
+    checkRowValues(table, values)
+    const { like, efSearch, count = 10, signal } = options
+    const { index, names } = await this.#copyOf(client, table)
+    const wanted = { signal, isRequested: true, withoutValues: true, count, except: like?.id, isWide: options.isWide }
+    const found = await client.vectors.search(table, values, wanted)
+    const whole = tableAnswerOf(table, found, like)
+    const { record } = recordSearch(index, values, { k: count, ef: efSearch, filter: (id) => id !== like?.id })
+    const drawn = record.drawn.map((vector) => ({ ...vector, ...names.get(vector.id) }))
+    // The cluster rounds differently, which would hide equal distances.
+    const comparable = whole.tableAnswer.map((result) => drawn.find(({ id }) => id === result.id) ?? result)
+    const clusterMissed = missedNearest(record.exact.answer, comparable)
+    return { ...record, ...whole, drawn, source: { kind: 'copy', clusterMissed } }
+  }
+
+  /** Call it when this program has changed vectors. */
+  forget(): void {
+    this.#copies = new WeakMap()
+  }
+
+  #copyOf(client: ClusterClient, table: VectorTable): Promise<CopiedVectors> {
+    const { clock } = this.#reader
+    const kept = this.#copies.get(client)
+    if (kept?.tableId === table.indexId && clock.monotonicMs() < kept.keptUntilMs) return kept.vectors
+    const copy = { tableId: table.indexId, vectors: this.#copy(client, table), keptUntilMs: Infinity }
+    this.#copies.set(client, copy)
+    copy.vectors.then(
+      () => (copy.keptUntilMs = clock.monotonicMs() + COPY_KEPT_MS),
+      () => (copy.keptUntilMs = -Infinity),
+    )
+    return copy.vectors
+  }
+
+  async #copy(client: ClusterClient, table: VectorTable): Promise<CopiedVectors> {
+    const { clock } = this.#reader
+    const { metric, dimension, hnsw } = table.index
+    const most = Math.min(WATCH_LIMITS.copied, Math.floor(WATCH_LIMITS.copiedNumbers / dimension))
+    // A count would make the stores read all keys, however many there are.
+    const ids: bigint[] = []
+    for await (const { id } of client.vectors.scan(table, { limit: most + 1, idsOnly: true })) ids.push(id)
+    if (ids.length > most) {
+      const words = text('vectorTables.tooManyToWatch', { table: table.name, most: most.toLocaleString('en') })
+      throw new SandboxError('CLIENT_TOO_LARGE', words, {
+        advice: text('vectorTables.watchElsewhere'),
+        details: { most },
+      })
+    }
+    const links = hnsw && {
+      nlinks: Math.max(2, Math.min(hnsw.nlinks, MOST_LINKS)),
+      efConstruction: Math.min(hnsw.efConstruction, MOST_CANDIDATES),
+    }
+    // Any fixed seed makes the steps reproducible. This one gives the colours their usual graph.
+    const index = createVectorIndex({ metric, dimension, hnsw: links, seed: COLOUR_SEED })
+    const names = new Map<string, Pick<DrawnVector, 'name'>>()
+    let sliceEndsAtMs = 0
+    for await (const { id, values, scalars } of client.vectors.scan(table, { limit: most })) {
+      if (clock.monotonicMs() >= sliceEndsAtMs) {
+        await endOfTurn(clock)
+        if (this.#reader.client() !== client) throw new SandboxError('CANCELLED', 'Another cluster was opened.')
+        sliceEndsAtMs = clock.monotonicMs() + SLICE_MS
+      }
+      checkRowValues(table, values)
+      index.add(id, values)
+      names.set(String(id), namePartOf(scalars))
+    }
+    return { index, names }
+  }
+}

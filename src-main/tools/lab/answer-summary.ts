@@ -1,0 +1,25 @@
+import type { TextValue } from '../../words/text'
+import { text } from '../../words/text'
+import type { Action } from '../simulation/cluster/actions'
+import { splitPath } from '../simulation/cluster/clients/used-table'
+import { shownWord } from './story/story-words'
+
+/** More do not fit on the client's card. */
+const MOST_ROWS = 3
+
+/**
+ * The answer to a request that has not failed, in a few words.
+ *
+ * @param answer as `RunObserver.performed` gets it
+ * @returns undefined for a request about one row that a store has answered, and for actions that the client's card does not show
+ */
+export function summaryOfAnswer({ form }: Action, answer: unknown): TextValue | undefined {
+  if (/^(put|delete)-vector /.test(form)) return text('labRequests.done')
+  if (form === 'get KEY as of MS' && answer === undefined) return text('labRequests.notSent')
+  if (!/^(search|get-many) /.test(form)) return undefined
+  const rows = [...(answer as ReadonlyMap<string, string>)]
+  if (rows.length === 0) return text('labRequests.nothing')
+  const rowOf = (key: string) => (key.includes('/') ? splitPath(key)[1] : key)
+  const shown = rows.slice(0, MOST_ROWS).map(([key, value]) => `${shownWord(rowOf(key))} = ${shownWord(value)}`)
+  return [...shown, ...(rows.length > MOST_ROWS ? ['…'] : [])].join(', ')
+}

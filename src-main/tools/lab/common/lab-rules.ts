@@ -1,0 +1,61 @@
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+
+/** The name of the client that the action `eager-client` adds. */
+export const EXTRA_CLIENT = 'the extra client'
+
+/** Users see groups of checks as rules. */
+const checksOf = {
+  writes: [
+    'leader-completeness',
+    'committed-for-good',
+    'committed-on-quorum',
+    'durable-promises',
+    'durable-recovery',
+    'durable-cuts',
+  ],
+  leaders: ['election-safety', 'one-lease'],
+  logs: ['log-matching', 'caught-up-voters', 'leader-append-only', 'monotone-positions'],
+  changes: ['state-machine-safety', 'same-state'],
+  reads: [
+    'linearizability',
+    'complete-scans',
+    'vector-search',
+    'repeatable-reads',
+    'honest-answers',
+    'misrouted-request',
+    'current-reads',
+    'safe-points',
+  ],
+  transactions: ['snapshot-isolation', 'no-needless-abort', 'timestamps-grow', 'reserved-timestamps', 'one-outcome'],
+  regions: ['no-overlap', 'no-gap', 'epoch-grows', 'same-epoch', 'no-leftovers', 'writes-in-range', 'frozen-regions'],
+  stores: ['node-failed', 'no-exception'],
+  recovery: ['recovery', 'liveness'],
+} as const
+
+export type RuleName = keyof typeof checksOf
+
+/** The name of a check of a simulated run. Each needs a rule here, and a verdict in `lab-verdicts.ts`. */
+export type CheckName = (typeof checksOf)[RuleName][number]
+
+export const checkNames: readonly CheckName[] = Object.values(checksOf).flat()
+
+export const ruleNames = Object.keys(checksOf) as readonly RuleName[]
+
+export const ruleOf = ({ check }: { readonly check: string }): RuleName =>
+  ruleNames.find((name) => (checksOf[name] as readonly string[]).includes(check)) ?? 'recovery'
+
+/** Whether a run can break this rule unnoticed until its final check, which reads all rows and judges all answers. */
+export const needsFinalCheck = (rule: RuleName): boolean =>
+  ['writes', 'reads', 'transactions', 'recovery'].includes(rule)
+
+/** @param json the result of applying an entry, as a check reports it */
+export function resultOfEntry(json: string): Text {
+  const [, code] = /"name":"(E\w+)"/.exec(json) ?? []
+  if (code === 'EREGION_VERSION') return text('lab.result.otherKeys', {})
+  if (code !== undefined) return text('lab.result.refused', { code })
+  if (json.includes('"locked"')) return text('lab.result.locked', {})
+  if (json.includes('"writeConflict"')) return text('lab.result.conflict', {})
+  const [, states = ''] = /"keyStates":\[(.*?)\]/.exec(json) ?? []
+  return text(states.includes('false') ? 'lab.result.noEffect' : 'lab.result.done', {})
+}

@@ -1,0 +1,201 @@
+import { toBase64 } from '../../stepping/common/composed-request'
+import { compress, expand } from '../../../base/bytes/compression'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { visibleText } from '../../../base/strings/visible-text'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+
+/** The longest text of a run. */
+export const MOST_RUN_CHARACTERS = 1_000_000
+
+/** Of a run in a link. Few programs pass on longer links. */
+const MOST_LINK_CHARACTERS = 65_536
+
+const MAIN = 'main'
+
+/** Of links that open the desktop program: `dingodb-sandbox://lab?run=…` */
+export const LINK_SCHEME = 'dingodb-sandbox'
+const BEGINNING = `(?:#/|${LINK_SCHEME}:/*)`
+const linkPattern = new RegExp(`${BEGINNING}([^\\s?]*)(?:\\?([^\\s<>"]*[\\w-]))?`, 'i')
+const labLinkPattern = new RegExp(`${BEGINNING}lab/?\\?`, 'i')
+
+const labForms = {
+  run: new RegExp(`^[\\w-]{1,${String(MOST_LINK_CHARACTERS)}}$`),
+  long: /^[0-9a-f]{16}$/,
+  branch: /^.{1,256}$/,
+  event: /^\d{1,8}$/,
+  region: /^[1-9]\d{0,11}$/,
+  see: /^[\w.-]{1,128}$/,
+  ms: /^\d{1,12}$/,
+  after: /^-?\d{1,8}$/,
+  example: /^[a-z0-9-]{1,64}$/,
+}
+
+/** Of the Lab with a run of a user's Raft. */
+export const RAFT_RUN_PATH = '/lab/raft'
+
+/** Of the screen Regions with one region chosen. */
+const regionPath = /^regions\/[1-9]\d{0,11}$/
+
+/** Of the Workbench with operations for an engine, which follow as from {@link packLinked}. */
+export const OPERATIONS_ADDRESS = '/workbench?operations='
+
+/** The query parameters of the Lab's address; see docs/lab.md#links. */
+export const labParameters = Object.keys(labForms)
+
+/** Of a search in the example table, which has another id in each cluster. */
+export const COLOUR_SEARCH_PATH = '/data/colours/watch'
+
+const colourSearchForms = {
+  colour: /^#?[\da-f]{6}$/i,
+  like: /^.{1,256}$/,
+  vector: /^.{1,256}$/,
+  count: /^\d{1,6}$/,
+  ef: /^\d{1,6}$/,
+  example: /^miss$/,
+  step: /^(?:\d{1,6}|answer|all)$/,
+}
+
+/** The query parameters of {@link COLOUR_SEARCH_PATH}. */
+export const colourSearchParameters = Object.keys(colourSearchForms)
+
+/** The screens that links can open, with their parameters. */
+const screens = new Map<string, Readonly<Record<string, RegExp>>>([
+  ['learn', { lesson: /^[a-z0-9-]{1,64}$/, step: /^[1-9]\d?$/ }],
+  ['learn/raft', { step: /^[1-9]$/ }],
+  ['lab', labForms],
+  [COLOUR_SEARCH_PATH.slice(1), colourSearchForms],
+  ['lab/raft', { run: labForms.run, step: labForms.event }],
+  ['workbench', { operations: labForms.run }],
+  ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'system', 'connect'].map(
+    (screen) => [screen, {}] as const,
+  ),
+])
+
+/** The news that the screen showed at an event. Another version finds it again, although it counts events differently. */
+export interface Sight {
+  /** Such as `violation.writes`. Up to 128 letters, digits and `_.-`. */
+  readonly what: string
+  /** When it happened, in whole ms since the start of the cluster. */
+  readonly atMs: number
+  /** Events from there to the cursor; -1 right before a violation. */
+  readonly after: number
+}
+
+/** A place in a run. */
+export interface LinkedPosition {
+  readonly branch: string
+  readonly event: number
+  /** Default: the one that the Lab chooses. */
+  readonly regionId?: number | undefined
+  readonly sight?: Sight | undefined
+}
+
+/** A link to the Lab. */
+export interface LabLink {
+  /** The text of the run. */
+  readonly text?: string | undefined
+  /** Instead of a text that is too long for a link. Only a program that has the run can open it. */
+  readonly fingerprint?: string | undefined
+  /** The example with which the run began. */
+  readonly exampleId?: string | undefined
+  /** Undefined if the link has none. */
+  readonly position: LinkedPosition | undefined
+}
+
+/**
+ * Finds a link in a text. Links may come from anybody, so only their part from `#/` or `dingodb-sandbox://` on counts, and only
+ * what this version knows: they cannot lead to another site, nor run anything.
+ *
+ * @returns an address within the page, such as `/lab?run=…&event=830`; undefined if there is no link
+ * @throws SandboxError LINK_INVALID
+ */
+export function linkedAddress(written: string): string | undefined {
+  const [link, path = '', query = ''] = linkPattern.exec(written) ?? []
+  if (link === undefined) return undefined
+  const [screen = ''] = screens.has(path) ? [path] : (/^[a-z]*/.exec(path) ?? [])
+  const parameters = screens.get(screen)
+  if (parameters === undefined) throw invalid(text('labErrors.linkedScreen', { screen: visibleText(path) }))
+  const given = new URLSearchParams(query)
+  const known = new URLSearchParams()
+  for (const [name, form] of Object.entries(parameters)) {
+    const value = given.get(name)
+    if (value === null) continue
+    if (!form.test(value)) throw damagedLink()
+    known.set(name, value)
+  }
+  return addressOf(regionPath.test(path) ? path : screen, known)
+}
+
+/** Whether a text contains a link to the Lab. Names of files do not look like this. */
+export const isLabLink = (written: string): boolean => labLinkPattern.test(written)
+
+/** Whether a text begins like a link, also one that a browser has copied. Names of files do not. */
+export const isLink = (written: string): boolean => new RegExp(`^(?:https?://[^\\s#]*)?${BEGINNING}`, 'i').test(written)
+
+/** @returns undefined without a link to the Lab @throws SandboxError LINK_INVALID */
+export async function linkedRun(written: string): Promise<LabLink | undefined> {
+  if (!isLabLink(written)) return undefined
+  const parameters = Object.fromEntries(new URLSearchParams(linkedAddress(written)?.split('?')[1]))
+  const { run, long, example, branch = MAIN, event, region, see, ms = 0, after = 0 } = parameters
+  if ((run ?? long ?? example) === undefined) return undefined
+  const sight = see === undefined ? undefined : { what: see, atMs: Number(ms), after: Number(after) }
+  const regionId = region === undefined ? undefined : Number(region)
+  return {
+    ...{ text: run === undefined ? undefined : await unpackLinked(run), fingerprint: long, exampleId: example },
+    position: event === undefined ? undefined : { branch, event: Number(event), regionId, sight },
+  }
+}
+
+/**
+ * @returns an address as from {@link linkedAddress}
+ * @throws SandboxError LINK_INVALID if the run is too long, and there is no fingerprint to replace it
+ */
+export async function addressOfRun(link: LabLink & { readonly text: string }): Promise<string> {
+  const { fingerprint, exampleId, position } = link
+  const run = await packLinked(link.text)
+  if (run === undefined && fingerprint === undefined) throw runTooLongForLink()
+  const { branch, event, regionId, sight } = position ?? {}
+  const values = {
+    ...(run === undefined ? { long: fingerprint } : { run }),
+    ...{ branch: branch === MAIN ? undefined : branch, event, region: regionId },
+    ...{ see: sight?.what, ms: sight?.atMs, after: sight?.after || undefined, example: exampleId },
+  }
+  const parameters = new URLSearchParams()
+  for (const [name, value] of Object.entries(values)) if (value !== undefined) parameters.set(name, String(value))
+  return addressOf('lab', parameters)
+}
+
+export const runTooLongForLink = () =>
+  new SandboxError('LINK_INVALID', text('labErrors.linkTooLong'), { advice: text('advice.saveRun') })
+
+/** For a link whose run this program does not have. */
+export const runNotInLink = () =>
+  new SandboxError('LINK_INVALID', text('labErrors.linkWithoutRun'), { advice: text('advice.askForRun') })
+
+const addressOf = (screen: string, parameters: URLSearchParams): string =>
+  `/${screen}?${String(parameters)}`.replace(/\?$/, '')
+
+/** A text as a parameter of a link. Undefined if it is too long for that. */
+export async function packLinked(content: string): Promise<string | undefined> {
+  const plain = new TextEncoder().encode(content)
+  if (plain.length > MOST_RUN_CHARACTERS) return undefined
+  const packed = toBase64(await compress(plain, 'deflate'))
+    .replaceAll('+', '-')
+    .replaceAll('/', '_')
+    .replaceAll('=', '')
+  return packed.length <= MOST_LINK_CHARACTERS ? packed : undefined
+}
+
+/** @throws SandboxError LINK_INVALID */
+export async function unpackLinked(written: string): Promise<string> {
+  try {
+    const bytes = Uint8Array.from(atob(written.replaceAll('-', '+').replaceAll('_', '/')), (each) => each.charCodeAt(0))
+    return new TextDecoder().decode(await expand(bytes, 'deflate', MOST_RUN_CHARACTERS))
+  } catch (thrown) {
+    throw damagedLink(thrown)
+  }
+}
+
+const invalid = (words: Text, cause?: unknown) => new SandboxError('LINK_INVALID', words, { cause })
+export const damagedLink = (cause?: unknown) => invalid(text('labErrors.linkDamaged'), cause)

@@ -1,0 +1,140 @@
+import type { RpcChannels } from '../../database/rpc/rpc-channel'
+import { nameLeadersAtOnce, readAtOnce } from '../simulation/cluster/clients/read-at-once'
+import type { ReplayOptions } from '../simulation/cluster/replay'
+import { Replay } from '../simulation/cluster/replay'
+import type { RunAction } from '../simulation/cluster/run-file'
+import type { RunSettings } from '../simulation/cluster/run-settings'
+import { collectingErrors } from '../simulation/cluster/simulate-cluster'
+import { RunRecorder } from './run-recorder'
+import { ActionJournal } from './story/action-journal'
+
+interface ReplayState {
+  isStopped: boolean
+  isInspected: boolean
+}
+
+/** A replay that can continue to any later event, on any branch that shares its past. */
+export class LabReplay {
+  readonly replay: Replay
+  readonly recorder: RunRecorder
+  readonly journal: ActionJournal
+  /** With the events at which they happened, and the trace hashes there. */
+  readonly performed: RunAction[] = []
+  /** An inspection may have changed it, so it must not continue. */
+  #isSpoilt = false
+  /** Whether the final checks have begun and not ended yet. */
+  #isFinishing = false
+
+  readonly #state: ReplayState
+
+  private constructor(replay: Replay, recorder: RunRecorder, state: ReplayState) {
+    this.replay = replay
+    this.recorder = recorder
+    this.#state = state
+    this.journal = new ActionJournal(replay, (regionId) => recorder.leaderOf(regionId))
+    recorder.onPerformed = (action, answer) => {
+      this.journal.ended(action, answer)
+    }
+  }
+
+  /** @param signal ends the replay at any time @throws SandboxError CLUSTER_NOT_READY, CANCELLED */
+  static async start(
+    settings: RunSettings,
+    signal?: AbortSignal,
+    onTurn?: ReplayOptions['onTurn'],
+  ): Promise<LabReplay> {
+    const recorder = new RunRecorder()
+    const state = { isStopped: false, isInspected: false }
+    const replay = await Replay.start(settings, {
+      observer: recorder,
+      onTurn,
+      onOpen: (node) => {
+        const isInspected = () => state.isInspected
+        readAtOnce(node, isInspected)
+        nameLeadersAtOnce(node, isInspected, (regionId) => recorder.leaderOf(regionId))
+      },
+      signal: {
+        get aborted() {
+          return state.isStopped || signal?.aborted === true
+        },
+      },
+    })
+    return new LabReplay(replay, recorder, state)
+  }
+
+  get event(): number {
+    return this.replay.event
+  }
+
+  /** Ends {@link runTo} with CANCELLED. */
+  stop(): void {
+    this.#state.isStopped = true
+  }
+
+  /** @param plan actions; those up to `event` have their event */
+  canReach(plan: readonly RunAction[], event: number): boolean {
+    if (this.#isSpoilt || this.#state.isStopped || this.event > event) return false
+    if (!this.performed.every((action, place) => action === plan[place])) return false
+    return (plan[this.performed.length]?.event ?? Infinity) >= this.event
+  }
+
+  /**
+   * Performs all actions up to an event, and continues to this event. Stops early at a violation.
+   *
+   * @param plan actions; those up to `event` have their event, later ones may have only a time
+   * @returns false if nothing is left to run, because the final checks are over
+   * @throws SandboxError CANCELLED
+   */
+  async runTo(plan: readonly RunAction[], event: number): Promise<boolean> {
+    let isUnfinished = true
+    await collectingErrors(this.replay, async () => {
+      isUnfinished = await this.#runTo(plan, event)
+    })
+    return isUnfinished
+  }
+
+  async #runTo(plan: readonly RunAction[], event: number): Promise<boolean> {
+    const { replay, performed } = this
+    while (replay.violation === undefined) {
+      if (this.#isFinishing) {
+        if (!(await replay.finishUntil(event))) return true
+        this.#isFinishing = false
+      }
+      const next = plan[performed.length]
+      if (next === undefined || next.event > event) break
+      await replay.runTo(next)
+      if (this.#isViolated()) break
+      const { event: at, atMs, traceHash } = replay
+      const isExact = next.event === at && next.atMs === atMs && next.traceHash === traceHash
+      performed.push(isExact ? next : { event: at, atMs, action: next.action, traceHash })
+      this.journal.begins(next.action)
+      if (next.action.form === 'finish') this.#isFinishing = true
+      else replay.act(next.action)
+    }
+    const isOver = performed.at(-1)?.action.form === 'finish'
+    if (event < Infinity && !isOver) await replay.runTo({ event })
+    return !isOver
+  }
+
+  /** Sends RPCs while the run's clock is stopped. */
+  async inspect<T>(query: (channels: RpcChannels) => Promise<T>): Promise<T> {
+    let result: { readonly value: T } | undefined
+    let failure: unknown
+    this.#state.isInspected = true
+    const { hasSideEffects } = await this.replay.cluster.inspect(async (channels) => {
+      try {
+        result = { value: await query(channels) }
+      } catch (thrown) {
+        failure = thrown
+      }
+    })
+    this.#state.isInspected = false
+    this.#isSpoilt ||= hasSideEffects
+    if (result === undefined) throw failure
+    return result.value
+  }
+
+  #isViolated(): boolean {
+    return this.replay.violation !== undefined
+  }
+}

@@ -1,0 +1,392 @@
+import { RealClock } from '../../base/env'
+import type { RpcChannels } from '../../database/rpc/rpc-channel'
+import { Emitter } from '../../base/emitter'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { formatStatement, parseStatement } from '../simulation/common/statements'
+import type { Action } from '../simulation/cluster/actions'
+import { actionForms, actionRules } from '../simulation/cluster/actions'
+import { EVENTS_PER_TURN, EVENTS_WITHOUT_CONSENT } from '../simulation/cluster/replay'
+import type { Position, SimulationRun, RunAction } from '../simulation/cluster/run-file'
+import { checkNodesExist, formatRun, parseRun } from '../simulation/cluster/run-file'
+import { collectingErrors, programVersion } from '../simulation/cluster/simulate-cluster'
+import { findCause } from './find-cause'
+import { LabReplay } from './lab-replay'
+import type { BranchRecording, LabPosition, LabRunView } from './lab-view'
+import type { OpenBranch, Timeline } from './open-branch'
+import {
+  checkEvent,
+  checksFromOf,
+  endMsOf,
+  firstEventOf,
+  differsFromRecording,
+  partsOf,
+  recordingOf,
+  regionRecordingOf,
+  regionsAt,
+  recordedRegionsOf,
+  repeatedFrom,
+  REST_MS,
+  sharedWith,
+  startIn,
+  storyOfBranch,
+  violationOfBranch,
+  timeAt,
+  timelineOf,
+  branchViewOf,
+} from './open-branch'
+import type { RegionRecording } from './recording'
+import { ReplayCache } from './replay-cache'
+import { ReplayQueue } from './replay-queue'
+
+const MAIN = 'main'
+const WITHOUT = 'without '
+const PROGRESS_MS = 100
+/** The most events in one recording. */
+const MOST_EVENTS = 1_000_000
+/** The longest name of a branch. */
+const MOST_CHARACTERS = 200
+/** Background work lets other work run after this many events. */
+const SLICE_EVENTS = 200
+
+/** One run with its branches. All are recorded, so users can go to any event. */
+export class LabRun {
+  readonly #run: SimulationRun
+  readonly #clock = new RealClock()
+  readonly #changes = new Emitter<LabRunView>()
+  /** When a recording progresses or ends, and when the branches change. */
+  readonly onChange = this.#changes.event
+  #branches: OpenBranch[] = []
+  /** Also of removed branches, so that a name always means the same. */
+  readonly #names = new Set<string>()
+  readonly #cache = new ReplayCache()
+  readonly #queue: ReplayQueue
+  readonly #closing = new AbortController()
+  #shown: { readonly position: LabPosition; readonly replay: LabReplay } | undefined
+  #isFilling = false
+
+  private constructor(run: SimulationRun, allowance: number) {
+    this.#run = run
+    this.#queue = new ReplayQueue(allowance, () => {
+      this.#changes.fire(this.view)
+    })
+  }
+
+  /**
+   * Opens a run, and starts to record it.
+   *
+   * @param allowance events, of all branches and searches for causes, after which it waits for {@link resume}
+   * @throws SandboxError RUN_FILE_INVALID
+   */
+  static open(text: string, allowance = EVENTS_WITHOUT_CONSENT): LabRun {
+    const run = parseRun(text)
+    const lab = new LabRun(run, allowance)
+    lab.#add(MAIN, undefined, { event: 0 }, run)
+    for (const branch of run.branches) lab.#add(branch.name, lab.#find(branch.of ?? MAIN), branch.from, branch)
+    for (const branch of lab.#branches) lab.#queue.inBackground(() => lab.#record(branch)).catch(lab.#failed)
+    return lab
+  }
+
+  get view(): LabRunView {
+    const { coordinators, stores, bug } = this.#run.settings
+    return {
+      coordinators,
+      stores,
+      bug,
+      branches: this.#branches.map(branchViewOf),
+      pausedAfter: this.#queue.pausedAfter,
+    }
+  }
+
+  /** The run as a file's text, with its branches and all trace hashes. */
+  get text(): string {
+    const [main, ...others] = this.#branches
+    if (main === undefined) return ''
+    const { settings } = this.#run
+    return formatRun({
+      ...timelineOf(main),
+      // The version that has computed the hashes.
+      settings: main.isDone ? { ...settings, program: programVersion } : settings,
+      branches: others.map((branch) => ({
+        name: branch.name,
+        from: branch.isDone
+          ? { event: branch.fromEvent, atMs: timeAt(branch.parent ?? branch, branch.fromEvent) }
+          : branch.from,
+        ...(branch.parent !== main && branch.parent !== undefined && { of: branch.parent.name }),
+        ...timelineOf(branch),
+      })),
+    })
+  }
+
+  /** A branch as a run of its own, without the actions after its end. @throws SandboxError INVALID_ARGUMENT */
+  branchText(name: string): string {
+    const branch = this.#find(name)
+    const { actions } = branch
+    return formatRun({ ...timelineOf(branch), settings: this.#run.settings, actions, notes: [], branches: [] })
+  }
+
+  close(): void {
+    this.#closing.abort()
+    // A paused replay must wake up to end.
+    this.#queue.resume()
+  }
+
+  /** Continues after {@link LabRunView.pausedAfter}. */
+  resume(): void {
+    this.#queue.resume()
+    this.#changes.fire(this.view)
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  recording(name: string): BranchRecording {
+    return recordingOf(this.#find(name))
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  region(name: string, regionId: number): RegionRecording {
+    return regionRecordingOf(this.#find(name), regionId)
+  }
+
+  /**
+   * Performs actions at a position, in a new branch that starts there. It repeats all later actions at the same times.
+   *
+   * @param texts actions in the syntax of run files; `without ACTION` leaves out one that happened at this event
+   * @returns the name of the branch
+   * @throws SandboxError RUN_IS_OVER once a rule is broken or the final checks have begun, INVALID_ARGUMENT
+   */
+  act({ branch: parentName, event: at }: LabPosition, texts: readonly string[]): string {
+    const parent = this.#find(parentName)
+    const omitted = texts.filter((text) => text.startsWith(WITHOUT)).map((text) => text.slice(WITHOUT.length))
+    const isOmitted = (each: RunAction) => each.event === at && omitted.includes(formatStatement(each.action))
+    const event = omitted.length > 0 ? at - 1 : at
+    const actions: readonly Action[] = texts
+      .filter((text) => !text.startsWith(WITHOUT))
+      .map((text) => parseStatement(actionForms, actionRules, text))
+    checkEvent(parent, event)
+    checkNodesExist(this.#run.settings, [...sharedWith(parent, event).map(({ action }) => action), ...actions])
+    if (event > checksFromOf(parent) || event === parent.violation?.event) {
+      throw new SandboxError('RUN_IS_OVER', text('labErrors.isOver', { event }), {
+        advice: text('error.known.RUN_IS_OVER.next'),
+      })
+    }
+    const atMs = timeAt(parent, event)
+    const later = [...parent.actions.slice(sharedWith(parent, event).length), ...parent.unreached]
+    const name = this.#newName(texts[0] ?? '')
+    const added = actions.map((action) => ({ event, atMs, action }))
+    const timeline = {
+      actions: [
+        ...added,
+        ...repeatedFrom(
+          event,
+          later.filter((each) => !isOmitted(each)),
+        ),
+      ],
+      notes: [],
+    }
+    const branch = this.#add(name, parent, { event, atMs }, timeline, Math.max(parent.endMs, atMs + REST_MS))
+    this.#queue.forUser(() => this.#record(branch)).catch(this.#failed)
+    return name
+  }
+
+  /** Removes a branch, and all branches that start in it. @throws SandboxError INVALID_ARGUMENT */
+  remove(name: string): void {
+    const branch = this.#find(name)
+    if (branch.parent === undefined) throw new SandboxError('INVALID_ARGUMENT', 'The run itself cannot be removed.')
+    const isGone = (each: OpenBranch | undefined): boolean =>
+      each !== undefined && (each === branch || isGone(each.parent))
+    this.#branches = this.#branches.filter((each) => !isGone(each))
+    this.#changes.fire(this.view)
+  }
+
+  /** Queries the nodes at a position. @throws SandboxError INVALID_ARGUMENT, and the errors of the query */
+  inspect<T>(position: LabPosition, query: (channels: RpcChannels) => Promise<T>): Promise<T> {
+    return this.#queue.forUser(async () => (await this.#show(position)).inspect(query))
+  }
+
+  async #show(position: LabPosition): Promise<LabReplay> {
+    const branch = this.#find(position.branch)
+    checkEvent(branch, position.event)
+    const { actions } = branch
+    const shown = this.#shown
+    const isSame = shown?.position.branch === position.branch && shown.position.event === position.event
+    if (shown !== undefined && isSame) return shown.replay
+    this.#shown = undefined
+    if (shown !== undefined) this.#cache.keep(shown.replay, actions)
+    const replay = await this.#replayTo(actions, position.event)
+    this.#shown = { position, replay }
+    this.#fill(position.branch).catch(this.#failed)
+    return replay
+  }
+
+  async #replayTo(actions: readonly RunAction[], event: number): Promise<LabReplay> {
+    if (this.#closing.signal.aborted) throw new SandboxError('CANCELLED', 'The run was closed.')
+    const replay = this.#cache.take(actions, event) ?? (await this.#start())
+    await replay.runTo(actions, event)
+    return replay
+  }
+
+  async #start(): Promise<LabReplay> {
+    const spend = () => this.#queue.spend(EVENTS_PER_TURN)
+    // Otherwise, thousands of replays that end before their first turn would count nothing.
+    await spend()
+    return LabReplay.start(this.#run.settings, this.#closing.signal, spend)
+  }
+
+  #add(
+    name: string,
+    parent: OpenBranch | undefined,
+    from: Position,
+    planned: Timeline,
+    endMs = endMsOf(planned),
+  ): OpenBranch {
+    const fromEvent = from.event
+    const branch: OpenBranch = {
+      ...{ name, parent, from, fromEvent, planned, endMs },
+      actions: planned.actions,
+      unreached: [],
+      sharedActions: 0,
+      part: undefined,
+      isDone: false,
+      lastEvent: fromEvent,
+      lastMs: 0,
+      traceHash: '',
+      violation: undefined,
+      cause: undefined,
+      isDifferent: false,
+      regions: [],
+      requests: [],
+      coordinators: [],
+    }
+    this.#branches.push(branch)
+    this.#names.add(name)
+    this.#changes.fire(this.view)
+    return branch
+  }
+
+  async #record(branch: OpenBranch): Promise<void> {
+    if (!this.#branches.includes(branch)) return
+    const { parent, planned, endMs } = branch
+    const fromEvent = parent === undefined ? 0 : startIn(parent, branch.from)
+    const shared = parent === undefined ? [] : sharedWith(parent, fromEvent)
+    const replay = await this.#replayTo(shared, fromEvent)
+    const { recorder, replay: run } = replay
+    const plan = [...shared, ...planned.actions]
+    branch.fromEvent = run.event
+    branch.part = recorder.begin(run, parent && regionsAt(parent, fromEvent))
+    const showProgress = () => {
+      branch.lastEvent = run.event
+      branch.lastMs = run.atMs
+      this.#changes.fire(this.view)
+    }
+    const timer = this.#clock.setRepeatingTimer(PROGRESS_MS, () => {
+      if (run.event !== branch.lastEvent) showProgress()
+      if (!this.#branches.includes(branch) || run.event > MOST_EVENTS) replay.stop()
+    })
+    try {
+      const isUnfinished = await replay.runTo(plan, Infinity)
+      // The last action may have only an event.
+      const restMs = planned.actions.at(-1)?.atMs === undefined ? REST_MS : 0
+      const atMs = Math.max(endMs, run.atMs + restMs)
+      if (isUnfinished) await collectingErrors(run, () => run.runTo({ event: 0, atMs }))
+    } catch (thrown) {
+      // A recording that is too long just ends here.
+      if (!this.#branches.includes(branch) || run.event <= MOST_EVENTS) throw thrown
+    } finally {
+      timer.cancel()
+      recorder.end()
+    }
+    branch.actions = [...replay.performed]
+    branch.unreached = plan.slice(replay.performed.length)
+    branch.sharedActions = shared.length
+    branch.traceHash = run.traceHash
+    branch.regions = recordedRegionsOf(run, partsOf(branch))
+    // The replay may continue in another branch, and end open requests there.
+    branch.requests = run.workload.log.requests.map((request) => ({ ...request }))
+    branch.violation = run.violation && violationOfBranch(branch, { ...run.violation, event: run.event })
+    branch.isDifferent = run.event <= MOST_EVENTS && differsFromRecording(branch)
+    branch.coordinators = run.cluster.host.addresses().coordinators
+    branch.story = storyOfBranch(branch, this.#run.settings, replay.journal)
+    branch.isDone = true
+    if (branch.violation !== undefined) branch.cause = { event: undefined, curve: [] }
+    showProgress()
+    this.#cache.keep(replay, branch.actions)
+    this.#fill(branch.name)
+      .then(() => this.#explain(branch))
+      .catch(this.#failed)
+  }
+
+  async #explain(branch: OpenBranch): Promise<void> {
+    const { violation } = branch
+    if (violation === undefined) return
+    const range = { from: firstEventOf(branch), to: Math.min(violation.event, checksFromOf(branch)) }
+    const breaks = async (event: number, seed: string): Promise<boolean> => {
+      const shared = sharedWith(branch, event)
+      return this.#queue.inBackground(async () => {
+        if (this.#closing.signal.aborted || !this.#branches.includes(branch))
+          throw new SandboxError('CANCELLED', 'The branch was removed.')
+        // Prepared replays are for the user.
+        const replay = await this.#start()
+        await replay.runTo(shared, event)
+        const now = { event, atMs: replay.replay.atMs }
+        const reseed = { ...now, action: { form: 'reseed WORD', values: [seed] } } as const
+        const finish = { ...now, action: { form: 'finish', values: [] } } as const
+        await replay.runTo([...shared, reseed, finish], Infinity)
+        return replay.replay.violation !== undefined
+      })
+    }
+    await findCause(range, breaks, (cause) => {
+      branch.cause = cause
+      this.#changes.fire(this.view)
+    })
+  }
+
+  /** Prepares evenly spaced replays in the background. Other work can run after each slice. */
+  async #fill(name: string): Promise<void> {
+    if (this.#isFilling) return
+    this.#isFilling = true
+    try {
+      for (;;) {
+        const branch = this.#branches.find((each) => each.name === name)
+        const wanted =
+          branch?.isDone === true && this.#cache.missing(branch.actions, firstEventOf(branch), branch.lastEvent)
+        if (typeof wanted !== 'number' || this.#closing.signal.aborted) return
+        const { actions } = branch as OpenBranch
+        // Continuing the nearest replay moves the gap away from the cursor.
+        const replay = this.#cache.take(actions, wanted) ?? (await this.#queue.inBackground(() => this.#start()))
+        while (replay.event < wanted) {
+          const next = Math.min(replay.event + SLICE_EVENTS, wanted)
+          await this.#queue.inBackground(() => replay.runTo(actions, next))
+        }
+        this.#cache.keep(replay, actions)
+      }
+    } catch (thrown) {
+      // The run was closed meanwhile.
+      if (!SandboxError.is(thrown, 'CANCELLED')) throw thrown
+    } finally {
+      this.#isFilling = false
+    }
+  }
+
+  #find(name: string): OpenBranch {
+    const branch = this.#branches.find((each) => each.name === name)
+    if (branch !== undefined) return branch
+    throw new SandboxError('INVALID_ARGUMENT', text('labErrors.noBranch', { branch: name }))
+  }
+
+  #newName(text: string): string {
+    const start = text.slice(0, MOST_CHARACTERS)
+    for (let number = 1; ; number += 1) {
+      const name = number === 1 ? start : `${start} (${String(number)})`
+      if (!this.#names.has(name)) return name
+    }
+  }
+
+  /** Ignores that the run was closed meanwhile. */
+  readonly #failed = (thrown: unknown): void => {
+    if (SandboxError.is(thrown, 'CANCELLED')) return
+    // A replay of the previous run may still collect unhandled rejections, so this must not become one.
+    this.#clock.setTimer(0, () => {
+      throw thrown
+    })
+  }
+}

@@ -1,0 +1,111 @@
+import type { LabCalls, MessageFromLab, MessageToLab } from './lab-calls'
+import type { LabRunView } from './lab-view'
+import { Questions, replyTo } from '../../base/questions'
+import { SandboxError } from '../../base/errors/sandbox-error'
+
+type Answer<Name extends keyof LabCalls> = Awaited<ReturnType<LabCalls[Name]>>
+
+/** Starts a thread that runs `serveLab`. */
+export type StartLabThread = (listener: {
+  received(message: MessageFromLab): void
+  /** Called when the thread has ended with an error. */
+  failed(thrown: unknown): void
+}) => RunningThread
+
+interface RunningThread {
+  post(message: MessageToLab): void
+  end(): Promise<void>
+}
+
+export interface LabThreadListener {
+  /** @param text of the run; undefined until all branches are recorded */
+  changed?(view: LabRunView, text: string | undefined): void
+  /** How far the seed is that it tries. */
+  progress?(events: number): void
+  /** A shorter run that breaks the same rule. */
+  shorter?(text: string, actions: number): void
+  /** The thread has ended with an error. The next call starts another one. */
+  failed(error: SandboxError): void
+}
+
+/** For calls that come too late. */
+export const labClosed = () => new SandboxError('CANCELLED', 'The Lab was closed.')
+
+/** Calls functions in a thread of the Lab, which starts with the first call. */
+export class LabThread {
+  readonly #startThread: StartLabThread
+  readonly #listener: LabThreadListener
+  readonly #questions = new Questions()
+  #thread: RunningThread | undefined
+  #closed: Promise<void> | undefined
+  #helpers: readonly LabThread[] = []
+
+  constructor(startThread: StartLabThread, listener: LabThreadListener) {
+    this.#startThread = startThread
+    this.#listener = listener
+  }
+
+  /** @throws SandboxError of {@link LabCalls}, CANCELLED once it is closed */
+  call<Name extends keyof LabCalls>(name: Name, ...parameters: Parameters<LabCalls[Name]>): Promise<Answer<Name>> {
+    if (this.#closed !== undefined) return Promise.reject(labClosed())
+    const thread = (this.#thread ??= this.#start())
+    return this.#questions.ask((question) => {
+      const message: MessageToLab = { question, name, parameters }
+      thread.post(message)
+    })
+  }
+
+  /**
+   * Shortens a run that breaks a rule. The listener gets each `shorter` one.
+   *
+   * @param helpers other threads, which try candidates at the same time
+   * @throws SandboxError INVALID_ARGUMENT if no rule is broken, CANCELLED once one of the threads is closed
+   */
+  shrink(text: string, helpers: readonly LabThread[]): Promise<void> {
+    this.#helpers = helpers
+    return this.call('shrink', text, helpers.length)
+  }
+
+  /** No thread starts after it. May be called twice; both calls wait until the thread has ended. */
+  close(): Promise<void> {
+    const thread = this.#thread
+    this.#end(labClosed())
+    return (this.#closed ??= thread?.end() ?? Promise.resolve())
+  }
+
+  #start(): RunningThread {
+    const thread = this.#startThread({
+      received: (message) => {
+        if (thread === this.#thread) this.#receive(message)
+      },
+      failed: (thrown) => {
+        if (thread !== this.#thread) return
+        const error = SandboxError.from(thrown)
+        this.#end(error)
+        this.#listener.failed(error)
+      },
+    })
+    return thread
+  }
+
+  #receive(message: MessageFromLab): void {
+    if (message.kind === 'changed') this.#listener.changed?.(message.view, message.text)
+    else if (message.kind === 'progress') this.#listener.progress?.(message.events)
+    else if (message.kind === 'shorter') this.#listener.shorter?.(message.text, message.actions)
+    else if (message.kind === 'attempt') this.#passOn(message)
+    else this.#questions.settle(message)
+  }
+
+  #passOn({ question, helper, run }: Extract<MessageFromLab, { readonly kind: 'attempt' }>): void {
+    const attempt = () => this.#helpers[helper]?.call('attempt', run)
+    void replyTo(question, attempt, (reply) => {
+      // If this thread has ended, the call of `shrink` has failed already.
+      this.call('attempted', reply).catch(() => undefined)
+    })
+  }
+
+  #end(error: SandboxError): void {
+    this.#thread = undefined
+    this.#questions.refuseAll(error)
+  }
+}

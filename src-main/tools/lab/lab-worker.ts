@@ -1,0 +1,17 @@
+import { parentPort } from 'node:worker_threads'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { serveLab } from './serve-lab'
+
+// `lab-worker.cjs`
+
+const program = parentPort
+if (program === null) {
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    'lab-worker.cjs cannot be started as a program. It runs as a worker thread.',
+  )
+}
+program.on(
+  'message',
+  serveLab((message) => program.postMessage(message)),
+)

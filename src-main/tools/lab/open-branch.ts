@@ -1,0 +1,237 @@
+import { indexes, regions as regionTable, tables } from '../../database/coordinator/meta/meta-table'
+import { DEFAULT_EPOCH_MS } from '../../base/env/simulated'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { formatStatement } from '../simulation/common/statements'
+import type { Action } from '../simulation/cluster/actions'
+import type { Replay } from '../simulation/cluster/replay'
+import type { Position, SimulationRun, RunAction } from '../simulation/cluster/run-file'
+import type { RunSettings } from '../simulation/cluster/run-settings'
+import type { BranchRecording, LabAnswer, LabBranch, LabCause, LabFailure, LabViolation } from './lab-view'
+import type { RecordedRegion, RegionRecording } from './recording'
+import type { RecordedPart } from './run-recorder'
+import type { ActionJournal } from './story/action-journal'
+import { findWriteMissingOnLeader } from './story/explain-violation'
+import { tellStory } from './story/tell-story'
+
+/** How long a run continues after its last action, unless it says when it ends. */
+export const REST_MS = 5_000
+
+/** The part of a run's text that belongs to one branch. */
+export type Timeline = Pick<SimulationRun, 'actions' | 'notes' | 'end' | 'violation'>
+
+/** A branch of the open run. */
+export interface OpenBranch {
+  readonly name: string
+  readonly parent: OpenBranch | undefined
+  /** As planned: the text of a run may have only a time. */
+  readonly from: Position
+  fromEvent: number
+  /** Since `fromEvent`. Some actions have only a time. */
+  readonly planned: Timeline
+  /** All since the start, with their events. */
+  actions: readonly RunAction[]
+  /** How many of `actions` come from the parent. */
+  sharedActions: number
+  /** Later actions: a broken rule has ended the branch before them. */
+  unreached: readonly RunAction[]
+  readonly endMs: number
+  /** The recording of this branch itself, from `fromEvent` on. */
+  part: RecordedPart | undefined
+  isDone: boolean
+  lastEvent: number
+  lastMs: number
+  traceHash: string
+  violation: LabViolation | undefined
+  story?: LabBranch['story']
+  cause: LabCause | undefined
+  isDifferent: boolean
+  regions: readonly RecordedRegion[]
+  requests: BranchRecording['requests']
+  coordinators: readonly string[]
+}
+
+/** When a run ends, in ms. A shortened run may break its rule later than its text says, so it gets extra time. */
+export function endMsOf({ actions, end, violation }: Timeline): number {
+  const lastMs = Math.max(violation?.atMs ?? 0, actions.at(-1)?.atMs ?? 0)
+  return violation === undefined && end?.atMs !== undefined ? end.atMs : lastMs + REST_MS
+}
+
+/** Whether a simulated branch differs from what its text has recorded. */
+export const differsFromRecording = ({ planned: { end, violation }, ...simulated }: OpenBranch): boolean =>
+  (end !== undefined && end.traceHash !== simulated.traceHash) ||
+  (violation !== undefined && violation.check !== simulated.violation?.check)
+
+/** For the text of the run: as planned until the branch is recorded, then with its positions and hashes. */
+export function timelineOf(branch: OpenBranch): Timeline {
+  const { planned, actions, sharedActions, unreached, lastEvent, lastMs, traceHash, violation, isDone } = branch
+  if (!isDone) return planned
+  const position = { event: lastEvent, atMs: lastMs }
+  const later = unreached.map(({ traceHash: _old, ...each }) => ({ ...each, event: Math.max(each.event, lastEvent) }))
+  return {
+    actions: [...actions.slice(sharedActions), ...later],
+    notes: planned.notes,
+    end: { ...position, traceHash },
+    ...(violation && { violation: { ...position, check: violation.check, message: violation.message } }),
+  }
+}
+
+/** The actions that a branch shares with its parent if it begins at this event. It repeats the final checks itself. */
+export const sharedWith = ({ actions }: OpenBranch, event: number): readonly RunAction[] =>
+  actions.filter((each) => each.event <= event && each.action.form !== 'finish')
+
+/** At which the final checks begin. */
+export const checksFromOf = ({ actions }: OpenBranch): number =>
+  actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
+
+/** The event at which a branch begins. Its text may have only a time, or an event that the parent never reaches. */
+export const startIn = (parent: OpenBranch, { event, atMs = 0 }: Position): number =>
+  Math.min(event || eventAt(parent, atMs), parent.lastEvent, checksFromOf(parent))
+
+/** Actions for a branch that begins at an event: at their times, or at their events if they have no times. */
+export function repeatedFrom(event: number, actions: readonly RunAction[]): readonly RunAction[] {
+  let least = event
+  return actions.map(({ event: planned, atMs, action }) => {
+    if (atMs !== undefined) return { event: least, atMs, action }
+    least = Math.max(least, planned)
+    return { event: least, action }
+  })
+}
+
+/** The recorded parts of a branch, each up to an exclusive `end`. */
+export function partsOf(branch: OpenBranch): ReadonlyArray<{ readonly part: RecordedPart; readonly end: number }> {
+  const { parent, fromEvent, part } = branch
+  const before = parent === undefined ? [] : partsOf(parent)
+  return [
+    ...before
+      .filter((each) => each.part.firstEvent < fromEvent)
+      .map((each) => ({ ...each, end: Math.min(each.end, fromEvent) })),
+    ...(part === undefined ? [] : [{ part, end: Infinity }]),
+  ]
+}
+
+export const firstEventOf = (branch: OpenBranch): number => partsOf(branch)[0]?.part.firstEvent ?? 0
+
+export function timeAt(branch: OpenBranch, event: number): number {
+  const { part } = partsOf(branch).findLast((each) => each.part.firstEvent <= event) ?? {}
+  return part?.timesMs[event - part.firstEvent] ?? 0
+}
+
+/** The last event up to a time. */
+function eventAt(branch: OpenBranch, atMs: number): number {
+  const { part } = partsOf(branch).findLast((each) => (each.part.timesMs[0] ?? Infinity) <= atMs) ?? {}
+  return part === undefined ? 0 : part.firstEvent + part.timesMs.findLastIndex((each) => each <= atMs)
+}
+
+function answerTo({ part, parent, fromEvent }: OpenBranch, action: Action): LabAnswer | LabFailure | undefined {
+  const answer = part?.answers.get(action)
+  if (answer !== undefined || parent === undefined) return answer
+  const earlier = answerTo(parent, action)
+  return earlier !== undefined && earlier.event <= fromEvent ? earlier : undefined
+}
+
+export function branchViewOf(branch: OpenBranch): LabBranch {
+  const { name, parent, fromEvent, isDone, lastEvent, lastMs, actions, violation } = branch
+  return {
+    name,
+    parent: parent?.name,
+    fromEvent,
+    state: isDone ? 'done' : 'running',
+    firstEvent: firstEventOf(branch),
+    lastEvent,
+    lastMs,
+    actions: (isDone ? actions : []).map(({ event, atMs = 0, action }) => {
+      const answer = answerTo(branch, action)
+      const shown = { event, atMs, text: formatStatement(action) }
+      return answer && 'error' in answer ? { ...shown, answer: undefined, failure: answer } : { ...shown, answer }
+    }),
+    violation,
+    story: branch.story,
+    cause: branch.cause,
+    isDifferent: branch.isDifferent,
+  }
+}
+
+/** Also those that were dropped or merged away, whose tables may be unknown. */
+export function recordedRegionsOf({ metadata }: Replay, parts: ReturnType<typeof partsOf>): readonly RecordedRegion[] {
+  const names = new Map(metadata?.list(tables).map((table) => [table.id, table.name]))
+  for (const { id, definition } of metadata?.list(indexes) ?? []) names.set(id, definition.name)
+  const known = new Map(
+    metadata?.list(regionTable).map(({ id, tableId, indexId }) => [id, names.get(tableId || indexId) ?? '']),
+  )
+  const recorded = parts.flatMap(({ part }) => [...part.regions.keys()])
+  return [...new Set([...known.keys(), ...recorded])].map((regionId) => ({
+    regionId,
+    tableName: known.get(regionId) ?? '',
+  }))
+}
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function checkEvent(branch: OpenBranch, event: number): void {
+  if (branch.isDone && event >= firstEventOf(branch) && event <= branch.lastEvent) return
+  const { name, lastEvent: last } = branch
+  const refused = branch.isDone
+    ? text('labErrors.noEvent', { branch: name, first: firstEventOf(branch), last })
+    : text('labErrors.simulating', { branch: name })
+  throw new SandboxError('INVALID_ARGUMENT', refused)
+}
+
+export function recordingOf(branch: OpenBranch): BranchRecording {
+  const parts = partsOf(branch)
+  const timesMs = parts.flatMap(({ part, end }) => part.timesMs.slice(0, end - part.firstEvent))
+  return {
+    firstEvent: firstEventOf(branch),
+    timesMs: Float64Array.from(timesMs),
+    clusters: parts.flatMap(({ part, end }) => part.clusters.filter(({ at }) => at < end)),
+    regions: branch.regions,
+    requests: branch.requests,
+    coordinators: branch.coordinators,
+    epochMs: DEFAULT_EPOCH_MS,
+  }
+}
+
+export function regionRecordingOf(branch: OpenBranch, regionId: number): RegionRecording {
+  const parts = partsOf(branch).map(({ part, end }) => {
+    const { replicas = [], messages = [] } = part.regions.get(regionId) ?? {}
+    return {
+      // The next part begins with the states at `end`, but without what happened there.
+      replicas: replicas.filter(({ at, event }) => at < end || (at === end && event !== undefined)),
+      // The next part has those that were still in flight.
+      messages: messages.filter(({ arrivedAt = Infinity }) => arrivedAt <= end),
+    }
+  })
+  return {
+    regionId,
+    replicas: parts.flatMap(({ replicas }) => replicas),
+    messages: parts.flatMap(({ messages }) => messages).sort((one, other) => one.sentAt - other.sentAt),
+  }
+}
+
+/** Completes a violation with facts that only the recording and the requests of its branch show. */
+export function violationOfBranch(branch: OpenBranch, violation: LabViolation): LabViolation {
+  const { check, regionId } = violation
+  if (check !== 'leader-completeness' || regionId === undefined) return violation
+  const { replicas } = regionRecordingOf(branch, regionId)
+  return { ...violation, isWriteLost: findWriteMissingOnLeader(violation, branch.requests, replicas) !== undefined }
+}
+
+/** The story of a recorded branch. Undefined if the branch breaks no rule. */
+export function storyOfBranch(branch: OpenBranch, settings: RunSettings, journal: ActionJournal): LabBranch['story'] {
+  const { actions, violation } = branch
+  if (violation === undefined) return undefined
+  const { firstEvent, clusters } = recordingOf(branch)
+  const regions = branch.regions.map(({ regionId }) => regionRecordingOf(branch, regionId))
+  return tellStory({ settings, actions, journal, violation, firstEvent, clusters, regions })
+}
+
+/** Each region at an event: the last state of its replicas, and the messages that had not arrived, including lost ones. */
+export const regionsAt = (branch: OpenBranch, event: number): readonly RegionRecording[] =>
+  branch.regions.map(({ regionId }) => {
+    const { replicas, messages } = regionRecordingOf(branch, regionId)
+    const last = new Map(replicas.filter(({ at }) => at <= event).map((replica) => [replica.storeId, replica]))
+    return {
+      regionId,
+      replicas: [...last.values()],
+      messages: messages.filter(({ sentAt, arrivedAt = Infinity }) => sentAt <= event && arrivedAt > event),
+    }
+  })

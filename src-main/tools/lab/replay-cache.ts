@@ -1,0 +1,68 @@
+import { minOf } from '../../base/collections'
+import type { RunAction } from '../simulation/cluster/run-file'
+import type { LabReplay } from './lab-replay'
+
+/** Measured: a simulated cluster, and its growth per event. */
+const BYTES_PER_REPLAY = 2_000_000
+const BYTES_PER_EVENT = 150
+const BUDGET_BYTES = 256_000_000
+/** The rest is for replays at positions that the user has left. */
+const PREPARED_SHARE = 0.75
+const MOST_REPLAYS = 16
+/** Shorter distances are not worth another replay. */
+const LEAST_GAP = 1_000
+
+/** Keeps paused replays: to reach a position, the nearest earlier one continues. */
+export class ReplayCache<Replay extends Pick<LabReplay, 'event' | 'canReach'> = LabReplay> {
+  /** The least recently used first. */
+  readonly #replays: Replay[] = []
+
+  /** Removes and returns the nearest replay that can continue to the event. Undefined if there is none. */
+  take(plan: readonly RunAction[], event: number): Replay | undefined {
+    const nearest = this.#nearest(plan, event)
+    if (nearest !== undefined) this.#replays.splice(this.#replays.indexOf(nearest), 1)
+    return nearest
+  }
+
+  /** Drops others if there are too many. @param plan of the branch in use */
+  keep(replay: Replay, plan: readonly RunAction[]): void {
+    this.#replays.push(replay)
+    const bytes = () => this.#replays.reduce((sum, { event }) => sum + bytesAt(event), 0)
+    while (this.#replays.length > 2 * MOST_REPLAYS || (this.#replays.length > 1 && bytes() > BUDGET_BYTES)) {
+      const other = this.#replays.find((each) => !each.canReach(plan, Infinity))
+      this.#replays.splice(this.#replays.indexOf(other ?? this.#leastNeeded()), 1)
+    }
+  }
+
+  /** The event at which to prepare the next replay. Undefined if there are enough. */
+  missing(plan: readonly RunAction[], firstEvent: number, lastEvent: number): number | undefined {
+    const affordable = Math.floor((PREPARED_SHARE * BUDGET_BYTES) / bytesAt((firstEvent + lastEvent) / 2))
+    const count = Math.min(MOST_REPLAYS, affordable, Math.floor((lastEvent - firstEvent) / LEAST_GAP))
+    const gap = (lastEvent - firstEvent) / (count + 1)
+    // Early ones first, because they are ready soonest.
+    for (let place = 1; place <= count; place += 1) {
+      const wanted = Math.round(firstEvent + place * gap)
+      const nearest = this.#nearest(plan, wanted)
+      if (nearest === undefined || wanted - nearest.event > gap / 2) return wanted
+    }
+    return undefined
+  }
+
+  /** The one closest to its predecessor, which can replace it soonest. */
+  #leastNeeded(): Replay {
+    const inOrder = this.#replays.toSorted((one, other) => one.event - other.event)
+    const distances = inOrder.map(({ event }, place) => event - (inOrder[place - 1]?.event ?? 0))
+    return inOrder[distances.indexOf(minOf(distances))] as Replay
+  }
+
+  #nearest(plan: readonly RunAction[], event: number): Replay | undefined {
+    return this.#replays
+      .filter((replay) => replay.canReach(plan, event))
+      .reduce<Replay | undefined>(
+        (nearest, replay) => (nearest === undefined || replay.event >= nearest.event ? replay : nearest),
+        undefined,
+      )
+  }
+}
+
+const bytesAt = (event: number): number => BYTES_PER_REPLAY + event * BYTES_PER_EVENT

@@ -1,0 +1,81 @@
+import { SerialQueue } from '../../base/queues'
+
+/**
+ * Runs one task of the Lab at a time. A short run from a stranger can describe hours of work, so tasks that the user has not
+ * asked for pause after a number of events.
+ */
+export class ReplayQueue {
+  readonly #allowance: number
+  readonly #onPause: () => void
+  readonly #all = new SerialQueue()
+  readonly #background = new SerialQueue()
+  #spent = 0
+  #pauseAt: number
+  /** Lets the next task run. Undefined unless a background task is running. */
+  #release: (() => void) | undefined
+  #resume: (() => void) | undefined
+
+  /** @param allowance events from one action of the user to the next pause */
+  constructor(allowance: number, onPause: () => void) {
+    this.#allowance = allowance
+    this.#pauseAt = allowance
+    this.#onPause = onPause
+  }
+
+  /** The events of all background tasks so far. Undefined unless they are paused. */
+  get pausedAfter(): number | undefined {
+    return this.#resume === undefined ? undefined : this.#spent
+  }
+
+  /** For work that the user has just asked for. It also runs during a pause, but does not end it. */
+  forUser<Result>(task: () => Promise<Result>): Promise<Result> {
+    this.#pauseAt = this.#spent + this.#allowance
+    return this.#all.run(task)
+  }
+
+  /** The task may pause whenever it calls {@link spend}. */
+  inBackground<Result>(task: () => Promise<Result>): Promise<Result> {
+    return this.#background.run(async () => {
+      await this.#acquire()
+      try {
+        return await task()
+      } finally {
+        this.#leave()
+      }
+    })
+  }
+
+  /** Counts events of the running task. Resolves when it may continue. */
+  async spend(events: number): Promise<void> {
+    if (this.#release === undefined) return
+    this.#spent += events
+    if (this.#spent < this.#pauseAt) return
+    const resumed = new Promise<void>((resolve) => (this.#resume = resolve))
+    this.#leave()
+    this.#onPause()
+    await resumed
+    await this.#acquire()
+  }
+
+  /** Ends a pause, until the allowance is used up again. */
+  resume(): void {
+    this.#pauseAt = this.#spent + this.#allowance
+    this.#resume?.()
+    this.#resume = undefined
+  }
+
+  #acquire(): Promise<void> {
+    return new Promise((acquired) => {
+      const hold = (release: () => void) => {
+        this.#release = release
+        acquired()
+      }
+      void this.#all.run(() => new Promise<void>(hold))
+    })
+  }
+
+  #leave(): void {
+    this.#release?.()
+    this.#release = undefined
+  }
+}

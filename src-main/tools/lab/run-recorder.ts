@@ -1,0 +1,388 @@
+import { create } from '@bufbuild/protobuf'
+import type { OpenNode } from '../../database/cluster/node/node-surroundings'
+import { describeEntry } from '../../database/cluster/node/inspection/raft-inspection'
+import { replicaState, storesInEvent } from '../../database/cluster/node/inspection/replica-state'
+import { META_REGION_ID } from '../../database/coordinator/meta/meta-table'
+import type { ReplicaEvent } from '../inspection/regions/live-region'
+import type { ShortEntry } from '../inspection/regions/log-entry'
+import { shortEntry } from '../inspection/regions/log-entry'
+import type { RaftEvent } from '../../database/raft/core/model/event'
+import type { Entry } from '../../database/raft/core/model/entry'
+import type { Message } from '../../database/raft/core/model/message'
+import type { NodeId } from '../../database/raft/core/model/node-id'
+import type { RaftStatus } from '../../database/raft/core/status'
+import type { LogUpdate, RaftLogStore } from '../../database/raft/log/raft-log-store'
+import type { RaftNodeManager } from '../../database/raft/node/raft-node-manager'
+import type { PeerMessage } from '../../database/raft/transport/peer-message'
+import { LogEntrySchema } from '../../database/rpc/generated/sandbox/inspection_pb'
+import { nodeOfMember } from '../../database/model/member-id'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { Action } from '../simulation/cluster/actions'
+import { messageKind } from '../simulation/cluster/message-kind'
+import type { Replay } from '../simulation/cluster/replay'
+import type { RunObserver } from '../simulation/cluster/run-observer'
+import type { KeyValueAnswer } from '../simulation/cluster/clients/key-value-workload'
+import { summaryOfAnswer } from './answer-summary'
+import type { LabAnswer, LabFailure } from './lab-view'
+import type { RecordedCluster, RecordedMessage, RecordedReplica, RegionRecording } from './recording'
+
+const SHOWN_ENTRIES = 8
+
+interface ReplicaTrack {
+  readonly regionId: number
+  readonly storeId: NodeId
+  /** The last entries of its log. */
+  entries: readonly Entry[]
+  /** Undefined until the running store appends to it. Until then, all of it is on disk. */
+  log: Pick<RaftLogStore, 'savedIndex'> | undefined
+  /** Raft has replaced entries, and the log still has the old ones. */
+  isReplacing: boolean
+  /** The last recorded state, as JSON. */
+  last: string
+  /** Recorded when its store restarted; undefined once the replica is open. */
+  restart: RecordedReplica | undefined
+}
+
+/** A part of a run. Grows while it is recorded. */
+export interface RecordedPart {
+  readonly firstEvent: number
+  /** Of each event, since the start of the run. */
+  readonly timesMs: number[]
+  readonly clusters: RecordedCluster[]
+  readonly answers: Map<Action, LabAnswer | LabFailure>
+  readonly regions: Map<number, { readonly replicas: RecordedReplica[]; readonly messages: RecordedMessage[] }>
+}
+
+/** Records the regions of a run, without affecting it. */
+export class RunRecorder implements RunObserver {
+  /** Called when an action ends, even while nothing is recorded. */
+  onPerformed: RunObserver['performed'] | undefined
+  #replay: Replay | undefined
+  #part: RecordedPart | undefined
+  readonly #managers = new Map<NodeId, RaftNodeManager>()
+  readonly #tracks = new Map<string, ReplicaTrack>()
+  readonly #changed = new Set<ReplicaTrack>()
+  /** Replicas with entries that are not on disk. They do not always report when their disk catches up. */
+  readonly #unsynced = new Set<ReplicaTrack>()
+  /** The number of power losses of each node before it started. */
+  readonly #crashes = new Map<NodeId, number>()
+  #isClusterChanged = true
+  /** Messages in flight by sender, receiver and region, oldest first. */
+  readonly #travelling = new Map<string, RecordedMessage[]>()
+  /** Caches the description of each entry. */
+  readonly #entries = new WeakMap<Entry, ShortEntry>()
+
+  /**
+   * Records from the current event on, beginning with the state of all replicas.
+   *
+   * @param before the regions at this event of the parent branch. Their messages may now arrive at other events
+   */
+  begin(replay: Replay, before: readonly RegionRecording[] = []): RecordedPart {
+    if (this.#replay === undefined) replay.cluster.host.subscribe(() => (this.#isClusterChanged = true))
+    this.#replay = replay
+    for (const nodeId of this.#managers.keys()) this.#crashes.set(nodeId, this.#crashesOf(nodeId))
+    const part = { firstEvent: replay.event, timesMs: [], clusters: [], answers: new Map(), regions: new Map() }
+    this.#part = part
+    this.#travelling.clear()
+    for (const { regionId, replicas, messages } of before) {
+      // Stores that are down cannot be asked, and neither can replicas that were deleted at this event.
+      const isSilent = ({ storeId, isGone, at }: RecordedReplica) =>
+        isGone ? at === replay.event : !this.#managers.has(storeId)
+      for (const replica of replicas.filter(isSilent)) {
+        regionIn(part, regionId).replicas.push({ ...replica, at: replay.event, event: undefined })
+      }
+      for (const message of messages) this.#recordSent({ ...message, arrivedAt: undefined }, regionId, part)
+    }
+    this.#isClusterChanged = true
+    for (const track of this.#tracks.values()) {
+      track.last = ''
+      track.restart = undefined
+      this.#changed.add(track)
+    }
+    this.settled()
+    return part
+  }
+
+  end(): void {
+    this.#part = undefined
+  }
+
+  opened(nodeId: NodeId, { raftManager }: OpenNode): void {
+    this.#managers.set(nodeId, raftManager)
+    this.#crashes.set(nodeId, this.#crashesOf(nodeId))
+    for (const track of this.#tracks.values()) if (track.storeId === nodeId) this.#recordRestart(track)
+    raftManager.onChange((regionId) => this.#changed.add(this.#track(nodeId, regionId)))
+    raftManager.onEvent(({ regionId, event, status }) => {
+      if (this.#part === undefined || regionId === META_REGION_ID) return
+      const track = this.#track(nodeId, regionId)
+      this.#changed.add(track)
+      this.#record(track, status, event)
+    })
+    raftManager.onRemoved((regionId) => this.#changed.add(this.#track(nodeId, regionId)))
+  }
+
+  ended(nodeId: NodeId): void {
+    // A power cut can come in the middle of an event.
+    for (const track of this.#changed) {
+      const replica = track.storeId === nodeId ? this.#managers.get(nodeId)?.find(track.regionId) : undefined
+      if (replica !== undefined) this.#record(track, replica.lastStatus, undefined)
+    }
+    this.#managers.delete(nodeId)
+    const hasLostPower = this.#crashesOf(nodeId) > (this.#crashes.get(nodeId) ?? 0)
+    for (const track of this.#tracks.values()) if (track.storeId === nodeId) this.#recordStop(track, hasLostPower)
+  }
+
+  diskLost(nodeId: NodeId): void {
+    for (const track of this.#tracks.values()) if (track.storeId === nodeId) this.#recordEnd(track)
+  }
+
+  appended(
+    nodeId: NodeId,
+    regionId: number,
+    { reset, entries = [] }: LogUpdate,
+    log: Pick<RaftLogStore, 'savedIndex'>,
+  ): void {
+    if (regionId === META_REGION_ID) return
+    const track = this.#track(nodeId, regionId)
+    track.log = log
+    const first = entries[0]?.index ?? Infinity
+    const kept = reset === undefined ? track.entries.filter(({ index }) => index < first) : []
+    track.entries = [...kept, ...entries].slice(-SHOWN_ENTRIES)
+    // Raft reports that it replaces entries before the log has the new ones.
+    if (entries.length === 0) return
+    track.last = ''
+    track.isReplacing = false
+  }
+
+  sent(from: NodeId, to: NodeId, peerMessage: PeerMessage): void {
+    if (this.#part === undefined || peerMessage.kind !== 'raft' || peerMessage.regionId === META_REGION_ID) return
+    const message = describeMessage(from, to, peerMessage.message, this.#event)
+    if (message === undefined) return
+    const [first] = peerMessage.message.entries
+    this.#recordSent({ ...message, entry: first && this.#describe(first) }, peerMessage.regionId, this.#part)
+  }
+
+  received(from: NodeId, to: NodeId, peerMessage: PeerMessage): void {
+    if (this.#part === undefined || peerMessage.kind !== 'raft') return
+    const travelling = this.#travelling.get(linkOf(from, to, peerMessage.regionId))
+    const arrived = travelling && describeMessage(from, to, peerMessage.message, 0)
+    if (arrived === undefined) return
+    const place = travelling?.findLastIndex((sent) =>
+      (['kind', 'index', 'lastIndex', 'term', 'isRefusal'] as const).every((field) => sent[field] === arrived[field]),
+    )
+    const [message] = place === undefined || place < 0 ? [] : (travelling?.splice(place, 1) ?? [])
+    if (message !== undefined) message.arrivedAt = this.#event
+  }
+
+  performed(action: Action, answer: unknown): void {
+    this.onPerformed?.(action, answer)
+    if (this.#part === undefined) return
+    if (action.form.startsWith('disk ')) this.#isClusterChanged = true
+    if (SandboxError.is(answer)) {
+      this.#part.answers.set(action, { event: this.#event, error: answer.serialize() })
+      return
+    }
+    const summary = summaryOfAnswer(action, answer)
+    const unknown = { value: undefined, isRefused: false, storeId: undefined }
+    if (summary !== undefined) this.#part.answers.set(action, { event: this.#event, ...unknown, summary })
+    if (answer === undefined || !/^(put|get|delete) /.test(action.form)) return
+    const { output, from } = answer as KeyValueAnswer
+    const store = this.#run.cluster.host.nodes().find(({ serverAddress }) => serverAddress === from)
+    const value = typeof output === 'string' ? output : undefined
+    this.#part.answers.set(action, {
+      ...{ event: this.#event, value, isRefused: output === false },
+      storeId: store?.nodeId,
+    })
+  }
+
+  /** The store that leads a region now; 0 if none does. */
+  leaderOf(regionId: number): number {
+    const leaders = [...this.#managers.values()]
+      .flatMap((manager) => manager.find(regionId)?.lastStatus ?? [])
+      .filter(({ role }) => role === 'StateLeader')
+    // An old leader may not know yet that it was replaced.
+    return leaders.toSorted((one, other) => other.term - one.term)[0]?.id ?? 0
+  }
+
+  settled(): void {
+    const part = this.#part
+    if (part === undefined) return
+    const { event, atMs } = this.#run
+    part.timesMs[event - part.firstEvent] = atMs
+    for (const track of this.#unsynced) this.#changed.add(track)
+    this.#unsynced.clear()
+    for (const track of this.#changed) {
+      const replica = this.#managers.get(track.storeId)?.find(track.regionId)
+      if (replica !== undefined) this.#record(track, replica.lastStatus, undefined)
+      else if (this.#managers.has(track.storeId) && !this.#isStopping(track.storeId)) this.#recordEnd(track)
+    }
+    this.#changed.clear()
+    // A disk that fails a number of times recovers without an action.
+    const broken = part.clusters.at(-1)?.brokenDisks ?? []
+    if (broken.some(({ nodeId, fault }) => this.#faultsOf(nodeId).firstKind !== fault)) this.#isClusterChanged = true
+    if (this.#isClusterChanged) part.clusters.push(this.#clusterNow())
+  }
+
+  get #run(): Replay {
+    if (this.#replay === undefined) throw new RangeError('The recording has not begun.')
+    return this.#replay
+  }
+
+  get #event(): number {
+    return this.#run.event
+  }
+
+  #isStopping(nodeId: NodeId): boolean {
+    return this.#run.cluster.host.nodes().find((node) => node.nodeId === nodeId)?.state === 'stopping'
+  }
+
+  #crashesOf(nodeId: NodeId): number {
+    return this.#replay?.cluster.machine(nodeId).disk.crashCount ?? 0
+  }
+
+  #recordSent(message: RecordedMessage, regionId: number, part: RecordedPart): void {
+    regionIn(part, regionId).messages.push(message)
+    const link = linkOf(message.from, message.to, regionId)
+    const travelling = this.#travelling.get(link)
+    if (travelling === undefined) this.#travelling.set(link, [message])
+    else travelling.push(message)
+  }
+
+  #track(storeId: NodeId, regionId: number): ReplicaTrack {
+    const name = `${String(storeId)} ${String(regionId)}`
+    let track = this.#tracks.get(name)
+    if (track === undefined) {
+      track = { regionId, storeId, entries: [], log: undefined, isReplacing: false, last: '', restart: undefined }
+      this.#tracks.set(name, track)
+    }
+    return track
+  }
+
+  #record(track: ReplicaTrack, status: RaftStatus, event: RaftEvent | undefined): void {
+    const { regionId, storeId } = track
+    if (this.#part === undefined || regionId === META_REGION_ID) return
+    const claimed = replicaState(status)
+    if (event?.kind === 'entries-replaced') track.isReplacing = true
+    // After a change of its term, Raft learns late that entries are on disk.
+    const most = track.isReplacing || track.log === undefined ? claimed.savedIndex : claimed.lastIndex
+    const savedIndex = Math.min(most, track.log?.savedIndex ?? Infinity)
+    const claimedIndex = savedIndex < claimed.savedIndex ? claimed.savedIndex : undefined
+    if (savedIndex < claimed.lastIndex) this.#unsynced.add(track)
+    const voterIds = status.configuration.voters.incoming.map(nodeOfMember)
+    const state = { ...claimed, savedIndex, claimedIndex, voterIds }
+    const text = JSON.stringify(state)
+    if (event === undefined && text === track.last) return
+    track.last = text
+    const { replicas } = regionIn(this.#part, regionId)
+    const recorded: RecordedReplica = {
+      ...state,
+      regionId,
+      storeId,
+      at: this.#event,
+      atMs: this.#run.atMs,
+      event: event && (JSON.parse(JSON.stringify(event, storesInEvent)) as ReplicaEvent),
+      silentMs: 0,
+      entries: track.entries.filter(({ index }) => index <= state.lastIndex).map((entry) => this.#describe(entry)),
+      isGone: false,
+    }
+    const { restart } = track
+    track.restart = undefined
+    if (restart === undefined || event !== undefined) replicas.push(recorded)
+    if (restart === undefined) return
+    // Its disk has had this state since the store restarted. But an event, such as a vote, happens only now.
+    replicas[replicas.indexOf(restart)] = { ...recorded, event: undefined, at: restart.at, atMs: restart.atMs }
+  }
+
+  /** Only what is on disk outlives the process. The replica opens some events later. */
+  #recordRestart(track: ReplicaTrack): void {
+    track.log = undefined
+    track.restart = this.#change(track, ({ role }) => ({
+      ...{ role: role === 'learner' ? role : 'follower', leaderId: 0, votes: [], followers: [] },
+      atMs: this.#run.atMs,
+    }))
+  }
+
+  /** A power loss drops the entries that were only claimed to be on disk. */
+  #recordStop(track: ReplicaTrack, hasLostPower: boolean): void {
+    track.last = ''
+    if (!hasLostPower) return
+    this.#change(track, ({ claimedIndex }) => (claimedIndex === undefined ? undefined : { claimedIndex: undefined }))
+  }
+
+  #recordEnd(track: ReplicaTrack): void {
+    track.entries = []
+    track.log = undefined
+    track.last = ''
+    this.#change(track, () => ({ isGone: true }))
+  }
+
+  /** Records the last state again with a change, unless that is undefined or the replica is gone. */
+  #change(
+    { regionId, storeId }: ReplicaTrack,
+    changeOf: (last: RecordedReplica) => Partial<RecordedReplica> | undefined,
+  ): RecordedReplica | undefined {
+    const replicas = this.#part?.regions.get(regionId)?.replicas ?? []
+    const last = replicas.findLast((replica) => replica.storeId === storeId)
+    const change = last?.isGone === false ? changeOf(last) : undefined
+    if (last === undefined || change === undefined) return undefined
+    const changed = { ...last, at: this.#event, event: undefined, ...change }
+    replicas.push(changed)
+    return changed
+  }
+
+  #clusterNow(): RecordedCluster {
+    this.#isClusterChanged = false
+    const { host } = this.#run.cluster
+    const { cutLinks, delayedLinks } = host.faults
+    const disks = host
+      .nodes()
+      // The others have no machine yet.
+      .filter(({ nodeId }) => this.#crashes.has(nodeId))
+      .map(({ nodeId }) => ({ nodeId, faults: this.#faultsOf(nodeId) }))
+    return {
+      at: this.#event,
+      nodes: host.nodes().map(({ nodeId, name, state }) => ({ nodeId, name, state })),
+      cutLinks: [...cutLinks],
+      delayedLinks: [...delayedLinks],
+      slowDisks: disks.flatMap(({ nodeId, faults: { delayMs } }) => (delayMs > 0 ? { nodeId, delayMs } : [])),
+      brokenDisks: disks.flatMap(({ nodeId, faults: { firstKind: fault } }) =>
+        fault === 'hang' || fault === 'fail' ? { nodeId, fault } : [],
+      ),
+    }
+  }
+
+  #faultsOf(nodeId: NodeId) {
+    return this.#run.cluster.machine(nodeId).disk.faults
+  }
+
+  #describe(entry: Entry): ShortEntry {
+    let known = this.#entries.get(entry)
+    if (known === undefined) {
+      known = shortEntry(create(LogEntrySchema, describeEntry(entry, 0)))
+      this.#entries.set(entry, known)
+    }
+    return known
+  }
+}
+
+function regionIn({ regions }: RecordedPart, regionId: number) {
+  let region = regions.get(regionId)
+  if (region === undefined) {
+    region = { replicas: [], messages: [] }
+    regions.set(regionId, region)
+  }
+  return region
+}
+
+const linkOf = (from: NodeId, to: NodeId, regionId: number): string =>
+  `${String(from)} ${String(to)} ${String(regionId)}`
+
+/** Undefined for messages that are not recorded, such as heartbeats. */
+function describeMessage(from: NodeId, to: NodeId, message: Message, sentAt: number): RecordedMessage | undefined {
+  const { term, index, reject, entries } = message
+  const kind = messageKind(message)
+  if (kind === undefined) return undefined
+  const first = kind === 'entries' ? index + 1 : index
+  const lastIndex = entries.length > 1 ? index + entries.length : undefined
+  return { kind, from, to, index: first, lastIndex, term, isRefusal: reject, sentAt, arrivedAt: undefined }
+}

@@ -1,0 +1,135 @@
+import type { DescMethodUnary } from '@bufbuild/protobuf'
+import { createRegistry, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { file_dingodb_coordinator } from '../../database/rpc/generated/dingodb/coordinator_pb'
+import { file_dingodb_debug } from '../../database/rpc/generated/dingodb/debug_pb'
+import { file_dingodb_meta } from '../../database/rpc/generated/dingodb/meta_pb'
+import { file_dingodb_node } from '../../database/rpc/generated/dingodb/node_pb'
+import { file_dingodb_store } from '../../database/rpc/generated/dingodb/store_pb'
+import { file_dingodb_version } from '../../database/rpc/generated/dingodb/version_pb'
+import { file_sandbox_inspection } from '../../database/rpc/generated/sandbox/inspection_pb'
+import { Questions, replyTo } from '../../base/questions'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import { coverCluster } from '../simulation/cluster/coverage'
+import type { SimulationRun } from '../simulation/cluster/run-file'
+import { formatRun, parseRun } from '../simulation/cluster/run-file'
+import { shrinkRun } from '../simulation/cluster/shrink'
+import { attemptRun } from '../simulation/cluster/shrink-attempt'
+import type { LabCalls, MessageFromLab, MessageToLab, NodeQuestion } from './lab-calls'
+import { LabRun } from './lab-run'
+
+const services = createRegistry(
+  file_dingodb_coordinator,
+  file_dingodb_debug,
+  file_dingodb_meta,
+  file_dingodb_node,
+  file_dingodb_store,
+  file_dingodb_version,
+  file_sandbox_inspection,
+)
+
+/** Between two reports of a search. */
+const PROGRESS_EVENTS = 1_000
+
+/** Nodes answer at once, or never: their clocks are stopped. */
+const ANSWER_WITHIN_MS = 1_000
+
+/**
+ * Simulates the runs of the Lab in a thread of their own. It is warm after the first run, so later ones are several times
+ * faster.
+ *
+ * @returns takes the messages of the program
+ */
+export function serveLab(post: (message: MessageFromLab) => void): (message: MessageToLab) => void {
+  let run: LabRun | undefined
+  const toHelpers = new Questions()
+
+  function openRun(): LabRun {
+    if (run === undefined) throw new SandboxError('INVALID_ARGUMENT', text('labErrors.noRun'))
+    return run
+  }
+
+  const calls: LabCalls = {
+    open(text) {
+      const next = LabRun.open(text)
+      run?.close()
+      run = next
+      next.onChange((view) => {
+        if (run !== next) return
+        const isRecorded = view.branches.every(({ state }) => state === 'done')
+        post({ kind: 'changed', view, text: isRecorded ? next.text : undefined })
+      })
+      return next.view
+    },
+    recording: (branch) => openRun().recording(branch),
+    region: (branch, regionId) => JSON.stringify(openRun().region(branch, regionId)),
+    act: (position, texts) => openRun().act(position, texts),
+    remove: (branch) => {
+      openRun().remove(branch)
+    },
+    resume: () => {
+      openRun().resume()
+    },
+    text: () => openRun().text,
+    branchText: (branch) => openRun().branchText(branch),
+    ask,
+    async trySeed(seed, events, options) {
+      omitStacks()
+      let posted = 0
+      const onProgress = (event: number) => {
+        if (event < posted + PROGRESS_EVENTS) return
+        posted = event
+        post({ kind: 'progress', events: event })
+      }
+      const { report, coverage } = await coverCluster(seed, events, { ...options, onProgress })
+      const { run: tried, ...result } = report
+      const { violation } = result
+      return { ...result, coverage, found: violation && { text: formatRun(tried), check: violation.check } }
+    },
+    async shrink(text, helpers) {
+      let posted: SimulationRun | undefined
+      await shrinkRun(parseRun(text), {
+        lanes: helpers + 1,
+        attempt: (candidate, lane) =>
+          lane === 0
+            ? calls.attempt(candidate)
+            : toHelpers.ask((question) => {
+                post({ kind: 'attempt', question, helper: lane - 1, run: candidate })
+              }),
+        onProgress(best) {
+          if (best !== posted) post({ kind: 'shorter', text: formatRun(best), actions: best.actions.length })
+          posted = best
+        },
+      })
+    },
+    attempt(candidate) {
+      omitStacks()
+      return attemptRun(candidate)
+    },
+    attempted: (reply) => {
+      toHelpers.settle(reply)
+    },
+  }
+
+  async function ask({ position, address, service, method, request, timeoutMs }: NodeQuestion): Promise<Uint8Array> {
+    const description = services.getService(service)?.method[method]
+    if (description?.methodKind !== 'unary') {
+      throw new SandboxError('INVALID_ARGUMENT', `The nodes of the Lab have no method ${service}.${method}.`)
+    }
+    const answer = await openRun().inspect(position, (channels) =>
+      channels.to(address).unary(description as DescMethodUnary, fromBinary(description.input, request), {
+        timeoutMs: Math.min(timeoutMs ?? ANSWER_WITHIN_MS, ANSWER_WITHIN_MS),
+      }),
+    )
+    return toBinary(description.output, answer)
+  }
+
+  return ({ question, name, parameters }) => {
+    void replyTo(question, () => (calls[name] as (...values: readonly unknown[]) => unknown)(...parameters), post)
+  }
+}
+
+/** Expected errors are part of every run, and their stacks cost a tenth of the time. */
+function omitStacks(): void {
+  Error.stackTraceLimit = 0
+}

@@ -1,0 +1,41 @@
+import { riskOf } from './common/lab-verdicts'
+import { english } from '../../words/text'
+import type { SimulationRun } from '../simulation/cluster/run-file'
+import { formatRun } from '../simulation/cluster/run-file'
+import { LabRun } from './lab-run'
+import type { LabBranch } from './lab-view'
+import { MOST_TOLD_ACTIONS } from './story/tell-story'
+
+/**
+ * "What happened" in English, as the Lab shows it. Simulates the run once more, to record it.
+ *
+ * @param run as a replay has reported it
+ * @param mostActions beyond {@link MOST_TOLD_ACTIONS}, the story has only the last actions
+ * @returns no lines if the run breaks no rule, has more than `mostActions` actions, or the signal ends it
+ */
+export async function storyLines(
+  run: SimulationRun,
+  signal?: AbortSignal,
+  mostActions = MOST_TOLD_ACTIONS,
+): Promise<readonly string[]> {
+  if (run.violation === undefined || run.actions.length > mostActions || signal?.aborted === true) return []
+  const lab = LabRun.open(formatRun({ ...run, branches: [] }), Infinity)
+  const branch = await new Promise<LabBranch | undefined>((resolve) => {
+    const end = () => {
+      signal?.removeEventListener('abort', end)
+      lab.close()
+      resolve(lab.view.branches[0])
+    }
+    signal?.addEventListener('abort', end)
+    lab.onChange(({ branches }) => {
+      if (branches[0]?.state === 'done') end()
+    })
+  })
+  const { story, violation } = branch ?? {}
+  if (story === undefined || violation === undefined) return []
+  const lines = story.map(
+    ({ step, text }) => `${(step === undefined ? '' : `${String(step)}.`).padStart(4)} ${english(text)}`,
+  )
+  const details = [story.at(-1)?.why, riskOf(violation)].filter((each) => each !== undefined)
+  return ['What happened:', ...lines, ...details.map((each) => `     ${english(each)}`)]
+}

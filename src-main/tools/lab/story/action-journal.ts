@@ -1,0 +1,154 @@
+import { EXTRA_CLIENT } from '../common/lab-rules'
+import { nodeOfMember } from '../../../database/model/member-id'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { LEADER_OF, valuesOf } from '../../simulation/common/statements'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import { shortNodeName } from '../../../database/model/node-number'
+import { regions } from '../../../database/coordinator/meta/meta-table'
+import type { Action } from '../../simulation/cluster/actions'
+import type { KeyValueAnswer } from '../../simulation/cluster/clients/key-value-workload'
+import type { Replay } from '../../simulation/cluster/replay'
+import type { RunAction } from '../../simulation/cluster/run-file'
+import type { LeadersThen } from './action-sentences'
+import type { ToldRequest } from './explain-answer'
+import { commaList, shownWord } from './story-words'
+
+const MOST_ROWS = 3
+/** How many values of a list are shown. Transactions append to its end. */
+const MOST_VALUES = 3
+/** The actions whose clients wait for an answer. */
+const requests =
+  /^(put|get|get-many|insert|delete|delete-range|scan|batch|append|read|read-all|table|transactional-table|drop|vector-table|put-vector|delete-vector|search) /
+
+/** How an action has ended. */
+export interface ActionEnd {
+  readonly event: number
+  /** A clause. Undefined if there is nothing to say. */
+  readonly words: Text | undefined
+}
+
+type Rows = ReadonlyMap<string, string | readonly string[]>
+
+/** Records the facts that the sentence about an action needs, such as its answer. Has no effect on the run. */
+export class ActionJournal {
+  readonly #replay: Replay
+  readonly #leaderOf: (regionId: number) => number
+  readonly #leaders = new Map<Action, LeadersThen>()
+  readonly #regionIds = new Map<Action, number | undefined>()
+  /** The event of each `start`, and whether the node was up at that point. */
+  readonly #starts = new Map<Action, { readonly event: number; readonly wasUp: boolean }>()
+  /** For each action in order, how many requests clients had begun before it. */
+  readonly #requestsBefore: number[] = []
+  readonly #ends = new Map<Action, ActionEnd>()
+
+  /** @param leaderOf the member that leads a region now; 0 if none does */
+  constructor(replay: Replay, leaderOf: (regionId: number) => number) {
+    this.#replay = replay
+    this.#leaderOf = leaderOf
+  }
+
+  /** Call it right before the action is performed. */
+  begins(action: Action): void {
+    const nodes = valuesOf(action, 'NODE')
+    const led = nodes.filter((name) => name.startsWith(LEADER_OF)).map((name) => name.slice(LEADER_OF.length))
+    const { workload, metadata, cluster, event } = this.#replay
+    this.#requestsBefore.push(workload.log.requests.length)
+    const [path] = [...valuesOf(action, 'KEY'), ...led]
+    if (path !== undefined) this.#regionIds.set(action, workload.regionIdOf(path))
+    if (nodes.length === 0) return
+    if (action.form === 'start NODE') {
+      const state = cluster.host.nodes().find(({ name }) => name === nodes[0])?.state
+      this.#starts.set(action, { event, wasUp: led.length > 0 || state === 'running' || state === 'starting' })
+    }
+    const leaderOf = (regionId?: number) => (regionId === undefined ? 0 : nodeOfMember(this.#leaderOf(regionId)))
+    const named = led.map((key) => [LEADER_OF + key, leaderOf(workload.regionIdOf(key))] as const)
+    const [first, second] = metadata?.list(regions) ?? []
+    this.#leaders.set(action, { named: new Map(named), only: second === undefined ? leaderOf(first?.id) : 0 })
+  }
+
+  /** @param answer as `RunObserver.performed` gets it */
+  ended(action: Action, answer: unknown): void {
+    const { event, cluster } = this.#replay
+    if (typeof answer !== 'object' || answer === null || !('output' in answer)) {
+      this.#ends.set(action, { event, words: wordsOf(action, answer) ?? this.#unusualStart(action) })
+      return
+    }
+    const { output, from } = answer as KeyValueAnswer
+    const nodeId = cluster.host.nodes().find(({ serverAddress }) => serverAddress === from)?.nodeId
+    const node = nodeId === undefined ? text('story.answer.aStore') : shortNodeName(nodeId)
+    const kind = output === null ? 'nothing' : output === false ? 'refused' : 'done'
+    const words =
+      typeof output === 'string'
+        ? text('story.answer.value', { node, value: shownWord(output) })
+        : text(`story.answer.${kind}`, { node })
+    this.#ends.set(action, { event, words })
+  }
+
+  /** The requests of all clients, each with the number of the action that has made it. @param actions all that have begun */
+  requestsOf(actions: readonly RunAction[]): readonly ToldRequest[] {
+    let step = 0
+    return this.#replay.workload.log.requests.map((request, place) => {
+      while ((this.#requestsBefore[step] ?? Infinity) <= place) step += 1
+      const hasAction = request.client !== EXTRA_CLIENT && actions[step - 1]?.action.form !== 'finish'
+      return { ...request, step: hasAction ? step : undefined }
+    })
+  }
+
+  leadersAt(action: Action): LeadersThen {
+    return this.#leaders.get(action) ?? { named: new Map(), only: 0 }
+  }
+
+  /** The region that had the action's first key when the action began. */
+  regionAt(action: Action): number | undefined {
+    return this.#regionIds.get(action)
+  }
+
+  /** For an action that has not ended, the event is 0. */
+  endOf(action: Action): ActionEnd {
+    const words = requests.test(action.form) ? text('story.answer.none') : undefined
+    return this.#ends.get(action) ?? { event: 0, words }
+  }
+
+  /** A real start takes time. The node's state alone is not enough to detect one: a running node with a faulty disk is restarted. */
+  #unusualStart(action: Action): Text | undefined {
+    const start = this.#starts.get(action)
+    if (start === undefined) return undefined
+    if (start.event !== this.#replay.event) return start.wasUp ? text('story.answer.killedFirst') : undefined
+    return text(start.wasUp ? 'story.answer.alreadyUp' : 'story.answer.failed')
+  }
+}
+
+function wordsOf({ form, values }: Action, answer: unknown): Text | undefined {
+  if (SandboxError.is(answer)) return failureWords(answer, form, values)
+  if (form === 'get KEY as of MS') return text('story.answer.noVersion')
+  if (form.startsWith('append ')) return values[3] === 'rolled-back' ? undefined : text('story.answer.committed')
+  if (answer instanceof Map) return rowWords(answer as Rows)
+  if (Array.isArray(answer) && form.startsWith('batch ')) {
+    const [first = '', second = ''] = answer.map((each) =>
+      text(each === false ? 'story.answer.no' : 'story.answer.yes'),
+    )
+    return answer.includes(false) ? text('story.answer.both', { first, second }) : text('story.answer.confirmed')
+  }
+  return /^(delete-range|put-vector|delete-vector) /.test(form) ? text('story.answer.confirmed') : undefined
+}
+
+function failureWords({ code }: SandboxError, form: string, values: readonly string[]): Text {
+  if (code === 'CLIENT_OUTCOME_UNKNOWN' || code === 'CLIENT_CLOSED') return text('story.answer.none')
+  if (code === 'CLIENT_CONFLICT' || code === 'CLIENT_KEY_EXISTS') return text('story.answer.conflict')
+  if (code === 'NODE_WRONG_STATE' && form === 'lose-disk NODE') return text('story.answer.diskKept')
+  if (code === 'NODE_WRONG_STATE' && form === 'damage-log NODE') return text('story.answer.logKept')
+  const needsLeader = form.startsWith('transfer ') || values.some((value) => value.startsWith(LEADER_OF))
+  return text(code === 'NODE_NOT_FOUND' && needsLeader ? 'story.answer.noLeader' : 'story.answer.failed')
+}
+
+function rowWords(rows: Rows): Text {
+  if (rows.size === 0) return text('story.answer.seesNothing')
+  const shown = [...rows].slice(0, MOST_ROWS).map(([key, value]) => {
+    if (typeof value === 'string') return `${shownWord(key)} = ${shownWord(value)}`
+    const last = [...(value.length > MOST_VALUES ? ['…'] : []), ...value.slice(-MOST_VALUES).map(shownWord)]
+    return `${shownWord(key.slice(key.indexOf('/') + 1))} = [${last.join(' ')}]`
+  })
+  const more = rows.size > MOST_ROWS ? [text('story.answer.more', { count: rows.size - MOST_ROWS })] : []
+  return text('story.answer.sees', { rows: commaList([...shown, ...more], 'story.items') })
+}

@@ -1,0 +1,213 @@
+import type { Survival } from '../../../base/env/simulated/crash-options'
+import { argumentNames, LEADER_OF, valuesOf } from '../../simulation/common/statements'
+import type { Text, TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import { shortNodeName } from '../../../database/model/node-number'
+import type { Action, ActionForm, messageFates, Performers, TransactionShape } from '../../simulation/cluster/actions'
+import { typedValuesOf } from '../../simulation/cluster/actions'
+import type { StopMoment } from '../../simulation/cluster/clients/client-process'
+import type { MessageKind } from '../../simulation/cluster/message-kind'
+import type { NetworkSettings } from '../../simulation/cluster/run-settings'
+import { changeSettings } from '../../simulation/cluster/run-settings'
+import { networkChanges } from './setting-sentences'
+import { commaList, shownTime, shownWord, threeDigits } from './story-words'
+
+/** The roles of nodes when an action began. */
+export interface LeadersThen {
+  /** The id for each `leader of KEY` in the action; 0 if the region had no leader. */
+  readonly named: ReadonlyMap<string, number>
+  /** The leader of the only region; 0 if there is none, or if the run has several regions. */
+  readonly only: number
+}
+
+/** A new form of action does not compile until it has a sentence. */
+type Table = { readonly [Form in ActionForm]: (...values: Parameters<Performers[Form]>) => Text }
+
+/** Differs from each network that an action can set. */
+const unknownNetwork: NetworkSettings = { delay: [-1, -1], loss: 0, duplicate: 0, reorder: 0 }
+
+/** An action in plain words, without its answer. */
+export function actionSentence(action: Action, leaders: LeadersThen): Text {
+  if (linksNodeToItself(action, leaders)) return text('story.fault.sameNode')
+  const names = argumentNames(action.form)
+  const values = typedValuesOf(action).map((value, place) =>
+    typeof value === 'string' && ['KEY', 'VALUE', 'NAME'].includes(names[place] ?? '') ? shownWord(value) : value,
+  )
+  const table: Table = { ...requests, ...changes(leaders), ...faults(leaders) }
+  // The form determines the types of the arguments, but TypeScript cannot relate the two here.
+  return (table[action.form] as (...values: ReadonlyArray<string | number>) => Text)(...values)
+}
+
+/** The leader of a row can turn out to be the node at the other end of a link. The action then does nothing. */
+function linksNodeToItself(action: Action, { named }: LeadersThen): boolean {
+  const [one, other] = valuesOf(action, 'NODE').map((name) => shortNodeName(named.get(name) || name))
+  return other !== undefined && one === other
+}
+
+/** @param place `first` at the beginning of a sentence */
+function nodeWords(name: string, { named, only }: LeadersThen, place: 'within' | 'first' = 'within'): TextValue {
+  if (!name.startsWith(LEADER_OF)) {
+    const node = shortNodeName(name)
+    return node === shortNodeName(only) ? text(`story.node.${place}.leader`, { node }) : node
+  }
+  const key = shownWord(name.slice(LEADER_OF.length))
+  const nodeId = named.get(name) ?? 0
+  if (nodeId === 0) return text(`story.node.${place}.unknown`, { key })
+  return text(`story.node.${place}.leaderOf`, { node: shortNodeName(nodeId), key })
+}
+
+const conditionOf = (value: string) =>
+  value === shownWord('') ? text('story.request.ifMissing') : text('story.request.ifValue', { value })
+
+function pagingOf(word: string): Text {
+  const [name, rows = ''] = word.split('=')
+  if (name === 'pause') return text('story.request.pause', { time: shownTime(Number(rows)) })
+  return text(name === 'page' ? 'story.request.page' : 'story.request.limit', { rows })
+}
+
+const createTable = (table: string, regions = 1) =>
+  regions === 1 ? text('story.request.table', { table }) : text('story.request.tableOf', { table, regions })
+
+const requests = {
+  'put KEY VALUE': (key, value) => text('story.request.put', { key, value }),
+  'put KEY VALUE if VALUE': (key, value, old) =>
+    text('story.request.putIf', { key, value, condition: conditionOf(old) }),
+  'insert KEY VALUE': (key, value) =>
+    text('story.request.putIf', { key, value, condition: text('story.request.ifMissing') }),
+  'get KEY': (key) => text('story.request.get', { key }),
+  'get KEY as of MS': (key, ms) => text('story.request.getAsOf', { key, time: shownTime(ms) }),
+  'get-many KEY and KEY and KEY': (key, other, third) => text('story.request.batchGet', { key, other, third }),
+  'delete KEY': (key) => text('story.request.delete', { key }),
+  'delete-range KEY to KEY': (key, other) => text('story.request.deleteRange', { key, other }),
+  'scan KEY to KEY PAGING? PAGING? PAGING?': (key, other, ...words) => {
+    const paging = words.filter((word) => word !== undefined).map(pagingOf)
+    if (paging.length === 0) return text('story.request.scan', { key, other })
+    return text('story.request.scanWith', { key, other, paging: commaList(paging) })
+  },
+  'batch put KEY VALUE and KEY VALUE': (key, value, other, otherValue) =>
+    text('story.request.batchPut', { key, value, other, otherValue }),
+  'batch put KEY VALUE if VALUE and KEY VALUE if VALUE': (key, value, old, other, otherValue, otherOld) =>
+    text('story.request.batchPutIf', {
+      ...{ key, value, condition: conditionOf(old) },
+      ...{ other, otherValue, otherCondition: conditionOf(otherOld) },
+    }),
+  'batch insert KEY VALUE and KEY VALUE': (key, value, other, otherValue) =>
+    text('story.request.batchInsert', { key, value, other, otherValue }),
+  'batch delete KEY and KEY': (key, other) => text('story.request.batchDelete', { key, other }),
+  'table NAME REGIONS?': createTable,
+  'transactional-table NAME REGIONS?': createTable,
+  'vector-table NAME INDEX REGIONS?': (table, type, count = 1) =>
+    text('story.request.vectorTable', { table, type, count }),
+  'put-vector KEY at POINT VECTORS?': (key, point, count = 1) =>
+    count === 1
+      ? text('story.request.putVector', { key, point: String(point) })
+      : text('story.request.putVectors', { key, point: String(point), vectors: count }),
+  'delete-vector KEY VECTORS?': (key, count = 1) =>
+    count === 1 ? text('story.request.delete', { key }) : text('story.request.deleteVectors', { key, vectors: count }),
+  'search NAME for VECTORS near POINT': (table, count, point) =>
+    text('story.request.search', { table, count, point: String(point) }),
+  'search NAME for VECTORS odd near POINT': (table, count, point) =>
+    text('story.request.searchOdd', { table, count, point: String(point) }),
+  'drop NAME': (table) => text('story.request.drop', { table }),
+  'append VALUE to KEY and KEY': (value, key, other) => text('story.request.append', { value, key, other }),
+  'append VALUE to KEY and KEY for COUNT calls': (value, key, other, count) =>
+    text('story.request.appendAndDie', { value, key, other, count }),
+  'append VALUE to KEY and KEY as SHAPE MS?': (value, key, other, shape, ms = 0) => {
+    const said = { transaction: text(`story.shape.${shape as TransactionShape}`), value, key, other }
+    if (ms === 0) return text('story.request.appendAs', said)
+    return text('story.request.appendAndWait', { ...said, time: shownTime(ms) })
+  },
+  'read KEY and KEY': (key, other) => text('story.request.read', { key, other }),
+  'read KEY and KEY COUNT times': (key, other, count) => text('story.request.readOften', { key, other, count }),
+  'read KEY and KEY again after MS': (key, other, ms) =>
+    text('story.request.readTwice', { key, other, time: shownTime(ms) }),
+  'read-all NAME': (table) => text('story.request.readAll', { table }),
+  'pause-client for MS MOMENT CALL COUNT?': (ms, moment, call, count = 1) =>
+    text('story.request.clientPauses', { ms, place: stopPlace(moment, call, count) }),
+  'suspend-client for MS MOMENT CALL COUNT?': (ms, moment, call, count = 1) =>
+    text('story.request.clientSleeps', { ms, place: stopPlace(moment, call, count) }),
+  'eager-client': () => text('story.request.eager'),
+} satisfies Partial<Table>
+
+function changes(leaders: LeadersThen) {
+  return {
+    'add-store': () => text('story.change.addStore'),
+    'remove-store NODE': (name) => text('story.change.removeStore', { node: nodeWords(name, leaders, 'first') }),
+    'snapshot NODE': (name) => text('story.change.snapshot', { node: nodeWords(name, leaders, 'first') }),
+    'transfer KEY to NODE': (key, name) => text('story.change.transferTo', { key, node: nodeWords(name, leaders) }),
+    'transfer KEY': (key) => text('story.change.transfer', { key }),
+    'split KEY': (key) => text('story.change.split', { key }),
+    'merge KEY': (key) => text('story.change.merge', { key }),
+    merge: () => text('story.change.mergeAny'),
+    'move KEY to NODE': (key, name) => text('story.change.move', { key, node: nodeWords(name, leaders) }),
+    'cancel-changes': () => text('story.change.cancel'),
+    schedulers: () => text('story.change.schedulers'),
+  } satisfies Partial<Table>
+}
+
+function faults(leaders: LeadersThen) {
+  const subject = (name: string) => ({ node: nodeWords(name, leaders, 'first') })
+  const object = (name: string) => ({ node: nodeWords(name, leaders) })
+  const peer = (name: string) => ({ peer: nodeWords(name, leaders) })
+  const time = (ms: number) => ({ time: shownTime(ms) })
+  return {
+    'kill NODE': (name) => text('story.fault.kill', subject(name)),
+    'power-loss NODE': (name) => text('story.fault.powerLoss', subject(name)),
+    'power-loss NODE keeps SURVIVAL': (name, word) => {
+      const kept = word as Survival
+      return text(kept === 'random' ? 'story.fault.powerLoss' : `story.keeps.${kept}`, subject(name))
+    },
+    'power-loss NODE in COUNT writes': (name, count) => text('story.fault.powerLossIn', { ...subject(name), count }),
+    'lose-disk NODE': (name) => text('story.fault.loseDisk', subject(name)),
+    'damage-log NODE': (name) => text('story.fault.damageLog', subject(name)),
+    'start NODE': (name) => text('story.fault.start', subject(name)),
+    'stop NODE': (name) => text('story.fault.stop', subject(name)),
+    'pause NODE': (name) => text('story.fault.pause', subject(name)),
+    'pause NODE after MESSAGE for MS': (name, kind, ms) =>
+      text('story.fault.pauseAfter', {
+        ...subject(name),
+        ...time(ms),
+        sends: text(`story.sends.${kind as MessageKind}`),
+      }),
+    'suspend NODE': (name) => text('story.fault.suspend', object(name)),
+    'resume NODE': (name) => text('story.fault.resume', subject(name)),
+    'disconnect NODE': (name) => text('story.fault.isolate', subject(name)),
+    'disconnect NODE from NODE': (name, other) => text('story.fault.disconnect', { ...subject(name), ...peer(other) }),
+    'disconnect NODE to NODE': (name, other) => text('story.fault.oneWay', { ...subject(name), ...peer(other) }),
+    'delay NODE to NODE MS': (name, other, ms) =>
+      text('story.fault.delay', { ...object(name), ...peer(other), ...time(ms) }),
+    'message NODE to NODE of REGION FATE': (name, other, region, fate) =>
+      text(`story.fate.${fate as keyof typeof messageFates}`, { ...object(name), ...peer(other), region }),
+    reconnect: () => text('story.fault.reconnect'),
+    'network SETTING SETTING? SETTING? SETTING?': (...words) => {
+      const given = words.filter((word) => word !== undefined)
+      const clauses = networkChanges(changeSettings(unknownNetwork, given), unknownNetwork)
+      if (clauses.length === 0) return text('story.fault.soundNetwork')
+      return text('story.fault.network', { settings: commaList(clauses) })
+    },
+    'disk NODE slow MS': (name, ms) => text('story.fault.slowDisk', { ...object(name), ...time(ms) }),
+    'disk NODE fail COUNT': (name, count) => text('story.fault.failingDisk', { ...object(name), count }),
+    'disk NODE hang': (name) => text('story.fault.hangingDisk', object(name)),
+    'disk NODE sound': (name) => text('story.fault.soundDisk', object(name)),
+    'slow-apply NODE MS': (name, ms) =>
+      ms === 0
+        ? text('story.fault.soundApply', subject(name))
+        : text('story.fault.slowApply', { ...subject(name), ...time(ms) }),
+    'slow-reads NODE MS': (name, ms) =>
+      ms === 0
+        ? text('story.fault.soundReads', subject(name))
+        : text('story.fault.slowReads', { ...subject(name), ...time(ms) }),
+    'clock NODE RATE': (name, rate) => {
+      if (rate === 1) return text('story.fault.soundClock', object(name))
+      const percent = threeDigits(100 * Math.abs(rate - 1))
+      return text(rate > 1 ? 'story.fault.fastClock' : 'story.fault.slowClock', { ...object(name), percent })
+    },
+    'clock NODE ahead MS': (name, ms) => text('story.fault.clockAhead', { ...object(name), ...time(ms) }),
+    'reseed WORD': () => text('story.fault.reseed'),
+    finish: () => text('story.fault.finish'),
+  } satisfies Partial<Table>
+}
+
+function stopPlace(moment: string, call: string, count: number): Text {
+  return text(`story.request.stopMoment.${moment as StopMoment}`, { call, number: count })
+}

@@ -1,0 +1,89 @@
+import { valuesOf } from '../../simulation/common/statements'
+import { text } from '../../../words/text'
+import { shortNodeName } from '../../../database/model/node-number'
+import type { RunAction } from '../../simulation/cluster/run-file'
+import type { StorySentence } from '../lab-view'
+import type { RecordedCluster, RegionRecording } from '../recording'
+import type { ActionJournal } from './action-journal'
+import { commaList, shownTime } from './story-words'
+
+/** Long enough for locks, leases and old versions to expire. */
+const LONG_MS = 10_000
+
+/** The new leaders of a region. @param isOnly whether the run has no other region */
+export function leaderNews({ regionId: region, replicas }: RegionRecording, isOnly: boolean): readonly StorySentence[] {
+  let newest = 0
+  return replicas.flatMap(({ role, term, storeId, at }) => {
+    if (role !== 'leader' || term <= newest) return []
+    newest = term
+    const node = shortNodeName(storeId)
+    return {
+      event: at,
+      text: isOnly ? text('story.news.leader', { node }) : text('story.news.leaderOf', { node, region }),
+    }
+  })
+}
+
+/** The splits, merges and moves of a region, each when its leader has applied it. */
+export function changeNews({ regionId: region, replicas }: RegionRecording): readonly StorySentence[] {
+  const news: StorySentence[] = []
+  let applied = 0
+  let voters: string | undefined
+  for (const { role, at: event, appliedIndex, entries, voterIds = [] } of replicas) {
+    if (role !== 'leader' || appliedIndex < applied) continue
+    for (const { kind, index } of entries) {
+      const isNew = index > applied && index <= appliedIndex
+      if (isNew && (kind === 'split' || kind === 'merge'))
+        news.push({ event, text: text(`story.news.${kind}`, { region }) })
+    }
+    applied = appliedIndex
+    const nodes = voterIds.toSorted((one, other) => one - other).map(shortNodeName)
+    if (nodes.join() !== (voters ?? nodes.join())) {
+      news.push({ event, text: text('story.news.voters', { region, nodes: commaList(nodes, 'story.items') }) })
+    }
+    voters = nodes.join()
+  }
+  return news
+}
+
+/** Reports when delayed faults strike. These wait for a write or a message. */
+export function delayedFaultNews(
+  actions: readonly RunAction[],
+  journal: ActionJournal,
+  clusters: readonly RecordedCluster[],
+): readonly StorySentence[] {
+  return actions.flatMap(({ event, action }) => {
+    const isPause = action.form === 'pause NODE after MESSAGE for MS'
+    if (!isPause && action.form !== 'power-loss NODE in COUNT writes') return []
+    const [name = ''] = valuesOf(action, 'NODE')
+    const node = shortNodeName(journal.leadersAt(action).named.get(name) ?? name)
+    const isHit = (cluster: RecordedCluster | undefined) =>
+      cluster?.nodes.some(
+        (each) => shortNodeName(each.name) === node && each.state === (isPause ? 'paused' : 'killed'),
+      ) === true
+    const hit = clusters.find((each, place) => each.at >= event && isHit(each) && !isHit(clusters[place - 1]))
+    return hit === undefined
+      ? []
+      : { event: hit.at, text: text(isPause ? 'story.news.paused' : 'story.news.down', { node }) }
+  })
+}
+
+/** Reports the paused nodes that the final check resumes, because they may give a wrong answer at once. */
+export const resumedNews = (clusters: readonly RecordedCluster[], checksFrom: number): readonly StorySentence[] =>
+  clusters.flatMap(({ at, nodes }, place) => {
+    if (at < checksFrom) return []
+    const wasPaused = (name: string) =>
+      clusters[place - 1]?.nodes.find((each) => each.name === name)?.state === 'paused'
+    return nodes
+      .filter(({ name, state }) => state === 'running' && wasPaused(name))
+      .map(({ name }) => ({ event: at, text: text('story.fault.resume', { node: shortNodeName(name) }) }))
+  })
+
+/** Reports long pauses between two actions. */
+export const waitingNews = (actions: readonly RunAction[]): readonly StorySentence[] =>
+  actions.flatMap(({ event, atMs = 0 }, place) => {
+    const ms = atMs - (actions[place - 1]?.atMs ?? atMs)
+    return ms < LONG_MS
+      ? []
+      : { event, text: text('story.news.pass', { time: shownTime(Math.round(ms / 1_000) * 1_000) }) }
+  })

@@ -1,0 +1,145 @@
+import type { Text, TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { LoggedRequest } from '../../simulation/cluster/clients/request-log'
+import { EXTRA_CLIENT } from '../common/lab-rules'
+import { shortNodeName } from '../../../database/model/node-number'
+import type { StorySentence } from '../lab-view'
+import type { RecordedReplica } from '../recording'
+import { shownWord } from './story-words'
+
+/** A request with the number of its action. Those of the extra client and of the final check have none. */
+export interface ToldRequest extends LoggedRequest {
+  readonly step?: number | undefined
+}
+
+/** The reasons why a rule is broken. */
+export interface Explanation {
+  /** The requests that the verdict depends on. */
+  readonly requests: readonly ToldRequest[]
+  readonly sentences: readonly StorySentence[]
+  /** One sentence that can be read without the others. */
+  readonly why: Text
+}
+
+/** A row that many clients change at once could otherwise fill the story. */
+const MOST_REQUESTS = 12
+
+/** Whether the request changes one row. */
+export const isRowWrite = ({ kind }: LoggedRequest): boolean =>
+  ['put', 'put-if', 'delete', 'put-vector', 'delete-vector'].includes(kind)
+
+/**
+ * Explains an answer that does not fit the other requests for its row.
+ *
+ * @param requests all requests of the run, in the order in which clients asked
+ * @param replicas the replicas of the region that answered
+ */
+export function explainAnswer(
+  wrong: ToldRequest,
+  requests: readonly ToldRequest[],
+  replicas: readonly RecordedReplica[],
+): Explanation {
+  const event = wrong.endedAt ?? wrong.askedAt
+  const missed = requests.find(({ mark }) => mark === 'missed')
+  const involved = requestsBehind(wrong, missed, requests)
+  const sentences: StorySentence[] = []
+  const early = involved.findLast((each) => isAnsweredTooEarly(each, replicas))
+  if (early?.endedAt !== undefined) {
+    sentences.push({ event: early.endedAt, text: text('lab.story.early', { node: storeOf(early) }) })
+  }
+  if (wrong.step !== undefined) sentences.push({ event, text: text('story.wrong.step', { step: wrong.step }) })
+  return { requests: involved, sentences, why: whyWrong(wrong, missed) }
+}
+
+/** The sentence about a request that belongs to no action. */
+export function requestSentence(request: LoggedRequest): Text {
+  const { kind, client, outcome, value } = request
+  const names = {
+    client: text(client === EXTRA_CLIENT ? 'story.other.extra' : 'story.other.check'),
+    key: pathOf(request, request.key),
+    table: shownWord(request.table ?? ''),
+  }
+  if (kind === 'scan' || kind === 'search') return text(`story.other.${kind}`, names)
+  const node = storeOf(request)
+  const word = shownWord(String(value))
+  const action = isRowWrite(request)
+    ? text('story.other.put', { ...names, value: word })
+    : text('story.other.get', names)
+  let answer = text('story.answer.value', { node, value: word })
+  if (outcome !== 'done') answer = text('story.answer.none')
+  else if (isRowWrite(request)) answer = text('story.answer.done', { node })
+  else if (value === null) answer = text('story.answer.nothing', { node })
+  return text('story.answered', { action, answer })
+}
+
+/** The wrong request, and those for its row since the value that it has returned was written. */
+function requestsBehind(
+  wrong: ToldRequest,
+  missed: ToldRequest | undefined,
+  requests: readonly ToldRequest[],
+): readonly ToldRequest[] {
+  const { key, value } = wrong.wrongRow ?? wrong
+  const ofRow = requests.filter(
+    (each) =>
+      each.table === wrong.table &&
+      (each.key === key || each.kind === 'delete-range') &&
+      each.askedAt <= (wrong.endedAt ?? Infinity) &&
+      each.outcome !== 'refused',
+  )
+  const source = ofRow.findLast((each) => each !== wrong && isRowWrite(each) && each.value === value)
+  const since = Math.min(missed?.askedAt ?? 0, source?.askedAt ?? Infinity)
+  // A read adds something only if it is the first to see a value.
+  const seen = new Set([value, missed?.value ?? null])
+  const between = ofRow.filter((each) => {
+    if (each.outcome === 'done' && (each.endedAt ?? 0) < since) return false
+    if (isRowWrite(each) || each.kind === 'delete-range') return true
+    if (each.kind !== 'get' || each.outcome !== 'done' || seen.has(each.value)) return false
+    seen.add(each.value)
+    return true
+  })
+  const involved = new Set([wrong, missed, source, ...between.slice(-MOST_REQUESTS)])
+  return requests.filter((each) => involved.has(each))
+}
+
+function whyWrong(wrong: LoggedRequest, missed: LoggedRequest | undefined): Text {
+  const answer = wrongAnswer(wrong)
+  const { value } = wrong.wrongRow ?? wrong
+  // Then another read has already seen a newer value.
+  if (missed === undefined || (!isRowWrite(wrong) && missed.value === value)) {
+    return text('story.wrong.noOrder', { answer })
+  }
+  return text('story.wrong.although', { answer, write: writeWords(missed) })
+}
+
+function wrongAnswer(wrong: LoggedRequest): Text {
+  const { key, value } = wrong.wrongRow ?? wrong
+  const names = { node: storeOf(wrong), key: pathOf(wrong, key), value: shownWord(String(value)) }
+  if (isRowWrite(wrong)) return text(wrong.outcome === 'done' ? 'story.wrong.done' : 'story.wrong.refused', names)
+  // In an answer with several rows, the mistake may be the client's own.
+  if (wrong.storeId === undefined) return text(value === null ? 'story.wrong.lacks' : 'story.wrong.has', names)
+  return text(value === null ? 'story.wrong.nothing' : 'story.wrong.value', names)
+}
+
+function writeWords({ kind, value }: LoggedRequest): Text {
+  if (kind.startsWith('delete')) return text('story.wrong.deletion')
+  return value === null ? text('story.wrong.itsWrite') : text('story.wrong.write', { value: shownWord(String(value)) })
+}
+
+const pathOf = ({ table }: LoggedRequest, key: string): string => shownWord(`${table ?? ''}/${key}`)
+
+const storeOf = ({ storeId }: LoggedRequest): TextValue =>
+  storeId === undefined ? text('story.answer.aStore') : shortNodeName(storeId)
+
+/** Whether the store had not committed a write when it confirmed it. */
+function isAnsweredTooEarly(request: LoggedRequest, replicas: readonly RecordedReplica[]): boolean {
+  const { kind, key: row, askedAt, endedAt = 0, outcome } = request
+  if (!['put', 'put-if', 'delete'].includes(kind) || outcome !== 'done') return false
+  const moments = replicas.filter(({ storeId }) => storeId === request.storeId)
+  const before = moments.findLast(({ at }) => at < askedAt)
+  const now = moments.findLast(({ at }) => at <= endedAt)
+  if (before === undefined || now === undefined) return false
+  // Only the last entries are recorded.
+  if ((now.entries[0]?.index ?? 0) > before.lastIndex + 1) return false
+  const committed = now.entries.filter(({ index }) => index > before.lastIndex && index <= now.committedIndex)
+  return !committed.some(({ key }) => key === row)
+}

@@ -1,0 +1,181 @@
+import type { ShortEntry } from '../../inspection/regions/log-entry'
+import { groupBy } from '../../../base/collections'
+import { nodeOfMember } from '../../../database/model/member-id'
+import type { Text, TextId, TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import { resultOfEntry } from '../common/lab-rules'
+import { shortNodeName } from '../../../database/model/node-number'
+import type { LabViolation, StorySentence } from '../lab-view'
+import type { RecordedReplica } from '../recording'
+import type { Explanation, ToldRequest } from './explain-answer'
+import { isRowWrite } from './explain-answer'
+
+type Replicas = ReadonlyMap<number, readonly RecordedReplica[]>
+
+/**
+ * The few events that explain why a rule about log entries is broken.
+ *
+ * @param requests all requests of the run
+ * @param replicas of the region in which the rule is broken
+ * @param isTwice whether a planted bug applies each write twice
+ * @returns undefined if only the message of the check explains it
+ */
+export function explainViolation(
+  violation: LabViolation,
+  requests: readonly ToldRequest[],
+  replicas: readonly RecordedReplica[],
+  isTwice: boolean,
+): Explanation | undefined {
+  const byStore = groupBy(replicas, ({ storeId }) => storeId)
+  const found = explainResults(violation, isTwice, byStore) ?? explainLoss(violation, byStore)
+  if (found === undefined) return undefined
+  const { entry, sentences, why } = found
+  const appendedAt = replicas.find(({ entries }) =>
+    entries.some(({ index, term }) => index === entry?.index && term === entry.term),
+  )?.at
+  const writes = requests.filter(
+    (each) => isRowWrite(each) && each.key === entry?.key && each.askedAt <= (appendedAt ?? 0),
+  )
+  const write = writes.findLast(({ value }) => value === entry?.value) ?? writes.at(-1)
+  // The result of a conditional write depends on the write before it.
+  const before =
+    write?.kind === 'put-if'
+      ? writes.slice(0, writes.indexOf(write)).findLast(({ outcome }) => outcome === 'done')
+      : undefined
+  return { requests: [before, write].filter((each) => each !== undefined), sentences, why }
+}
+
+/**
+ * Finds a confirmed write whose committed entry the leader lacks. The entry that the check names is not always a client's write.
+ *
+ * @param violation its node is the leader
+ * @param replicas of the region in which the rule is broken
+ */
+export function findWriteMissingOnLeader(
+  { nodeId, regionId }: Pick<LabViolation, 'nodeId' | 'regionId'>,
+  requests: readonly ToldRequest[],
+  replicas: readonly RecordedReplica[],
+): ToldRequest | undefined {
+  const leader = replicas.findLast(({ storeId }) => storeId === nodeOfMember(nodeId))
+  if (leader === undefined) return undefined
+  const isLacking = ({ index, term }: ShortEntry) =>
+    index > leader.lastIndex || leader.entries.some((own) => own.index === index && own.term !== term)
+  const committed = replicas.flatMap(({ entries, committedIndex }) =>
+    entries.filter(({ index }) => index <= committedIndex),
+  )
+  return requests.findLast((request) => {
+    if (request.regionId !== regionId || request.outcome !== 'done' || !isRowWrite(request)) return false
+    // A client that repeats a request causes several entries, and one of them is enough.
+    const own = committed.filter((entry) => isEntryOf(request, entry))
+    return own.length > 0 && own.every(isLacking)
+  })
+}
+
+const isEntryOf = ({ kind, key, value }: ToldRequest, entry: ShortEntry): boolean =>
+  entry.key === key && (kind === 'delete' ? entry.kind === 'delete' : entry.value === value)
+
+/** Returns the transactions that the message of a check names, by their start timestamps or by the values that they append. */
+export function transactionsBehind(
+  { text: said }: Pick<LabViolation, 'text'>,
+  requests: readonly ToldRequest[],
+): readonly ToldRequest[] {
+  const { start, transaction, value, other } = typeof said === 'object' && 'id' in said ? said.parameters : {}
+  const starts = new Set([start, transaction, other])
+  const values = new Set([value, other])
+  return requests.filter(
+    (each) =>
+      each.startTs !== undefined &&
+      (starts.has(each.startTs) || (each.kind === 'append' && values.has(String(each.value)))),
+  )
+}
+
+/** Two stores that applied one entry differently, or one store before and after a restart. */
+function explainResults(violation: LabViolation, isTwice: boolean, byStore: Replicas) {
+  const found = parametersOf(violation, 'violations.otherResult')
+  if (found === undefined) return undefined
+  const { event } = violation
+  const { node: last, peer: first, term, result, peerResult } = found
+  const index = Number(found['index'])
+  const entry = findEntry(byStore, index, Number(term))
+  const step = (member: TextValue | undefined, json: TextValue | undefined): StorySentence => {
+    const storeId = nodeOfMember(Number(member))
+    const moments = byStore.get(storeId) ?? []
+    const place = moments.findIndex(({ appliedIndex }) => appliedIndex >= index)
+    const applied = moments[place]
+    const [from, to] = [(moments[place - 1]?.appliedIndex ?? index - 1) + 1, applied?.appliedIndex ?? index]
+    const entries = from < to ? text('lab.story.entries', { from, to }) : text('live.message.entry', { index })
+    const names = {
+      node: shortNodeName(storeId),
+      index,
+      entry: nameOfEntry(entry),
+      result: resultOfEntry(typeof json === 'string' ? json : ''),
+    }
+    const said = isTwice ? text('lab.story.appliedTwice', { ...names, entries }) : text('lab.story.applied', names)
+    return { event: applied?.at ?? event, text: said }
+  }
+  const latest = step(last, result)
+  const sentences = [step(first, peerResult), last === first ? { ...latest, event } : latest]
+  return { entry, sentences, why: text('story.wrong.results', { index, entry: nameOfEntry(entry) }) }
+}
+
+/** A committed entry that stores have lost. */
+function explainLoss(violation: LabViolation, byStore: Replicas) {
+  const { message, event, nodeId } = violation
+  const found = parametersOf(violation, 'violations.leadsWithout')
+  // An error of the Raft core, in the words of etcd.
+  const wanted = found?.['index'] ?? /tocommit\((\d+)/.exec(message)?.[1]
+  const knownTerm = found?.['term'] === undefined ? undefined : Number(found['term'])
+  if (wanted === undefined) return undefined
+  const index = Number(wanted)
+  const has = ({ entries }: RecordedReplica, term: number) =>
+    entries.some((entry) => entry.index === index && entry.term === term)
+  const hasConfirmed = ({ savedIndex, claimedIndex = savedIndex }: RecordedReplica) => claimedIndex >= index
+  const isCommit = ({ role, committedIndex }: RecordedReplica) => role === 'leader' && committedIndex >= index
+  const [committed] = [...byStore.values()]
+    .flat()
+    .filter((moment) => isCommit(moment) && (knownTerm === undefined || has(moment, knownTerm)))
+    .sort((one, other) => one.at - other.at)
+  const term = knownTerm ?? committed?.entries.find((each) => each.index === index)?.term ?? NaN
+  const entry = findEntry(byStore, index, term)
+  const steps: StorySentence[] = []
+  if (committed !== undefined) {
+    const names = { node: shortNodeName(committed.storeId), index, entry: nameOfEntry(entry) }
+    steps.push({ event: committed.at, text: text('lab.story.committed', names) })
+  }
+  for (const moments of byStore.values()) {
+    const lost = moments.find((now, place) => {
+      const before = moments[place - 1]
+      const hadIt = before !== undefined && hasConfirmed(before) && has(before, term)
+      return now.at >= (committed?.at ?? 0) && !now.isGone && !hasConfirmed(now) && hadIt
+    })
+    if (lost === undefined) continue
+    steps.push({ event: lost.at, text: text('lab.story.lost', { node: shortNodeName(lost.storeId), index }) })
+  }
+  const id = found === undefined ? 'lab.story.told' : 'lab.story.leads'
+  const node = shortNodeName(nodeOfMember(nodeId))
+  const why = text(found === undefined ? 'story.wrong.lacksEntry' : 'story.wrong.leads', {
+    node,
+    index,
+    entry: nameOfEntry(entry),
+  })
+  return { entry, sentences: [...steps, { event, text: text(id, { node, index }) }], why }
+}
+
+function findEntry(byStore: Replicas, index: number, term: number): ShortEntry | undefined {
+  for (const { entries } of [...byStore.values()].flat()) {
+    const found = entries.find((entry) => entry.index === index && entry.term === term)
+    if (found !== undefined) return found
+  }
+  return undefined
+}
+
+function nameOfEntry(entry: ShortEntry | undefined): TextValue {
+  if (entry === undefined) return '?'
+  const { kind, key } = entry
+  if (key === undefined || !['put', 'delete', 'prewrite'].includes(kind)) return text(`logEntry.word.${kind}`, {})
+  return text(kind === 'delete' ? 'lab.action.delete' : 'lab.action.put', { target: key })
+}
+
+/** Undefined if the violation has another text. */
+const parametersOf = ({ text: said }: LabViolation, id: TextId): Text['parameters'] | undefined =>
+  typeof said === 'object' && 'id' in said && said.id === id ? said.parameters : undefined

@@ -1,0 +1,70 @@
+import type { Text, TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import { parseRun } from '../../simulation/cluster/run-file'
+import type { NetworkSettings, RunSettings } from '../../simulation/cluster/run-settings'
+import { commaList, shownWord, threeDigits } from './story-words'
+
+/** A new setting does not compile until it has words, or is left out on purpose. */
+type Clauses<Settings> = {
+  readonly [Name in keyof Settings]-?: (
+    value: NonNullable<Settings[Name]>,
+    usual: Settings[Name],
+  ) => Text | readonly TextValue[]
+}
+
+/** Before it is shortened, a run has dozens of settings. */
+const MOST_CLAUSES = 7
+
+const range = ([least, most]: readonly [number, number]) => [...new Set([least, most].map(threeDigits))].join('–')
+const percent = (share: number) => ({ percent: threeDigits(100 * share) })
+
+const networkClauses: Clauses<NetworkSettings> = {
+  delay: (delay) => text('story.setup.delay', { ms: range(delay) }),
+  loss: (share) => text('story.setup.loss', percent(share)),
+  duplicate: (share) => text('story.setup.duplicate', percent(share)),
+  reorder: (share) => text('story.setup.reorder', percent(share)),
+}
+
+const settingClauses: Clauses<RunSettings> = {
+  seed: () => [],
+  program: () => [],
+  // It gets a sentence of its own.
+  bug: () => [],
+  coordinators: (count) => text('story.setup.coordinators', { count }),
+  stores: (count) => text('story.setup.stores', { count }),
+  network: (network, usual) => networkChanges(network, usual),
+  disk: ({ sync }) => text('story.setup.sync', { ms: range(sync) }),
+  messageBytes: (count) => text('story.setup.messageBytes', { count }),
+  engine: (engine) => (engine === 'durable' ? text('story.setup.durable') : []),
+  segmentBytes: (count) => text('story.setup.segmentBytes', { count }),
+  // These use the same names as the documentation.
+  overrides: (values) => Object.entries(values).map(([name, value]) => `${name}=${shownWord(value)}`),
+}
+
+function differences<Settings extends object>(
+  clauses: Clauses<Settings>,
+  own: Settings,
+  usual: Settings,
+): readonly TextValue[] {
+  return (Object.keys(clauses) as Array<keyof Settings>).flatMap<TextValue>((name) => {
+    const value = own[name]
+    if (value === undefined || value === null || JSON.stringify(value) === JSON.stringify(usual[name])) return []
+    return clauses[name](value, usual[name])
+  })
+}
+
+/** A clause for each setting of a network that differs from the usual one. */
+export const networkChanges = (network: NetworkSettings, usual: NetworkSettings): readonly TextValue[] =>
+  differences(networkClauses, network, usual)
+
+/** The settings that differ from the defaults, and the planted bug. Empty if there are none. */
+export function setupSentences(settings: RunSettings): readonly Text[] {
+  const all = differences(settingClauses, settings, parseRun('dingo-lab 1\nseed 1').settings)
+  const count = all.length - MOST_CLAUSES
+  const clauses = count > 0 ? [...all.slice(0, MOST_CLAUSES), text('story.setup.more', { count })] : all
+  const { bug } = settings
+  return [
+    ...(clauses.length === 0 ? [] : [text('story.setup.all', { settings: commaList(clauses) })]),
+    ...(bug === undefined ? [] : [text('story.setup.bug', { bug: text(`lab.bug.${bug}`, {}) })]),
+  ]
+}

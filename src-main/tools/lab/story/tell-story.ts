@@ -1,0 +1,165 @@
+import { ruleOf } from '../common/lab-rules'
+import { verdictNameOf } from '../common/lab-verdicts'
+import { valuesOf } from '../../simulation/common/statements'
+import { text } from '../../../words/text'
+import type { RunAction } from '../../simulation/cluster/run-file'
+import type { RunSettings } from '../../simulation/cluster/run-settings'
+import type { LabViolation, StorySentence } from '../lab-view'
+import type { RecordedCluster, RegionRecording } from '../recording'
+import type { ActionEnd, ActionJournal } from './action-journal'
+import { actionSentence } from './action-sentences'
+import { changeNews, delayedFaultNews, leaderNews, resumedNews, waitingNews } from './cluster-news'
+import { explainAnswer, requestSentence } from './explain-answer'
+import { explainViolation, transactionsBehind } from './explain-violation'
+import { setupSentences } from './setting-sentences'
+
+/** A story lists all actions if there are at most this many. */
+export const MOST_TOLD_ACTIONS = 30
+/** A longer run lists this many actions before the mistake, besides its faults and the requests that the verdict depends on. */
+const LAST_ACTIONS = 12
+/** Far more than a run of a search has. A run from a file can have thousands. */
+const MOST_FAULTS = 500
+/** The actions that only read or write rows. */
+const rowRequests = /^(put|get|insert|delete|scan|batch|append|read|search)\b/
+/** The actions that prepare a run or end it, and the settings of clocks. */
+const settingActions = /^(\S*table|schedulers|eager-client|clock|reseed|finish)\b/
+const regionChanges = /^(split|merge|move|transfer)\b/
+/** This many sentences fit between the setup and the broken rule in a window 800 px high, even if a few of them wrap. */
+const SENTENCES_ON_SCREEN = 24
+/** If there are no reasons, the check's message takes up as much space as this many sentences. */
+const SENTENCES_OF_MESSAGE = 3
+/** Actions take priority over news. */
+const LEAST_NEWS = 3
+
+/** A recorded branch that breaks a rule. */
+export interface FailedRun {
+  readonly settings: RunSettings
+  /** The actions, with the events at which they happened. */
+  readonly actions: readonly RunAction[]
+  readonly journal: ActionJournal
+  readonly violation: LabViolation
+  readonly firstEvent: number
+  readonly clusters: readonly RecordedCluster[]
+  readonly regions: readonly RegionRecording[]
+}
+
+/** An action with its number, from 1. */
+interface NumberedAction extends RunAction {
+  readonly step: number
+  readonly end: ActionEnd
+}
+
+/** What happened: the settings, each action with its answer, a few events in between, and the broken rule. */
+export function tellStory(run: FailedRun): readonly StorySentence[] {
+  const { settings, journal, violation, firstEvent, regions } = run
+  const requests = journal.requestsOf(run.actions)
+  const wrong = ruleOf(violation) === 'reads' ? requests.find(({ mark }) => mark === 'wrong') : undefined
+  const mistakeAt = wrong?.endedAt ?? violation.event
+  // The coordinators' Raft group is not recorded.
+  const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? {}
+  const explanation =
+    wrong === undefined
+      ? explainViolation(violation, requests, replicas, settings.bug === 'double-writes')
+      : explainAnswer(wrong, requests, replicas)
+  const involved = explanation?.requests ?? transactionsBehind(violation, requests)
+  const reasonSteps = new Set(involved.map(({ step }) => step))
+  const withoutAction = (explanation?.requests ?? [])
+    .filter(({ step }) => step === undefined)
+    .map((each) => ({ event: Math.min(each.endedAt ?? each.askedAt, mistakeAt), text: requestSentence(each) }))
+  const reasons = [...withoutAction, ...(explanation?.sentences ?? [])].map((each) => ({ ...each, isReason: true }))
+
+  const all = run.actions.map((each, place) => ({ ...each, step: place + 1, end: journal.endOf(each.action) }))
+  const actions = all.length > MOST_TOLD_ACTIONS ? chooseActions(all, reasonSteps, mistakeAt) : all
+  const count = all.length - actions.length
+  const opening = [...setupSentences(settings), ...(count === 0 ? [] : [text('story.leftOut', { count })])]
+  const room = Math.max(LEAST_NEWS, SENTENCES_ON_SCREEN - actions.length - (reasons.length || SENTENCES_OF_MESSAGE))
+  const steps = actions.map((each) => ({
+    ...stepOf(each, all, journal),
+    regionId: journal.regionAt(each.action),
+    isReason: reasonSteps.has(each.step),
+    isMinor: !reasonSteps.has(each.step) && isBackground(each, run),
+  }))
+  const news = newsOf(run, wrong?.endedAt)
+    .slice(-room)
+    .map((each) => ({ ...each, isMinor: isElsewhere(each.regionId, violation) }))
+  // An action follows everything that its event has caused, but it may itself cause a loss or a resumption at once.
+  const resumed = resumedNews(run.clusters, checksFrom(run)).filter(({ event }) => event <= (wrong?.endedAt ?? 0))
+  return [
+    ...opening.map((said) => {
+      const isReason = said.id === 'story.setup.bug'
+      return { event: firstEvent, text: said, isReason, isMinor: !isReason }
+    }),
+    ...inOrder([...news, ...steps, ...resumed, ...about(violation, reasons)]),
+    {
+      event: mistakeAt,
+      regionId: violation.regionId,
+      text: text('story.broken', { rule: text(`lab.broken.${verdictNameOf(violation)}`) }),
+      broken: explanation === undefined ? 'unexplained' : 'explained',
+      why: explanation?.why,
+    },
+  ]
+}
+
+/** For a long run: the requests that the verdict depends on, all faults before the mistake, and the last actions before it. */
+function chooseActions(
+  all: readonly NumberedAction[],
+  reasonSteps: ReadonlySet<number | undefined>,
+  mistakeAt: number,
+): readonly NumberedAction[] {
+  const before = all.filter(({ event }) => event <= mistakeAt)
+  const faults = before.filter(({ action }) => !rowRequests.test(action.form))
+  const chosen = new Set([...faults.slice(-MOST_FAULTS), ...before.slice(-LAST_ACTIONS)])
+  return all.filter((each) => chosen.has(each) || reasonSteps.has(each.step))
+}
+
+const isElsewhere = (regionId: number | undefined, violation: LabViolation): boolean =>
+  regionId !== undefined && regionId !== (violation.regionId ?? regionId)
+
+/** Settings, requests for rows, changes of other regions, and resuming a node that runs anyway. */
+function isBackground({ action, event }: RunAction, { journal, violation, clusters }: FailedRun): boolean {
+  if (regionChanges.test(action.form)) return isElsewhere(journal.regionAt(action), violation)
+  if (action.form !== 'resume NODE') return settingActions.test(action.form) || rowRequests.test(action.form)
+  const [node] = valuesOf(action, 'NODE')
+  const before = clusters.findLast(({ at }) => at < event)
+  return before?.nodes.find(({ name }) => name === node)?.state === 'running'
+}
+
+const checksFrom = ({ actions }: FailedRun): number =>
+  actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
+
+const inOrder = (sentences: readonly StorySentence[]) => sentences.toSorted((one, other) => one.event - other.event)
+
+const about = ({ regionId }: Pick<StorySentence, 'regionId'>, sentences: readonly StorySentence[]) =>
+  sentences.map((each) => ({ ...each, regionId }))
+
+function stepOf(
+  { event, action, step, end }: NumberedAction,
+  all: readonly NumberedAction[],
+  journal: ActionJournal,
+): StorySentence {
+  const sentence = actionSentence(action, journal.leadersAt(action))
+  if (end.words === undefined) return { event, step, text: sentence }
+  const said = { action: sentence, answer: end.words }
+  const last = all.findLast((each) => each.event < end.event)?.step ?? 0
+  const isLate = last > step && end.words.id !== 'story.answer.none'
+  return {
+    event,
+    step,
+    text: isLate ? text('story.answeredLater', { ...said, step: last }) : text('story.answered', said),
+  }
+}
+
+/** @param wrongAt the event of a wrong answer. Nothing after it explains it */
+function newsOf(run: FailedRun, wrongAt: number | undefined): readonly StorySentence[] {
+  const { actions, regions, violation, journal, clusters } = run
+  const concerned = regions.filter(({ regionId }) => regionId === (violation.regionId ?? regionId))
+  // The final check restarts all nodes, and their elections explain nothing else.
+  const until = wrongAt ?? checksFrom(run)
+  const before = [
+    ...concerned.flatMap((region) => about(region, leaderNews(region, regions.length === 1))),
+    ...delayedFaultNews(actions, journal, clusters),
+    ...waitingNews(actions),
+  ].filter(({ event }) => event <= until)
+  const changes = regions.flatMap((region) => about(region, changeNews(region)))
+  return inOrder([...before, ...changes.filter(({ event }) => event <= (wrongAt ?? Infinity))])
+}

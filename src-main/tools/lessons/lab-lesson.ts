@@ -1,0 +1,152 @@
+import type { BranchRecording, LabAction, LabBranch, LabPosition, LabRunView } from '../lab/lab-view'
+import type { RecordedReplica, RegionRecording } from '../lab/recording'
+import { nodeOfMember } from '../../database/model/member-id'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { LessonText } from './lesson'
+import { lessonFailed } from './lesson-failure'
+import type { LabStatement } from './lesson-file'
+import type { LessonPlace } from './lesson-place'
+
+/** The parts of the Lab that lessons use. */
+export interface LessonLab {
+  readonly view: { readonly runId: number; readonly run: LabRunView | undefined }
+  /** @returns unsubscribes */
+  onChange(listener: () => void): () => void
+  openExample(exampleId: string): Promise<void>
+  recording(branch: string): Promise<BranchRecording>
+  region(branch: string, regionId: number): Promise<string>
+  act(position: LabPosition, actions: readonly string[]): Promise<string>
+}
+
+const MAIN = 'main'
+
+/** Performs the statements of a lesson on an example run, which it leaves open. */
+export class LabLesson implements LessonPlace {
+  readonly regionId = undefined
+  readonly traceId = undefined
+  readonly search = undefined
+  readonly message = undefined
+  readonly #lab: LessonLab
+  readonly #exampleId: string
+  readonly #signal: AbortSignal
+  #runId = 0
+  #position: LabPosition | undefined
+
+  /** @param signal ends all waiting */
+  constructor(lab: LessonLab, exampleId: string, signal: AbortSignal) {
+    this.#lab = lab
+    this.#exampleId = exampleId
+    this.#signal = signal
+  }
+
+  get position(): LabPosition | undefined {
+    return this.#position
+  }
+
+  async prepare(): Promise<void> {
+    await this.#lab.openExample(this.#exampleId)
+    this.#runId = this.#lab.view.runId
+    const { firstEvent } = await this.#simulated(MAIN)
+    this.#position = { branch: MAIN, event: firstEvent }
+  }
+
+  async perform({ form, values: [first = '', second = ''] }: LabStatement): Promise<void> {
+    const position = this.#position ?? { branch: MAIN, event: 0 }
+    const branch = await this.#simulated(position.branch)
+    const goTo = (event: number | undefined) => {
+      if (event === undefined) throw lessonFailed('other')
+      this.#position = { ...position, event }
+    }
+    switch (form) {
+      case 'go to violation':
+        goTo(branch.violation?.event)
+        return
+      case 'go to ACTION':
+        goTo(actionOf(branch, first, position).event)
+        return
+      case 'go before ACTION':
+        goTo(actionOf(branch, first, position).event - 1)
+        return
+      case 'go to answer of ACTION':
+        goTo(actionOf(branch, first, position).answer?.event)
+        return
+      case 'go to EVENT of NODE': {
+        const replicas = await this.#replicas(branch, second)
+        goTo(replicas.find(({ at, event }) => at > position.event && event?.kind === first)?.at)
+        return
+      }
+      case 'do ACTION': {
+        const name = await this.#lab.act(position, [first])
+        await this.#simulated(name)
+        this.#position = { ...position, branch: name }
+        return
+      }
+      case 'expect violation':
+      case 'expect no violation':
+        if ((branch.violation === undefined) !== (form === 'expect no violation')) throw lessonFailed('other')
+        return
+      case 'expect leader NODE in term TERM': {
+        const replicas = await this.#replicas(branch, first)
+        const replica = replicas.findLast(({ at }) => at <= position.event)
+        if (replica?.role !== 'leader' || replica.term !== Number(second)) throw lessonFailed('other')
+      }
+    }
+  }
+
+  fill(text: LessonText): LessonText {
+    return text
+  }
+
+  /** Does nothing, because a lesson in the Lab pauses no requests. */
+  resume(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  end(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  /** The run stays open: the user may want to explore it. */
+  leave(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  /** The recorded states of a store's replica of the first region. */
+  async #replicas({ name }: LabBranch, store: string): Promise<readonly RecordedReplica[]> {
+    const { regions, clusters } = await this.#lab.recording(name)
+    const storeId = clusters[0]?.nodes.find((node) => node.name === store)?.nodeId
+    const region = await this.#lab.region(name, regions[0]?.regionId ?? 0)
+    const { replicas } = JSON.parse(region) as RegionRecording
+    return replicas.filter((replica) => nodeOfMember(replica.storeId) === storeId)
+  }
+
+  /** Waits until a branch is simulated. */
+  #simulated(name: string): Promise<LabBranch> {
+    return new Promise((resolve, reject) => {
+      const look = () => {
+        const { runId, run } = this.#lab.view
+        const branch = run?.branches.find((each) => each.name === name)
+        if (this.#signal.aborted) settle(() => reject(new SandboxError('CANCELLED', text('labErrors.lessonStopped'))))
+        else if (runId !== this.#runId || branch === undefined) settle(() => reject(lessonFailed('otherRun')))
+        else if (branch.state === 'done') settle(() => resolve(branch))
+      }
+      const unsubscribe = this.#lab.onChange(look)
+      const settle = (end: () => void) => {
+        unsubscribe()
+        this.#signal.removeEventListener('abort', look)
+        end()
+      }
+      this.#signal.addEventListener('abort', look)
+      look()
+    })
+  }
+}
+
+/** The next such action after the cursor, or else the last one. */
+function actionOf({ actions }: LabBranch, text: string, cursor: LabPosition): LabAction {
+  const same = actions.filter((each) => each.text === text)
+  const action = same.find(({ event }) => event > cursor.event) ?? same.at(-1)
+  if (action === undefined) throw lessonFailed('other')
+  return action
+}

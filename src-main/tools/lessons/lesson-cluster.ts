@@ -1,0 +1,414 @@
+import type { ClusterClient, DefinedTable } from '../../database/client/cluster-client'
+import type { VectorTable } from '../../database/client/vectors/vector-table'
+import type { ClusterControl } from '../../database/cluster/cluster-control'
+import type { Clock } from '../../base/env'
+import { assert } from '../../base/errors/assert'
+import { colourRows } from '../../database/client/common/colour-rows'
+import { COLOUR_INDEX, isLessonColourTable, LESSON_COLOUR_TABLE } from '../../database/client/common/colour-vector'
+import { storeIdsOf } from '../../database/model/region'
+import { LESSON_TABLE } from './common/lesson-table'
+import { storeNumber } from '../../database/model/node-number'
+import { isTransactionalKey } from '../../database/model/keys/store-key'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { REST_UNTIL } from '../../database/model/scheduling'
+import type { StorageEngineName } from '../../database/model/rows/table-description'
+import type { LessonStoreRole } from './lesson-file'
+import { lessonStoreRoles } from './lesson-file'
+import type { LessonFailure } from './lesson-failure'
+import { lessonFailed } from './lesson-failure'
+import type { Transfer } from '../stepping/transfers'
+
+export interface LessonClusterParts {
+  readonly clock: Clock
+  /** May repeat writes, because only the lesson writes to its table. */
+  readonly client: ClusterClient
+  /** Opens another client, which the lesson may stop at any time. */
+  readonly openProgram: () => ClusterClient
+  readonly host: Pick<
+    ClusterControl,
+    'nodes' | 'startNode' | 'stopNode' | 'killNode' | 'faults' | 'addStore' | 'repairAll'
+  >
+}
+
+/** The contents of a lesson's table. */
+export type LessonRows = 'pairs' | 'transactions' | 'colours'
+
+const TABLE = 'lesson'
+/** In a lesson with more stores, the others have no replica. */
+export const MOST_REPLICAS = 3
+/** With time for the lease of the former leader. */
+const LEADER_WITHIN_MS = 30_000
+const COPIES_WITHIN_MS = 30_000
+const STATE_TIMEOUT_MS = 1_000
+/** If the program ends during a lesson, the schedulers continue after this time. */
+const LONGEST_LESSON_MS = 30 * 60_000
+
+/** The table of a lesson, and the stores of its region. Rows are named by their keys. */
+export class LessonCluster {
+  readonly #parts: LessonClusterParts
+  readonly #signal: AbortSignal
+  /** A name that no table has. */
+  #name = TABLE
+  #table: DefinedTable | undefined
+  /** Only in a lesson that compares engines. */
+  readonly #ofEngine = new Map<StorageEngineName, { readonly table: DefinedTable; readonly regionId: number }>()
+  #colours: VectorTable | undefined
+  #regionId: number | undefined
+  /** Those with a replica, in the order of {@link lessonStoreRoles}. */
+  #stores: readonly number[] = []
+  /** Whose raw engine the lesson looks at: the first leader. */
+  engineStoreId = 0
+  /** A running store without a replica of the region. */
+  #free: number | undefined
+  #program: ClusterClient | undefined
+  /** The last creation, split or move, which may still be paused. */
+  #change: Promise<unknown> = Promise.resolve()
+  /** By the lesson, from all other nodes. */
+  #disconnected: number | undefined
+
+  /** @param signal ends all waiting */
+  constructor(parts: LessonClusterParts, signal: AbortSignal) {
+    this.#parts = parts
+    this.#signal = signal
+  }
+
+  get regionId(): number | undefined {
+    return this.#regionId
+  }
+
+  /** The stores that have a replica at the start, and one that has none. */
+  get storeIds(): readonly number[] {
+    return this.#free === undefined ? this.#stores : [...this.#stores, this.#free]
+  }
+
+  get tableName(): string {
+    return this.#table?.name ?? this.#name
+  }
+
+  get colours(): VectorTable {
+    if (this.#colours === undefined) throw new SandboxError('INTERNAL', 'The lesson has no table of colours.')
+    return this.#colours
+  }
+
+  /**
+   * Repairs what is broken, and adds missing stores.
+   * @param stores that the lesson needs
+   */
+  async prepare(stores: number): Promise<void> {
+    const { client, clock, host } = this.#parts
+    // A store that does not start is replaced by a new one.
+    await host.repairAll().catch(() => undefined)
+    while (this.#running().length < stores) await host.addStore()
+    await removeLessonTables(client)
+    await stopSchedulersUntil(client, clock.wallTimeMs() + LONGEST_LESSON_MS)
+    // After a long silence, a store takes no replica until the coordinators hear from it again.
+    await this.until('notCaughtUp', COPIES_WITHIN_MS, async () => {
+      const known = await client.inspection.stores()
+      const online = new Set(known.flatMap(({ id, state }) => (state === 'STORE_NORMAL' ? id : [])))
+      return this.#running().every(({ nodeId }) => online.has(nodeId))
+    })
+    this.#name = await this.#freeName(TABLE, '-')
+  }
+
+  #running() {
+    return this.#parts.host.nodes().filter(({ role, state }) => role === 'store' && state === 'running')
+  }
+
+  /** Creates the table with a single region, and gives its stores their roles. Call it after {@link prepare}. */
+  create(rows: LessonRows, traceId?: string): Promise<void> {
+    return this.#changeRegion(this.#create(rows, traceId))
+  }
+
+  /** Resolves when more than half of the table's stores have deleted it, which may take as long as the user reads. */
+  async drop(traceId: string): Promise<void> {
+    assert(this.#table !== undefined, 'the lesson has its table')
+    const options = { wait: true, traceId, timeoutMs: LONGEST_LESSON_MS, signal: this.#signal }
+    await this.#parts.client.tables.drop(this.#table, options)
+  }
+
+  async #create(rows: LessonRows, traceId: string | undefined): Promise<void> {
+    const { client } = this.#parts
+    const replicas = Math.min(this.#running().length, MOST_REPLICAS)
+    const [region] = await (rows === 'colours'
+      ? this.#createColours(replicas)
+      : this.#createTable(replicas, rows, traceId))
+    this.#regionId = Number(region?.id?.entityId ?? 0)
+    const { entry } = await client.regions.get(this.#regionId)
+    this.#stores = storeIdsOf(entry).sort((one, other) => one - other)
+    this.#free = this.#running().find(({ nodeId }) => !this.#stores.includes(nodeId))?.nodeId
+    await this.waitLeader()
+    this.engineStoreId = this.nodeOf('leader')
+    // A store that has just started would still receive older entries.
+    if (replicas > 1) await this.waitCopies()
+  }
+
+  /** Adds a table on RocksEngine and one on MemEngine, both on the store `leader`. Call it after {@link create}. */
+  async addOtherEngines(): Promise<void> {
+    const { tables } = this.#parts.client
+    assert(this.#table !== undefined && this.#regionId !== undefined, 'the lesson has its first table')
+    this.#ofEngine.set('raft', { table: this.#table, regionId: this.#regionId })
+    for (const engine of ['rocks', 'memory'] as const) {
+      const name = await this.#freeName(`${TABLE}-${engine}`, '-')
+      const table = await tables.create({ name, comment: LESSON_TABLE, engine, storeId: this.nodeOf('leader') })
+      const [region] = await tables.regions(table)
+      this.#ofEngine.set(engine, { table, regionId: Number(region?.id?.entityId ?? 0) })
+    }
+  }
+
+  /** Chooses the table and region of later calls. The roles of the stores remain those of the region with Raft. */
+  useEngine(engine: StorageEngineName): void {
+    const chosen = this.#ofEngine.get(engine)
+    assert(chosen !== undefined, 'the lesson has a table on each engine')
+    this.#table = chosen.table
+    this.#regionId = chosen.regionId
+  }
+
+  async #createTable(replicas: number, rows: LessonRows, traceId: string | undefined) {
+    const { tables } = this.#parts.client
+    this.#table = await tables.create(
+      {
+        name: this.#name,
+        comment: LESSON_TABLE,
+        replicas,
+        ...(rows === 'transactions' && { namespace: 'x' }),
+      },
+      // The user reads while a traced creation is paused.
+      traceId === undefined ? {} : { traceId, timeoutMs: LONGEST_LESSON_MS, signal: this.#signal },
+    )
+    return tables.regions(this.#table)
+  }
+
+  async #createColours(replicas: number) {
+    const { vectors } = this.#parts.client
+    this.#colours = await vectors.create({
+      name: await this.#freeName(LESSON_COLOUR_TABLE, '_'),
+      ...COLOUR_INDEX,
+      replicas,
+    })
+    await vectors.put(this.#colours, colourRows())
+    return vectors.regions(this.#colours)
+  }
+
+  async #freeName(wanted: string, separator: string): Promise<string> {
+    const { tables, vectors } = this.#parts.client
+    const taken = new Set([...(await tables.list()), ...(await vectors.list())].map(({ name }) => name))
+    for (let number = 2, name = wanted; ; number++) {
+      if (!taken.has(name)) return name
+      name = `${wanted}${separator}${String(number)}`
+    }
+  }
+
+  keyOf(row: string): Uint8Array {
+    if (this.#table === undefined) throw new SandboxError('INTERNAL', 'The lesson has not chosen its table yet.')
+    return this.#parts.client.tables.keys(this.#table).encode(new TextEncoder().encode(row))
+  }
+
+  async put(row: string, value: string): Promise<void> {
+    const { kv, transactions } = this.#parts.client
+    const key = this.keyOf(row)
+    const bytes = new TextEncoder().encode(value)
+    if (isTransactionalKey(key)) await transactions.run((transaction) => transaction.put(key, bytes))
+    else await kv.put(key, bytes)
+  }
+
+  async get(row: string): Promise<string | undefined> {
+    const { kv, transactions } = this.#parts.client
+    const key = this.keyOf(row)
+    return textOf(
+      isTransactionalKey(key) ? await transactions.run((transaction) => transaction.get(key)) : await kv.get(key),
+    )
+  }
+
+  transfer(amount: string, from: string, to: string): Transfer {
+    return { amount: Number(amount), from: this.keyOf(from), to: this.keyOf(to) }
+  }
+
+  /** Sends the traced transfers. */
+  get program(): ClusterClient {
+    return (this.#program ??= this.#parts.openProgram())
+  }
+
+  /** Stops the lesson's other program, whose transactions then neither end nor continue. */
+  async stopProgram(): Promise<void> {
+    await this.#program?.close()
+    this.#program = undefined
+  }
+
+  /** Reads what this store has applied, whether it leads or not. */
+  async copyOn(role: LessonStoreRole, row: string): Promise<string | undefined> {
+    return textOf((await this.#locate(this.nodeOf(role), row))?.value)
+  }
+
+  /** The new region gets the rows before this one. */
+  split(row: string, traceId?: string): Promise<void> {
+    const { regions } = this.#parts.client
+    return this.#changeRegion(regions.split(this.keyOf(row), { wait: true, traceId }))
+  }
+
+  /** Moves a replica to the store without one. */
+  move(role: LessonStoreRole, traceId: string): Promise<void> {
+    const moved = this.nodeOf(role)
+    const storeIds = [...this.#stores.filter((nodeId) => nodeId !== moved), this.nodeOf('free')]
+    const { regions } = this.#parts.client
+    return this.#changeRegion(regions.setStores(this.#regionId ?? 0, storeIds, { wait: true, traceId }))
+  }
+
+  async areApart(row: string, other: string): Promise<boolean> {
+    const [one, two] = await Promise.all([this.#regionOf(row), this.#regionOf(other)])
+    return one?.id !== two?.id
+  }
+
+  nodeOf(role: LessonStoreRole): number {
+    const nodeId = role === 'free' ? this.#free : this.#stores[lessonStoreRoles.indexOf(role)]
+    if (nodeId === undefined) throw new SandboxError('INTERNAL', `The region of this lesson has no store "${role}".`)
+    return nodeId
+  }
+
+  /** `S1`, as on the screen. */
+  screenNameOf(role: LessonStoreRole): string {
+    return `S${String(storeNumber(this.nodeOf(role)))}`
+  }
+
+  async end(role: LessonStoreRole, how: 'kill' | 'stop'): Promise<void> {
+    const { host } = this.#parts
+    await (how === 'kill' ? host.killNode(this.nodeOf(role)) : host.stopNode(this.nodeOf(role)))
+  }
+
+  async start(role: LessonStoreRole): Promise<void> {
+    await this.#parts.host.startNode(this.nodeOf(role))
+  }
+
+  /** From all other nodes. Clients still reach it. */
+  async disconnect(role: LessonStoreRole): Promise<void> {
+    const { host } = this.#parts
+    const from = this.nodeOf(role)
+    this.#disconnected = from
+    for (const { nodeId } of host.nodes()) if (nodeId !== from) await host.faults.disconnectLink(from, nodeId)
+  }
+
+  async reconnect(): Promise<void> {
+    this.#disconnected = undefined
+    await this.#parts.host.faults.reconnectAll()
+  }
+
+  /** Also waits for a split or move that has not ended. */
+  async repair(): Promise<void> {
+    await this.stopProgram()
+    this.#disconnected = undefined
+    await this.#parts.host.repairAll()
+    await this.#change
+  }
+
+  #changeRegion(change: Promise<unknown>): Promise<void> {
+    // If it failed, there is nothing to wait for.
+    this.#change = change.catch(() => undefined)
+    return change.then(() => undefined)
+  }
+
+  /** Until a store leads that is not disconnected. Its role becomes `leader`, and the former leader's `other`. */
+  async waitLeader(): Promise<void> {
+    // It may have no Raft group.
+    if (this.#stores.length === 1) return
+    let leader: number | undefined
+    await this.until('noLeader', LEADER_WITHIN_MS, async () => {
+      const sound = this.#stores.filter((nodeId) => nodeId !== this.#disconnected)
+      const states = await Promise.all(sound.map((nodeId) => this.#raftState(nodeId)))
+      leader = sound.find((nodeId, position) => states[position]?.leaderId === nodeId)
+      return leader !== undefined
+    })
+    if (leader === undefined || leader === this.#stores[0]) return
+    const [former, ...rest] = this.#stores
+    this.#stores = [leader, former ?? leader, ...rest.filter((nodeId) => nodeId !== leader)]
+  }
+
+  /** Until all stores of the region have applied what the leader has in its log now. */
+  async waitCopies(): Promise<void> {
+    let lastIndex: number | undefined
+    await this.until('notCaughtUp', COPIES_WITHIN_MS, async () => {
+      const states = await Promise.all(this.#stores.map((nodeId) => this.#raftState(nodeId)))
+      const [leader] = states
+      const target = (lastIndex ??= leader?.lastIndex)
+      return target !== undefined && states.every((state) => (state?.appliedIndex ?? -1) >= target)
+    })
+  }
+
+  async flush(): Promise<void> {
+    await this.#inspect(this.engineStoreId).flush()
+  }
+
+  async compact(): Promise<void> {
+    await this.#inspect(this.engineStoreId).compact('default')
+  }
+
+  /**
+   * The place where the engine finds the row.
+   * @returns a file without a name for memory
+   * @throws SandboxError LESSON_FAILED if the engine does not report its files
+   */
+  async find(row: string): Promise<{ readonly file: string | undefined; readonly level: number }> {
+    const { path = [] } = (await this.#locate(this.engineStoreId, row)) ?? {}
+    const place = path.find(({ hasKey }) => hasKey) ?? path[0]
+    if (place === undefined) throw lessonFailed('noFiles')
+    return { file: place.file, level: place.level }
+  }
+
+  /** @throws SandboxError LESSON_FAILED after the timeout, CANCELLED, and the errors of the condition */
+  async until(failure: LessonFailure, withinMs: number, isSo: () => boolean | Promise<boolean>): Promise<void> {
+    const { clock } = this.#parts
+    const endsAtMs = clock.monotonicMs() + withinMs
+    while (!(await isSo())) {
+      if (clock.monotonicMs() >= endsAtMs) throw lessonFailed(failure)
+      await clock.sleep(POLL_INTERVAL_MS, this.#signal)
+    }
+  }
+
+  async #regionOf(row: string) {
+    const start = this.keyOf(row)
+    const [region] = await this.#parts.client.regions.scan({ start, end: Uint8Array.from([...start, 0]) })
+    return region
+  }
+
+  async #locate(nodeId: number, row: string) {
+    const { places } = await this.#inspect(nodeId).locateKey(this.keyOf(row))
+    return places.find(({ columnFamily }) => columnFamily === 'default')
+  }
+
+  #inspect(nodeId: number) {
+    const node = this.#parts.host.nodes().find((each) => each.nodeId === nodeId)
+    return this.#parts.client.inspection.node(node?.serverAddress ?? '')
+  }
+
+  /** Undefined if the store does not answer. */
+  async #raftState(nodeId: number) {
+    try {
+      return await this.#inspect(nodeId).raftState(this.#regionId ?? 0, { timeoutMs: STATE_TIMEOUT_MS })
+    } catch {
+      return undefined
+    }
+  }
+}
+
+const POLL_INTERVAL_MS = 50
+
+/** Removes what lessons leave in a cluster: their tables, and the pause of the schedulers. */
+export async function cleanUp(client: ClusterClient): Promise<void> {
+  await stopSchedulersUntil(client, 0).finally(() => removeLessonTables(client))
+}
+
+async function removeLessonTables({ tables, vectors }: ClusterClient): Promise<void> {
+  const isOfLesson = ({
+    name,
+    definition,
+  }: {
+    readonly name: string
+    readonly definition: { readonly comment: string }
+  }) => name.startsWith(TABLE) && definition.comment === LESSON_TABLE
+  for (const table of await tables.list()) if (isOfLesson(table)) await tables.drop(table)
+  for (const table of await vectors.list()) if (isLessonColourTable(table)) await vectors.drop(table)
+}
+
+/** During a lesson, no region splits, moves or changes its leader automatically. */
+const stopSchedulersUntil = ({ scheduling }: ClusterClient, wallTimeMs: number): Promise<void> =>
+  scheduling.configure({ [REST_UNTIL]: String(Math.floor(wallTimeMs)) })
+
+const textOf = (value: Uint8Array | undefined) => (value === undefined ? undefined : new TextDecoder().decode(value))

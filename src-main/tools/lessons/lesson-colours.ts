@@ -1,0 +1,71 @@
+import { errnoOf } from '../../database/rpc/errors/dingo-error'
+import { Errno } from '../../database/rpc/generated/dingodb/error_pb'
+import { vectorOfColour } from '../../database/client/common/colour-vector'
+import type { NearRow } from '../../database/model/vector-row'
+import type { LessonScene } from './lesson'
+import type { LessonCluster, LessonClusterParts } from './lesson-cluster'
+import { lessonFailed } from './lesson-failure'
+
+const COUNT = 5
+/** A store waits 500 ms for its index before it refuses. */
+const REFUSED_WITHIN_MS = 1_500
+/** More than there are colours, so that the index misses none. */
+const KEEP_ALL = 200
+
+const nameOf = (row: NearRow | undefined) => String(row?.scalars?.['name'] ?? '')
+
+/** Performs the statements that search the lesson's colours, and keeps their results for the picture. */
+export class LessonColours {
+  scene: Pick<LessonScene, 'watch' | 'searched'> = {}
+  readonly #cluster: LessonCluster
+  readonly #client: LessonClusterParts['client']
+
+  constructor(cluster: LessonCluster, client: LessonClusterParts['client']) {
+    this.#cluster = cluster
+    this.#client = client
+  }
+
+  /** @param expected the name of the nearest colour, or `not-ready` */
+  async search(colour: string, expected: string): Promise<void> {
+    const asked = { colour: `#${colour}`, storeId: this.#cluster.nodeOf('leader') }
+    const timeoutMs = expected === 'not-ready' ? REFUSED_WITHIN_MS : undefined
+    this.scene = {}
+    let found: string | undefined
+    try {
+      found = nameOf((await this.#find(colour, { efSearch: KEEP_ALL, timeoutMs }))[0])
+    } catch (thrown) {
+      if (!isNotReady(thrown)) throw thrown
+    }
+    this.scene = { searched: { ...asked, found } }
+    if ((found ?? 'not-ready') !== expected) throw lessonFailed('unexpectedValue')
+  }
+
+  /**
+   * All indexes of the colours have the same graph (`COLOUR_SEED`), so lessons know what a search misses.
+   *
+   * @param missed the names of the nearest colours that the index does not find, with commas; or `nothing`
+   */
+  async watch(colour: string, efSearch: number, missed: string): Promise<void> {
+    const [found, exact] = await Promise.all([this.#find(colour, { efSearch }), this.#find(colour, { isExact: true })])
+    const lacking = exact.filter(({ id }) => !found.some((each) => each.id === id))
+    if ((lacking.map(nameOf).join() || 'nothing') !== missed) throw lessonFailed('unexpectedValue')
+    const tableId = this.#cluster.colours.indexId
+    this.scene = { watch: { tableId, colour: `#${colour}`, count: COUNT, efSearch, isCompared: false } }
+  }
+
+  /** Adds the exact search to the picture of the watched one. */
+  compare(): Promise<void> {
+    const { watch } = this.scene
+    this.scene = { ...(watch && { watch: { ...watch, isCompared: true } }) }
+    return Promise.resolve()
+  }
+
+  #find(colour: string, options: Parameters<LessonClusterParts['client']['vectors']['search']>[2]) {
+    const values = vectorOfColour(colour) ?? new Float32Array(3)
+    return this.#client.vectors.search(this.#cluster.colours, values, { count: COUNT, ...options })
+  }
+}
+
+/** The client retries such a search until it times out, and then reports the last refusal as the cause. */
+const isNotReady = (error: unknown): boolean =>
+  error instanceof Error && (errnoOf(error) === Errno.EVECTOR_INDEX_NOT_READY || isNotReady(error.cause))

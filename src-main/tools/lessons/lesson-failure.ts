@@ -1,0 +1,34 @@
+import type { ErrorCode } from '../../base/errors/error-codes'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+
+/** Reasons that a student understands. */
+export type LessonFailure =
+  | 'noLeader'
+  | 'notCaughtUp'
+  | 'notPaused'
+  | 'unexpectedOutcome'
+  | 'unexpectedValue'
+  | 'noFiles'
+  | 'otherRun'
+  | 'notAnswered'
+  | 'other'
+
+/** @param cause for people who write lessons */
+export function lessonFailed(failure: LessonFailure, cause?: unknown): SandboxError {
+  const details = cause === undefined ? {} : { reason: SandboxError.from(cause).message }
+  return new SandboxError('LESSON_FAILED', text(`labErrors.${failure}`), { details, cause })
+}
+
+const timeouts: ReadonlySet<string> = new Set<ErrorCode>([
+  'CLIENT_TIMED_OUT',
+  'CLIENT_OUTCOME_UNKNOWN',
+  'RPC_DEADLINE_EXCEEDED',
+])
+
+/** Errors of the cluster become LESSON_FAILED. */
+export function toLessonError(thrown: unknown): SandboxError {
+  const error = SandboxError.from(thrown)
+  if (error.code === 'LESSON_FAILED') return error
+  return lessonFailed(timeouts.has(error.code) ? 'notAnswered' : 'other', thrown)
+}

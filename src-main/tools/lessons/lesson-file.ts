@@ -1,0 +1,235 @@
+import type { LessonChapter } from './common/lesson-chapters'
+import { lessonChapters } from './common/lesson-chapters'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { ArgumentRule, Statement } from '../simulation/common/statements'
+import { parseStatement } from '../simulation/common/statements'
+import { stageNames } from '../../database/tracing/common/stages'
+import type { LessonPart, LessonPicture, LessonQuestion, LessonSummary, LessonText } from './lesson'
+import { lessonParts, lessonPictures } from './lesson'
+
+/** On the open cluster. See {@link Statement} and docs/lessons.md. */
+const clusterForms = [
+  /** Later statements use the lesson's table on this engine. */
+  'use engine raft|rocks|memory',
+  'put KEY VALUE',
+  'trace put KEY VALUE',
+  'trace get KEY',
+  /** Their rows are in a table for transactions. */
+  'transfer AMOUNT from KEY to KEY',
+  'trace transfer AMOUNT from KEY to KEY',
+  /** Stops the program that runs the traced transfers. */
+  'stop program',
+  'split at KEY',
+  'trace split at KEY',
+  /** Moves the replica of this store to `free`. */
+  'trace move STORE',
+  /** Creates the lesson's table. No store has a role until that has ended. */
+  'trace create',
+  /** Begins to delete the lesson's table. */
+  'trace drop',
+  'pause at STAGE',
+  'pause STORE at STAGE',
+  'run to STORE at STAGE',
+  'pause messages to STORE',
+  'wait message',
+  'lose message',
+  'resume',
+  'kill STORE',
+  'stop STORE',
+  'start STORE',
+  'disconnect STORE',
+  'reconnect',
+  'wait leader',
+  'wait copies',
+  /** Waits until the coordinator has counted the store's report. */
+  'wait deleted on STORE',
+  'flush',
+  'compact',
+  'find KEY in memory|file',
+  'expect outcome done|unknown',
+  'expect refusal by STORE',
+  'expect value KEY VALUE',
+  'expect no value KEY',
+  /** Read from this store, without a proof that it leads. */
+  'expect copy STORE KEY VALUE',
+  'ask STORE for KEY expecting VALUE',
+  'expect no copy STORE KEY',
+  /** Checks that they are in different regions. */
+  'expect KEY apart from KEY',
+  /** With `search` or `watch`, the lesson's table has the 139 colours. */
+  'search for COLOUR expecting VALUE',
+  'watch COLOUR keeping AMOUNT missing VALUE',
+  'compare with all',
+  'pause build',
+  'wait build',
+] as const
+
+/** On a run of the Lab, whose actions are in quotes. */
+export const labForms = [
+  'go to violation',
+  'go to ACTION',
+  'go before ACTION',
+  'go to answer of ACTION',
+  /** The next such event after the cursor. */
+  'go to EVENT of NODE',
+  /** Begins a branch at the cursor. */
+  'do ACTION',
+  'expect violation',
+  'expect no violation',
+  /** Checks the state at the Lab's cursor. */
+  'expect leader NODE in term TERM',
+] as const
+
+export type ClusterStatement = Statement<(typeof clusterForms)[number]>
+export type LabStatement = Statement<(typeof labForms)[number]>
+export type LessonStatement = ClusterStatement | LabStatement
+
+/** The replicas of the lesson's region, and a store without one. After an election, `other` is the former leader. */
+export const lessonStoreRoles = ['leader', 'other', 'third', 'free'] as const
+export type LessonStoreRole = (typeof lessonStoreRoles)[number]
+
+/** Texts contain them in braces. `file` and `level` are where `find` has found a row. */
+export type Placeholder = LessonStoreRole | 'file' | 'level'
+const placeholders: ReadonlySet<string> = new Set([...lessonStoreRoles, 'file', 'level'])
+
+const argumentRules: Readonly<Record<string, ArgumentRule>> = {
+  STAGE: {
+    possible: 'raftNode.propose',
+    isValid: (value) => stageNames.some((stage) => stage === value),
+  },
+  AMOUNT: { possible: '30', isValid: (value) => /^[1-9]\d{0,8}$/.test(value) },
+  COLOUR: { possible: '55aa44', isValid: (value) => /^[\da-f]{6}$/.test(value) },
+  STORE: {
+    possible: lessonStoreRoles.join(', '),
+    isValid: (value) => lessonStoreRoles.some((role) => role === value),
+  },
+}
+
+/** Steps run in order. `action` waits until the user clicks its button. */
+export type LessonStep =
+  | { readonly kind: 'say' | 'action'; readonly text: LessonText }
+  | { readonly kind: 'statement'; readonly statement: LessonStatement }
+
+export interface Lesson extends LessonSummary {
+  readonly question: LessonQuestion
+  readonly parts: Readonly<Record<LessonPart, { readonly say: LessonText; readonly steps: readonly LessonStep[] }>>
+}
+
+type TextName = 'title' | 'about' | 'say' | 'action' | 'ask' | 'right' | 'wrong' | 'because'
+const textLine = /^(title|about|say|action|ask|right|wrong|because) (en|zh): (.+)$/
+const numberLine = /^(number|minutes|stores) ([1-9]\d?)$/
+const labLine = /^lab ([a-z0-9-]+)$/
+
+/** @throws SandboxError LESSON_SYNTAX with the line in its details */
+export function parseLesson(lessonId: string, source: string): Lesson {
+  const numbers = new Map<string, number>()
+  const texts = new Map<TextName, LessonText>()
+  const answers: Array<LessonQuestion['answers'][number]> = []
+  const steps: Record<LessonPart, LessonStep[]> = { see: [], guess: [], do: [], keep: [] }
+  let part: LessonPart | undefined
+  let english: { readonly name: TextName; readonly text: string } | undefined
+  let line = 0
+  let lab: string | undefined
+  let chapter: LessonChapter | undefined
+  let picture: LessonPicture = 'stores'
+
+  for (const raw of source.split('\n')) {
+    line += 1
+    const content = raw.trim()
+    if (content === '' || content.startsWith('#')) continue
+    const [, name, language, text = ''] = textLine.exec(content) ?? []
+    if (english !== undefined && (name !== english.name || language !== 'zh')) throw untranslated(english.name)
+    if (name !== undefined) {
+      addText(name as TextName, language, text)
+      continue
+    }
+    const [, setting, value] = numberLine.exec(content) ?? []
+    const heading = lessonParts.find((each) => each === content)
+    const [, example] = labLine.exec(content) ?? []
+    const wanted = lessonPictures.find((each) => content === `picture ${each}`)
+    const named = lessonChapters.find((each) => content === `chapter ${each}`)
+    if (setting !== undefined) numbers.set(setting, Number(value))
+    else if (named !== undefined) chapter = named
+    else if (example !== undefined && part === undefined) [lab, picture] = [example, 'lab']
+    else if (wanted !== undefined) picture = wanted
+    else if (heading !== undefined) part = heading
+    else if (part === undefined) throw syntaxError('statements belong to a part; start one with "see"')
+    else steps[part].push({ kind: 'statement', statement: readStatement(content) })
+  }
+  if (english !== undefined) throw untranslated(english.name)
+  if (chapter === undefined) throw syntaxError('"chapter" is missing; add a line such as "chapter store"')
+  return {
+    lessonId,
+    number: numberOf('number'),
+    chapter,
+    minutes: numberOf('minutes'),
+    stores: lab === undefined ? numberOf('stores') : 0,
+    lab,
+    picture,
+    title: textOf('title'),
+    about: textOf('about'),
+    question: { text: textOf('ask'), answers: checkedAnswers(), because: textOf('because') },
+    parts: { see: partOf('see'), guess: partOf('guess'), do: partOf('do'), keep: partOf('keep') },
+  }
+
+  function addText(name: TextName, language: string | undefined, text: string): void {
+    if (lab !== undefined && /\{\w*\}/.test(text)) {
+      throw syntaxError('in the Lab, every run is the same; write S1 instead of {leader}')
+    }
+    const unknown = Array.from(text.matchAll(/\{(\w*)\}/g)).find(([, word = '']) => !placeholders.has(word))
+    if (unknown !== undefined)
+      throw syntaxError(`${unknown[0]} is unknown; write one of ${[...placeholders].join(', ')}`)
+    if (english === undefined) {
+      if (language === 'zh') throw syntaxError(`the English text comes first; write "${name} en: …" before it`)
+      english = { name, text }
+      return
+    }
+    const both = { en: english.text, zh: text }
+    english = undefined
+    if (name === 'right' || name === 'wrong') answers.push({ text: both, isRight: name === 'right' })
+    else if (name !== 'say' && name !== 'action') texts.set(name, both)
+    else if (part === undefined) throw syntaxError(`"${name}" belongs to a part; start one with "see"`)
+    else steps[part].push({ kind: name, text: both })
+  }
+
+  function readStatement(content: string): LessonStatement {
+    try {
+      const rules = argumentRules
+      return lab === undefined ? parseStatement(clusterForms, rules, content) : parseStatement(labForms, rules, content)
+    } catch (thrown) {
+      throw syntaxError(SandboxError.from(thrown).message)
+    }
+  }
+
+  function numberOf(name: string): number {
+    const value = numbers.get(name)
+    if (value === undefined) throw syntaxError(`"${name}" is missing; add a line such as "${name} 3"`)
+    return value
+  }
+
+  function textOf(name: TextName): LessonText {
+    const text = texts.get(name)
+    if (text === undefined) throw syntaxError(`"${name}" is missing; add "${name} en: …" and "${name} zh: …"`)
+    return text
+  }
+
+  function checkedAnswers(): typeof answers {
+    if (answers.length > 1 && answers.filter(({ isRight }) => isRight).length === 1) return answers
+    throw syntaxError('the question needs one right answer and at least one wrong one')
+  }
+
+  function partOf(name: LessonPart): Lesson['parts'][LessonPart] {
+    const [first, ...rest] = steps[name]
+    if (first?.kind === 'say') return { say: first.text, steps: rest }
+    throw syntaxError(`the part "${name}" must begin with "say en: …" and "say zh: …"`)
+  }
+
+  function untranslated(name: TextName): SandboxError {
+    return syntaxError(`"${name} en: …" must be followed by "${name} zh: …"`)
+  }
+
+  function syntaxError(problem: string): SandboxError {
+    const message = `Line ${String(line)} of the lesson ${lessonId} is invalid: ${problem}`
+    return new SandboxError('LESSON_SYNTAX', message, { details: { lessonId, line } })
+  }
+}

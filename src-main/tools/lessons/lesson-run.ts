@@ -1,0 +1,466 @@
+import type { Clock } from '../../base/env'
+import { bytesToHex } from '../../base/bytes/hex'
+import { valuesOf } from '../simulation/common/statements'
+import type { StorageEngineName } from '../../database/model/rows/table-description'
+import type { Breakpoint } from '../../database/tracing/breakpoint'
+import type { OperationName, StageName } from '../../database/tracing/common/stages'
+import { isClientCall, stagesOfOperation } from '../../database/tracing/common/stages'
+import { runComposed } from '../stepping/composed-operation'
+import type { TraceController } from '../../database/tracing/controller/trace-controller'
+import { traceTableRequest } from '../../database/tracing/table-request'
+import type { RequestTrace } from '../../database/tracing/trace-probe'
+import type { PausedOperation, TracingControl } from '../../database/tracing/tracing-views'
+import type { LessonMessage, LessonScene, LessonSearch, LessonText } from './lesson'
+import { lessonParts } from './lesson'
+import type { LessonClusterParts, LessonRows } from './lesson-cluster'
+import { cleanUp, LessonCluster, MOST_REPLICAS } from './lesson-cluster'
+import { LessonColours } from './lesson-colours'
+import type { LessonFailure } from './lesson-failure'
+import { lessonFailed } from './lesson-failure'
+import type { ClusterStatement, Lesson, Placeholder, LessonStoreRole } from './lesson-file'
+import type { LessonPlace } from './lesson-place'
+import { SceneRecorder } from './scene-recorder'
+import { UserBreakpoints } from './user-breakpoints'
+import type { Transfer } from '../stepping/transfers'
+import { tracedTransfer } from '../stepping/transfers'
+
+export interface LessonRunParts extends LessonClusterParts {
+  readonly clock: Clock
+  readonly tracing: Pick<
+    TracingControl,
+    | 'state'
+    | 'trace'
+    | 'run'
+    | 'release'
+    | 'setMode'
+    | 'addBreakpoint'
+    | 'changeBreakpoint'
+    | 'removeBreakpoint'
+    | 'continueAll'
+  > &
+    Pick<TraceController, 'runWork'>
+}
+
+/** More than the timeout of a client. */
+const REQUEST_WITHIN_MS = 20_000
+/** Stages are reported with a delay. */
+const STAGE_WITHIN_MS = 5_000
+
+/** Performs the statements of a lesson on a cluster. */
+export class LessonRun implements LessonPlace {
+  readonly position = undefined
+  readonly #parts: LessonRunParts
+  readonly #lesson: Lesson
+  readonly #cluster: LessonCluster
+  readonly #recorder: SceneRecorder
+  readonly #rows: readonly string[]
+  readonly #kind: LessonRows
+  readonly #comparesEngines: boolean
+  /** Whether the user watches the creation of the lesson's table. */
+  readonly #showsCreation: boolean
+  readonly #colours: LessonColours
+  readonly #ofUser = new UserBreakpoints()
+  readonly #onTrace: () => void
+  #breakpointIds: readonly string[] = []
+  #traceId: string | undefined
+  /** The store whose messages are paused. */
+  #receiverId = 0
+  #message: LessonMessage | undefined
+  #values: Readonly<Record<string, string>> = {}
+  /** The result of the last `find` statement. */
+  #found: { readonly row: string; readonly file: string | undefined; readonly level: number } | undefined
+
+  /**
+   * @param signal ends all waiting
+   * @param onTrace called when {@link traceId} has changed
+   */
+  constructor(lesson: Lesson, parts: LessonRunParts, signal: AbortSignal, onTrace: () => void) {
+    this.#lesson = lesson
+    this.#onTrace = onTrace
+    this.#parts = parts
+    this.#cluster = new LessonCluster(parts, signal)
+    this.#recorder = new SceneRecorder(this.#cluster, parts.client)
+    const steps = lessonParts.flatMap((part) => lesson.parts[part].steps)
+    const rows = steps.flatMap((step) => (step.kind === 'statement' ? valuesOf(step.statement, 'KEY') : []))
+    this.#rows = [...new Set(rows)]
+    const has = (forms: RegExp) => steps.some((step) => step.kind === 'statement' && forms.test(step.statement.form))
+    this.#kind = has(/^(search|watch) /) ? 'colours' : has(/ transfer /) ? 'transactions' : 'pairs'
+    this.#comparesEngines = has(/^use engine /)
+    this.#showsCreation = has(/^trace create$/)
+    this.#colours = new LessonColours(this.#cluster, parts.client)
+  }
+
+  get regionId(): number | undefined {
+    return this.#cluster.regionId
+  }
+
+  get message(): LessonMessage | undefined {
+    return this.#message
+  }
+
+  get values(): Readonly<Record<string, string>> {
+    return this.#values
+  }
+
+  get scene(): LessonScene {
+    return { ...this.#recorder.scene, ...this.#colours.scene }
+  }
+
+  get search(): LessonSearch | undefined {
+    const { engineStoreId: storeId } = this.#cluster
+    if (storeId === 0) return undefined
+    const row = this.#found?.row
+    const key = row === undefined ? undefined : bytesToHex(this.#cluster.keyOf(row))
+    return { storeId, key }
+  }
+
+  /** The last traced request. */
+  get traceId(): string | undefined {
+    return this.#traceId
+  }
+
+  async prepare(): Promise<void> {
+    // Stores choose no leader while a request that the user has left keeps their time paused.
+    await this.#parts.tracing.continueAll()
+    await this.#ofUser.setAside(this.#parts.tracing)
+    await this.#cluster.prepare(this.#lesson.stores)
+    if (this.#showsCreation) return
+    await this.#cluster.create(this.#kind)
+    if (this.#comparesEngines) await this.#cluster.addOtherEngines()
+    if (this.#kind === 'colours') return
+    // The client of traced requests may still know a former leader, which would refuse the first one of the lesson.
+    const [row = ''] = this.#rows
+    const key = base64(this.#cluster.keyOf(row))
+    const traceId = await this.#send(this.#kind === 'transactions' ? 'TxnGet' : 'KvGet', { key })
+    await this.#isOver(traceId)
+    this.#recorder.begin(this.#lesson, this.#view(traceId)?.stages ?? [])
+  }
+
+  /** Resumes everything that the lesson has paused. */
+  async resume(): Promise<void> {
+    this.#message = undefined
+    await this.#removeBreakpoints(this.#breakpointIds)
+    await this.#parts.tracing.continueAll()
+  }
+
+  /** Also resumes what they have paused. */
+  async #removeBreakpoints(breakpointIds: readonly string[]): Promise<void> {
+    const { tracing } = this.#parts
+    this.#breakpointIds = this.#breakpointIds.filter((id) => !breakpointIds.includes(id))
+    for (const breakpointId of breakpointIds) {
+      // The user may have removed it.
+      if (tracing.state.breakpoints.some((each) => each.breakpointId === breakpointId)) {
+        await tracing.removeBreakpoint(breakpointId)
+      }
+    }
+  }
+
+  /** Ends the lesson, and restores the user's breakpoints. */
+  async end(): Promise<void> {
+    await this.resume().finally(() => this.#ofUser.restore(this.#parts.tracing))
+  }
+
+  async leave(): Promise<void> {
+    await this.#cluster.repair().finally(() => cleanUp(this.#parts.client))
+  }
+
+  /** Replaces placeholders such as `{leader}`. */
+  fill(text: LessonText): LessonText {
+    const fill = (template: string) =>
+      template.replace(/\{(\w+)\}/g, (_, name: string) => this.#valueOf(name as Placeholder))
+    return { en: fill(text.en), zh: fill(text.zh) }
+  }
+
+  /** @throws SandboxError LESSON_FAILED, CANCELLED, and errors of the cluster */
+  perform({ form, values }: ClusterStatement): Promise<void> {
+    const [first = '', second = '', third = ''] = values
+    const cluster = this.#cluster
+    switch (form) {
+      case 'use engine raft|rocks|memory':
+        cluster.useEngine(first as StorageEngineName)
+        // The last request belongs to another region.
+        this.#traceId = undefined
+        this.#values = {}
+        this.#onTrace()
+        return Promise.resolve()
+      case 'put KEY VALUE':
+        this.#values = { ...this.#values, [first]: second }
+        return cluster.put(first, second)
+      case 'trace put KEY VALUE':
+        return this.#trace('KvPut', { kv: this.#pairOf(first, second) })
+      case 'trace get KEY':
+        return this.#trace('KvGet', { key: base64(cluster.keyOf(first)) })
+      case 'transfer AMOUNT from KEY to KEY':
+        return this.#recorder.transfer(first, second, third)
+      case 'trace transfer AMOUNT from KEY to KEY':
+        return this.#traceTransfer(cluster.transfer(first, second, third), `${cluster.tableName}/${second}`)
+      case 'stop program':
+        return this.#stopProgram()
+      case 'split at KEY':
+        return this.#recorder.split(first)
+      case 'trace split at KEY':
+        return this.#traceChange('SplitRegion', (traceId) => cluster.split(first, traceId))
+      case 'trace move STORE':
+        return this.#traceChange('MigratePeer', (traceId) => cluster.move(first as LessonStoreRole, traceId))
+      case 'trace create':
+        return this.#traceCreation()
+      case 'trace drop':
+        return this.#traceDrop()
+      case 'wait deleted on STORE':
+        return this.#waitDeleted(cluster.nodeOf(first as LessonStoreRole))
+      case 'pause at STAGE':
+        return this.#pauseAt(first as StageName)
+      case 'pause STORE at STAGE':
+        return this.#pauseAt(second as StageName, cluster.nodeOf(first as LessonStoreRole))
+      case 'run to STORE at STAGE':
+        return this.#runTo(second as StageName, cluster.nodeOf(first as LessonStoreRole))
+      case 'pause messages to STORE':
+        return this.#pauseMessagesTo(first as LessonStoreRole)
+      case 'wait message':
+        return this.#waitMessage()
+      case 'lose message':
+        return this.#loseMessage()
+      case 'resume':
+        return this.resume()
+      case 'kill STORE':
+        // The next text is no longer about that search.
+        this.#colours.scene = {}
+        return cluster.end(first as LessonStoreRole, 'kill')
+      case 'stop STORE':
+        return cluster.end(first as LessonStoreRole, 'stop')
+      case 'start STORE':
+        return cluster.start(first as LessonStoreRole)
+      case 'disconnect STORE':
+        return cluster.disconnect(first as LessonStoreRole)
+      case 'reconnect':
+        return cluster.reconnect()
+      case 'wait leader':
+        return cluster.waitLeader()
+      case 'wait copies':
+        return cluster.waitCopies()
+      case 'flush':
+        return cluster.flush()
+      case 'compact':
+        return cluster.compact()
+      case 'find KEY in memory|file':
+        return this.#find(first, second)
+      case 'expect outcome done|unknown':
+        return this.#expectOutcome(first)
+      case 'expect refusal by STORE':
+        return this.#expectRefusal(cluster.nodeOf(first as LessonStoreRole))
+      case 'expect value KEY VALUE':
+        this.#values = { ...this.#values, [first]: second }
+        return expectSame('unexpectedValue', cluster.get(first), second)
+      case 'expect no value KEY':
+        return expectSame('unexpectedValue', cluster.get(first), undefined)
+      case 'expect copy STORE KEY VALUE':
+        return expectSame('unexpectedValue', cluster.copyOn(first as LessonStoreRole, second), third)
+      case 'ask STORE for KEY expecting VALUE':
+        // It is not traced, so the screen must not show the last request as this one.
+        this.#traceId = undefined
+        this.#onTrace()
+        return expectSame('unexpectedValue', this.#recorder.ask(first as LessonStoreRole, second), third)
+      case 'expect no copy STORE KEY':
+        return expectSame('unexpectedValue', cluster.copyOn(first as LessonStoreRole, second), undefined)
+      case 'expect KEY apart from KEY':
+        return expectSame('other', cluster.areApart(first, second), true)
+      case 'search for COLOUR expecting VALUE':
+        return this.#colours.search(first, second)
+      case 'watch COLOUR keeping AMOUNT missing VALUE':
+        return this.#colours.watch(first, Number(second), third)
+      case 'compare with all':
+        return this.#colours.compare()
+      case 'pause build':
+        return this.#pauseBuild()
+      case 'wait build':
+        return this.#pausedOperation().then(() => undefined)
+    }
+  }
+
+  #valueOf(name: Placeholder): string {
+    if (name === 'file') return this.#found?.file ?? ''
+    if (name === 'level') return String(this.#found?.level ?? 0)
+    return this.#cluster.screenNameOf(name)
+  }
+
+  #pairOf(row: string, value: string) {
+    return { key: base64(this.#cluster.keyOf(row)), value: base64(new TextEncoder().encode(value)) }
+  }
+
+  /** Until the request is paused or has ended. */
+  async #trace(operation: OperationName, request: object): Promise<void> {
+    await this.#follow(await this.#send(operation, request))
+  }
+
+  async #traceChange(operation: OperationName, change: (traceId: string) => Promise<void>): Promise<void> {
+    const work = (trace: { readonly traceId: string }) => change(trace.traceId)
+    const { traceId } = await this.#parts.tracing.runWork(operation, this.regionId ?? 0, work, { step: false })
+    await this.#follow(traceId)
+  }
+
+  async #traceCreation(): Promise<void> {
+    await this.#follow(await this.#traceTable('CreateTable', (traceId) => this.#cluster.create(this.#kind, traceId)))
+    // The stores work at the same time, and the next text is about all of them.
+    const pausedStores = () =>
+      this.#parts.tracing.state.pauses.filter(({ stage }) => stage.startsWith('region.')).length
+    await this.#cluster.until('notPaused', STAGE_WITHIN_MS, () => [0, MOST_REPLICAS].includes(pausedStores()))
+  }
+
+  /** Starts the deletion without waiting, because stores may be down. */
+  async #traceDrop(): Promise<void> {
+    this.#show(await this.#traceTable('DropTable', (traceId) => this.#cluster.drop(traceId)))
+  }
+
+  /** @returns the id of the trace */
+  async #traceTable(operation: OperationName, change: (traceId: string) => Promise<void>): Promise<string> {
+    const table = { name: this.#cluster.tableName, keys: [{ from: '', to: '' }] }
+    const work = (trace: RequestTrace) => traceTableRequest(trace, table, () => change(trace.traceId))
+    return (await this.#parts.tracing.runWork(operation, undefined, work, { step: false, key: table.name })).traceId
+  }
+
+  #waitDeleted(storeId: number): Promise<void> {
+    const isCounted = () =>
+      this.#view(this.#traceId)?.stages.some(
+        ({ stage, peerId }) => stage === 'coordinator.applyReport' && peerId === storeId,
+      ) === true
+    return this.#cluster.until('notCaughtUp', REQUEST_WITHIN_MS, isCounted)
+  }
+
+  async #traceTransfer(wanted: Transfer, key: string): Promise<void> {
+    const work = (trace: RequestTrace) =>
+      runComposed(this.#cluster.program, tracedTransfer(wanted), trace, () => undefined)
+    const { traceId } = await this.#parts.tracing.runWork('Transaction', this.regionId ?? 0, work, { step: false, key })
+    await this.#follow(traceId)
+  }
+
+  /** While its request is paused, so that it sends nothing more. */
+  async #stopProgram(): Promise<void> {
+    await this.#cluster.stopProgram()
+    await this.resume()
+    await this.#isOver(this.#traceId)
+  }
+
+  #show(traceId: string): void {
+    this.#traceId = traceId
+    this.#recorder.followTrace()
+    this.#onTrace()
+  }
+
+  async #follow(traceId: string): Promise<void> {
+    this.#show(traceId)
+    if (this.#breakpointIds.length > 0) await this.#pausedOperation(REQUEST_WITHIN_MS)
+    else await this.#isOver(this.#traceId)
+  }
+
+  /** @returns the id of the trace */
+  async #send(operation: OperationName, request: object): Promise<string> {
+    const json = JSON.stringify(request)
+    return (await this.#parts.tracing.run({ operation, json }, { step: false })).traceId
+  }
+
+  /** Only requests for the lesson's rows, and changes of its region. */
+  #pauseAt(stage: StageName, nodeId?: number): Promise<void> {
+    if (isClientCall(stage)) return this.#addBreakpoint({ stage })
+    if (!stagesOfOperation.KvPut.has(stage)) return this.#addBreakpoint({ stage, nodeId, regionId: this.regionId })
+    const prefixes = this.#rows.map((row) => this.#cluster.keyOf(row))
+    return this.#addBreakpoint({ stage, nodeId, operation: 'KvPut', keys: { prefixes, table: undefined } })
+  }
+
+  async #runTo(stage: StageName, nodeId: number): Promise<void> {
+    const hasArrived = () =>
+      this.#view(this.#traceId)?.stages.some((each) => each.stage === stage && each.nodeId === nodeId) === true
+    // The user may have got there with "Next step".
+    if (hasArrived()) return
+    const earlier = this.#breakpointIds
+    await this.#pauseAt(stage, nodeId)
+    await this.#parts.tracing.continueAll()
+    await this.#removeBreakpoints(earlier)
+    await this.#cluster.until('notPaused', REQUEST_WITHIN_MS, hasArrived)
+  }
+
+  /** Before its second part. The clocks continue, because a store answers "not ready" only after a while. */
+  async #pauseBuild(): Promise<void> {
+    await this.#parts.tracing.setMode('non-stop')
+    await this.#addBreakpoint({ stage: 'index.build', regionId: this.regionId, hitCount: 2 })
+  }
+
+  #pauseMessagesTo(role: LessonStoreRole): Promise<void> {
+    this.#receiverId = this.#cluster.nodeOf(role)
+    const peer = this.#parts.host.nodes().find(({ nodeId }) => nodeId === this.#receiverId)
+    const condition = `peer == '${peer?.name ?? ''}'`
+    return this.#addBreakpoint({ stage: 'raft.send', messageType: 'MsgApp', regionId: this.regionId, condition })
+  }
+
+  async #addBreakpoint(breakpoint: Partial<Breakpoint>): Promise<void> {
+    const any = {
+      nodeId: undefined,
+      regionId: undefined,
+      operation: undefined,
+      keys: undefined,
+      messageType: undefined,
+    }
+    const { breakpointId } = await this.#parts.tracing.addBreakpoint({
+      stage: undefined,
+      ...any,
+      condition: '',
+      hitCount: 1,
+      ...breakpoint,
+      isEnabled: true,
+    })
+    this.#breakpointIds = [...this.#breakpointIds, breakpointId]
+  }
+
+  async #waitMessage(): Promise<void> {
+    const { nodeId } = await this.#pausedOperation()
+    this.#message = { from: nodeId, to: this.#receiverId }
+  }
+
+  async #loseMessage(): Promise<void> {
+    const { pauseId } = await this.#pausedOperation()
+    await this.#parts.tracing.release(pauseId, { kind: 'drop' })
+  }
+
+  async #pausedOperation(withinMs = STAGE_WITHIN_MS): Promise<PausedOperation> {
+    const find = () =>
+      this.#parts.tracing.state.pauses.find(({ breakpointId = '' }) => this.#breakpointIds.includes(breakpointId))
+    await this.#cluster.until('notPaused', withinMs, () => find() !== undefined)
+    const paused = find()
+    if (paused === undefined) throw lessonFailed('notPaused')
+    return paused
+  }
+
+  async #find(row: string, place: string): Promise<void> {
+    this.#found = { row, ...(await this.#cluster.find(row)) }
+    if ((this.#found.file === undefined ? 'memory' : 'file') !== place) throw lessonFailed('other')
+  }
+
+  async #expectOutcome(outcome: string): Promise<void> {
+    await this.#isOver(this.#traceId)
+    await expectSame('unexpectedOutcome', this.#view(this.#traceId)?.summary.state, outcome)
+  }
+
+  #expectRefusal(storeId: number): Promise<void> {
+    const isRefused = () =>
+      this.#view(this.#traceId)?.stages.some(({ nodeId, error }) => nodeId === storeId && error !== undefined) === true
+    return this.#cluster.until('unexpectedOutcome', STAGE_WITHIN_MS, isRefused)
+  }
+
+  #isOver(traceId: string | undefined): Promise<void> {
+    const isOver = () => !['running', 'held'].includes(this.#view(traceId)?.summary.state ?? '')
+    return this.#cluster.until('notAnswered', REQUEST_WITHIN_MS, isOver)
+  }
+
+  #view(traceId: string | undefined) {
+    return traceId === undefined ? undefined : this.#parts.tracing.trace(traceId)
+  }
+}
+
+async function expectSame(
+  failure: LessonFailure,
+  found: unknown,
+  expected: string | boolean | undefined,
+): Promise<void> {
+  if ((await found) !== expected) throw lessonFailed(failure)
+}
+
+const base64 = (bytes: Uint8Array) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64')

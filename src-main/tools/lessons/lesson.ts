@@ -1,0 +1,125 @@
+import type { LabPosition } from '../lab/lab-view'
+import type { LessonChapter } from './common/lesson-chapters'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+
+export interface LessonText {
+  readonly en: string
+  readonly zh: string
+}
+
+/** The parts of a lesson, in their order. */
+export const lessonParts = ['see', 'guess', 'do', 'keep'] as const
+export type LessonPart = (typeof lessonParts)[number]
+
+/** The subject of a lesson. `stores` and `ranges` are on Live, `storage` is on Storage, and `search` has a screen of its own. */
+export const lessonPictures = ['stores', 'inside', 'ranges', 'storage', 'search', 'lab'] as const
+export type LessonPicture = (typeof lessonPictures)[number]
+
+/** The search for a row in the raw engine of a store. */
+export interface LessonSearch {
+  readonly storeId: number
+  /** In hex; undefined until the lesson searches for it. */
+  readonly key: string | undefined
+}
+
+/** A message from one store to another. */
+export interface LessonMessage {
+  readonly from: number
+  readonly to: number
+}
+
+/** A search of the lesson's colours that the page lets the user watch. */
+export interface LessonWatch {
+  readonly tableId: number
+  /** The query, as `#rrggbb`. */
+  readonly colour: string
+  readonly count: number
+  readonly efSearch: number
+  /** Whether the page also shows an exact search. */
+  readonly isCompared: boolean
+}
+
+/** Results of statements that are not traced, for the picture on Live. */
+export interface LessonScene {
+  /** The stores that the lesson names, if one of them has no replica. */
+  readonly storeIds?: readonly number[]
+  /** The region's version as the user's client knows it. Undefined after the client's first traced request. */
+  readonly knownVersion?: number | undefined
+  /** The region's version after a split. */
+  readonly version?: number
+  /** The user's last request, if it asked one store for its copy. `value` is undefined without such a row. */
+  readonly read?: { readonly storeId: number; readonly row: string; readonly value: string | undefined } | undefined
+  /** The user's last search for a colour. `found` names the nearest; it is undefined if the index was not ready. */
+  readonly searched?: { readonly storeId: number; readonly colour: string; readonly found: string | undefined }
+  /** For the picture `search`. */
+  readonly watch?: LessonWatch
+  /** The transfer of a second program, which is not traced. */
+  readonly transfer?: {
+    readonly amount: number
+    readonly from: string
+    readonly to: string
+    /** The committed values of both rows; undefined until then. */
+    readonly written?: readonly [from: number, to: number]
+  }
+}
+
+export interface LessonSummary {
+  /** The name of its file in resources/lessons, such as `one-write`. */
+  readonly lessonId: string
+  /** From 1. Lessons are listed in this order. */
+  readonly number: number
+  readonly chapter: LessonChapter
+  readonly title: LessonText
+  /** One sentence. */
+  readonly about: LessonText
+  /** How long a reader needs for the lesson. */
+  readonly minutes: number
+  /** Stores that must be running; 0 in the Lab. */
+  readonly stores: number
+  readonly picture: LessonPicture
+  /** The example run in which it takes place; undefined for a lesson on the open cluster. */
+  readonly lab: string | undefined
+}
+
+export interface LessonQuestion {
+  readonly text: LessonText
+  /** Exactly one answer is right. */
+  readonly answers: ReadonlyArray<{ readonly text: LessonText; readonly isRight: boolean }>
+  readonly because: LessonText
+}
+
+export interface LessonProgress {
+  readonly lessonId: string
+  readonly number: number
+  readonly title: LessonText
+  /** The example run in which the lesson takes place; undefined on the open cluster. */
+  readonly lab: string | undefined
+  readonly picture: LessonPicture
+  readonly part: LessonPart
+  /** Starts at 1. Each `lessons.next` begins the next step. */
+  readonly step: number
+  /** Of the Lab; undefined on the open cluster. */
+  readonly position: LabPosition | undefined
+  /** The text that the user reads now. */
+  readonly say: LessonText
+  /** Only in `guess`. */
+  readonly question: LessonQuestion | undefined
+  /** The button for what the user does next in `do`. Otherwise the button is "Continue". */
+  readonly action: LessonText | undefined
+  /** The region to show; undefined until the lesson has chosen it. */
+  readonly regionId: number | undefined
+  /** Paused with new entries, and not part of the traced request. */
+  readonly message: LessonMessage | undefined
+  /** For the picture `storage`; undefined until the lesson has chosen its table. */
+  readonly search: LessonSearch | undefined
+  /** By row: the value that the lesson has written or read last. Only on the open cluster. */
+  readonly values?: Readonly<Record<string, string>> | undefined
+  /** Only on the open cluster. */
+  readonly scene?: LessonScene | undefined
+  /** The last traced request. */
+  readonly traceId: string | undefined
+  /** `waiting`: for `lessons.next`. Also when it is `done` or has `failed`, `lessons.stop` repairs the cluster. */
+  readonly state: 'working' | 'waiting' | 'done' | 'failed'
+  /** Why the lesson has failed. */
+  readonly error: SerializedSandboxError | undefined
+}

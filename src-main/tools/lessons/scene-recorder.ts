@@ -1,0 +1,55 @@
+import { requestCalls } from '../../database/tracing/common/request-calls'
+import type { StageEvent } from '../../database/tracing/stage-event'
+import type { LessonScene } from './lesson'
+import type { LessonCluster, LessonClusterParts } from './lesson-cluster'
+import { MOST_REPLICAS } from './lesson-cluster'
+import type { Lesson, LessonStoreRole } from './lesson-file'
+import { transfer } from '../stepping/transfers'
+
+const transferOf = ([amount = '', from = '', to = '']: readonly string[]) => ({ amount: Number(amount), from, to })
+
+/** Performs the statements that have no trace, and keeps their results for the picture. */
+export class SceneRecorder {
+  scene: LessonScene = {}
+  readonly #cluster: LessonCluster
+  readonly #client: LessonClusterParts['client']
+
+  constructor(cluster: LessonCluster, client: LessonClusterParts['client']) {
+    this.#cluster = cluster
+    this.#client = client
+  }
+
+  /** @param stages the stages of a request that the user's client has just sent to the region */
+  begin({ stores, parts }: Lesson, stages: readonly StageEvent[]): void {
+    const statements = parts.do.steps.flatMap((step) => (step.kind === 'statement' ? step.statement : []))
+    const second = statements.find(({ form }) => form === 'transfer AMOUNT from KEY to KEY')
+    this.scene = {
+      ...(stores > MOST_REPLICAS && { storeIds: this.#cluster.storeIds }),
+      ...(second && { transfer: transferOf(second.values) }),
+      knownVersion: requestCalls(stages).at(-1)?.version,
+    }
+  }
+
+  /** From now on, a trace describes the user's client. */
+  followTrace(): void {
+    this.scene = { ...this.scene, knownVersion: undefined, read: undefined }
+  }
+
+  async split(row: string): Promise<void> {
+    await this.#cluster.split(row)
+    const { entry } = await this.#client.regions.get(this.#cluster.regionId ?? 0)
+    this.scene = { ...this.scene, version: entry.epoch.version }
+  }
+
+  /** @returns the value that this store has applied */
+  async ask(role: LessonStoreRole, row: string): Promise<string | undefined> {
+    const value = await this.#cluster.copyOn(role, row)
+    this.scene = { ...this.scene, read: { storeId: this.#cluster.nodeOf(role), row, value } }
+    return value
+  }
+
+  async transfer(amount: string, from: string, to: string): Promise<void> {
+    const written = await transfer(this.#client, this.#cluster.transfer(amount, from, to))
+    this.scene = { ...this.scene, transfer: { ...transferOf([amount, from, to]), written } }
+  }
+}

@@ -1,0 +1,30 @@
+import type { StopMode } from '../../database/tracing/breakpoint'
+import type { TracingControl } from '../../database/tracing/tracing-views'
+
+type Tracing = Pick<TracingControl, 'state' | 'setMode' | 'changeBreakpoint'>
+
+/** Turns off the user's breakpoints during a lesson, because they would also pause its requests. */
+export class UserBreakpoints {
+  /** Those that were turned off, and the former mode. */
+  #before: { readonly breakpointIds: readonly string[]; readonly mode: StopMode } | undefined
+
+  async setAside(tracing: Tracing): Promise<void> {
+    const { breakpoints, mode } = tracing.state
+    const enabled = breakpoints.filter(({ isEnabled }) => isEnabled)
+    this.#before = { breakpointIds: enabled.map(({ breakpointId }) => breakpointId), mode }
+    for (const breakpoint of enabled) await tracing.changeBreakpoint({ ...breakpoint, isEnabled: false })
+    await tracing.setMode('all-stop')
+  }
+
+  async restore(tracing: Tracing): Promise<void> {
+    const { breakpointIds, mode } = this.#before ?? { breakpointIds: [], mode: tracing.state.mode }
+    this.#before = undefined
+    for (const breakpoint of tracing.state.breakpoints) {
+      // The user may have changed or removed some.
+      if (breakpointIds.includes(breakpoint.breakpointId)) {
+        await tracing.changeBreakpoint({ ...breakpoint, isEnabled: true })
+      }
+    }
+    await tracing.setMode(mode)
+  }
+}

@@ -1,0 +1,143 @@
+import type { TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { CheckLimits } from '../../simulation/linearizability/check'
+import { checkHistory, SearchReserve } from '../../simulation/linearizability/check'
+import type { AppendMapInput, AppendMapOutput } from '../../simulation/linearizability/models/append-map'
+import { appendMapModel } from '../../simulation/linearizability/models/append-map'
+import type { ClientOperation } from '../../simulation/linearizability/operation'
+import type { NodeOutput, ClientCommand } from '../node-interface'
+import { quotedValue } from '../node-interface'
+import type { RaftViolation, ReportViolation } from './raft-violation'
+
+/** A history that needs more is not judged. */
+const MEMORY_LIMIT_BYTES = 4 * 1024 * 1024
+/** For all checks of a run together: each read starts one. */
+const RESERVE_BYTES = 64 * 1024 * 1024
+
+export interface WatchedRequest {
+  readonly command: ClientCommand
+  /** The node that was asked. */
+  readonly node: string
+  /** The number of steps that had happened with it, from 1. */
+  readonly askedAt: number
+  answer?: { readonly at: number; readonly node: string; readonly isRefusal: boolean; readonly value: string }
+}
+
+/** A key may come from a stranger's file, and is printed in terminals. */
+export const requestKeyText = (key: string): string => quotedValue(key).slice(1, -1)
+
+/** Such as `append "a" to x`. */
+export const commandText = ({ op, key, value }: ClientCommand): TextValue =>
+  text(`ownRaft.command.${op}`, { key: requestKeyText(key), value: quotedValue(value ?? '') })
+
+/** Checks the answers to clients. */
+export class RequestWatch {
+  readonly requests = new Map<number, WatchedRequest>()
+  readonly #report: ReportViolation
+  readonly #limits = { memoryBytes: MEMORY_LIMIT_BYTES, reserve: new SearchReserve(RESERVE_BYTES) }
+
+  constructor(report: ReportViolation) {
+    this.#report = report
+  }
+
+  asked(node: string, command: ClientCommand, at: number): void {
+    this.requests.set(command.id, { command, node, askedAt: at })
+  }
+
+  answered(node: string, output: NodeOutput & { readonly type: 'reply' | 'refuse' }, at: number): void {
+    const { id } = output
+    const request = this.requests.get(id)
+    const place = output.places?.at(-1)
+    if (request === undefined) {
+      const known = [...this.requests.keys()].slice(-10).join(', ') || '–'
+      this.#report({ check: 'node-failed', text: text('ownRaft.failed.noRequest', { node, id, known }), place })
+      return
+    }
+    const { command } = request
+    if (request.answer !== undefined) {
+      const said = text('ownRaft.broken.answeredTwice', { node, id, command: commandText(command) })
+      this.#report({ check: 'answered-twice', text: said, place })
+      return
+    }
+    const isRead = output.type === 'reply' && command.op === 'get'
+    const value = isRead ? output.value : ''
+    if (typeof value !== 'string') {
+      this.#report({
+        check: 'node-failed',
+        text: text('ownRaft.failed.noText', { node, value: quotedValue(value) }),
+        place,
+      })
+      return
+    }
+    request.answer = { at, node, isRefusal: output.type === 'refuse', value }
+    // A confirmed write only restricts the reads that come later.
+    if (!isRead && (output.type !== 'refuse' || command.op === 'get')) return
+    const ofKey = [...this.requests.values()].filter((each) => each.command.key === command.key)
+    const found = isRead || mayBeRead(ofKey)(command) ? findWrongAnswer(ofKey, this.#limits) : undefined
+    if (typeof found === 'object') this.#report(found)
+  }
+}
+
+/** @returns whether one of these reads may have seen a write */
+function mayBeRead(ofKey: readonly WatchedRequest[]): (write: ClientCommand) => boolean {
+  const values = new Set(ofKey.flatMap(({ command, answer }) => (command.op === 'get' && answer ? answer.value : [])))
+  const all = [...values].join('\n')
+  return ({ value = '' }) => values.size > 0 && all.includes(value)
+}
+
+/**
+ * Checks that one order of the requests for a key explains their answers.
+ *
+ * @returns `unknown` if that needs more memory
+ */
+export function findWrongAnswer(
+  ofKey: readonly WatchedRequest[],
+  limits: CheckLimits,
+): RaftViolation | 'unknown' | undefined {
+  const isSeen = mayBeRead(ofKey)
+  const operations = ofKey.flatMap(
+    ({ command, askedAt, answer }): Array<ClientOperation<AppendMapInput, AppendMapOutput>> => {
+      const { id, op, key, value = '' } = command
+      const base = { client: String(id), input: { kind: op, key, value }, calledAt: askedAt }
+      // Open writes that no read saw need not have happened. They would only make the search slow.
+      if (answer === undefined) return op !== 'get' && isSeen(command) ? [{ ...base, outcome: 'unknown' }] : []
+      if (answer.isRefusal) return []
+      return [{ ...base, outcome: 'known', output: op === 'get' ? answer.value : true, returnedAt: answer.at }]
+    },
+  )
+  const [partition] = checkHistory(appendMapModel, operations, limits).partitions
+  if (partition?.verdict !== 'not-linearizable') return partition?.verdict === 'unknown' ? 'unknown' : undefined
+  const reads = ofKey.filter(({ command, answer }) => command.op === 'get' && answer?.isRefusal === false)
+  const wrong = reads.find(({ command }) => String(command.id) === partition.blocked.client) ?? reads.at(-1)
+  return wrong && { check: 'linearizability', wrongRequest: wrong.command.id, ...why(wrong, ofKey) }
+}
+
+/** Says why an answer is impossible, if that is simple. */
+function why(
+  { command: { key }, askedAt, answer }: WatchedRequest,
+  ofKey: readonly WatchedRequest[],
+): { readonly text: TextValue; readonly missedRequest?: number } {
+  const found = answer?.value ?? ''
+  const read = text('ownRaft.broken.read', {
+    node: answer?.node ?? '',
+    key: requestKeyText(key),
+    value: quotedValue(found),
+  })
+  const writes = ofKey.filter(({ command }) => command.op !== 'get')
+  const count = ({ command: { value = '' } }: WatchedRequest) => found.split(value).length - 1
+  const named = ({ command }: WatchedRequest) => ({ read, write: commandText(command) })
+  const isUnique = ({ command }: WatchedRequest) =>
+    writes.every((other) => other.command === command || !other.command.value?.includes(command.value ?? ''))
+  const confirmedAt = (write: WatchedRequest) => (write.answer?.isRefusal === false ? write.answer.at : Infinity)
+  const foundPuts = writes.filter((write) => write.command.op === 'put' && count(write) > 0)
+  const replacedUntil = foundPuts.reduce((latest, put) => Math.max(latest, confirmedAt(put)), -Infinity)
+  const missed = writes.findLast(
+    (write) => confirmedAt(write) < askedAt && write.askedAt > replacedUntil && count(write) === 0,
+  )
+  if (missed !== undefined)
+    return { text: text('ownRaft.broken.misses', named(missed)), missedRequest: missed.command.id }
+  const twice = writes.find((write) => count(write) > 1 && isUnique(write))
+  if (twice !== undefined) return { text: text('ownRaft.broken.twice', named(twice)) }
+  const refused = writes.find((write) => write.answer?.isRefusal === true && count(write) > 0 && isUnique(write))
+  return { text: refused ? text('ownRaft.broken.refused', named(refused)) : text('ownRaft.broken.noOrder', { read }) }
+}

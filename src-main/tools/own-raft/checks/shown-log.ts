@@ -1,0 +1,95 @@
+import type { Entry } from '../../../database/raft/core/model/entry'
+import type { ShownSnapshot } from '../common/shown-entries'
+import { NO_SHOWN_SNAPSHOT } from '../common/shown-entries'
+import type { CheckedLog } from '../../simulation/checked-log'
+import type { ShownEntry } from '../node-interface'
+
+interface KeptEntry extends Entry {
+  readonly json: string | undefined
+  /** Most commands are the same object as at the last look. */
+  command: unknown
+}
+
+const encoder = new TextEncoder()
+
+/** Two nodes may list the fields of the same command in different orders. */
+const withSortedFields = (_name: string, value: unknown): unknown =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
+    : value
+
+/** Returns a command as JSON, in which the order of its fields does not matter. */
+export const sortedCommandJson = (command: unknown): string => JSON.stringify(command ?? null, withSortedFields)
+
+/**
+ * The log that a node has shown last, for the checkers. It counts as saved: a restart shows whether that was true. It keeps
+ * the entries that the node has moved into a snapshot, because a leader may commit and compact them in one step.
+ */
+export class ShownLog implements CheckedLog {
+  /** The end of the last snapshot that was not made of this log's entries. */
+  mark = NO_SHOWN_SNAPSHOT
+  readonly hardState = { term: 0, vote: 0, commit: 0 }
+  readonly #entries: KeptEntry[] = []
+
+  get firstIndex(): number {
+    return this.mark.index + 1
+  }
+
+  get lastIndex(): number {
+    return this.mark.index + this.#entries.length
+  }
+
+  get savedIndex(): number {
+    return this.lastIndex
+  }
+
+  term(index: number): number {
+    return index === this.mark.index ? this.mark.term : (this.#entries[index - this.firstIndex]?.term ?? 0)
+  }
+
+  cachedEntries(low: number, high: number): readonly Entry[] {
+    return this.#entries.slice(Math.max(0, low - this.firstIndex), Math.max(0, high - this.firstIndex))
+  }
+
+  /** Whether it has the entry with which the snapshot ends. */
+  leadsTo({ index, term }: ShownSnapshot): boolean {
+    return index >= this.mark.index && index <= this.lastIndex && this.term(index) === term
+  }
+
+  /** Returns the index up to which no entry is deleted or replaced. Those in the snapshot count as kept. */
+  lastSame(snapshot: ShownSnapshot, shown: readonly ShownEntry[]): number {
+    let same = snapshot.index
+    for (const { term, command } of shown) {
+      const index = same + 1
+      if (index > this.lastIndex || (index >= this.mark.index && term !== this.term(index))) break
+      const kept = this.#entries[index - this.firstIndex]
+      if (kept !== undefined && command !== kept.command) {
+        if (JSON.stringify(command) !== kept.json) break
+        kept.command = command
+      }
+      same = index
+    }
+    return same
+  }
+
+  /** Whether entries are only missing at the beginning, as if the node had a snapshot that it does not show. */
+  looksCompacted([first]: readonly ShownEntry[], commitIndex: number): boolean {
+    if (first === undefined) return commitIndex >= this.lastIndex
+    const json = JSON.stringify(first.command)
+    return this.#entries.findIndex((kept) => kept.term === first.term && kept.json === json) > 0
+  }
+
+  /** @param same see {@link lastSame} @returns the entries that are new, or that follow another snapshot now */
+  replace(snapshot: ShownSnapshot, shown: readonly ShownEntry[], same: number): readonly Entry[] {
+    const continues = this.leadsTo(snapshot)
+    if (!continues) this.mark = snapshot
+    const lastKept = continues ? same : snapshot.index
+    this.#entries.length = lastKept - this.mark.index
+    for (const { term, command } of shown.slice(lastKept - snapshot.index)) {
+      const data = encoder.encode(sortedCommandJson(command))
+      const index = this.lastIndex + 1
+      this.#entries.push({ term, index, type: 'EntryNormal', data, command, json: JSON.stringify(command) })
+    }
+    return this.cachedEntries(lastKept + 1, this.lastIndex + 1)
+  }
+}

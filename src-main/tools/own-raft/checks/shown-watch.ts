@@ -1,0 +1,249 @@
+import type { RaftCheck } from '../common/raft-checks'
+import type { ShownSnapshot } from '../common/shown-entries'
+import { NO_SHOWN_SNAPSHOT } from '../common/shown-entries'
+import type { Text, TextId } from '../../../words/text'
+import { text } from '../../../words/text'
+import { CommittedForGood } from '../../simulation/checkers/committed-for-good'
+import { CommittedOnQuorum } from '../../simulation/checkers/committed-on-quorum'
+import { ElectionSafety } from '../../simulation/checkers/election-safety'
+import type { GroupChecker } from '../../simulation/checkers/group-checker'
+import { LeaderAppendOnly } from '../../simulation/checkers/leader-append-only'
+import { LeaderCompleteness } from '../../simulation/checkers/leader-completeness'
+import { LogMatching } from '../../simulation/checkers/log-matching'
+import { GroupRecord } from '../../simulation/group-record'
+import type { NodeRecord } from '../../simulation/node-record'
+import type { Violation } from '../../simulation/violation'
+import type { ShownState } from '../node-interface'
+import type { ReportViolation } from './raft-violation'
+import { ShownLog } from './shown-log'
+
+const roleNames = { leader: 'StateLeader', candidate: 'StateCandidate', follower: 'StateFollower' } as const
+
+/** The checkers speak of the simulation's nodes. These texts say the same to a learner. */
+const ownTexts: Partial<Record<TextId, TextId>> = {
+  'violations.secondLeader': 'ownRaft.broken.secondLeader',
+  'violations.replacesCommitted': 'ownRaft.broken.replacesCommitted',
+  'violations.otherTermCommitted': 'ownRaft.broken.otherCommitted',
+  'violations.leaderReplaces': 'ownRaft.broken.leaderReplaces',
+  'violations.differentEntry': 'ownRaft.broken.differentEntry',
+  'violations.differentPrevious': 'ownRaft.broken.differentPrevious',
+  'violations.notOnQuorum': 'ownRaft.broken.notOnMajority',
+  'violations.leadsWithout': 'ownRaft.broken.leadsWithout',
+}
+
+interface WatchedNode {
+  readonly name: string
+  readonly record: NodeRecord
+  readonly log: ShownLog
+  snapshot: ShownSnapshot
+  /** Undefined until it has shown anything. */
+  last: Record<'role' | 'votedFor' | 'commitIndex', unknown> | undefined
+  /** By term: the votes that others can rely on. */
+  readonly votes: Map<number, string>
+}
+
+/** Checks the rules of Raft on what nodes show, with the checkers of the simulation. */
+export class ShownWatch {
+  readonly #group: GroupRecord
+  readonly #checkers: readonly GroupChecker[]
+  readonly #nodes = new Map<string, WatchedNode>()
+  readonly #names: readonly string[]
+  readonly #report: ReportViolation
+  readonly #leaders = new Map<number, string>()
+  #showsRoles = false
+  /** A sentence that explains the violations of the current observation. */
+  #note: Text | undefined
+
+  /** @param report also gets violations of the ignored checks that only this class has */
+  constructor(names: readonly string[], ignoredChecks: readonly RaftCheck[], report: ReportViolation) {
+    this.#names = names
+    this.#report = (found) => report(this.#note ? { ...found, text: [found.text, this.#note] } : found)
+    const group = new GroupRecord({ index: 0, term: 0 }, (found) => this.#translate(found), ignoredChecks)
+    this.#group = group
+    const needsOwnTerm = () => this.#showsRoles && !ignoredChecks.includes('committed-in-own-term')
+    this.#checkers = [
+      ...[new ElectionSafety(group), new LeaderAppendOnly(group), new LogMatching(group)],
+      ...[new CommittedOnQuorum(group, needsOwnTerm), new CommittedForGood(group), new LeaderCompleteness(group)],
+    ]
+    const voters = names.map((_, place) => place + 1)
+    for (const [place, name] of names.entries()) {
+      const record = group.node(place + 1)
+      record.confState = { ...record.confState, voters }
+      this.#nodes.set(name, {
+        name,
+        record,
+        log: new ShownLog(),
+        snapshot: NO_SHOWN_SNAPSHOT,
+        last: undefined,
+        votes: new Map(),
+      })
+    }
+  }
+
+  /** The node has lost its memory. Its next {@link observe} is that of a start. */
+  stopped(name: string): void {
+    this.#node(name).record.isRunning = false
+  }
+
+  /** @param hasSameLog as at the last call, which saves comparing it @returns whether anything has changed */
+  observe(name: string, show: ShownState, hasSameLog = false): boolean {
+    const { role, term, votedFor, log, commitIndex } = show
+    const node = this.#node(name)
+    const { record, last } = node
+    const isStart = !record.isRunning
+    if (isStart) Object.assign(record, { isRunning: true, role: 'StateFollower', commit: 0 })
+    const isSame = role === last?.role && votedFor === last?.votedFor && commitIndex === last?.commitIndex
+    let hasChanged = isStart || !isSame || (term !== undefined && term !== record.term)
+    if (log !== undefined && !hasSameLog) {
+      hasChanged = this.#observeSnapshot(node, show) || hasChanged
+      hasChanged = this.#observeLog(node, show, isStart) || hasChanged
+    }
+    node.last = { role, votedFor, commitIndex }
+    this.#showsRoles ||= role !== undefined && term !== undefined
+    if (role !== undefined && term !== undefined && (roleNames[role] !== record.role || term !== record.term)) {
+      for (const checker of this.#checkers) checker.roleChanges?.(record, roleNames[role], term)
+      record.role = roleNames[role]
+      if (role === 'leader') this.#leaders.set((record.lastLedTerm = term), name)
+      hasChanged = true
+    }
+    record.term = term ?? 0
+    // A candidate that gives up will not count its own vote any more.
+    if (role === 'follower' && node.votes.get(record.term) === name && this.#leaders.get(record.term) !== name) {
+      node.votes.delete(record.term)
+    }
+    if (log === undefined || commitIndex === undefined) return hasChanged
+    // After a start, some count their commit index from 0 again.
+    const committed = Math.max(commitIndex, node.snapshot.index)
+    if (committed <= record.commit) return hasChanged
+    if (committed > node.log.lastIndex) {
+      const said = text('ownRaft.broken.commitsMissing', { node: name, index: commitIndex })
+      this.#report({ check: 'committed-for-good', text: said })
+    }
+    const index = Math.min(committed, node.log.lastIndex)
+    // Some Rafts begin with committed entries, such as the list of members.
+    const { history } = this.#group
+    if (last === undefined) history.append(node.log.cachedEntries(history.lastIndex + 1, index + 1))
+    if (committed > commitIndex) this.#note = text('ownRaft.broken.inSnapshot', { node: name, index })
+    const proven = isStart && index > history.lastIndex ? this.#committedAtPowerCut(node, index) : index
+    for (const checker of this.#checkers) checker.commits?.(record, proven)
+    this.#note = undefined
+    record.commit = index
+    return true
+  }
+
+  /** A vote counts from when the candidate can have heard of it. Call this after {@link observe}. */
+  sent(name: string, to: string): void {
+    const { record, last, votes } = this.#node(name)
+    const votedFor = last?.votedFor
+    const { term, role } = record
+    const counts = votedFor === name ? role !== 'StateFollower' : votedFor === to
+    if (!counts || typeof votedFor !== 'string' || term === 0) return
+    // Some note the leader of a term as their vote, which does no harm.
+    if (votedFor !== name && this.#leaders.get(term) === votedFor) return
+    const first = votes.get(term) ?? votedFor
+    votes.set(term, first)
+    if (first === votedFor) return
+    this.#report({ check: 'one-vote', text: text('ownRaft.broken.twoVotes', { node: name, first, votedFor, term }) })
+  }
+
+  /** The running nodes that believe they lead. */
+  get leaders(): readonly string[] {
+    return this.#names.filter((name) => this.#node(name).record.isLeader)
+  }
+
+  get showsRoles(): boolean {
+    return this.#showsRoles
+  }
+
+  /** Returns the index of the last entry in the node's snapshot, or 0 if it shows none. */
+  snapshotIndexOf(name: string): number {
+    return this.#node(name).snapshot.index
+  }
+
+  /** 0 if the node shows none. */
+  termOf(name: string): number {
+    return this.#node(name).record.term
+  }
+
+  /** A snapshot must end with a committed entry. If the node's own log had that entry, the check of its commit follows. */
+  #observeSnapshot(node: WatchedNode, { snapshot = NO_SHOWN_SNAPSHOT, commitIndex }: ShownState): boolean {
+    const { index, term } = snapshot
+    if (index === node.snapshot.index && term === node.snapshot.term) return false
+    node.snapshot = snapshot
+    const { history } = this.#group
+    const place = { node: node.name, index, term }
+    if (index >= history.start.index && index <= history.lastIndex && history.term(index) !== term) {
+      const said = text('ownRaft.broken.otherSnapshot', { ...place, committed: history.term(index) })
+      this.#report({ check: 'committed-for-good', text: said })
+    }
+    if (index <= history.lastIndex || node.log.leadsTo(snapshot)) return true
+    // Some Rafts begin with a snapshot, and a single node can append, commit and compact in one step.
+    if (node.last !== undefined && this.#names.length > 1 && commitIndex !== undefined) {
+      const check = this.#isOnMajority(index, term) ? 'committed-in-own-term' : 'committed-on-quorum'
+      this.#report({ check, text: text('ownRaft.broken.earlySnapshot', place) })
+    }
+    history.skipTo(snapshot)
+    return true
+  }
+
+  #observeLog({ name, record, log, snapshot }: WatchedNode, show: ShownState, isStart: boolean): boolean {
+    const { log: shown = [], term = 0, commitIndex = 0 } = show
+    record.log = log
+    const same = log.lastSame(snapshot, shown)
+    if (same === log.lastIndex && same === snapshot.index + shown.length && log.leadsTo(snapshot)) return false
+    const { history } = this.#group
+    const dropped: number[] = []
+    const lastCommitted = Math.min(log.lastIndex, history.lastIndex)
+    for (let index = Math.max(same + 1, history.start.index); index <= lastCommitted; index += 1) {
+      if (record.holdsDurably(index, history.term(index))) dropped.push(index)
+    }
+    if (same < log.lastIndex && !isStart) {
+      const mayBeSnapshot = show.snapshot === undefined && same === 0 && log.looksCompacted(shown, commitIndex)
+      if (mayBeSnapshot) this.#note = text('ownRaft.broken.showSnapshot')
+      const update = { hardState: { ...log.hardState, term }, reset: { index: same, term: log.term(same) } }
+      for (const checker of this.#checkers) checker.logAppends?.(record, update)
+    }
+    const entries = log.replace(snapshot, shown, same)
+    for (const checker of this.#checkers) checker.logAppended?.(record, { entries })
+    for (const index of dropped) {
+      if (this.#isOnMajority(index, history.term(index))) continue
+      const said = text('ownRaft.broken.entryLost', { node: name, index, term: history.term(index) })
+      this.#report({ check: 'committed-entry-lost', text: said })
+    }
+    this.#note = undefined
+    return true
+  }
+
+  /**
+   * A leader may commit an entry of its own term, save a snapshot of older entries, and lose power before it has shown
+   * either. Returns the index of that entry, or the given one if no majority has such an entry.
+   */
+  #committedAtPowerCut({ record, log }: WatchedNode, index: number): number {
+    for (let own = index; own <= log.lastIndex; own += 1) {
+      if (log.term(own) === record.lastLedTerm && this.#isOnMajority(own, log.term(own))) return own
+    }
+    return index
+  }
+
+  #isOnMajority(index: number, term: number): boolean {
+    const holders = [...this.#nodes.values()].filter(({ record }) => record.holdsDurably(index, term))
+    return holders.length > this.#names.length / 2
+  }
+
+  #translate({ check, nodeId, text: found }: Violation): void {
+    const { id, parameters } = found as Text
+    const nameOf = (number: unknown) => this.#names[Number(number) - 1] ?? ''
+    const named = { ...parameters, node: nameOf(nodeId), peer: nameOf(parameters['peer']) }
+    if (id !== 'violations.commitsOtherTerm') {
+      this.#report({ check: check as RaftCheck, text: { id: ownTexts[id] ?? id, parameters: named } })
+      return
+    }
+    const isLeader = this.#group.node(nodeId).isLeader
+    const own = isLeader ? 'ownRaft.broken.commitsOldTerm' : 'ownRaft.broken.followerCommits'
+    this.#report({ check: 'committed-in-own-term', text: { id: own, parameters: named } })
+  }
+
+  #node(name: string): WatchedNode {
+    return this.#nodes.get(name) as WatchedNode
+  }
+}

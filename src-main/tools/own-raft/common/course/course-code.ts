@@ -1,0 +1,133 @@
+import { maxOf } from '../../../../base/collections'
+import type { CoursePart } from './course-steps'
+import { courseSteps } from './course-steps'
+
+// The course has no code of its own besides its starters: `template` is always the text of resources/raft/my-raft.mjs.
+
+export const COURSE_FILE = 'my-raft.mjs'
+
+/** The lines between the braces of each method, with their indentation. */
+export type CourseBodies = Readonly<Partial<Record<CoursePart, string>>>
+
+export interface CourseWork {
+  readonly bodies: CourseBodies
+  /** The numbers of the steps that the learner has passed. */
+  readonly done: readonly number[]
+}
+
+/** Where a body is in a text, in characters. */
+export interface PartPlace {
+  readonly part: CoursePart
+  readonly from: number
+  readonly to: number
+}
+
+const INDENT = '    '
+const parts = [...new Set(courseSteps.map(({ part }) => part))]
+const stepsOf = (part: CoursePart) => courseSteps.flatMap((step, place) => (step.part === part ? place + 1 : []))
+
+function placeIn(template: string, part: CoursePart): PartPlace {
+  const from = template.indexOf('{\n', template.indexOf(`\n  ${part}(`)) + 2
+  return { part, from, to: template.indexOf('\n  }\n', from) }
+}
+
+function templateBody(template: string, part: CoursePart): string {
+  const { from, to } = placeIn(template, part)
+  return template.slice(from, to)
+}
+
+/** The body that passes a step. Empty after the last step. */
+export function courseSolution(template: string, step: number): string {
+  const { part, unsolved } = courseSteps[step - 1] ?? {}
+  const lines = part === undefined ? [] : templateBody(template, part).split('\n')
+  return lines.filter((line) => line.trim() !== unsolved).join('\n')
+}
+
+/** The body that fails a step. */
+export function courseStarter(template: string, step: number): string {
+  const lines = courseSteps[step - 1]?.starter?.map((line) => INDENT + line)
+  return lines?.join('\n') ?? courseSolution(template, step - 1)
+}
+
+/** Replaces a body that the learner has not written yet, so that nothing is given away. */
+const placeholder = (part: CoursePart): string =>
+  `${INDENT}// Hidden code runs here. You write it in step ${String(stepsOf(part)[0])} (${part}).`
+
+/** Finds a placeholder, even after a formatter has indented it. */
+const placeholders = /^[ \t]*\/\/ Hidden code runs here\. You write it in step \d \((\w+)\)\.[ \t]*(?=\r?$)/gm
+
+/**
+ * The file as the learner sees it in a step. The learner's own parts are that of this step, and those of earlier steps that
+ * have passed.
+ */
+export function shownCourseCode(
+  template: string,
+  step: number,
+  { bodies, done }: CourseWork,
+): { readonly code: string; readonly own: readonly PartPlace[] } {
+  const own: PartPlace[] = []
+  let [code, copied] = ['', 0]
+  for (const { part, from, to } of parts.map((each) => placeIn(template, each)).sort((a, b) => a.from - b.from)) {
+    const last = maxOf(stepsOf(part))
+    const isCurrent = courseSteps[step - 1]?.part === part
+    const isOwn = isCurrent || (last < step && done.includes(last))
+    const body = isOwn ? (bodies[part] ?? courseStarter(template, isCurrent ? step : last)) : placeholder(part)
+    code += template.slice(copied, from)
+    if (isOwn) own.push({ part, from: code.length, to: code.length + body.length })
+    code += body
+    copied = to
+  }
+  return { code: code + template.slice(copied), own }
+}
+
+function replacePlaceholders(code: string, bodyOf: (part: CoursePart) => string | undefined): string {
+  return code.replace(placeholders, (line, name) => {
+    const part = parts.find((each) => each === name)
+    return (part && bodyOf(part)) ?? line
+  })
+}
+
+/** The methods that are still written for the learner. */
+export const givenCourseParts = (shown: string): readonly CoursePart[] =>
+  parts.filter((part) => [...shown.matchAll(placeholders)].some(([, name]) => name === part))
+
+/** A typo such as `this.vote.size` would otherwise look like code that does nothing. */
+const NUMBER_CHECK = `if (typeof count !== 'number') throw new TypeError('isMajority needs a number, but got ' + count)`
+
+/** Fills each placeholder within its one line, so that findings name the lines that the learner sees. */
+export function runnableCourseCode(template: string, shown: string): string {
+  const checked = shown.replace('\n  isMajority(count) {', `$& ${NUMBER_CHECK};`)
+  return replacePlaceholders(checked, (part) =>
+    templateBody(template, part)
+      .replace(/\/\/.*/g, '')
+      .replaceAll('\n', ';'),
+  )
+}
+
+/** Fills each placeholder with the lines of the template, for a file that leaves the course. */
+export const completeCourseCode = (template: string, shown: string): string =>
+  replacePlaceholders(shown, (part) => templateBody(template, part))
+
+/** Puts the starter of a step in the place of its placeholder. What the learner has written stays. */
+export const withCourseStarter = (template: string, shown: string, step: number): string =>
+  replacePlaceholders(shown, (part) =>
+    part === courseSteps[step - 1]?.part ? courseStarter(template, step) : undefined,
+  )
+
+// ---- A file in the learner's own editor
+
+/** Two hints, then the solution. */
+export const MOST_HINTS = 3
+
+const marker = /^\/\/ Raft course: step ([1-9]), hints (\d+)\b.*/m
+const markerLine = (step: number) => `// Raft course: step ${String(step)}, hints 0`
+
+/** Makes `raft test` treat the code as a step of the course. */
+export const withCourseMarker = (shown: string, step: number): string =>
+  marker.test(shown) ? shown.replace(marker, markerLine(step)) : `${markerLine(step)}\n${shown}`
+
+/** @returns undefined if the code is not a file of the course */
+export function readCourseMarker(code: string): { readonly step: number; readonly hints: number } | undefined {
+  const [, step, hints] = marker.exec(code) ?? []
+  return step === undefined ? undefined : { step: Number(step), hints: Math.min(Number(hints), MOST_HINTS) }
+}

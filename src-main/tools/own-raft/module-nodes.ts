@@ -1,0 +1,153 @@
+import { SeededRandom } from '../../base/env/seeded-random'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { english, text } from '../../words/text'
+import type { TextValue } from '../../words/text'
+import type { NodeAnswer, NodeFailure, NodeInput, NodeOutput, RaftNodes } from './node-interface'
+import { readOutput, readShown } from './node-interface'
+
+type UserNode = Readonly<Record<string, ((...values: readonly unknown[]) => unknown) | undefined>>
+type UserClass = new (node: object) => UserNode
+
+/** A frame of a stack begins with its method: `at Raft.save (` in Chromium, `save@` in Firefox. */
+const SAVING_METHOD = /^(?:\s*at (?:\S+\.)?)?[#_]?(?:save|persist)\w*(?: \(|@)/
+
+interface StartedNode {
+  readonly random: SeededRandom
+  instance?: UserNode
+}
+
+/** One call of a user's method. */
+interface Call {
+  readonly node: StartedNode
+  readonly outputs: NodeOutput[]
+  readonly withPlaces: boolean
+  failure?: NodeFailure
+}
+
+/**
+ * The nodes of a JavaScript module: objects of its default class. Until {@link close}, the user's methods get a seeded
+ * `Math.random`, and errors from clocks and timers; all other code of the thread gets the real ones.
+ */
+export class ModuleNodes implements RaftNodes {
+  readonly #Class: UserClass
+  readonly #fileName: string
+  readonly #nodes = new Map<string, StartedNode>()
+  readonly #restore: Array<() => void> = []
+  #call: Call | undefined
+
+  /**
+   * @param fileName as stack traces name the module, without folders, such as `my-raft.mjs`
+   * @throws SandboxError INVALID_ARGUMENT if the default export is not a class with the methods of the inputs
+   */
+  constructor(module: { readonly default?: unknown }, fileName: string) {
+    const prototype = typeof module.default === 'function' ? (module.default.prototype as UserNode) : undefined
+    if (prototype === undefined) throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.noClass', { file: fileName }))
+    this.#Class = module.default as UserClass
+    this.#fileName = fileName
+    this.#replace(Math, 'random', (call) => call.node.random.fraction())
+    const clocks = [Reflect.get(globalThis, 'Date'), Reflect.get(globalThis, 'performance')] as readonly object[]
+    for (const clock of clocks) this.#replace(clock, 'now', () => this.#refuseClock('now()'))
+    for (const name of ['Date', 'setTimeout', 'setInterval', 'setImmediate']) {
+      this.#replace(globalThis, name, () => this.#refuseClock(name))
+    }
+  }
+
+  answer(input: NodeInput, withPlaces: boolean): NodeAnswer {
+    if (input.type === 'start') this.#nodes.set(input.node, { random: new SeededRandom(input.seed) })
+    const node = this.#nodes.get(input.node) as StartedNode
+    const call: Call = { node, outputs: [], withPlaces }
+    this.#call = call
+    try {
+      const result = this.#perform(node, input)
+      if (result instanceof Promise) {
+        // The failure says more than what the method may throw later.
+        result.catch(() => undefined)
+        return { failure: text('ownRaft.failed.async', { method: input.type }) }
+      }
+      const shown = readShown(node.instance?.['show']?.())
+      return call.failure ?? ('failure' in shown ? shown : { outputs: call.outputs, show: shown.show })
+    } catch (thrown) {
+      const places = this.#placesIn(thrown instanceof Error ? thrown.stack : undefined)
+      const failure = call.failure?.failure ?? text('ownRaft.failed.threw', { error: String(thrown) })
+      const output = places.map((place) => `at ${place}`).reverse()
+      return { failure, place: places.at(-1), output: output.join('\n') }
+    } finally {
+      this.#call = undefined
+    }
+  }
+
+  close(): void {
+    for (const restore of this.#restore.splice(0).reverse()) restore()
+  }
+
+  #perform(node: StartedNode, input: NodeInput): unknown {
+    if (input.type === 'start') {
+      const { peers, savedJson, seed } = input
+      const saved: unknown = JSON.parse(savedJson)
+      node.instance = new this.#Class({ name: input.node, peers: [...peers], saved, seed, ...this.#outputsOf(node) })
+      return undefined
+    }
+    const { instance } = node
+    const method = instance?.[input.type]
+    if (typeof method !== 'function') return this.#fail(text('ownRaft.failed.noMethod', { method: input.type }))
+    if (input.type === 'message') return method.call(instance, input.from, JSON.parse(input.json))
+    return method.call(instance, input.type === 'timer' ? input.name : { ...input.command })
+  }
+
+  #outputsOf(node: StartedNode) {
+    const add = (given: object): void => {
+      const call = this.#call
+      if (call?.node !== node) return this.#fail(text('ownRaft.failed.outside'))
+      const output = readOutput(given)
+      if ('failure' in output) return this.#fail(output.failure)
+      call.outputs.push(call.withPlaces ? this.#placed(output, new Error().stack) : output)
+    }
+    return {
+      send: (to: unknown, message: unknown) => add({ type: 'send', to, message }),
+      save: (values: unknown) => add({ type: 'save', values }),
+      setTimer: (name: unknown, least: unknown, most = least) => add({ type: 'setTimer', name, ms: [least, most] }),
+      stopTimer: (name: unknown) => add({ type: 'stopTimer', name }),
+      reply: (id: unknown, value: unknown) => add({ type: 'reply', id, value }),
+      refuse: (id: unknown, leader: unknown) => add({ type: 'refuse', id, leader }),
+    }
+  }
+
+  /** Throws, which gives the line. The failure counts even if the user's code catches the error. */
+  #fail(failure: TextValue): never {
+    if (this.#call !== undefined) this.#call.failure ??= { failure }
+    throw new SandboxError('INVALID_ARGUMENT', english(failure))
+  }
+
+  #refuseClock(name: string): never {
+    return this.#fail(text('ownRaft.failed.clock', { name }))
+  }
+
+  #placed(output: NodeOutput, stack = ''): NodeOutput {
+    const innermost = stack.split('\n').find((frame) => this.#placesIn(frame).length > 0) ?? ''
+    const isInHelper = output.type === 'save' && SAVING_METHOD.test(innermost)
+    return { ...output, places: this.#placesIn(stack), ...(isInHelper && { isInHelper }) }
+  }
+
+  /** Outermost first. Chromium and Firefox both end a frame with `address:line:column`. */
+  #placesIn(stack = ''): readonly string[] {
+    const frames = stack.matchAll(/([^/\\(@\n]+?)(?:\?[^:\s]*)?:(\d+):\d+\)?$/gm)
+    const names = [this.#fileName, encodeURI(this.#fileName)]
+    return [...frames]
+      .filter(([, file = '']) => names.includes(file.replace(/^\s*at /, '')))
+      .map(([, , line]) => `${this.#fileName}:${String(line)}`)
+      .reverse()
+  }
+
+  /** Replaces a function for the time in which a user's method runs. */
+  #replace(owner: object, name: string, inCall: (call: Call) => unknown): void {
+    const real: unknown = Reflect.get(owner, name)
+    if (typeof real !== 'function') return
+    const replacement = new Proxy(real, {
+      apply: (target, self, values) => (this.#call ? inCall(this.#call) : Reflect.apply(target, self, values)),
+      construct: (target, values, kind) =>
+        (this.#call && values.length === 0 ? inCall(this.#call) : Reflect.construct(target, values, kind)) as object,
+    })
+    Reflect.set(owner, name, replacement)
+    this.#restore.push(() => Reflect.set(owner, name, real))
+  }
+}

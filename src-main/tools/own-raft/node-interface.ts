@@ -1,0 +1,219 @@
+import type { ShownSnapshot } from './common/shown-entries'
+import { NO_SHOWN_SNAPSHOT } from './common/shown-entries'
+import { visibleText } from '../../base/strings/visible-text'
+import type { TextValue } from '../../words/text'
+import { text } from '../../words/text'
+
+// A user's node is a state machine: one input, then outputs in order (docs/own-raft.md). Messages and saved values are
+// kept as JSON texts, so no node can change what it has already sent or saved.
+
+/** A client's request. `append` adds `value` to the end of the key's text. */
+export interface ClientCommand {
+  /** Unique in a run. */
+  readonly id: number
+  readonly op: 'get' | 'put' | 'append'
+  readonly key: string
+  /** Not for `get`. */
+  readonly value?: string
+}
+
+export type NodeInput = { readonly node: string } & (
+  | { readonly type: 'start'; readonly peers: readonly string[]; readonly savedJson: string; readonly seed: number }
+  | { readonly type: 'message'; readonly from: string; readonly json: string }
+  | { readonly type: 'timer'; readonly name: string }
+  | { readonly type: 'request'; readonly command: ClientCommand }
+)
+
+export type NodeOutput = {
+  /** The lines of code that did it, such as `my-raft.mjs:58`, from the outermost call to the innermost. */
+  readonly places?: readonly string[]
+  /** The innermost place is in a method such as `save()`, so the line that calls it says more. */
+  readonly isInHelper?: boolean
+} & (
+  | { readonly type: 'send'; readonly to: string; readonly label: string; readonly json: string }
+  | { readonly type: 'save'; readonly fields: ReadonlyArray<readonly [name: string, json: string]> }
+  | { readonly type: 'setTimer'; readonly name: string; readonly leastMs: number; readonly mostMs: number }
+  | { readonly type: 'stopTimer'; readonly name: string }
+  | { readonly type: 'reply'; readonly id: number; readonly value: unknown }
+  | { readonly type: 'refuse'; readonly id: number; readonly leader: string | null }
+)
+
+export interface ShownEntry {
+  readonly term: number
+  readonly command?: unknown
+}
+
+/** The state that a node reports. Each field enables more checks. */
+export interface ShownState {
+  readonly role?: 'leader' | 'candidate' | 'follower'
+  readonly term?: number
+  readonly votedFor?: string | null
+  readonly snapshot?: ShownSnapshot
+  /** The entries after the snapshot. Without one, entry 1 is first. */
+  readonly log?: readonly ShownEntry[]
+  readonly commitIndex?: number
+}
+
+/** The user's code has thrown, ended, or answered something that the interface does not allow. */
+export interface NodeFailure {
+  readonly failure: TextValue
+  /** A stack trace, or the last output of the process. */
+  readonly output?: string | undefined
+  /** Such as `my-raft.mjs:58`. */
+  readonly place?: string | undefined
+  /** It did not answer in time. Such a run is not repeated. */
+  readonly isStuck?: boolean
+}
+
+/** `show` may be the node's own memory: it is valid until the node's next input. */
+export type NodeAnswer = { readonly outputs: readonly NodeOutput[]; readonly show: ShownState } | NodeFailure
+
+/** All nodes of a user's Raft: objects of a module, or one process. A `start` replaces the node of that name. */
+export interface RaftNodes {
+  /** @param withPlaces whether the caller needs `places`, which may be slow to get */
+  answer(input: NodeInput, withPlaces: boolean): NodeAnswer | Promise<NodeAnswer>
+}
+
+/** An input as a line of JSON, without the line break. */
+export function inputLine(input: NodeInput): string {
+  if (input.type === 'message') {
+    return `{"node":"${input.node}","type":"message","from":"${input.from}","message":${input.json}}`
+  }
+  if (input.type !== 'start') return JSON.stringify(input)
+  const { savedJson, ...rest } = input
+  return `${JSON.stringify(rest).slice(0, -1)},"saved":${savedJson}}`
+}
+
+/** An input as a call of its method, such as `timer("election")`. */
+export function inputCall(input: NodeInput): string {
+  if (input.type === 'start') return 'start'
+  if (input.type === 'message') return `message("${input.from}", ${quotedValue(JSON.parse(input.json))})`
+  return `${input.type}(${quotedValue(input.type === 'timer' ? input.name : input.command)})`
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
+const isTime = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0
+/** Names of timers and types of messages are single words in the text of a run. */
+const isWord = (value: unknown): value is string => typeof value === 'string' && /^[\w.:/-]{1,60}$/.test(value)
+
+const MOST_QUOTED = 300
+
+/** Any value of a user, on one line and cut if it is long. */
+export function quotedValue(value: unknown): string {
+  const json = JSON.stringify(value) ?? String(value)
+  return visibleText(json.length > MOST_QUOTED ? `${json.slice(0, MOST_QUOTED)}…` : json)
+}
+
+/** The label is the message's `type`, if that is a word, and then comes first in the JSON. Otherwise it is empty. */
+export function encodeRaftMessage(message: unknown): { readonly label: string; readonly json: string } {
+  const json = JSON.stringify(message) ?? 'null'
+  if (!isFields(message) || !isWord(message['type'])) return { label: '', json }
+  const label = message['type']
+  if (json.startsWith('{"type":')) return { label, json }
+  // In an object, fields whose names are numbers always come first.
+  const rest = JSON.stringify({ ...message, type: undefined }).slice(1)
+  return { label, json: `{"type":"${label}"${rest === '}' ? '' : ','}${rest}` }
+}
+
+/** Checks an output in the form of the JSON lines, and copies what it sends or saves. */
+export function readOutput(output: unknown): NodeOutput | NodeFailure {
+  const given: Fields = isFields(output) ? output : {}
+  const read = readFields(given)
+  if (typeof read === 'string') {
+    return { failure: text('ownRaft.failed.output', { output: quotedValue(output), form: read }) }
+  }
+  return typeof given['at'] === 'string' ? { ...read, places: [given['at']] } : read
+}
+
+/** @returns the form that it should have, if it is not valid */
+function readFields({ type, to, message, values, name, ms, id, value, leader = null }: Fields): NodeOutput | string {
+  switch (type) {
+    case 'send':
+      if (typeof to !== 'string' || message === undefined) return '{"type":"send","to":"S2","message":{…}}'
+      return { type, to, ...encodeRaftMessage(message) }
+    case 'save':
+      if (!isFields(values)) return '{"type":"save","values":{"term":1}}'
+      return { type, fields: Object.keys(values).map((field) => [field, JSON.stringify(values[field]) ?? 'null']) }
+    case 'setTimer': {
+      const [leastMs, mostMs] = Array.isArray(ms) ? (ms as readonly unknown[]) : []
+      const isValid = isWord(name) && isTime(leastMs) && isTime(mostMs) && leastMs <= mostMs
+      return isValid ? { type, name, leastMs, mostMs } : '{"type":"setTimer","name":"election","ms":[150,300]}'
+    }
+    case 'stopTimer':
+      return isWord(name) ? { type, name } : '{"type":"stopTimer","name":"election"}'
+    case 'reply':
+      return isCount(id) ? { type, id, value } : '{"type":"reply","id":1,"value":""}'
+    case 'refuse':
+      if (isCount(id) && (leader === null || typeof leader === 'string')) return { type, id, leader }
+      return '{"type":"refuse","id":1,"leader":null}'
+    default:
+      return '{"type":"send" | "save" | "setTimer" | "stopTimer" | "reply" | "refuse", …}'
+  }
+}
+
+const roles: readonly unknown[] = ['leader', 'candidate', 'follower']
+const shownFields: ReadonlyArray<readonly [keyof ShownState, form: string, isValid: (value: unknown) => boolean]> = [
+  ['role', '"leader" | "candidate" | "follower"', (value) => roles.includes(value)],
+  ['term', '0, 1, 2, …', isCount],
+  ['votedFor', '"S1" | null', (value) => value === null || typeof value === 'string'],
+  [
+    'log',
+    '[{"term":1,"command":…}, …]',
+    (value) => Array.isArray(value) && value.findIndex((entry) => !isFields(entry) || !isCount(entry['term'])) === -1,
+  ],
+  [
+    'snapshot',
+    '{"index":5,"term":2} | null',
+    (value) => isFields(value) && isCount(value['index']) && isCount(value['term']),
+  ],
+  ['commitIndex', '0, 1, 2, …', isCount],
+]
+
+/** Checks what a node shows. Null and undefined show nothing. */
+export function readShown(given: unknown): { readonly show: ShownState } | NodeFailure {
+  if (given === undefined || given === null) return { show: {} }
+  if (!isFields(given)) return wrongShow('show', given, '{"role":"follower","term":0}')
+  // Go writes an empty list as null.
+  let show: Fields = given['log'] === null ? { ...given, log: [] } : given
+  if (show['snapshot'] === null) show = { ...show, snapshot: NO_SHOWN_SNAPSHOT }
+  for (const [field, form, isValid] of shownFields) {
+    if (show[field] !== undefined && !isValid(show[field])) return wrongShow(`show.${field}`, show[field], form)
+  }
+  const { snapshot, log } = show as ShownState
+  if (snapshot === undefined) return { show }
+  if (log === undefined) return { failure: text('ownRaft.failed.snapshotWithoutLog') }
+  // A node may show its whole snapshot, and change it later.
+  const { index, term } = snapshot
+  return { show: { ...show, snapshot: index === 0 ? NO_SHOWN_SNAPSHOT : { index, term } } }
+}
+
+const wrongShow = (field: string, value: unknown, form: string): NodeFailure => ({
+  failure: text('ownRaft.failed.show', { field, value: quotedValue(value), form }),
+})
+
+/** Reads the line with which a process answers an input: `{"outputs":[…],"show":{…}}`. */
+export function readAnswerLine(line: string): NodeAnswer {
+  let answer: unknown
+  try {
+    answer = JSON.parse(line)
+  } catch {
+    // Reported below, as any other line that is no answer.
+  }
+  // Go writes an empty list as null.
+  const given = isFields(answer) && 'outputs' in answer ? (answer['outputs'] ?? []) : undefined
+  if (!isFields(answer) || !Array.isArray(given)) {
+    return { failure: text('ownRaft.failed.line', { line: quotedValue(line), form: '{"outputs":[…]}' }) }
+  }
+  const outputs: NodeOutput[] = []
+  for (const each of given as readonly unknown[]) {
+    const output = readOutput(each)
+    if ('failure' in output) return output
+    outputs.push(output)
+  }
+  const shown = readShown(answer['show'])
+  return 'failure' in shown ? shown : { outputs, show: shown.show }
+}

@@ -1,0 +1,194 @@
+import type { ChildProcessWithoutNullStreams } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import type { Clock } from '../../../base/env'
+import { RealClock } from '../../../base/env'
+import { childEnvironment, closeSoonAfterExit, processorWait } from '../../../base/env/real'
+import {
+  endOfChild,
+  endWithParent,
+  hasProcessGroups,
+  killProcessGroup,
+} from '../../../base/env/real/processes/process-group'
+import { SilenceWatchdog } from '../../../base/env/time/silence'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { NodeAnswer, NodeFailure, NodeInput, RaftNodes } from '../node-interface'
+import { inputLine, quotedValue, readAnswerLine } from '../node-interface'
+import { raftInterrupted, raftNotStarted } from '../supervise-raft-job'
+import { nameOfCommand } from '../../../base/strings/command-name'
+
+/** A node that does not answer for so long is stuck. Without the time in which it waited for a processor. */
+export const RAFT_SILENT_MS = 10_000
+const KEPT_OUTPUT_CHARACTERS = 4_000
+const LONGEST_LINE = 64 * 1024 * 1024
+/** For lines that are still on their way at the end. */
+const EXIT_MS = 300
+
+export interface ProcessNodesOptions {
+  readonly clock?: Clock | undefined
+  /** Receives its standard error. */
+  readonly onOutput?: ((text: string) => void) | undefined
+  /** Its working directory. */
+  readonly directory?: string | undefined
+}
+
+interface Started {
+  readonly child: ChildProcessWithoutNullStreams
+  readonly silence: SilenceWatchdog
+  /** The beginning of a line. */
+  unread: string
+  errorOutput: string
+}
+
+/**
+ * The nodes of a user's executable: a line of JSON for each input, and one for each answer. The process starts at the first
+ * input, and again after it has failed. Call {@link close} at the end.
+ */
+export class ProcessNodes implements RaftNodes {
+  readonly #command: readonly string[]
+  readonly #options: ProcessNodesOptions
+  readonly #clock: Clock
+  #started: Started | undefined
+  #waiting: { resolve(answer: NodeAnswer): void; reject(error: Error): void } | undefined
+  /** What went wrong while no input was waiting. The next input gets it. */
+  #failure: NodeFailure | undefined
+  #silentMs = RAFT_SILENT_MS
+  #hasAnswered = false
+  #hasExtraLine = false
+  #isClosed = false
+
+  /** @param command the executable and its arguments; no shell interprets them */
+  constructor(command: readonly string[], options: ProcessNodesOptions = {}) {
+    this.#command = command
+    this.#options = options
+    this.#clock = options.clock ?? new RealClock()
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT if it cannot be started, or ends before its first answer; CANCELLED after `close` */
+  answer(input: NodeInput): Promise<NodeAnswer> {
+    if (this.#isClosed) return Promise.reject(raftInterrupted())
+    const failure = this.#failure
+    this.#failure = undefined
+    if (failure !== undefined) return Promise.resolve(failure)
+    return new Promise((resolve, reject) => {
+      const { child, silence } = (this.#started ??= this.#start())
+      this.#waiting = { resolve, reject }
+      child.stdin.write(`${inputLine(input)}\n`)
+      silence.begin(this.#silentMs)
+    })
+  }
+
+  /**
+   * Lets the process end after its last answer. A line too many may have been taken for the next answer, and so on until now.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if such a line is left
+   */
+  async finish(): Promise<void> {
+    const child = this.#started?.child
+    if (child !== undefined) {
+      await new Promise<void>((resolve) => {
+        const timer = this.#clock.setTimer(EXIT_MS, resolve)
+        child.once('close', () => {
+          timer.cancel()
+          resolve()
+        })
+        child.stdin.end()
+      })
+    }
+    if (this.#failure === undefined || !this.#hasExtraLine) return
+    throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.moreAnswers', { file: nameOfCommand(this.#command) }))
+  }
+
+  /** Kills the process with all that it has started. May be called again. */
+  close(): void {
+    this.#isClosed = true
+    this.#stop()
+    this.#takeWaiting()?.reject(raftInterrupted())
+  }
+
+  #start(): Started {
+    const [executable = '', ...args] = this.#command
+    const child = spawn(executable, args, {
+      // Otherwise Python orders sets differently in each process, and a saved run would not repeat.
+      ...{ env: { ...childEnvironment(), PYTHONHASHSEED: '0' }, cwd: this.#options.directory },
+      ...{ detached: hasProcessGroups, windowsHide: true },
+    })
+    endWithParent(child)
+    closeSoonAfterExit(child)
+    const silence = new SilenceWatchdog(this.#clock, processorWait(child.pid ?? 0), () => {
+      // The run may be replayed, and then stops at the same input.
+      this.#silentMs = RAFT_SILENT_MS / 5
+      const failure = text('ownRaft.failed.silentProcess', { seconds: RAFT_SILENT_MS / 1_000 })
+      this.#fail({ failure, output: started.errorOutput.trim(), isStuck: true })
+    })
+    const started: Started = { child, silence, unread: '', errorOutput: '' }
+    child.stderr.setEncoding('utf8').on('data', (printed: string) => {
+      started.errorOutput = (started.errorOutput + printed).slice(-KEPT_OUTPUT_CHARACTERS)
+      this.#options.onOutput?.(printed)
+    })
+    child.stdout.setEncoding('utf8').on('data', (printed: string) => {
+      if (this.#started === started) this.#receive(started, printed)
+    })
+    // Its end says why.
+    child.stdin.on('error', () => undefined)
+    child.on('error', (cause) => {
+      if (child.pid !== undefined || this.#started !== started) return
+      this.#stop()
+      const notStarted = text('engines.notStarted', { path: executable, reason: cause.message })
+      this.#takeWaiting()?.reject(new SandboxError('INVALID_ARGUMENT', notStarted, { cause }))
+    })
+    child.on('close', () => {
+      if (this.#started === started) this.#ended(endOfChild(child), started.errorOutput.trim())
+    })
+    return started
+  }
+
+  #ended(end: string, output: string): void {
+    if (this.#hasAnswered) return this.#fail({ failure: text('ownRaft.failed.ended', { end }), output })
+    this.#stop()
+    this.#takeWaiting()?.reject(raftNotStarted(text('ownRaft.endsEarly', { end }), output))
+  }
+
+  #receive(started: Started, printed: string): void {
+    started.unread += printed
+    if (!printed.includes('\n') && started.unread.length < LONGEST_LINE) return
+    const lines = started.unread.split('\n')
+    started.unread = lines.length > 1 ? (lines.pop() ?? '') : ''
+    const [line, second] = lines.filter((each) => each.trim() !== '')
+    if (line === undefined) return
+    this.#hasAnswered = true
+    if (this.#waiting === undefined) return this.#failForExtra(line)
+    const answer = readAnswerLine(line)
+    // The real answer may follow, and must not be taken for the next one.
+    if ('failure' in answer) return this.#fail(answer)
+    if (second !== undefined) return this.#failForExtra(second)
+    started.silence.end()
+    this.#takeWaiting()?.resolve(answer)
+  }
+
+  /** When such a line is noticed depends on chance, so its run cannot be repeated. */
+  #failForExtra(line: string): void {
+    this.#hasExtraLine = this.#waiting === undefined
+    this.#fail({ failure: text('ownRaft.failed.extraLine', { line: quotedValue(line) }), isStuck: true })
+  }
+
+  #fail(failure: NodeFailure): void {
+    this.#stop()
+    const waiting = this.#takeWaiting()
+    if (waiting === undefined) this.#failure = failure
+    else waiting.resolve(failure)
+  }
+
+  #takeWaiting() {
+    const waiting = this.#waiting
+    this.#waiting = undefined
+    return waiting
+  }
+
+  #stop(): void {
+    const { child, silence } = this.#started ?? {}
+    this.#started = undefined
+    silence?.end()
+    if (child?.pid !== undefined) killProcessGroup(child.pid)
+  }
+}

@@ -1,0 +1,71 @@
+import { basename } from 'node:path'
+import { createInterface } from 'node:readline'
+import { pathToFileURL } from 'node:url'
+import { format } from 'node:util'
+import { isMainThread } from 'node:worker_threads'
+import { writeLineTo } from '../../../base/env/real/processes/inherited-pipe'
+import { ProcessClock } from '../../../base/env/real/processes/process-clock'
+import { endWithHost, killProcessGroup, lookForHost } from '../../../base/env/real/processes/process-group'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { ModuleNodes } from '../module-nodes'
+import type { PrintedText } from '../story/printed-text'
+import { serveRaftJob } from '../serve-raft-job'
+import type { BorrowedMethods, RaftProcessOrder } from './raft-process-order'
+import { RAFT_EVENT_HANDLE } from './raft-process-order'
+
+// Runs a user's module. The first line of its input is the order.
+
+async function main(): Promise<void> {
+  const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
+  const order = JSON.parse((await input.next()).value ?? '') as RaftProcessOrder
+  endWithHost(__filename, order.hostProcessId)
+  const clock = new ProcessClock()
+  await serveRaftJob(order, {
+    load: (printed) => load(order, printed),
+    post: (event) => writeLineTo(RAFT_EVENT_HANDLE, JSON.stringify(event)),
+    monotonicMs: () => clock.monotonicMs(),
+  })
+}
+
+async function load({ module: path, borrowed }: RaftProcessOrder, printed: PrintedText): Promise<ModuleNodes> {
+  const print = (...values: readonly unknown[]) => {
+    if (printed.hasRoom) printed.add(`${format(...values)}\n`)
+  }
+  Object.assign(console, { log: print, info: print, warn: print, error: print, debug: print })
+  // A search does not yield, so a stream would keep all of it in memory.
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.write = (data: string | Uint8Array) => {
+      if (printed.hasRoom) printed.add(Buffer.from(data).toString())
+      return true
+    }
+  }
+  let module: { readonly default?: unknown }
+  try {
+    module = (await import(/* @vite-ignore */ pathToFileURL(path).href)) as typeof module
+  } catch (thrown) {
+    // Node prints the line of a syntax error only if the error is not caught. The host reads that.
+    if (thrown instanceof SyntaxError) await new Promise(() => void Promise.reject(thrown))
+    const line = /file:\/\/\S*\/([^/\s]+:\d+):\d+/.exec(thrown instanceof Error ? (thrown.stack ?? '') : '')?.[1]
+    const reason = line === undefined ? String(thrown) : `${String(thrown)} (${line})`
+    throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: basename(path), reason }))
+  }
+  if (borrowed !== undefined) await borrow(module.default, borrowed)
+  return new ModuleNodes(module, basename(path))
+}
+
+async function borrow(borrower: unknown, { code, methods }: BorrowedMethods): Promise<void> {
+  const address = `data:text/javascript,${encodeURIComponent(code)}`
+  const lender = (await import(/* @vite-ignore */ address)) as { readonly default: { readonly prototype: object } }
+  if (typeof borrower !== 'function') return
+  for (const name of methods) Reflect.set(Object(borrower.prototype), name, Reflect.get(lender.default.prototype, name))
+}
+
+if (isMainThread) {
+  // A terminal also sends Ctrl+C to this process; the host ends it.
+  process.on('SIGINT', () => undefined)
+  void main().finally(() => {
+    killProcessGroup(process.pid)
+    process.exit()
+  })
+} else lookForHost()

@@ -1,0 +1,167 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { basename } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+import { RealClock } from '../../../base/env'
+import { childEnvironment, closeSoonAfterExit, processorWait, WorkClock } from '../../../base/env/real'
+import { confiningOptions, isDenied } from '../../../base/env/real/processes/confining-options'
+import { endOfChild, hasProcessGroups, killProcessGroup } from '../../../base/env/real/processes/process-group'
+import { pathWithoutLinks } from '../../../base/env/real/real-path'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+import type { RaftNodes } from '../node-interface'
+import { PrintedText } from '../story/printed-text'
+import type { RaftJob, RaftJobResult } from '../raft-job'
+import { doRaftJob } from '../raft-job'
+import type { RaftJobListeners, RunRaftJob } from '../raft-runner'
+import type { RaftSearchProgress } from '../search/search-raft'
+import type { RaftJobEvent, RaftJobOrder } from '../serve-raft-job'
+import { RAFT_PROGRESS_EVERY_MS } from '../serve-raft-job'
+import type { RaftJobProcess } from '../supervise-raft-job'
+import { superviseRaftJob } from '../supervise-raft-job'
+import { ProcessNodes, RAFT_SILENT_MS } from './process-nodes'
+import type { BorrowedMethods, RaftProcessOrder } from './raft-process-order'
+import { RAFT_EVENT_HANDLE } from './raft-process-order'
+
+/** A user's Raft. It runs with the user's rights: never take it from a page. */
+export type RaftSource =
+  /** Absolute path of an ES module. */
+  | { readonly module: string; readonly borrowed?: BorrowedMethods }
+  /** An executable and its arguments. It speaks JSON lines. */
+  | { readonly command: readonly string[] }
+
+const KEPT_OUTPUT_CHARACTERS = 4_000
+/** A loop that never ends may also fill the memory. */
+const MOST_HEAP = '--max-old-space-size=1024'
+
+/**
+ * Does each job in a new process, so it sees the latest code.
+ *
+ * @param program absolute path of `raft-process.cjs`
+ */
+export const raftJobRunner =
+  (source: RaftSource, program: string): RunRaftJob =>
+  (job, listeners) =>
+    'command' in source ? runCommand(source.command, job, listeners) : runModule(source, program, job, listeners)
+
+async function runCommand(
+  command: readonly string[],
+  job: RaftJob,
+  { signal, onProgress, onOutput }: RaftJobListeners,
+): Promise<RaftJobResult> {
+  // A search gets as far on a busy machine as on an idle one.
+  const clock = new WorkClock()
+  const printed = new PrintedText()
+  const nodes = new ProcessNodes(command, { clock, onOutput: (output) => printed.add(output) })
+  const code: RaftNodes = {
+    answer: (input, withPlaces) => {
+      printed.before(input, withPlaces)
+      return nodes.answer(input)
+    },
+  }
+  const stop = () => nodes.close()
+  signal.addEventListener('abort', stop)
+  if (signal.aborted) stop()
+  let progress: RaftSearchProgress = { runs: 0, inputs: 0 }
+  const reports = clock.setRepeatingTimer(RAFT_PROGRESS_EVERY_MS, () => onProgress?.(progress))
+  try {
+    const result = await doRaftJob(code, job, {
+      monotonicMs: () => clock.monotonicMs(),
+      onProgress: (latest) => (progress = latest),
+    })
+    await nodes.finish()
+    const rest = withoutEnd(printed.text, result.recording?.violation?.output ?? '')
+    if (rest !== '') onOutput?.(rest)
+    return result
+  } finally {
+    reports.cancel()
+    signal.removeEventListener('abort', stop)
+    stop()
+  }
+}
+
+/** A finding has the last messages of a process that fails, such as a traceback. They may begin in an earlier run. */
+function withoutEnd(printed: string, lastMessages: string): string {
+  if (lastMessages === '') return printed
+  if (lastMessages.endsWith(printed.trim())) return ''
+  return printed.trimEnd().endsWith(lastMessages) ? printed.trimEnd().slice(0, -lastMessages.length) : printed
+}
+
+async function runModule(
+  { module: path, borrowed }: Extract<RaftSource, { readonly module: string }>,
+  program: string,
+  job: RaftJob,
+  listeners: RaftJobListeners,
+): Promise<RaftJobResult> {
+  // Stack traces have the real path.
+  const module = await pathWithoutLinks(path)
+  if (module === undefined) throw notLoaded(path, text('engines.noFile'))
+  const run = async (nodeOptions: readonly string[]): Promise<RaftJobResult> => {
+    const start = (order: RaftJobOrder) =>
+      startProcess([...nodeOptions, MOST_HEAP, program], { ...order, module, borrowed, hostProcessId: process.pid })
+    try {
+      return await superviseRaftJob({ start, clock: new RealClock(), silentMs: RAFT_SILENT_MS }, job, listeners)
+    } catch (thrown) {
+      const { message } = SandboxError.from(thrown)
+      // It may import from another folder.
+      if (nodeOptions.length > 0 && isDenied(message)) return run([])
+      throw syntaxErrorIn(message, module) ?? thrown
+    }
+  }
+  return run(confiningOptions(module, program) ?? [])
+}
+
+const notLoaded = (path: string, reason: TextValue): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: basename(path), reason }))
+
+/** Node prints the place, the line of code, a mark below it, and the error. */
+function syntaxErrorIn(output: string, module: string): SandboxError | undefined {
+  const [, file = '', line, code = '', error] =
+    /^(?:\S*[/\\])?([^/\\\n]+):(\d+)\r?\n(.*\r?\n.*\r?\n)\s*^(SyntaxError: .*)$/m.exec(output) ?? []
+  if (error === undefined) return undefined
+  return notLoaded(module, `${error} (${file}:${String(line)})\n${code}`.trimEnd())
+}
+
+async function startProcess(args: readonly string[], order: RaftProcessOrder): Promise<RaftJobProcess> {
+  const child = spawn(process.execPath, args, {
+    ...{ env: childEnvironment(), detached: hasProcessGroups, windowsHide: true },
+    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+  })
+  closeSoonAfterExit(child)
+  await once(child, 'spawn').catch((cause: unknown) => {
+    throw notLoaded(order.module, SandboxError.from(cause).message)
+  })
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (printed: string) => {
+      output = (output + printed).slice(-KEPT_OUTPUT_CHARACTERS)
+    })
+  }
+  // It may end before it reads.
+  child.stdin.on('error', () => undefined)
+  child.stdin.write(`${JSON.stringify(order)}\n`)
+  return {
+    events: eventsOf(child.stdio[RAFT_EVENT_HANDLE] as Readable),
+    kill: () => {
+      if (child.pid !== undefined) killProcessGroup(child.pid)
+    },
+    waitedMs: processorWait(child.pid ?? 0),
+    ended: new Promise((resolve) => child.once('close', () => resolve(endOfChild(child)))),
+    // The rest is the stack of Node itself.
+    output: () => /^FATAL ERROR: .*/m.exec(output)?.[0] ?? output,
+  }
+}
+
+async function* eventsOf(pipe: Readable): AsyncGenerator<RaftJobEvent> {
+  try {
+    for await (const line of createInterface({ input: pipe })) yield JSON.parse(line) as RaftJobEvent
+  } catch (thrown) {
+    // It was killed in the middle of a line.
+    if (!(thrown instanceof SyntaxError)) throw thrown
+  } finally {
+    // The child closes only when all its pipes are read.
+    pipe.resume()
+  }
+}

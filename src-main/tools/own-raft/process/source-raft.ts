@@ -1,0 +1,78 @@
+import { basename, extname } from 'node:path'
+import type { CompiledProgram } from '../../../base/env/real/processes/compile-program'
+import { compileProgram } from '../../../base/env/real/processes/compile-program'
+import { untilAborted } from '../../../base/env/until-aborted'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { RunRaftJob } from '../raft-runner'
+import { raftInterrupted } from '../supervise-raft-job'
+import { PYTHON, raftCompilers } from './raft-languages'
+import type { RaftSource } from './run-raft-job'
+import { raftJobRunner } from './run-raft-job'
+
+/** Runs the Rafts of a program that stays open while their code changes. */
+export interface RaftRunners {
+  /** Its `module` may also be a single file in Python, Go or Rust. */
+  runnerOf(source: RaftSource): RunRaftJob
+  /** Removes what was compiled. */
+  close(): Promise<void>
+}
+
+interface Build {
+  readonly file: string
+  readonly code: string
+  readonly stop: AbortController
+  readonly program: Promise<CompiledProgram>
+}
+
+/**
+ * Keeps the last executable until its source file changes, because each step in the Lab is a job.
+ *
+ * @param program absolute path of `raft-process.cjs`
+ * @param readFile gets a path in the system's notation
+ */
+export function sourceRaftRunners(program: string, readFile: (file: string) => Promise<Uint8Array>): RaftRunners {
+  let build: Build | undefined
+  let removed: Promise<unknown> = Promise.resolve()
+
+  function forget(): void {
+    build?.stop.abort()
+    // It has failed, or Windows still uses the file.
+    const removal = build?.program.then((built) => built.remove()).catch(() => undefined)
+    removed = Promise.all([removed, removal])
+    build = undefined
+  }
+
+  async function runnable(file: string, signal: AbortSignal): Promise<RaftSource> {
+    const compiler = raftCompilers[extname(file)]
+    if (compiler === undefined) return file.endsWith('.py') ? { command: [PYTHON, file] } : { module: file }
+    const bytes = await readFile(file).catch(() => {
+      const reason = text('engines.noFile')
+      throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: basename(file), reason }))
+    })
+    const code = new TextDecoder().decode(bytes)
+    if (signal.aborted) throw raftInterrupted()
+    if (build?.file !== file || build.code !== code) {
+      forget()
+      const stop = new AbortController()
+      const begun = { file, code, stop, program: compileProgram((path) => compiler(file, path), stop.signal) }
+      // The user may install the compiler, and try again.
+      begun.program.catch(() => build === begun && forget())
+      build = begun
+    }
+    const built = await Promise.race([build.program, untilAborted(signal)])
+    if (built === undefined) throw raftInterrupted()
+    return { command: [built.path] }
+  }
+
+  return {
+    runnerOf: (source) => async (job, listeners) => {
+      const ready = 'module' in source ? await runnable(source.module, listeners.signal) : source
+      return raftJobRunner(ready, program)(job, listeners)
+    },
+    async close() {
+      forget()
+      await removed
+    },
+  }
+}

@@ -1,0 +1,132 @@
+import type { DefectSignature } from '../user-code/common/defect-signature'
+import type { KnownRaftRun } from './common/known-raft-run'
+import { text } from '../../words/text'
+import type { PassingTime } from './search/continue-run'
+import { continueRaftRun } from './search/continue-run'
+import { recordKnownRun } from './known-runs'
+import type { RaftNodes } from './node-interface'
+import type { RaftRecording } from './story/raft-recording'
+import type { RaftSearchRules } from './search/random-run'
+import { recordRaftRun } from './story/record-run'
+import { formatRaftRun, parseRaftRun } from './run-text'
+import type { FoundRun, RaftSearchProgress } from './search/search-raft'
+import { searchRaft } from './search/search-raft'
+
+/** Work with a user's Raft, as plain data: it is done in the process or worker that has the user's code. */
+export type RaftJob = { readonly rules?: RaftSearchRules | undefined } & (
+  | {
+      readonly kind: 'search'
+      /** Of the first run. */
+      readonly seed: number
+      /** For finding a failing run. Shortening it may take another minute. */
+      readonly timeMs: number
+      readonly mostRuns?: number | undefined
+      /** Failures that these explain do not end the search. */
+      readonly passedOver?: readonly DefectSignature[] | undefined
+      /** Replayed first. One that fails is the finding, as it is. */
+      readonly knownRuns?: readonly KnownRaftRun[] | undefined
+    }
+  | {
+      readonly kind: 'replay'
+      /** The text of a run. */
+      readonly run: string
+      /** The number of steps to keep. */
+      readonly until?: number | undefined
+      /** The numbers of steps to remove, from 1. */
+      readonly without?: readonly number[] | undefined
+      /** Lines of steps to add, such as `S1 power cut` or `S1 request put "x" "a"`. */
+      readonly add?: readonly string[] | undefined
+      /** Then lets time pass ({@link continueRaftRun}). */
+      readonly passTime?: PassingTime | undefined
+    }
+)
+
+export interface RaftJobResult {
+  /** 1 for a replay. */
+  readonly runs: number
+  readonly inputs: number
+  readonly tookMs: number
+  /** Set if a search has found a run that breaks a rule. */
+  readonly found?: { readonly afterMs: number; readonly inRun: number; readonly firstSteps: number }
+  /** Set instead of `found` if one of the known runs fails. */
+  readonly known?: KnownRaftRun
+  /** Of the replayed run, or the shortest failing one. Undefined if a search has found none. */
+  readonly recording: RaftRecording | undefined
+}
+
+export interface RaftJobSurroundings {
+  readonly monotonicMs: () => number
+  /** Called after each run of a search, which can be a thousand times a second. */
+  readonly onProgress?: ((progress: RaftSearchProgress) => void) | undefined
+}
+
+/** Both count from the first failing run. A module needs less than a second to shorten it, but a slow process many. */
+const SHORTENING_MS = 60_000
+const FURTHER_MS = 5_000
+
+/** @throws SandboxError RUN_FILE_INVALID */
+export async function doRaftJob(
+  code: RaftNodes,
+  job: RaftJob,
+  surroundings: RaftJobSurroundings,
+): Promise<RaftJobResult> {
+  const { monotonicMs, onProgress } = surroundings
+  const startedMs = monotonicMs()
+  const passedMs = () => monotonicMs() - startedMs
+  const { rules = {} } = job
+  if (job.kind === 'replay') {
+    const recording = await recordRaftRun(code, await editedRun(code, job), rules)
+    return { runs: 1, inputs: recording.moments.length - 1, tookMs: passedMs(), recording }
+  }
+  for (const [place, known] of (job.knownRuns ?? []).entries()) {
+    const recording = await recordKnownRun(code, known)
+    if (recording.violation === undefined) continue
+    return { runs: place + 1, inputs: recording.moments.length - 1, tookMs: passedMs(), known, recording }
+  }
+  let afterMs: number | undefined
+  const { runs, inputs, finding } = await searchRaft(code, {
+    ...{ ...rules, seed: job.seed, passedOver: job.passedOver },
+    isOver: (done) => done >= (job.mostRuns ?? Infinity) || (done > 0 && passedMs() >= job.timeMs),
+    isShorteningOver: (shortened) =>
+      passedMs() - (afterMs ?? Infinity) >= (shortened === 0 ? SHORTENING_MS : FURTHER_MS),
+    onProgress: (progress) => {
+      if (progress.found !== undefined) afterMs ??= passedMs()
+      onProgress?.(progress)
+    },
+  })
+  if (finding === undefined) return { runs, inputs, tookMs: passedMs(), recording: undefined }
+  const found = { afterMs: afterMs ?? passedMs(), inRun: finding.inRun, firstSteps: finding.firstSteps }
+  const recording = await recordFinding(code, finding, rules)
+  return { runs, inputs, tookMs: passedMs(), found, recording }
+}
+
+async function editedRun(code: RaftNodes, job: RaftJob & { readonly kind: 'replay' }) {
+  const { until = Infinity, without = [], add = [], passTime, rules } = job
+  const given = parseRaftRun(job.run)
+  const isKept = (number: number) => number <= until && !without.includes(number)
+  const isRepaired = given.isRepaired && isKept(given.steps.length + 1) && add.length === 0 && passTime === undefined
+  const kept = { ...given, steps: given.steps.filter((_, place) => isKept(place + 1)), isRepaired }
+  const run = add.length === 0 ? kept : parseRaftRun(formatRaftRun(kept) + add.join('\n'))
+  return passTime === undefined ? run : continueRaftRun(code, run, passTime, rules)
+}
+
+/** Also if it does not repeat, or if its last input gets no answer, which must not be waited for again. */
+async function recordFinding(
+  code: RaftNodes,
+  { run, violation }: FoundRun,
+  rules: RaftSearchRules,
+): Promise<RaftRecording> {
+  let inputs = 0
+  const stepInputs = run.steps.filter(({ kind }) => kind !== 'power-cut').length
+  const lastInput = violation.isStuck === true && stepInputs > 0 ? run.nodes + stepInputs : Infinity
+  const patient: RaftNodes = {
+    answer: (input, withPlaces) =>
+      (inputs += 1) === lastInput ? { failure: '', isStuck: true } : code.answer(input, withPlaces),
+  }
+  const recording = await recordRaftRun(patient, run, rules)
+  const isStuck = violation.isStuck === true
+  if (recording.violation?.check === violation.check && !isStuck) return recording
+  const isExpected = isStuck || violation.check === 'same-answers'
+  const said = isExpected ? violation.text : [violation.text, text('ownRaft.broken.notRepeated')]
+  return { ...recording, violation: { ...violation, text: said, at: recording.moments.length - 1 }, advice: undefined }
+}

@@ -1,0 +1,17 @@
+import type { RaftJob, RaftJobResult } from './raft-job'
+import type { RaftSearchProgress } from './search/search-raft'
+
+export interface RaftJobListeners {
+  readonly signal: AbortSignal
+  /** About five times a second. */
+  readonly onProgress?: ((progress: RaftSearchProgress) => void) | undefined
+  /** Receives what the user's code has printed, at the end of the job: in the recorded run, or else at the beginning. */
+  readonly onOutput?: ((text: string) => void) | undefined
+}
+
+/**
+ * Does a job with one user's Raft, in a process or worker of its own. A node that fails or never answers is a finding.
+ *
+ * @throws SandboxError if the code does not load or start; RUN_FILE_INVALID; CANCELLED
+ */
+export type RunRaftJob = (job: RaftJob, listeners: RaftJobListeners) => Promise<RaftJobResult>

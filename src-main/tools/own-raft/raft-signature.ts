@@ -1,0 +1,14 @@
+import type { DefectSignature } from '../user-code/common/defect-signature'
+import { withoutParticulars } from '../user-code/common/defect-signature'
+import { english } from '../../words/text'
+import type { RaftRun } from './raft-run'
+import type { RaftViolation } from './checks/raft-violation'
+
+/** Two failing runs with the same signature count as one defect. */
+export function signatureOfRaftRun({ steps }: Pick<RaftRun, 'steps'>, { check, text }: RaftViolation): DefectSignature {
+  const hasCut = steps.some(({ kind, cutAfter }) => kind === 'power-cut' || cutAfter !== undefined)
+  return {
+    symptom: check === 'node-failed' ? `${check}: ${withoutParticulars(english(text))}` : check,
+    needs: hasCut && check !== 'same-answers' ? ['power cut'] : [],
+  }
+}

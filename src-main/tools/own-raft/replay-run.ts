@@ -1,0 +1,44 @@
+import type { RaftNodes } from './node-interface'
+import type { RaftRun } from './raft-run'
+import type { RaftViolation } from './checks/raft-violation'
+import { repairAll } from './checks/repair'
+import type { RunningOptions } from './running-raft'
+import { RunningRaft } from './running-raft'
+
+export interface RaftRunEnd {
+  /**
+   * Without the steps that were not possible, or came after the violation. If the repair has led to another violation than
+   * `liveness`, its inputs are steps.
+   */
+  readonly run: RaftRun
+  readonly violation: RaftViolation | undefined
+  /** Including those after the repair. */
+  readonly inputs: number
+}
+
+/** Ends a run, with or without "everything is repaired". */
+export async function endRun(
+  raft: RunningRaft,
+  { isRepaired, stayDown }: Pick<RaftRun, 'isRepaired' | 'stayDown'>,
+): Promise<RaftRunEnd> {
+  const before = raft.run
+  if (isRepaired) await repairAll(raft, stayDown ?? [])
+  const { violation } = raft
+  const isListed = violation !== undefined && violation.check !== 'liveness'
+  return {
+    run: isListed ? raft.run : { ...before, isRepaired, stayDown },
+    violation,
+    inputs: raft.steps.length + raft.names.length,
+  }
+}
+
+/** Takes the steps of a run. Those that are no longer possible are skipped. */
+export async function replayRaftRun(code: RaftNodes, run: RaftRun, options?: RunningOptions): Promise<RaftRunEnd> {
+  const raft = new RunningRaft(code, run, options)
+  await raft.begin()
+  for (const step of run.steps) {
+    if (raft.violation !== undefined) break
+    await raft.take(step)
+  }
+  return endRun(raft, run)
+}

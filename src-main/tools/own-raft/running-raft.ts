@@ -1,0 +1,274 @@
+import { SeededRandom } from '../../base/env/seeded-random'
+import type { RaftCheck } from './common/raft-checks'
+import { text } from '../../words/text'
+import type { NodeInput, NodeOutput, RaftNodes, ShownState } from './node-interface'
+import { inputCall, quotedValue } from './node-interface'
+import type { RaftRun, RaftStep } from './raft-run'
+import { raftNodeNames } from './raft-run'
+import type { RaftViolation } from './checks/raft-violation'
+import { RequestWatch } from './checks/request-watch'
+import { ShownWatch } from './checks/shown-watch'
+
+export interface SentMessage {
+  readonly from: string
+  readonly to: string
+  readonly label: string
+  readonly json: string
+  /** The number of steps that had happened with it; 0 for the first start of a node. */
+  readonly sentAt: number
+  /** The id of that step. */
+  readonly sentBy: number
+  /** The term that its sender showed. */
+  readonly term: number
+  readonly arrivedAt: number[]
+}
+
+export type SetTimer = NodeOutput & { readonly type: 'setTimer' }
+
+export interface RaftMachine {
+  isRunning: boolean
+  starts: number
+  /** JSON by field. */
+  readonly saved: Map<string, string>
+  readonly timers: Map<string, SetTimer>
+}
+
+/** A step that has happened, and what came of it. */
+export interface TakenStep {
+  readonly step: RaftStep
+  /** Those before the power cut, if there was one. */
+  readonly outputs: readonly NodeOutput[]
+  /** Those that the power cut has prevented. */
+  readonly lost: readonly NodeOutput[]
+  /** After the whole answer. Undefined for a power cut between steps, and if the node failed. */
+  readonly show: ShownState | undefined
+  readonly hasChanged: boolean
+  readonly arrived: SentMessage | undefined
+  /** Whether the message was overtaken on its link, or was sent in an earlier term than its receiver has. */
+  readonly isLate: boolean
+  readonly sent: readonly SentMessage[]
+}
+
+export interface RunningOptions {
+  readonly ignoredChecks?: readonly RaftCheck[] | undefined
+  /** Gets the line of code of each output. */
+  readonly withPlaces?: boolean
+  /** An experiment: the node that loses power in the step with this number saves everything before it sends. */
+  readonly savesFirstAt?: number | undefined
+}
+
+/** Chooses after how many outputs the power fails. Undefined for no power cut. */
+export type ChooseCut = (outputs: readonly NodeOutput[]) => number | undefined
+
+export const reachesOthers = ({ type }: NodeOutput): boolean => type === 'send' || type === 'reply' || type === 'refuse'
+
+const NOTHING = { outputs: [], lost: [], show: undefined, arrived: undefined, isLate: false, sent: [] } as const
+
+/** A user's nodes with their disks, timers and messages. It takes the steps that it is given, and checks the rules. */
+export class RunningRaft {
+  readonly names: readonly string[]
+  readonly messages: SentMessage[] = []
+  readonly shown: ShownWatch
+  readonly clients: RequestWatch
+  /** Called after each step, and for the first start of each node. */
+  readonly observers = new Set<(taken: TakenStep) => void>()
+  readonly seed: number
+  readonly #steps: RaftStep[] = []
+  readonly #nodes = new Map<string, RaftMachine>()
+  readonly #code: RaftNodes
+  readonly #options: RunningOptions
+  /** By link: when the newest message that has arrived was sent. */
+  readonly #newestArrived = new Map<string, number>()
+  #violation: RaftViolation | undefined
+
+  constructor(code: RaftNodes, { nodes, seed }: Pick<RaftRun, 'nodes' | 'seed'>, options: RunningOptions = {}) {
+    this.#code = code
+    this.seed = seed
+    this.#options = options
+    this.names = raftNodeNames(nodes)
+    this.shown = new ShownWatch(this.names, options.ignoredChecks ?? [], this.report)
+    this.clients = new RequestWatch(this.report)
+    for (const name of this.names)
+      this.#nodes.set(name, { isRunning: false, starts: 0, saved: new Map(), timers: new Map() })
+  }
+
+  /** The first one. No step happens after it. */
+  get violation(): RaftViolation | undefined {
+    return this.#violation
+  }
+
+  /** The steps that have happened, with the messages that they really delivered. */
+  get steps(): readonly RaftStep[] {
+    return this.#steps
+  }
+
+  get run(): RaftRun {
+    return { nodes: this.names.length, seed: this.seed, steps: [...this.#steps], isRepaired: false }
+  }
+
+  readonly report = (violation: RaftViolation): void => {
+    const isIgnored = violation.check !== 'node-failed' && this.#options.ignoredChecks?.includes(violation.check)
+    if (isIgnored !== true) this.#violation ??= violation
+  }
+
+  node(name: string): RaftMachine {
+    return this.#nodes.get(name) as RaftMachine
+  }
+
+  /** Starts all nodes. These starts are not steps. */
+  async begin(): Promise<void> {
+    for (const node of this.names) {
+      if (this.#violation === undefined) await this.#perform({ kind: 'start', node }, undefined, undefined, false)
+    }
+  }
+
+  /** @returns undefined if the step is not possible, such as a timer that is not set, or a message to a node that is down */
+  async take(step: RaftStep, chooseCut?: ChooseCut): Promise<TakenStep | undefined> {
+    if (step.kind === 'message') {
+      const message = this.#find(step)
+      return message && this.deliver(message, () => step.cutAfter, step.id)
+    }
+    const node = this.node(step.node)
+    if (this.#violation !== undefined || node.isRunning === (step.kind === 'start')) return undefined
+    if (step.kind === 'timer' && !node.timers.delete(step.name)) return undefined
+    if (step.kind !== 'power-cut') return this.#perform(step, undefined, chooseCut, true)
+    this.#steps.push({ ...step, id: step.id ?? this.#steps.length + 1 })
+    this.#stop(step.node)
+    return this.#publish({ ...NOTHING, step, hasChanged: true })
+  }
+
+  /** @returns undefined if its receiver is down */
+  async deliver(message: SentMessage, chooseCut?: ChooseCut, id?: number): Promise<TakenStep | undefined> {
+    const { from, to, label, json, sentBy } = message
+    if (this.#violation !== undefined || !this.node(to).isRunning) return undefined
+    return this.#perform({ kind: 'message', node: to, from, label, json, id, sentBy }, message, chooseCut, true)
+  }
+
+  /** By the step that has sent it, or by its content. Otherwise the newest of its type that has not arrived yet. */
+  #find({ from, node, label, json, sentBy }: RaftStep & { readonly kind: 'message' }): SentMessage | undefined {
+    let best: SentMessage | undefined
+    let bestFit = 0
+    for (const message of this.messages) {
+      if (message.to !== node || message.from !== from || message.label !== label) continue
+      const isNew = message.arrivedAt.length === 0
+      const fit = 4 * Number(message.sentBy === sentBy) + 2 * Number(message.json === json) + Number(isNew)
+      if (fit > 0 && fit >= bestFit) [best, bestFit] = [message, fit]
+    }
+    return best
+  }
+
+  async #perform(
+    wanted: RaftStep,
+    arrived: SentMessage | undefined,
+    chooseCut: ChooseCut | undefined,
+    isStep: boolean,
+  ): Promise<TakenStep> {
+    const name = wanted.node
+    const at = this.#steps.length + Number(isStep)
+    const isLate = arrived !== undefined && this.#arrives(arrived, at)
+    if (wanted.kind === 'request') this.clients.asked(name, wanted.command, at)
+    const input = this.#inputOf(wanted)
+    const answer = await this.#code.answer(input, this.#options.withPlaces ?? false)
+    const cut = 'failure' in answer ? undefined : (chooseCut?.(answer.outputs) ?? wanted.cutAfter)
+    const step = { ...wanted, cutAfter: cut, id: wanted.id ?? at }
+    if (isStep) this.#steps.push(step)
+    if ('failure' in answer) {
+      const { failure, ...details } = answer
+      const fails = text('ownRaft.failed.node', { node: name, failure })
+      // No stack trace says where it is.
+      const said = answer.isStuck === true ? [fails, text('ownRaft.failed.during', { call: inputCall(input) })] : fails
+      this.report({ check: 'node-failed', text: said, ...details })
+      return this.#publish({ ...NOTHING, step, arrived, hasChanged: true })
+    }
+    const { show } = answer
+    const outputs = cut === undefined ? answer.outputs : answer.outputs.slice(0, cut)
+    const lost = cut === undefined ? NOTHING.lost : answer.outputs.slice(cut)
+    // Otherwise the node's new state is unknown: it may not be saved, and no other node can have heard of it.
+    const isKnown = lost.length === 0 || outputs.some(reachesOthers)
+    const hasChanged = !isKnown || this.shown.observe(name, show)
+    const saves = isKnown && this.#options.savesFirstAt === at ? lost.filter(({ type }) => type === 'save') : []
+    const firstSent = this.messages.length
+    for (const output of saves.length === 0 ? outputs : [...outputs, ...saves]) {
+      this.#apply(name, output, at, step.id)
+      // A message sent before a power cut may have nothing to do with the vote.
+      if (output.type === 'send' && lost.length === 0) this.shown.sent(name, output.to)
+    }
+    if (cut !== undefined) this.#stop(name)
+    const sent = this.messages.slice(firstSent)
+    return this.#publish({
+      step,
+      outputs,
+      lost,
+      show,
+      hasChanged: hasChanged || cut !== undefined,
+      arrived,
+      isLate,
+      sent,
+    })
+  }
+
+  /** @returns whether it is late */
+  #arrives(message: SentMessage, at: number): boolean {
+    message.arrivedAt.push(at)
+    const link = message.from + message.to
+    const newest = this.#newestArrived.get(link) ?? 0
+    if (message.sentAt > newest) this.#newestArrived.set(link, message.sentAt)
+    return message.sentAt < newest || message.term < this.shown.termOf(message.to)
+  }
+
+  #inputOf(step: RaftStep): NodeInput {
+    const { node: name } = step
+    if (step.kind === 'message') return { node: name, type: 'message', from: step.from, json: step.json }
+    if (step.kind === 'timer') return { node: name, type: 'timer', name: step.name }
+    if (step.kind === 'request') return { node: name, type: 'request', command: step.command }
+    const node = this.node(name)
+    node.isRunning = true
+    node.starts += 1
+    const fields = [...node.saved].map(([field, json]) => `${JSON.stringify(field)}:${json}`)
+    return {
+      ...{ node: name, type: 'start', peers: this.names.filter((peer) => peer !== name) },
+      savedJson: `{${fields.join(',')}}`,
+      seed: new SeededRandom(`${String(this.seed)} ${name} ${String(node.starts)}`).uint32() >>> 1,
+    }
+  }
+
+  #apply(name: string, output: NodeOutput, at: number, sentBy: number): void {
+    const node = this.node(name)
+    switch (output.type) {
+      case 'send': {
+        const { to, label, json } = output
+        if (this.#nodes.has(to)) {
+          const term = this.shown.termOf(name)
+          this.messages.push({ from: name, to, label, json, sentAt: at, sentBy, term, arrivedAt: [] })
+          return
+        }
+        const said = text('ownRaft.failed.noNode', { node: name, to: quotedValue(to), known: this.names.join(', ') })
+        this.report({ check: 'node-failed', text: said, place: output.places?.at(-1) })
+        return
+      }
+      case 'save':
+        for (const [field, json] of output.fields) node.saved.set(field, json)
+        return
+      case 'setTimer':
+        node.timers.set(output.name, output)
+        return
+      case 'stopTimer':
+        node.timers.delete(output.name)
+        return
+      default:
+        this.clients.answered(name, output, at)
+    }
+  }
+
+  #stop(name: string): void {
+    const node = this.node(name)
+    node.isRunning = false
+    node.timers.clear()
+    this.shown.stopped(name)
+  }
+
+  #publish(taken: TakenStep): TakenStep {
+    for (const observer of this.observers) observer(taken)
+    return taken
+  }
+}

@@ -1,0 +1,62 @@
+import { maxOf } from '../../../base/collections'
+import type { RaftNodes } from '../node-interface'
+import type { RaftRun } from '../raft-run'
+import { RaftTimeline } from '../story/raft-timeline'
+import { healthyTiming } from '../checks/repair'
+import type { RunningOptions } from '../running-raft'
+import { RunningRaft } from '../running-raft'
+
+/** From the first node to the second. */
+export type RaftLink = readonly [from: string, to: string]
+
+export interface PassingTime {
+  /** They lose all messages. */
+  readonly cutLinks: readonly RaftLink[]
+  /** Messages that were sent in this step or later, and have not arrived, arrive now. Default: the last step. */
+  readonly sentFrom?: number | undefined
+}
+
+const LONGEST_MS = 3_000
+const MOST_STEPS = 150
+
+/**
+ * Lets time pass after the last step, until something has changed and all messages have arrived, or for at most an election
+ * timeout and 150 steps that send or change something.
+ *
+ * @returns the run with the new steps
+ */
+export async function continueRaftRun(
+  code: RaftNodes,
+  run: RaftRun,
+  { cutLinks, sentFrom }: PassingTime,
+  options: RunningOptions = {},
+): Promise<RaftRun> {
+  const raft = new RunningRaft(code, run, options)
+  await raft.begin()
+  for (const step of run.steps) await raft.take(step)
+  const healthy = healthyTiming(`${String(run.seed)} ${String(raft.steps.length)}`)
+  const timeline = new RaftTimeline(raft, {
+    timerMs: (node, timer) => healthy.timerMs(node, timer),
+    delaysOf: (message) =>
+      cutLinks.some(([from, to]) => from === message.from && to === message.to) ? [] : healthy.delaysOf(message),
+  })
+  for (const message of raft.messages) {
+    if (message.sentAt >= (sentFrom ?? raft.steps.length) && message.arrivedAt.length === 0) timeline.send(message)
+  }
+  // A timer with a random time is an election timeout: if that passes in peace, nothing more will happen. Ticks give no such hint.
+  const timers = raft.names.flatMap((name) => [...raft.node(name).timers.values()])
+  const hasTimeouts = timers.some(({ leastMs, mostMs }) => leastMs < mostMs)
+  const longestMs = hasTimeouts ? maxOf(timers.map(({ mostMs }) => mostMs)) : LONGEST_MS
+  let [hasHappened, busySteps] = [false, 0]
+  raft.observers.add(({ hasChanged, outputs, sent }) => {
+    hasHappened ||= hasChanged || outputs.some(({ type }) => type === 'reply' || type === 'save')
+    if (hasChanged || sent.length > 0) busySteps += 1
+  })
+  const firstStep = raft.steps.length
+  await timeline.runUntil(() => {
+    const isLong = timeline.nowMs > longestMs || busySteps > MOST_STEPS
+    const isEndless = busySteps > 2 * MOST_STEPS || raft.steps.length - firstStep > 10 * MOST_STEPS
+    return ((hasHappened || isLong) && timeline.messagesInFlight === 0) || isEndless
+  })
+  return raft.run
+}

@@ -1,0 +1,80 @@
+import type { SeededRandom } from '../../../base/env/seeded-random'
+import type { ClientCommand, NodeOutput } from '../node-interface'
+import type { RaftStep } from '../raft-run'
+import type { RunningRaft, TakenStep } from '../running-raft'
+import { reachesOthers } from '../running-raft'
+
+/** Each write has its own letter, so a value shows which writes it contains. */
+const VALUES = 'abcdefghijklmnopqrstuvwxyABCDE'
+const OPERATIONS = ['get', 'get', 'get', 'append', 'append', 'append', 'append', 'put'] as const
+
+/** The requests and power cuts of a random run. */
+export class RandomChoices {
+  /** How likely power cuts are in this run, from 0 to 1. */
+  readonly powerCuts: number
+  readonly #raft: RunningRaft
+  readonly #random: SeededRandom
+  readonly #keys: readonly string[]
+  /** The last two nodes that have replied to clients. */
+  #answering: readonly string[] = []
+  #accepted = 0
+
+  constructor(raft: RunningRaft, random: SeededRandom, hasPowerCuts: boolean) {
+    this.#raft = raft
+    this.#random = random
+    this.powerCuts = hasPowerCuts ? random.pick([0, 0.3, 0.7]) : 0
+    this.#keys = random.pick([['x'], ['x'], ['x', 'y']])
+    raft.observers.add((taken) => this.#observe(taken))
+  }
+
+  /** The number of requests that were not refused at once. */
+  get accepted(): number {
+    return this.#accepted
+  }
+
+  /** The nodes that act as leaders, even if they no longer are. */
+  get leaders(): readonly string[] {
+    return this.#raft.shown.showsRoles ? this.#raft.shown.leaders : this.#answering
+  }
+
+  /** @param leaderShare how often to prefer one of the {@link leaders}, from 0 to 1 */
+  someNode(leaderShare: number): string {
+    const { leaders } = this
+    return this.#random.pick(leaders.length > 0 && this.#random.chance(leaderShare) ? leaders : this.#raft.names)
+  }
+
+  /** Undefined if the run has had enough. A refused write has had no effect, so its letter is used again. */
+  request(node: string, op: ClientCommand['op'] = this.#random.pick(OPERATIONS)): RaftStep | undefined {
+    const value = VALUES[this.#accepted]
+    if (value === undefined) return undefined
+    const base = { id: this.#raft.clients.requests.size + 1, op, key: this.#random.pick(this.#keys) }
+    return { kind: 'request', node, command: op === 'get' ? base : { ...base, value } }
+  }
+
+  /** Seldom amid an answer that saves. More often between two saves, or between a send and a later save. */
+  readonly chooseCut = (outputs: readonly NodeOutput[]): number | undefined => {
+    const lastSave = this.powerCuts === 0 ? -1 : outputs.findLastIndex(({ type }) => type === 'save')
+    if (lastSave === -1) return undefined
+    const firstSent = outputs.findIndex(reachesOthers)
+    if (firstSent !== -1 && firstSent < lastSave && this.#random.chance(this.powerCuts * 0.7)) {
+      return this.#random.integer(firstSent + 1, lastSave)
+    }
+    const firstSave = outputs.findIndex(({ type }) => type === 'save')
+    if (firstSave < lastSave && this.#random.chance(this.powerCuts * 0.2))
+      return this.#random.integer(firstSave + 1, lastSave)
+    return this.#random.chance(this.powerCuts / 30) ? this.#random.integer(0, outputs.length) : undefined
+  }
+
+  #observe({ step, outputs }: TakenStep): void {
+    const { node } = step
+    if (this.#answering[0] !== node && outputs.some(({ type }) => type === 'reply')) {
+      this.#answering = [node, ...this.#answering.slice(0, 1)]
+    }
+    if (step.kind !== 'request') return
+    if (this.#raft.clients.requests.get(step.command.id)?.answer?.isRefusal !== true) this.#accepted += 1
+  }
+}
+
+/** Whether the node has changed, as far as one can see from outside. */
+export const changesNode = ({ hasChanged, outputs }: TakenStep): boolean =>
+  hasChanged || outputs.some(({ type }) => type === 'save')

@@ -1,0 +1,217 @@
+import { pushAll } from '../../../base/collections'
+import type { SeededRandom } from '../../../base/env/seeded-random'
+import type { RandomChoices } from './random-choices'
+import { changesNode } from './random-choices'
+import type { RaftStep } from '../raft-run'
+import type { ChooseCut, RunningRaft, SentMessage, TakenStep } from '../running-raft'
+
+/** Some nodes count ticks, and act only after many. */
+const MOST_TICKS = 100
+const MOST_DELIVERIES = 40
+/** The share of scenes in which a node falls behind, once any node shows a snapshot. */
+const FALLS_BEHIND = 0.5
+
+/**
+ * A random run without time. In each scene, one node acts and a few others answer, while the rest wait. Scenes break
+ * off at any point. So leaders change often and leave work half done, which timed runs seldom do several times in a row.
+ */
+export class SceneRun {
+  readonly #raft: RunningRaft
+  readonly #random: SeededRandom
+  readonly #choices: RandomChoices
+  readonly #mix
+  #inFlight: SentMessage[]
+  /** Until the scene breaks off. */
+  #changesLeft = 0
+  /** Messages that may contain a snapshot. They arrive in a later scene, some for the second time. */
+  readonly #late: SentMessage[] = []
+
+  constructor(raft: RunningRaft, random: SeededRandom, choices: RandomChoices) {
+    this.#raft = raft
+    this.#random = random
+    this.#choices = choices
+    this.#inFlight = [...raft.messages]
+    this.#mix = {
+      scenes: random.pick([6, 12, 12, 24]),
+      /** Of the messages that are in flight when a scene ends. */
+      loss: random.pick([0.2, 0.7, 1]),
+      repeats: random.pick([0, 0, 0.1, 0.3]),
+      overtaking: random.pick([0, 0.2, 1]),
+      /** The chance that another node's timer ends at the same time. */
+      rivals: random.pick([0, 0, 0.2, 0.6]),
+      breaks: random.pick([0.2, 0.5, 0.8]),
+      requests: random.pick([0.3, 0.6, 0.9]),
+    }
+  }
+
+  /** Plays the scenes. Returns the minority that must stay down after the repair, if the last scene needs that. */
+  async perform(): Promise<readonly string[] | undefined> {
+    const { shown } = this.#raft
+    for (let scene = 0; scene < this.#mix.scenes && this.#raft.violation === undefined; scene += 1) {
+      const [leader] = this.#choices.leaders.toSorted((one, other) => shown.termOf(other) - shown.termOf(one))
+      const hasSnapshots = this.#raft.names.some((node) => shown.snapshotIndexOf(node) > 0)
+      if (leader !== undefined && hasSnapshots && this.#random.chance(FALLS_BEHIND)) {
+        const behind = await this.#fallBehind(leader)
+        // Clients notice that a node never catches up only if the majority needs it.
+        if (this.#random.chance(0.1)) return this.#minorityWithout(leader, behind)
+        await this.#catchUp(leader, behind)
+        if (this.#random.chance(0.5)) await this.#takeOver(behind)
+      } else await this.#scene()
+      if (this.#late.length > 0 && this.#random.chance(0.5)) await this.#arrive(this.#random.pick(this.#late))
+    }
+    return undefined
+  }
+
+  async #scene(): Promise<void> {
+    const [random, choices, mix] = [this.#random, this.#choices, this.#mix]
+    const star = choices.someNode(0.2)
+    let group = this.#groupOf(star)
+    this.#changesLeft = random.chance(mix.breaks) ? random.integer(1, 10) : Infinity
+    for (let rounds = random.integer(1, 5); rounds > 0 && this.#changesLeft > 0; rounds -= 1) {
+      for (const node of group) await this.#take({ kind: 'start', node })
+      const mayLead = choices.leaders.includes(star) || !this.#raft.shown.showsRoles
+      const asked = mayLead && random.chance(mix.requests) ? await this.#take(choices.request(star)) : undefined
+      if (asked === undefined || asked.sent.length === 0) await this.#wait(star, group)
+      if (random.chance(mix.rivals)) await this.#wait(random.pick(this.#raft.names), group)
+      // A node's last messages are often lost.
+      if (rounds === 1 && random.chance(mix.breaks / 2)) break
+      await this.#deliver(group)
+      if (random.chance(0.3)) group = this.#groupOf(star)
+    }
+    // A leader that was left behind is asked for what others may have written since.
+    for (const node of choices.leaders) {
+      if (node !== star && random.chance(0.3)) await this.#take(choices.request(node, 'get'))
+    }
+    if (random.chance(choices.powerCuts)) await this.#take({ kind: 'power-cut', node: random.pick([star, ...group]) })
+    this.#inFlight = this.#inFlight.filter(() => !random.chance(mix.loss))
+  }
+
+  /** Mostly the smallest majority. */
+  #groupOf(star: string): readonly string[] {
+    const { names } = this.#raft
+    const half = names.length >> 1
+    const size = 1 + this.#random.pick([half - 1, half, half, half, half, half + 1])
+    const group = new Set([star])
+    while (group.size < size) group.add(this.#random.pick(names))
+    return [...group]
+  }
+
+  /** Ends timers of a node until it sends. Time passes for the others, too, but more slowly. */
+  async #wait(node: string, group: readonly string[]): Promise<void> {
+    for (let ticks = 0; ticks < MOST_TICKS; ticks += 1) {
+      const taken = await this.#endTimer(node)
+      if (taken === undefined || taken.sent.length > 0) return
+      if (ticks > 2 && this.#random.chance(0.3)) await this.#endTimer(this.#random.pick(group))
+    }
+  }
+
+  async #endTimer(node: string): Promise<TakenStep | undefined> {
+    const timers = [...this.#raft.node(node).timers.values()].map(({ name, mostMs }) => ({
+      name,
+      // Short timers mostly end first.
+      dueMs: this.#random.fraction() * mostMs,
+    }))
+    const [first] = timers.sort((one, other) => one.dueMs - other.dueMs)
+    return first && this.#take({ kind: 'timer', node, name: first.name })
+  }
+
+  async #deliver(group: readonly string[]): Promise<void> {
+    const [random, mix] = [this.#random, this.#mix]
+    for (let count = 0; count < MOST_DELIVERIES && this.#changesLeft > 0; count += 1) {
+      const ready = this.#inFlight.filter(({ from, to }) => group.includes(from) && group.includes(to))
+      const message = ready.length > 0 && random.chance(mix.overtaking) ? random.pick(ready) : ready[0]
+      if (message === undefined) return
+      this.#inFlight.splice(this.#inFlight.indexOf(message), 1)
+      if (random.chance(mix.repeats)) this.#inFlight.push(message)
+      await this.#arrive(message)
+    }
+  }
+
+  async #arrive(message: SentMessage, chooseCut = this.#choices.chooseCut): Promise<void> {
+    await this.#take({ kind: 'start', node: message.to })
+    this.#follow(await this.#raft.deliver(message, chooseCut))
+  }
+
+  /** Lets a leader work without one node, so that this node may need a snapshot. Returns that node. */
+  async #fallBehind(leader: string): Promise<string> {
+    const random = this.#random
+    const others = this.#raft.names.filter((node) => node !== leader)
+    // A former leader has entries that conflict with the snapshot.
+    const former = this.#choices.leaders.filter((node) => node !== leader)
+    const behind = random.pick(former.length > 0 && random.chance(0.7) ? former : others)
+    const rest = this.#raft.names.filter((node) => node !== behind)
+    this.#changesLeft = Infinity
+    // If only its answers are delayed, it has entries that the leader does not know of.
+    const receives = random.chance(0.5)
+    for (let rounds = random.integer(1, 3); rounds > 0; rounds -= 1) {
+      for (let count = random.integer(1, 3); count > 0; count -= 1) {
+        const { sent = [] } = (await this.#take(this.#choices.request(leader))) ?? {}
+        const isLost = random.chance(0.3)
+        this.#inFlight = this.#inFlight.filter((each) => !sent.includes(each) || (each.to !== behind && !isLost))
+        for (const message of sent) if (receives && message.to === behind) await this.#arrive(message)
+      }
+      await this.#deliver(rest)
+    }
+    // The node may also learn what is committed, and take a snapshot of its own.
+    if (receives && random.chance(0.5)) {
+      for (const message of await this.#nextMessages(leader, behind)) await this.#arrive(message)
+    }
+    return behind
+  }
+
+  #minorityWithout(...needed: readonly string[]): readonly string[] {
+    const { names } = this.#raft
+    return names.filter((node) => !needed.includes(node)).slice(0, names.length >> 1)
+  }
+
+  /** Waits until the leader sends, and takes its messages for one node off the network. */
+  async #nextMessages(leader: string, node: string): Promise<readonly SentMessage[]> {
+    const firstSent = this.#raft.messages.length
+    await this.#wait(leader, [leader])
+    const sent = this.#raft.messages.slice(firstSent).filter(({ to }) => to === node)
+    this.#inFlight = this.#inFlight.filter((each) => !sent.includes(each))
+    return sent
+  }
+
+  /** Snapshot messages are not marked as such, so the scene watches what the node shows. */
+  async #catchUp(leader: string, behind: string): Promise<void> {
+    const random = this.#random
+    const { shown } = this.#raft
+    const hasPowerCuts = this.#choices.powerCuts > 0
+    const chooseCut: ChooseCut = (outputs) =>
+      hasPowerCuts && outputs.some(({ type }) => type === 'save') && random.chance(0.3)
+        ? random.integer(1, outputs.length)
+        : undefined
+    for (let rounds = random.integer(1, 3); rounds > 0; rounds -= 1) {
+      for (const message of await this.#nextMessages(leader, behind)) {
+        const before = shown.snapshotIndexOf(behind)
+        const isHeld = random.chance(0.2)
+        if (!isHeld) await this.#arrive(message, chooseCut)
+        if (isHeld || shown.snapshotIndexOf(behind) !== before) this.#late.push(message)
+      }
+      if (random.chance(0.8)) await this.#deliver([leader, behind])
+      if (random.chance(this.#choices.powerCuts / 2)) await this.#take({ kind: 'power-cut', node: behind })
+    }
+  }
+
+  /** Lets the node campaign, because only a leader's answers reveal data that is missing from its snapshot. */
+  async #takeOver(node: string): Promise<void> {
+    const group = this.#groupOf(node)
+    for (const each of group) await this.#take({ kind: 'start', node: each })
+    await this.#wait(node, group)
+    await this.#deliver(group)
+    await this.#take(this.#choices.request(node, 'get'))
+    await this.#deliver(group)
+  }
+
+  async #take(step: RaftStep | undefined): Promise<TakenStep | undefined> {
+    return this.#follow(step && (await this.#raft.take(step, this.#choices.chooseCut)))
+  }
+
+  #follow(taken: TakenStep | undefined): TakenStep | undefined {
+    if (taken === undefined) return undefined
+    pushAll(this.#inFlight, taken.sent)
+    if (changesNode(taken) && taken.step.kind !== 'start') this.#changesLeft -= 1
+    return taken
+  }
+}

@@ -1,0 +1,119 @@
+import type { DefectSignature } from '../../user-code/common/defect-signature'
+import { explainsFailure } from '../../user-code/common/defect-signature'
+import type { RaftCheck } from '../common/raft-checks'
+import type { RaftNodes } from '../node-interface'
+import { stepCount } from '../raft-run'
+import { signatureOfRaftRun } from '../raft-signature'
+import type { RaftSearchRules } from './random-run'
+import { randomRaftRun } from './random-run'
+import type { RaftRunEnd } from '../replay-run'
+import { replayRaftRun } from '../replay-run'
+import { findDifferentAnswer } from '../checks/same-answers'
+import type { FailingRun } from './shorten-run'
+import { shortenRaftRun } from './shorten-run'
+
+export interface RaftSearchProgress {
+  readonly runs: number
+  /** Including those of the shortening. */
+  readonly inputs: number
+  /** Set from the first failing run on: the search is shortening it, or looks for a shorter one. */
+  readonly found?: { readonly check: RaftCheck; readonly steps: number } | undefined
+}
+
+export interface RaftSearchOptions extends RaftSearchRules {
+  /** Of the first run. The next run has the next number. */
+  readonly seed: number
+  /** Failures that these explain do not end the search. If set, a run keeps its symptom while it is shortened. */
+  readonly passedOver?: readonly DefectSignature[] | undefined
+  /** Whether to stop looking for a first failing run. Called before each run. */
+  readonly isOver: (runs: number) => boolean
+  /**
+   * Whether to stop shortening. Called before each attempt, with the number of runs that are already short. Without it, the
+   * result depends only on the seed.
+   */
+  readonly isShorteningOver?: ((shortened: number) => boolean) | undefined
+  /** Called after each run and each attempt. */
+  readonly onProgress?: ((progress: RaftSearchProgress) => void) | undefined
+}
+
+export interface FoundRun extends FailingRun {
+  /** The number of the first run that failed, from 1. */
+  readonly inRun: number
+  /** Before it was shortened. */
+  readonly firstSteps: number
+}
+
+/** So short a run is easy to read. */
+const SHORT_ENOUGH = 8
+/** Runs that are shortened further end in different places, so the search tries several. */
+const MOST_SHORTENED = 8
+/** After the first failing run: for finding others, and for everything. */
+const FURTHER_INPUTS = 150_000
+const MOST_INPUTS = 600_000
+
+/** Tries random runs until one breaks a rule, and returns the shortest that it can make of a few such runs. */
+export async function searchRaft(
+  code: RaftNodes,
+  options: RaftSearchOptions,
+): Promise<RaftSearchProgress & { readonly finding: FoundRun | undefined }> {
+  const { ignoredChecks = [], passedOver } = options
+  const checksAnswers = ![...ignoredChecks, ...(passedOver ?? []).map(({ symptom }) => symptom)].includes(
+    'same-answers',
+  )
+  const explanationOf = ({ run, violation }: RaftRunEnd) =>
+    violation && passedOver?.find((known) => explainsFailure(known, signatureOfRaftRun(run, violation)))
+  let [runs, inputs, inputsAtFirst, shortened] = [0, 0, 0, 0]
+  let best: FoundRun | undefined
+  // Each further attempt might have to wait as long.
+  let wasStuck = false
+  const progress = () => ({ runs, inputs, found: best && { check: best.violation.check, steps: stepCount(best.run) } })
+  const count = (end: RaftRunEnd) => {
+    inputs += end.inputs
+    wasStuck ||= end.violation?.isStuck === true
+    options.onProgress?.(progress())
+    return end
+  }
+  const isSpent = (limit: number) =>
+    wasStuck || inputs - inputsAtFirst > limit || options.isShorteningOver?.(shortened) === true
+  const isDone = () =>
+    best === undefined
+      ? options.isOver(runs)
+      : stepCount(best.run) <= SHORT_ENOUGH || shortened >= MOST_SHORTENED || isSpent(FURTHER_INPUTS)
+
+  while (!isDone()) {
+    const seed = options.seed + runs
+    let rules: RaftSearchRules = options
+    const perform = async (nodes: RaftNodes) => count(await randomRaftRun(nodes, seed, rules))
+    runs += 1
+    let end = await perform(code)
+    if (!wasStuck && (explanationOf(end)?.needs.length ?? 0) > 0) {
+      // Without power cuts, the known defect cannot hide another one.
+      rules = { ...options, hasPowerCuts: false }
+      end = await perform(code)
+    }
+    if (!wasStuck && explanationOf(end) !== undefined) continue
+    const { run, violation } = end
+    const found = { inRun: best?.inRun ?? runs, firstSteps: stepCount(run) }
+    if (violation?.isStuck === true) return { ...progress(), finding: best ?? { ...found, run, violation } }
+    const isRepeated = violation && count(await replayRaftRun(code, run, options)).violation?.check === violation.check
+    const isSample = violation === undefined && (runs <= 3 || runs % 100 === 0)
+    if ((isSample || isRepeated === false) && checksAnswers) {
+      const different = await findDifferentAnswer(code, perform)
+      if (different !== undefined) return { ...progress(), finding: best ?? { ...found, ...different } }
+    }
+    if (violation === undefined || (isRepeated !== true && best !== undefined)) continue
+    if (best === undefined) [best, inputsAtFirst] = [{ ...found, run, violation }, inputs]
+    if (isRepeated !== true) break
+    const { symptom } = signatureOfRaftRun(run, violation)
+    const accepts =
+      passedOver && ((each: FailingRun) => signatureOfRaftRun(each.run, each.violation).symptom === symptom)
+    const short = await shortenRaftRun(
+      code,
+      { run, violation },
+      { ignoredChecks, accepts, isOver: () => isSpent(MOST_INPUTS), onReplay: count },
+    )
+    shortened += 1
+    if (shortened === 1 || stepCount(short.run) < stepCount(best.run)) best = { ...found, ...short }
+  }
+  return { ...progress(), finding: best }
+}

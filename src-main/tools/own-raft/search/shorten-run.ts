@@ -1,0 +1,159 @@
+import type { Edit } from '../../simulation/common/shrinker'
+import { Shrinker } from '../../simulation/common/shrinker'
+import type { RaftNodes } from '../node-interface'
+import type { RaftRun, RaftStep } from '../raft-run'
+import { raftNodeNames } from '../raft-run'
+import type { RaftViolation } from '../checks/raft-violation'
+import type { RaftRunEnd } from '../replay-run'
+import { replayRaftRun } from '../replay-run'
+import type { RunningOptions } from '../running-raft'
+
+export interface FailingRun {
+  readonly run: RaftRun
+  readonly violation: RaftViolation
+}
+
+export interface ShortenOptions extends RunningOptions {
+  /** Called before each attempt. */
+  readonly isOver: () => boolean
+  /** Whether a shorter run still counts. Default: each does. */
+  readonly accepts?: ((shorter: FailingRun) => boolean) | undefined
+  readonly onReplay: (end: RaftRunEnd) => void
+}
+
+/** Trying all pairs of more steps would take too long. */
+const MOST_FOR_PAIRS = 32
+
+/** A run may come to break another rule, if that is shorter. But a stall must stay a stall, and a crash a crash. */
+const kindOf = ({ check }: RaftViolation) => (check === 'liveness' || check === 'node-failed' ? check : 'safety')
+
+const withSteps = (run: RaftRun, steps: readonly RaftStep[]): RaftRun => ({ ...run, steps })
+const without = (run: RaftRun, omitted: ReadonlySet<RaftStep['id']>) =>
+  withSteps(
+    run,
+    run.steps.filter((step) => !omitted.has(step.id)),
+  )
+const idsOf = (steps: readonly RaftStep[]) => steps.map(({ id }) => id)
+const involves = (step: RaftStep, name: string) => step.node === name || (step.kind === 'message' && step.from === name)
+
+/** Removes steps and power cuts as long as the run breaks a rule. Then puts it in an order that reads well. */
+export async function shortenRaftRun(
+  code: RaftNodes,
+  failing: FailingRun,
+  options: ShortenOptions,
+): Promise<FailingRun> {
+  let { violation } = failing
+  const shrinker = new Shrinker<RaftRun>(failing.run, {
+    isOver: options.isOver,
+    attempt: async (candidate) => {
+      const end = await replayRaftRun(code, candidate, options)
+      options.onReplay(end)
+      if (end.violation === undefined || kindOf(end.violation) !== kindOf(violation)) return undefined
+      if (end.run.steps.length > candidate.steps.length) return undefined
+      if (options.accepts?.({ run: end.run, violation: end.violation }) === false) return undefined
+      violation = end.violation
+      return end.run
+    },
+  })
+  await shrinker.apply([(run) => run.stayDown && { ...run, stayDown: undefined }, (run) => withSteps(run, [])])
+  do {
+    await shrinker.apply(raftNodeNames(shrinker.best.nodes).map(omitNode))
+    await shrinker.omit(({ steps }) => idsOf(steps), without)
+  } while (
+    !shrinker.isOver &&
+    ((await shrinker.applyFirst(fewerNodes(shrinker.best))) ||
+      (await shrinker.applyFirst(fewerCuts(shrinker.best))) ||
+      (await shrinker.applyFirst(omitWithEffects(shrinker.best))) ||
+      (await shrinker.applyFirst(omitBeginnings(shrinker.best))) ||
+      (await shrinker.applyFirst(omitPairs(shrinker.best))))
+  )
+  await shrinker.apply([groupTimers, renameNodes, renumberRequests])
+  return { run: shrinker.best, violation }
+}
+
+const omitNode =
+  (name: string): Edit<RaftRun> =>
+  (run) => {
+    const omitted = new Set(idsOf(run.steps.filter((step) => involves(step, name))))
+    return omitted.size > 0 ? without(run, omitted) : undefined
+  }
+
+/** Three of the five nodes. */
+function fewerNodes({ nodes }: RaftRun): ReadonlyArray<Edit<RaftRun>> {
+  const names = raftNodeNames(nodes)
+  return (nodes === 5 ? pairsOf(names) : []).map((gone) => (run) => {
+    const steps = run.steps.filter((step) => !gone.some((name) => involves(step, name)))
+    const kept = names.filter((name) => !gone.includes(name))
+    return renamed({ ...run, nodes: 3, steps }, kept)
+  })
+}
+
+/** Without the power cut, the next start is skipped, too. */
+const fewerCuts = ({ steps }: RaftRun): ReadonlyArray<Edit<RaftRun>> =>
+  steps
+    .filter(({ cutAfter }) => cutAfter !== undefined)
+    .map(
+      (cut) => (run) =>
+        withSteps(
+          run,
+          run.steps.map((step) => (step === cut ? { ...step, cutAfter: undefined } : step)),
+        ),
+    )
+
+/** A step with all that its messages have caused, such as a whole election. */
+const omitWithEffects = ({ steps }: RaftRun): ReadonlyArray<Edit<RaftRun>> =>
+  steps.map(({ id }) => (run) => {
+    const omitted = new Set([id])
+    for (const step of run.steps) if (step.sentBy !== undefined && omitted.has(step.sentBy)) omitted.add(step.id)
+    return omitted.size > 1 ? without(run, omitted) : undefined
+  })
+
+/** Often only the end matters, but it needs a moment at which all nodes are alike. */
+const omitBeginnings = ({ steps }: RaftRun): ReadonlyArray<Edit<RaftRun>> =>
+  steps.slice(2).map((_, kept) => (run) => withSteps(run, run.steps.slice(-kept - 1)))
+
+/** Some steps can only go together, such as the timers that make two nodes skip the same term. */
+const omitPairs = ({ steps }: RaftRun): ReadonlyArray<Edit<RaftRun>> =>
+  (steps.length <= MOST_FOR_PAIRS ? pairsOf(idsOf(steps)) : []).map((pair) => (run) => without(run, new Set(pair)))
+
+const pairsOf = <Item>(items: readonly Item[]): ReadonlyArray<readonly Item[]> =>
+  items.flatMap((one, place) => items.slice(place + 1).map((other) => [one, other]))
+
+/** Steps of different nodes can be swapped. Ticks that follow each other need only one line. */
+const groupTimers: Edit<RaftRun> = (run) => {
+  const steps: RaftStep[] = []
+  for (const step of run.steps) {
+    const last = steps.findLastIndex(({ node }) => node === step.node)
+    const before = steps[last]
+    const isTick = step.kind === 'timer' && before?.kind === 'timer' && before.name === step.name
+    steps.splice(isTick ? last + 1 : steps.length, 0, step)
+  }
+  return withSteps(run, steps)
+}
+
+/** S1 acts first. */
+const renameNodes: Edit<RaftRun> = (run) =>
+  renamed(run, [...new Set([...run.steps.map(({ node }) => node), ...raftNodeNames(run.nodes)])])
+
+/** @param order the first becomes S1 */
+function renamed(run: RaftRun, order: readonly string[]): RaftRun {
+  const nameOf = (name: string) => `S${String(order.indexOf(name) + 1)}`
+  const steps = run.steps.map((step) => ({
+    ...step,
+    node: nameOf(step.node),
+    ...(step.kind === 'message' && { from: nameOf(step.from) }),
+  }))
+  const stayDown = run.stayDown?.filter((name) => order.includes(name)).slice(0, run.nodes >> 1)
+  return { ...run, steps, stayDown: stayDown?.length === 0 ? undefined : stayDown?.map(nameOf) }
+}
+
+/** Ids from 1, and values from "a". */
+const renumberRequests: Edit<RaftRun> = (run) => {
+  let [requests, writes] = [0, 0]
+  const steps = run.steps.map((step): RaftStep => {
+    if (step.kind !== 'request') return step
+    const value = step.command.op !== 'get' && writes < 25 && { value: String.fromCharCode(97 + writes++) }
+    return { ...step, command: { ...step.command, id: (requests += 1), ...value } }
+  })
+  return withSteps(run, steps)
+}

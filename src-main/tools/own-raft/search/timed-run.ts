@@ -1,0 +1,140 @@
+import type { SeededRandom } from '../../../base/env/seeded-random'
+import { RaftTimeline } from '../story/raft-timeline'
+import type { RandomChoices } from './random-choices'
+import { changesNode } from './random-choices'
+import type { RunningRaft, SentMessage, SetTimer, TakenStep } from '../running-raft'
+
+/** Each run has its own mix: a fault that is always there hides the mistakes that need its absence. */
+function drawMix(random: SeededRandom) {
+  return {
+    /** Those that change something or send. Ticks that only count do not shorten a run. */
+    busySteps: random.pick([80, 160, 160, 400]),
+    delayMs: random.pick([5, 5, 30, 100, 400]),
+    stragglers: random.pick([0, 0.02, 0.1, 0.25]),
+    loss: random.pick([0, 0, 0.05, 0.2]),
+    repeats: random.pick([0, 0, 0.05, 0.2]),
+    /** The share of timers that end as early as they may, so that elections collide. */
+    collisions: random.pick([0, 0, 0.5, 0.9]),
+    /** Steps have no times, so no Raft may rely on clocks that run equally fast. */
+    hasFastClocks: random.chance(0.3),
+    faultEveryMs: random.pick([100, 300, 1_000, Infinity]),
+    faultMs: random.pick([200, 600, 2_000]),
+    /** The chance of a fault right after a node has changed. */
+    aimed: random.pick([0, 0.03, 0.1, 0.3]),
+    requestEveryMs: random.pick([10, 40, 150, 400]),
+    /** Those that a node accepts. Short logs are fast, and most mistakes need only a few entries. */
+    requests: random.pick([3, 6, 12, 12, 30]),
+  }
+}
+
+/** A random run in simulated time, as a real cluster with a bad network might have it. */
+export class TimedRun {
+  readonly #raft: RunningRaft
+  readonly #choices: RandomChoices
+  readonly #random: SeededRandom
+  readonly #mix: ReturnType<typeof drawMix>
+  readonly #clockSpeeds = new Map<string, number>()
+  /** By link, such as `S1S2`: until when it loses all messages. */
+  readonly #cutUntilMs = new Map<string, number>()
+  readonly #timeline: RaftTimeline
+  #busySteps = 0
+
+  constructor(raft: RunningRaft, random: SeededRandom, choices: RandomChoices) {
+    this.#raft = raft
+    this.#random = random
+    this.#choices = choices
+    this.#mix = drawMix(random)
+    for (const name of raft.names) this.#clockSpeeds.set(name, this.#mix.hasFastClocks ? random.pick([1, 1, 2, 5]) : 1)
+    this.#timeline = new RaftTimeline(raft, {
+      delaysOf: (message) => this.#delaysOf(message),
+      timerMs: (node, timer) => this.#timerMs(node, timer),
+      chooseCut: choices.chooseCut,
+    })
+  }
+
+  async perform(): Promise<undefined> {
+    const raft = this.#raft
+    for (const message of raft.messages) this.#timeline.send(message)
+    const observer = (taken: TakenStep) => this.#react(taken)
+    raft.observers.add(observer)
+    this.#repeat(this.#mix.requestEveryMs, () => this.#request())
+    this.#repeat(this.#mix.faultEveryMs, () => this.#fault(this.#choices.someNode(0.6)))
+    const { busySteps } = this.#mix
+    await this.#timeline.runUntil(
+      () => this.#busySteps >= busySteps || raft.steps.length >= 8 * busySteps || this.#timeline.nowMs > 60_000,
+    )
+    raft.observers.delete(observer)
+  }
+
+  #repeat(everyMs: number, action: () => Promise<unknown> | undefined): void {
+    if (everyMs === Infinity) return
+    this.#timeline.after(2 * everyMs * this.#random.fraction(), () => {
+      this.#repeat(everyMs, action)
+      return action()
+    })
+  }
+
+  #delaysOf({ from, to }: SentMessage): readonly number[] {
+    const [random, { delayMs, stragglers, loss, repeats }] = [this.#random, this.#mix]
+    if (this.#timeline.nowMs < (this.#cutUntilMs.get(from + to) ?? 0) || random.chance(loss)) return []
+    const delay = (lateness: number) => 1 + random.fraction() * (random.chance(lateness) ? 1_000 : delayMs)
+    return random.chance(repeats) ? [delay(stragglers), delay(0.3)] : [delay(stragglers)]
+  }
+
+  #timerMs(node: string, { leastMs, mostMs }: SetTimer): number {
+    const share = this.#random.chance(this.#mix.collisions) ? 0 : this.#random.fraction()
+    return (leastMs + share * (mostMs - leastMs)) / (this.#clockSpeeds.get(node) ?? 1)
+  }
+
+  #react(taken: TakenStep): void {
+    const { node, kind } = taken.step
+    const hasChanged = changesNode(taken)
+    if (hasChanged || taken.sent.length > 0) this.#busySteps += 1
+    if (!this.#raft.node(node).isRunning) {
+      const downMs = this.#random.fraction() * (this.#random.chance(0.6) ? 5 : this.#mix.faultMs)
+      this.#timeline.after(downMs, () => this.#timeline.take({ kind: 'start', node }))
+    } else if (hasChanged && kind !== 'start' && this.#random.chance(this.#mix.aimed)) {
+      // A cut link loses the messages of this step, too.
+      if (this.#random.chance(this.#choices.powerCuts)) this.#timeline.after(0, () => this.#powerCut(node))
+      else this.#cutLinks(node)
+    }
+  }
+
+  #fault(node: string): Promise<void> | undefined {
+    if (this.#random.chance(this.#choices.powerCuts)) return this.#powerCut(node)
+    this.#cutLinks(node)
+    return undefined
+  }
+
+  /** Now and then of all nodes. */
+  async #powerCut(first: string): Promise<void> {
+    for (const node of this.#random.chance(0.1) ? this.#raft.names : [first]) {
+      await this.#timeline.take({ kind: 'power-cut', node })
+    }
+  }
+
+  /** Cuts off a node, alone or with others, in one direction or both. Or cuts only one of its links. */
+  #cutLinks(node: string): void {
+    const random = this.#random
+    const others = this.#raft.names.filter((name) => name !== node)
+    const kind = random.pick(['alone', 'alone', 'group', 'link', 'out', 'in'] as const)
+    const inside = kind === 'group' ? [node, ...others.filter(() => random.chance(0.3))] : [node]
+    const outside = kind === 'link' ? [random.pick(others)] : others.filter((name) => !inside.includes(name))
+    const untilMs = this.#timeline.nowMs + this.#mix.faultMs * (0.2 + random.fraction())
+    // Otherwise the cuts add up until no majority is left.
+    if (random.chance(0.7)) this.#cutUntilMs.clear()
+    for (const one of inside) {
+      for (const other of outside) {
+        if (kind !== 'in') this.#cutUntilMs.set(one + other, untilMs)
+        if (kind !== 'out') this.#cutUntilMs.set(other + one, untilMs)
+      }
+    }
+  }
+
+  #request(): Promise<void> | undefined {
+    // Spread over the run, so that some are left for later leaders.
+    const allowed = this.#mix.requests * Math.min(1, 0.2 + this.#busySteps / this.#mix.busySteps)
+    const step = this.#choices.accepted < allowed ? this.#choices.request(this.#choices.someNode(0.7)) : undefined
+    return step && this.#timeline.take(step)
+  }
+}

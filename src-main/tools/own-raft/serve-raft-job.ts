@@ -1,0 +1,82 @@
+import { murmurHash } from '../../base/env/murmur-hash'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import type { NodeFailure, RaftNodes } from './node-interface'
+import { inputLine } from './node-interface'
+import { PrintedText } from './story/printed-text'
+import type { RaftJob, RaftJobResult } from './raft-job'
+import { doRaftJob } from './raft-job'
+import type { RaftSearchProgress } from './search/search-raft'
+
+// The side of the process or worker that has the user's module. The host's side is supervise-raft-job.ts.
+
+/** The host's first message to a new process. */
+export interface RaftJobOrder {
+  readonly job: RaftJob
+  /**
+   * Set when the job is repeated to find the input that gets no answer: each input is announced. Those that are already known
+   * are not given to the user's code again.
+   */
+  readonly stuck?: ReadonlyArray<readonly [history: number, failure: NodeFailure]> | undefined
+}
+
+export type RaftJobEvent =
+  | { readonly kind: 'loading' }
+  | { readonly kind: 'progress'; readonly progress: RaftSearchProgress }
+  /** `history` is a hash of this input and the earlier ones since the start of its node. They decide the answer. */
+  | { readonly kind: 'input'; readonly history: number }
+  | { readonly kind: 'done'; readonly result: RaftJobResult; readonly printed: string }
+  | { readonly kind: 'refused'; readonly error: SerializedSandboxError; readonly printed: string }
+
+export interface RaftJobServer {
+  /** Loads the user's code. @param printed gets what the code prints, such as with `console.log` */
+  readonly load: (printed: PrintedText) => Promise<RaftNodes>
+  /** Must reach the host even if this thread blocks right afterwards. */
+  readonly post: (event: RaftJobEvent) => void
+  readonly monotonicMs: () => number
+}
+
+export const RAFT_PROGRESS_EVERY_MS = 200
+
+/** Does one job. Its last event is `done` or `refused`. */
+export async function serveRaftJob({ job, stuck }: RaftJobOrder, server: RaftJobServer): Promise<void> {
+  const { post, monotonicMs } = server
+  const printed = new PrintedText()
+  let progress: RaftSearchProgress = { runs: 0, inputs: 0 }
+  let postedAtMs = -Infinity
+  try {
+    post({ kind: 'loading' })
+    const loaded = await server.load(printed)
+    const code = stuck === undefined ? loaded : announcing(loaded, new Map(stuck), post)
+    const watched: RaftNodes = {
+      answer: (input, withPlaces) => {
+        // Also amid a run: silence must mean that one input takes too long.
+        const nowMs = monotonicMs()
+        if (nowMs - postedAtMs >= RAFT_PROGRESS_EVERY_MS) {
+          postedAtMs = nowMs
+          post({ kind: 'progress', progress })
+        }
+        printed.before(input, withPlaces)
+        return code.answer(input, withPlaces)
+      },
+    }
+    const result = await doRaftJob(watched, job, { monotonicMs, onProgress: (latest) => (progress = latest) })
+    post({ kind: 'done', result, printed: printed.text })
+  } catch (thrown) {
+    post({ kind: 'refused', error: SandboxError.from(thrown).serialize(), printed: printed.text })
+  }
+}
+
+function announcing(code: RaftNodes, stuck: ReadonlyMap<number, NodeFailure>, post: RaftJobServer['post']): RaftNodes {
+  const histories = new Map<string, number>()
+  const encoder = new TextEncoder()
+  return {
+    answer: (input, withPlaces) => {
+      const before = input.type === 'start' ? 0 : (histories.get(input.node) ?? 0)
+      const history = murmurHash(encoder.encode(inputLine(input)), before)
+      histories.set(input.node, history)
+      post({ kind: 'input', history })
+      return stuck.get(history) ?? code.answer(input, withPlaces)
+    },
+  }
+}

@@ -1,0 +1,41 @@
+import { english, text } from '../../../words/text'
+import type { NodeInput } from '../node-interface'
+
+const MOST_OF_RECORDED = 20_000
+const MOST_OF_OTHERS = 2_000
+
+/**
+ * Keeps what a user's code prints during a job. A search has millions of inputs, so this keeps what belongs to the run that is
+ * shown. If no run is shown, it keeps the beginning.
+ */
+export class PrintedText {
+  #others = ''
+  #recorded: { readonly firstSeed: number; text: string } | undefined
+  #isRecording = false
+
+  /** Whether {@link add} would keep anything now. */
+  get hasRoom(): boolean {
+    const kept = this.#isRecording ? this.#recorded?.text : undefined
+    return kept === undefined ? this.#others.length <= MOST_OF_OTHERS : kept.length <= MOST_OF_RECORDED
+  }
+
+  get text(): string {
+    const [kept, most] = this.#recorded ? [this.#recorded.text, MOST_OF_RECORDED] : [this.#others, MOST_OF_OTHERS]
+    if (kept.length <= most) return kept
+    return `${kept.slice(0, kept.lastIndexOf('\n', most) + 1 || most).trimEnd()}\n${english(text('ownRaft.morePrinted'))}\n`
+  }
+
+  /** Call it before each input, with the arguments of `answer`: only a run that is recorded asks for places. */
+  before(input: NodeInput, withPlaces: boolean): void {
+    this.#isRecording = withPlaces
+    if (!withPlaces || input.type !== 'start') return
+    // A recording may begin again.
+    if ((this.#recorded?.firstSeed ?? input.seed) === input.seed) this.#recorded = { firstSeed: input.seed, text: '' }
+  }
+
+  add(printed: string): void {
+    if (!this.hasRoom) return
+    if (this.#isRecording && this.#recorded !== undefined) this.#recorded.text += printed
+    else this.#others += printed
+  }
+}

@@ -1,0 +1,220 @@
+import { messageVerdict } from '../common/message-verdict'
+import type { TextId, TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { NodeOutput, RaftNodes, ShownState } from '../node-interface'
+import { quotedValue } from '../node-interface'
+import { RaftExperiments } from './raft-experiments'
+import type { RaftAdvice, RaftMoment } from './raft-recording'
+import type { RaftRun, RaftStep } from '../raft-run'
+import type { RaftViolation } from '../checks/raft-violation'
+import type { RunningOptions, SentMessage, TakenStep } from '../running-raft'
+import { reachesOthers } from '../running-raft'
+import { forgottenAtStart, inSeries, messageText, shownChanges } from './step-sentences'
+
+// Removing any step makes a shortened run pass, so that alone does not identify the cause. Each piece of advice needs more:
+// an experiment that changes only the suspect, or a state change that Raft forbids.
+
+/** A step, with copies of what its node showed before and after it. */
+export interface RaftStepWithStates extends TakenStep {
+  readonly before: ShownState
+  readonly after: ShownState
+}
+
+/** A recorded run that breaks a rule. Step `n` is `taken[n - 1]` and `moments[n]`. */
+export interface AdviceSubject {
+  readonly run: RaftRun
+  readonly violation: RaftViolation
+  readonly taken: readonly RaftStepWithStates[]
+  readonly moments: readonly RaftMoment[]
+}
+
+interface Inquiry extends AdviceSubject {
+  readonly experiments: RaftExperiments
+}
+
+/** Tests whether step number `at` shows the cause. */
+type Suspicion = (inquiry: Inquiry, taken: RaftStepWithStates, at: number) => Promise<RaftAdvice | undefined>
+
+/** A node may save each of its keys in a field of its own. */
+const MOST_FIELDS = 8
+
+/** Returns the advice for "What to change", or undefined if no experiment points to a cause. */
+export async function findAdvice(
+  code: RaftNodes,
+  subject: AdviceSubject,
+  options: RunningOptions,
+): Promise<RaftAdvice | undefined> {
+  const inquiry = { ...subject, experiments: new RaftExperiments(code, subject.run, subject.violation, options) }
+  // Any change to a step also changes the timing after the repair, so such a run may pass by luck.
+  if (subject.violation.check === 'liveness') return needsAllNodes(inquiry)
+  for (const suspicion of [joinSaves, saveFirst, forgets, repeated, outdated, overtaken, rebuildsWrongly]) {
+    for (const [place, taken] of [...subject.taken.entries()].reverse()) {
+      const advice = await suspicion(inquiry, taken, place + 1)
+      if (advice !== undefined) return advice
+    }
+  }
+  return undefined
+}
+
+const isSave = ({ type }: NodeOutput): boolean => type === 'save'
+
+const fieldsOf = (output: NodeOutput | undefined): readonly string[] =>
+  output?.type === 'save' ? output.fields.map(([field]) => field) : []
+
+/** Tries three timings, because a single one may fail or pass by luck. */
+async function needsAllNodes({ run, experiments }: Inquiry): Promise<RaftAdvice | undefined> {
+  const { stayDown } = run
+  if (stayDown === undefined) return undefined
+  for (const seed of [run.seed, run.seed + 1, run.seed + 2]) {
+    if (!(await experiments.stillFails({ steps: [], seed }))) return undefined
+    if (!(await experiments.passes({ steps: [], seed, stayDown: undefined }))) return undefined
+  }
+  const said = text('ownRaft.advice.majority', { nodes: inSeries(stayDown, 'names') })
+  return { kind: 'majority', text: said, at: run.steps.length + 1, place: undefined }
+}
+
+/** If the saves are combined, the power fails either before or after all of them. The run must pass in both cases. */
+const joinSaves: Suspicion = async ({ run, experiments }, { step, outputs, lost }, at) => {
+  const all = [...outputs, ...lost]
+  const from = outputs.findLastIndex(reachesOthers)
+  const until = all.findIndex((output, place) => place >= outputs.length && reachesOthers(output))
+  const saves = [...all.keys()].filter(
+    (place) => all[place]?.type === 'save' && place > from && (until === -1 || place < until),
+  )
+  const done = saves.filter((place) => place < outputs.length)
+  const firstThatPasses = async (places: readonly number[], offset: 0 | 1) => {
+    for (const place of places) {
+      const steps = run.steps.with(at - 1, { ...step, cutAfter: place + offset })
+      if (await experiments.passes({ steps })) return all[place]
+    }
+    return undefined
+  }
+  const last = done.length === 0 ? undefined : await firstThatPasses(saves.slice(done.length), 1)
+  const first = last && (await firstThatPasses(done.toReversed(), 0))
+  if (first === undefined || last === undefined) return undefined
+  // If both come from a helper, the lines that call it are the ones to look at.
+  const parting = first.places?.findIndex((place, depth) => place !== last.places?.[depth]) ?? -1
+  const saveText = (save: NodeOutput): TextValue => {
+    const fields = fieldsOf(save).slice(0, MOST_FIELDS).map(quotedValue).join(', ')
+    const place = save.places?.at(parting)
+    return place === undefined ? fields : text('ownRaft.advice.savedAt', { fields, place })
+  }
+  const said = text('ownRaft.advice.oneSave', { node: step.node, first: saveText(first), last: saveText(last) })
+  return { kind: 'one-save', text: said, at, place: first.places?.at(parting) }
+}
+
+const saveFirst: Suspicion = async ({ moments, experiments }, { step, outputs, lost, before, after }, at) => {
+  const early = outputs.findLast(reachesOthers)
+  if (early === undefined || !lost.some(isSave)) return undefined
+  // A leader may send entries while it saves them (Ongaro's thesis, section 10.2.1).
+  const isLeader = before.role === 'leader' && after.role === 'leader'
+  if (isLeader && early.type === 'send' && before.commitIndex === after.commitIndex) return undefined
+  if (!(await experiments.passes({ savesFirstAt: at }))) return undefined
+  const what = early.type === 'send' ? messageText(early.label) : text('ownRaft.advice.itsAnswer')
+  const said = text('ownRaft.advice.saveFirst', { node: step.node, what })
+  return { kind: 'save-first', text: said, at, place: moments[at]?.cut?.before?.place }
+}
+
+/** Returns the index in `steps` of the power cut that precedes the start in step `at`. */
+const cutBefore = ({ steps }: RaftRun, at: number): number =>
+  steps.findLastIndex(({ node }, place) => place < at - 1 && node === steps[at - 1]?.node)
+
+function withoutRestart(run: RaftRun, at: number): readonly RaftStep[] {
+  const cut = cutBefore(run, at)
+  return run.steps.flatMap((each, place): RaftStep[] => {
+    if (place === at - 1 || (place === cut && each.kind === 'power-cut')) return []
+    return [place === cut ? { ...each, cutAfter: undefined } : each]
+  })
+}
+
+const forgets: Suspicion = async ({ run, violation, taken, experiments }, { step, before, after }, at) => {
+  if (step.kind !== 'start') return undefined
+  // A lost entry cannot explain a second leader, and a lost vote explains nothing else.
+  const isAboutVotes = violation.check === 'one-vote' || violation.check === 'election-safety'
+  const { term = 0, votedFor = null } = before
+  const forgotten = forgottenAtStart(isAboutVotes ? { term, votedFor } : { ...before, votedFor: null }, after)
+  if (forgotten === undefined) return undefined
+  const cut = cutBefore(run, at)
+  const interrupted = taken[cut]
+  if (interrupted?.lost.some(isSave) === true) {
+    // The node may just have been about to save it.
+    const cutAfter = interrupted.outputs.length + interrupted.lost.length
+    const steps = run.steps.with(cut, { ...interrupted.step, cutAfter })
+    if (!(await experiments.stillFails({ steps }))) return undefined
+  }
+  if (!(await experiments.passes({ steps: withoutRestart(run, at) }))) return undefined
+  const said = text('ownRaft.advice.forgotten', { node: step.node, forgotten })
+  return { kind: 'forgotten', text: said, at, place: undefined }
+}
+
+/** In many runs, a power cut is only the shortest way to end a leader's term. Removing such a cut changes the later messages. */
+const rebuildsWrongly: Suspicion = async ({ run, violation, taken, experiments }, { step }, at) => {
+  if (step.kind !== 'start' || (violation.check !== 'linearizability' && violation.check !== 'node-failed')) {
+    return undefined
+  }
+  const { node, id } = step
+  const advice = { kind: 'power-cut', at, place: undefined } as const
+  const earlier = taken.slice(0, at - 1).filter((each) => each.step.node === node)
+  // A node that fails on a saved field would pass without that field, regardless of the real mistake.
+  const fields = violation.check === 'node-failed' ? [] : earlier.flatMap(({ outputs }) => outputs.flatMap(fieldsOf))
+  for (const field of [...new Set(fields)].slice(0, MOST_FIELDS)) {
+    if (await experiments.passesWithSameTraffic({ startsWithout: { id, field } }, taken)) {
+      return { ...advice, text: text('ownRaft.advice.savedField', { node, field: quotedValue(field) }) }
+    }
+  }
+  if (!(await experiments.passesWithSameTraffic({ steps: withoutRestart(run, at) }, taken))) return undefined
+  return { ...advice, text: text('ownRaft.advice.powerCut', { node }) }
+}
+
+const withoutStep = ({ steps }: RaftRun, at: number): readonly RaftStep[] => steps.toSpliced(at - 1, 1)
+
+/** Returns the steps with step `at` moved earlier, so that it follows the first `count` steps. */
+const movedUp = (run: RaftRun, at: number, count: number): readonly RaftStep[] =>
+  withoutStep(run, at).toSpliced(count, 0, run.steps[at - 1] as RaftStep)
+
+const messageNamed = ({ label, to }: SentMessage, at: number) => ({ message: messageText(label), node: to, step: at })
+
+/** Right after the first copy, a second one changes nothing in a correct node. The run must fail with it even there. */
+const repeated: Suspicion = async ({ run, violation, taken, experiments }, { step, arrived }, at) => {
+  const firstAt = arrived?.arrivedAt.findLast((each) => each < at)
+  if (arrived === undefined || firstAt === undefined || taken[firstAt - 1]?.step.cutAfter !== undefined)
+    return undefined
+  // Many leaders go back one entry for each rejection, which does no harm.
+  if (messageVerdict(arrived.json) === 'no' && violation.check !== 'node-failed') return undefined
+  if (step.cutAfter !== undefined || !(await experiments.passes({ steps: withoutStep(run, at) }))) return undefined
+  if (!(await experiments.stillFails({ steps: movedUp(run, at, firstAt) }))) return undefined
+  return { kind: 'repeated', text: text('ownRaft.advice.repeated', messageNamed(arrived, at)), at, place: undefined }
+}
+
+/** A node must reject a message of an earlier term (Raft paper, section 5.1). */
+const outdated: Suspicion = async ({ run, experiments }, { step, arrived, before, after }, at) => {
+  const { term = 0 } = before
+  // A pre-vote may come from an earlier term, and start an election.
+  if (arrived === undefined || arrived.term >= term || after.term !== term) return undefined
+  // So may a request that a follower passes on to its leader.
+  if (before.role === 'leader' && after.role === 'leader' && before.commitIndex === after.commitIndex) return undefined
+  const changes = shownChanges(step.node, before, after)
+  if (changes.length === 0 || !(await experiments.passes({ steps: withoutStep(run, at) }))) return undefined
+  const terms = { old: arrived.term, term, effects: inSeries(changes, 'clauses') }
+  const said = text('ownRaft.advice.outdated', { ...messageNamed(arrived, at), ...terms })
+  return { kind: 'late', text: said, at, place: undefined }
+}
+
+const isOneOf = (change: TextValue, ...ids: readonly TextId[]): boolean =>
+  typeof change === 'object' && 'id' in change && ids.includes(change.id)
+
+/** Looks for a message that only undoes a newer one. The run must pass if the two arrive in order. */
+const overtaken: Suspicion = async ({ run, taken, experiments }, { step, arrived, before, after }, at) => {
+  if (arrived === undefined) return undefined
+  const newer = taken.findIndex(
+    ({ arrived: other }) => other?.from === arrived.from && other.to === arrived.to && other.sentAt > arrived.sentAt,
+  )
+  if (newer === -1 || newer >= at) return undefined
+  const changes = shownChanges(step.node, before, after)
+  // Deleting the entries after a conflict is correct.
+  if (changes.some((each) => isOneOf(each, 'ownRaft.does.replaces', 'ownRaft.does.replacesSeveral'))) return undefined
+  const undone = changes.find((each) => isOneOf(each, 'ownRaft.does.deletes', 'ownRaft.does.olderSnapshot'))
+  if (undone === undefined || !(await experiments.passes({ steps: movedUp(run, at, newer) }))) return undefined
+  const said = text('ownRaft.advice.overtaken', { ...messageNamed(arrived, at), effects: undone })
+  return { kind: 'late', text: said, at, place: undefined }
+}

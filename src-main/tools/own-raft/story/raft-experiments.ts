@@ -1,0 +1,103 @@
+import type { RaftNodes } from '../node-interface'
+import type { RaftRun, RaftStep } from '../raft-run'
+import type { RaftViolation } from '../checks/raft-violation'
+import { endRun } from '../replay-run'
+import type { RunningOptions, TakenStep } from '../running-raft'
+import { RunningRaft } from '../running-raft'
+
+/** A change to a failing run, to the behaviour of its nodes, or to both. */
+export interface RaftExperiment extends Partial<Pick<RaftRun, 'steps' | 'seed' | 'stayDown'>> {
+  /** The node that loses power in the step with this number saves everything before it sends. */
+  readonly savesFirstAt?: number
+  /** The node that starts in the step with this id does not find this field on its disk. */
+  readonly startsWithout?: { readonly id: RaftStep['id']; readonly field: string }
+}
+
+interface Outcome {
+  readonly violation: RaftViolation | undefined
+  /** The messages and answered requests of each step that was possible, by step id. */
+  readonly traffic: ReadonlyMap<RaftStep['id'], string>
+}
+
+/** Replays are limited, because each one takes a while with a slow program. */
+const MOST_REPLAYS = 40
+
+function trafficOf({ outputs }: TakenStep): string {
+  const lines = outputs.flatMap((output) => {
+    if (output.type === 'send') return `${output.to} ${output.json}`
+    return output.type === 'reply' || output.type === 'refuse' ? `${output.type} ${String(output.id)}` : []
+  })
+  return lines.join('\n')
+}
+
+function withoutField(code: RaftNodes, field: string, isDue: () => boolean): RaftNodes {
+  return {
+    answer: (input, withPlaces) => {
+      if (input.type !== 'start' || !isDue()) return code.answer(input, withPlaces)
+      const savedJson = JSON.stringify({ ...(JSON.parse(input.savedJson) as object), [field]: undefined })
+      return code.answer({ ...input, savedJson }, withPlaces)
+    },
+  }
+}
+
+/** Replays a failing run with changes. After 40 replays, or after one gets stuck, every method returns false. */
+export class RaftExperiments {
+  readonly #code: RaftNodes
+  readonly #run: RaftRun
+  readonly #violation: RaftViolation
+  readonly #options: RunningOptions
+  #replaysLeft = MOST_REPLAYS
+
+  constructor(code: RaftNodes, run: RaftRun, violation: RaftViolation, options: RunningOptions) {
+    this.#code = code
+    this.#run = run
+    this.#violation = violation
+    this.#options = options
+  }
+
+  /** Whether the changed run breaks no rule. */
+  async passes(experiment: RaftExperiment): Promise<boolean> {
+    const outcome = await this.#replay(experiment)
+    return outcome !== undefined && outcome.violation === undefined
+  }
+
+  /** Whether the changed run breaks the same rule. */
+  async stillFails(experiment: RaftExperiment): Promise<boolean> {
+    return (await this.#replay(experiment))?.violation?.check === this.#violation.check
+  }
+
+  /** Whether it passes although all of its steps happen, send what they sent in `taken`, and answer the same requests. */
+  async passesWithSameTraffic(experiment: RaftExperiment, taken: readonly TakenStep[]): Promise<boolean> {
+    const outcome = await this.#replay(experiment)
+    if (outcome === undefined || outcome.violation !== undefined) return false
+    const { steps = this.#run.steps } = experiment
+    return taken.every((each) => {
+      const { id, kind } = each.step
+      if (kind === 'power-cut' || !steps.some((step) => step.id === id)) return true
+      const traffic = outcome.traffic.get(id)
+      const hasFailed = each.show === undefined
+      // Without its power cut, a step has more outputs.
+      if (hasFailed || each.lost.length > 0) return traffic?.startsWith(trafficOf(each)) === true
+      return traffic === trafficOf(each)
+    })
+  }
+
+  async #replay({ savesFirstAt, startsWithout, ...changes }: RaftExperiment): Promise<Outcome | undefined> {
+    if (this.#replaysLeft === 0) return undefined
+    this.#replaysLeft -= 1
+    const run = { ...this.#run, ...changes }
+    let isDue = false
+    const code = startsWithout ? withoutField(this.#code, startsWithout.field, () => isDue) : this.#code
+    const raft = new RunningRaft(code, run, { ignoredChecks: this.#options.ignoredChecks, savesFirstAt })
+    await raft.begin()
+    const traffic = new Map<RaftStep['id'], string>()
+    for (const step of run.steps) {
+      isDue = step.id === startsWithout?.id
+      const taken = await raft.take(step)
+      if (taken !== undefined) traffic.set(step.id, trafficOf(taken))
+    }
+    const { violation } = await endRun(raft, run)
+    if (violation?.isStuck === true) this.#replaysLeft = 0
+    return { violation, traffic }
+  }
+}

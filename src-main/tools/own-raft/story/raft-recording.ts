@@ -1,0 +1,94 @@
+import type { TextValue } from '../../../words/text'
+import type { ClientCommand, ShownState } from '../node-interface'
+import type { RaftViolation } from '../checks/raft-violation'
+
+// A run of a user's Raft as plain data: enough to draw and explain each step without the user's code. A position is a place
+// in `moments`. Position 0 is before the first step.
+
+export interface RecordedRaftNode {
+  readonly isRunning: boolean
+  /** The last that it showed. */
+  readonly show: ShownState
+  /** The names of the timers that are set. */
+  readonly timers: readonly string[]
+}
+
+/** An output of a node. */
+export interface RecordedOutput {
+  /** Such as `send S1 {"type":"vote"}`. */
+  readonly line: string
+  /** Such as `my-raft.mjs:58`. */
+  readonly place: string | undefined
+}
+
+export interface RaftMoment {
+  /** The number of the step in the run, from 1. Undefined at position 0, and for what happens after the repair. */
+  readonly number: number | undefined
+  /** The step as in the text of a run. Empty at position 0. */
+  readonly line: string
+  /** What happened, as a sentence without a full stop. */
+  readonly text: TextValue
+  /** Undefined if it concerns all nodes. */
+  readonly node: string | undefined
+  /** No node shows anything new and no client gets a reply, as after most heartbeats and ticks. */
+  readonly isQuiet: boolean
+  readonly outputs: readonly RecordedOutput[]
+  /** Set if the power failed amid the answer: the outputs on both sides, at the lines where their calls part. */
+  readonly cut?: { readonly before: RecordedOutput | undefined; readonly after: RecordedOutput | undefined }
+  /** After the step, in the order of `names`. */
+  readonly nodes: readonly RecordedRaftNode[]
+  /** Only logs of real runs have times. */
+  readonly ms?: number
+}
+
+export interface RecordedRaftMessage {
+  readonly from: string
+  readonly to: string
+  /** Its `type`, or empty. */
+  readonly label: string
+  /** The step that delivers it. */
+  readonly line: string
+  readonly sentAt: number
+  /** Empty if it is lost, or still in flight. */
+  readonly arrivedAt: readonly number[]
+}
+
+export interface RecordedRaftRequest {
+  /** From 1. A client has one request at a time. */
+  readonly client: number
+  readonly node: string
+  readonly command: ClientCommand
+  /** Such as `append "a" to x`. */
+  readonly text: TextValue
+  readonly askedAt: number
+  /** `value` is that of a `get`. */
+  readonly answer: { readonly at: number; readonly isRefusal: boolean; readonly value: string } | undefined
+}
+
+/** A cause that experiments on the run point to. */
+export interface RaftAdvice {
+  readonly kind: 'one-save' | 'save-first' | 'forgotten' | 'power-cut' | 'repeated' | 'late' | 'majority'
+  readonly text: TextValue
+  /** The position of the step that it is about. */
+  readonly at: number
+  /** Such as `my-raft.mjs:58`. */
+  readonly place: string | undefined
+}
+
+export interface RaftRecording {
+  readonly names: readonly string[]
+  /** The run as text, without the steps that were not possible. Undefined for the log of a real run. */
+  readonly runText: string | undefined
+  /** Of the run. There are more moments: position 0, and what happens after the repair. */
+  readonly steps: number
+  /** The steps of the given run that were not possible. */
+  readonly skipped: number
+  /** Their lines. Equal ones in a row are listed once. */
+  readonly skippedLines?: readonly string[]
+  readonly moments: readonly RaftMoment[]
+  readonly messages: readonly RecordedRaftMessage[]
+  readonly requests: readonly RecordedRaftRequest[]
+  /** `at` is a position. A run ends there, but the log of a real run continues. */
+  readonly violation: (RaftViolation & { readonly at: number }) | undefined
+  readonly advice: RaftAdvice | undefined
+}

@@ -1,0 +1,187 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+import type { NodeOutput, RaftNodes, ShownState } from '../node-interface'
+import type { RaftStepWithStates } from './raft-advice'
+import { findAdvice } from './raft-advice'
+import type { RaftMoment, RaftRecording, RecordedOutput, RecordedRaftRequest } from './raft-recording'
+import type { RaftRun } from '../raft-run'
+import { stepCount } from '../raft-run'
+import { endRun } from '../replay-run'
+import { commandText } from '../checks/request-watch'
+import { formatRaftRun, repairLine, stepLine } from '../run-text'
+import type { RunningOptions, TakenStep } from '../running-raft'
+import { reachesOthers, RunningRaft } from '../running-raft'
+import { outputText } from '../checks/same-answers'
+import { forgottenAtStart, inSeries, stepSentence } from './step-sentences'
+
+/** After the repair, thousands of inputs may follow. The first ones show what goes wrong. */
+const MOST_AFTER_REPAIR = 60
+/** Of all outputs and states. Each may have the whole log, so a short text of a run can ask for gigabytes. */
+const MOST_MEGABYTES = 64
+
+/**
+ * Replays a run, and keeps what the screens and the command line show of it. Tries what would help if it breaks a rule.
+ *
+ * @throws SandboxError RUN_FILE_INVALID if that is too much to keep
+ */
+export async function recordRaftRun(
+  code: RaftNodes,
+  given: RaftRun,
+  options: RunningOptions = {},
+): Promise<RaftRecording> {
+  const raft = new RunningRaft(code, given, { ...options, withPlaces: true })
+  const recorder = new Recorder(raft)
+  await raft.begin()
+  recorder.add({ number: undefined, line: '', text: text('ownRaft.step.begins', { count: given.nodes }) })
+  let skipped = 0
+  const skippedLines: string[] = []
+  for (const step of given.steps) {
+    if (raft.violation !== undefined || (await raft.take(step)) !== undefined) continue
+    skipped += 1
+    if (skippedLines.at(-1) !== stepLine(step)) skippedLines.push(stepLine(step))
+  }
+  const isRepaired = given.isRepaired && raft.violation === undefined
+  if (isRepaired) recorder.beginRepair(given.stayDown)
+  const { run, violation } = await endRun(raft, { ...given, isRepaired })
+  // The steps after the repair have become steps of the run.
+  if (isRepaired && !run.isRepaired) return { ...(await recordRaftRun(code, run, options)), skipped, skippedLines }
+  recorder.end()
+  const { moments, taken } = recorder
+  const { names } = raft
+  const canTry = violation !== undefined && violation.isStuck !== true
+  return {
+    ...{
+      names,
+      runText: formatRaftRun(run),
+      steps: stepCount(run),
+      skipped,
+      skippedLines,
+      moments,
+      ...recorder.traffic(),
+    },
+    violation: violation && { ...violation, at: moments.length - 1 },
+    advice: canTry ? await findAdvice(code, { run, violation, taken, moments }, options) : undefined,
+  }
+}
+
+class Recorder {
+  readonly moments: RaftMoment[] = []
+  /** The steps before the repair. */
+  readonly taken: RaftStepWithStates[] = []
+  readonly #raft: RunningRaft
+  readonly #shown = new Map<string, ShownState>()
+  /** The state that a node would have shown after the step in which it lost power. It may have saved that state. */
+  readonly #hidden = new Map<string, ShownState>()
+  /** By the number of steps that had happened. Steps without a moment have none. */
+  readonly #positions = new Map([[0, 0]])
+  #repairedAt: number | undefined
+  #omitted = 0
+  #characters = 0
+
+  constructor(raft: RunningRaft) {
+    this.#raft = raft
+    raft.observers.add((taken) => this.#observe(taken))
+  }
+
+  add(moment: Pick<RaftMoment, 'number' | 'line' | 'text'> & Partial<RaftMoment>): void {
+    const nodes = this.#raft.names.map((name) => {
+      const { isRunning, timers } = this.#raft.node(name)
+      return { isRunning, show: this.#shown.get(name) ?? {}, timers: [...timers.keys()] }
+    })
+    this.moments.push({ node: undefined, isQuiet: false, outputs: [], nodes, ...moment })
+  }
+
+  beginRepair(stayDown: RaftRun['stayDown']): void {
+    this.#repairedAt = this.moments.length
+    const said = stayDown
+      ? text('ownRaft.step.repairedBut', { nodes: inSeries(stayDown, 'names') })
+      : text('ownRaft.step.repaired')
+    this.add({ number: this.moments.length, line: repairLine(stayDown), text: said })
+  }
+
+  end(): void {
+    if (this.#omitted === 0) return
+    this.add({ number: undefined, line: '', text: text('ownRaft.step.more', { count: this.#omitted }) })
+  }
+
+  traffic(): Pick<RaftRecording, 'messages' | 'requests'> {
+    const positionOf = (at: number) => this.#positions.get(at)
+    const messages = this.#raft.messages.flatMap(({ from, to, label, json, ...times }) => {
+      const sentAt = positionOf(times.sentAt)
+      if (sentAt === undefined) return []
+      const line = stepLine({ kind: 'message', node: to, from, label, json })
+      return { from, to, label, line, sentAt, arrivedAt: times.arrivedAt.flatMap((at) => positionOf(at) ?? []) }
+    })
+    const requests: RecordedRaftRequest[] = []
+    const busyUntil: number[] = []
+    for (const { node, command, answer, ...times } of this.#raft.clients.requests.values()) {
+      const askedAt = positionOf(times.askedAt)
+      if (askedAt === undefined) continue
+      const at = answer && (positionOf(answer.at) ?? this.moments.length - 1)
+      const free = busyUntil.findIndex((until) => until < askedAt)
+      const client = free === -1 ? busyUntil.length : free
+      busyUntil[client] = at ?? Infinity
+      const answered = answer && { at: at ?? askedAt, isRefusal: answer.isRefusal, value: answer.value }
+      requests.push({ client: client + 1, node, command, text: commandText(command), askedAt, answer: answered })
+    }
+    return { messages, requests }
+  }
+
+  #observe(taken: TakenStep): void {
+    const { step, outputs, lost, show, hasChanged } = taken
+    const last = this.#shown.get(step.node) ?? {}
+    const isKnown = show !== undefined && (lost.length === 0 || outputs.some(reachesOthers))
+    // The node may change what it has shown.
+    const copy = () => JSON.parse(this.#counted(JSON.stringify(show))) as ShownState
+    const after = isKnown && (hasChanged || step.kind === 'start') ? copy() : last
+    const hidden = this.#hidden.get(step.node)
+    const before = hidden !== undefined && forgottenAtStart(hidden, after) === undefined ? hidden : last
+    if (show !== undefined && !isKnown) this.#hidden.set(step.node, copy())
+    else this.#hidden.delete(step.node)
+    this.#shown.set(step.node, after)
+    if (this.moments.length === 0) return
+    const hasReplied = outputs.some(({ type }) => type === 'reply')
+    const isQuiet = !hasChanged && !hasReplied && !outputs.some(({ type }) => type === 'save')
+    if (this.#repairedAt === undefined) this.taken.push({ ...taken, before, after })
+    else {
+      const count = this.moments.length - this.#repairedAt
+      const isNoise = isQuiet && taken.sent.length === 0 && step.kind !== 'message' && count > this.#raft.names.length
+      if (count > MOST_AFTER_REPAIR) this.#omitted += 1
+      if (count > MOST_AFTER_REPAIR || isNoise) return
+    }
+    this.#positions.set(this.#raft.steps.length, this.moments.length)
+    const said: TextValue = stepSentence(taken, before, after, this.#raft.clients.requests)
+    const kept = outputs.map((output) => recorded(output, Infinity))
+    const line = this.#counted(stepLine(step))
+    for (const output of kept) this.#counted(output.line)
+    this.add({
+      ...{ number: this.#repairedAt === undefined ? this.moments.length : undefined, line, text: said },
+      ...{ node: step.node, isQuiet: isQuiet && step.kind !== 'request' },
+      outputs: kept,
+      ...(step.cutAfter !== undefined && { cut: aroundCut(outputs, lost) }),
+    })
+  }
+
+  #counted(kept: string): string {
+    this.#characters += kept.length
+    if (this.#characters <= MOST_MEGABYTES * 1_000_000) return kept
+    throw new SandboxError('RUN_FILE_INVALID', text('ownRaft.tooLarge', { most: MOST_MEGABYTES }))
+  }
+}
+
+/** @param depth which of its calls to name. Infinity: the innermost that is not in a helper for saving */
+function recorded(output: NodeOutput, depth: number): RecordedOutput {
+  const { places = [], isInHelper } = output
+  const caller = depth === Infinity && isInHelper === true ? places.at(-2) : undefined
+  return { line: outputText(output), place: caller ?? places[Math.min(depth, places.length - 1)] }
+}
+
+/** If both outputs come from helpers, the lines that call the helpers are the ones to look at. */
+function aroundCut(outputs: readonly NodeOutput[], lost: readonly NodeOutput[]): NonNullable<RaftMoment['cut']> {
+  const before = outputs.findLast(reachesOthers) ?? outputs.at(-1)
+  const after = lost.find(({ type }) => type === 'save') ?? lost[0]
+  const parting = before?.places?.findIndex((place, depth) => place !== after?.places?.[depth]) ?? -1
+  const depth = parting === -1 || after === undefined ? Infinity : parting
+  return { before: before && recorded(before, depth), after: after && recorded(after, depth) }
+}

@@ -1,0 +1,212 @@
+import { pushAll } from '../../../base/collections'
+import { messageVerdict } from '../common/message-verdict'
+import { lastShownIndex, NO_SHOWN_SNAPSHOT, shownTermAt } from '../common/shown-entries'
+import type { TextValue } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { ShownState } from '../node-interface'
+import { quotedValue } from '../node-interface'
+import type { WatchedRequest } from '../checks/request-watch'
+import { commandText, requestKeyText } from '../checks/request-watch'
+import type { TakenStep } from '../running-raft'
+import { reachesOthers } from '../running-raft'
+import { sortedCommandJson } from '../checks/shown-log'
+
+// Sentences come from what a node shows before and after a step, so they fit any names of messages and timers.
+
+/** `a, b and c`. */
+export function inSeries(parts: readonly TextValue[], kind: 'clauses' | 'names'): TextValue {
+  return parts.reduce((first, second, place) =>
+    text(`ownRaft.join.${kind}.${place === parts.length - 1 ? 'last' : 'next'}`, { first, second }),
+  )
+}
+
+const entries = (first: number, last: number): TextValue =>
+  first === last ? text('ownRaft.step.entry', { first }) : text('ownRaft.step.entries', { first, last })
+
+/** The entries of the new log that had another term before. */
+function replacedIndexes(before: ShownState, { log = [], snapshot }: ShownState): readonly number[] {
+  return log.flatMap(({ term }, place) => {
+    const index = (snapshot?.index ?? 0) + place + 1
+    return term === (shownTermAt(before, index) ?? term) ? [] : index
+  })
+}
+
+function logChanges(before: ShownState, after: ShownState): readonly TextValue[] {
+  if (before.log === after.log) return []
+  const changes: TextValue[] = []
+  const replaced = replacedIndexes(before, after)
+  const [first] = replaced
+  const last = replaced.at(-1) ?? 0
+  if (first === last) {
+    const terms = { old: shownTermAt(before, last) ?? 0, term: shownTermAt(after, last) ?? 0 }
+    changes.push(text('ownRaft.does.replaces', { index: last, ...terms }))
+  } else if (first !== undefined) changes.push(text('ownRaft.does.replacesSeveral', { entries: entries(first, last) }))
+  const had = Math.max(lastShownIndex(before), after.snapshot?.index ?? 0)
+  const has = lastShownIndex(after)
+  if (has < had) changes.push(text('ownRaft.does.deletes', { entries: entries(has + 1, had) }))
+  if (has > had) changes.push(text('ownRaft.does.appends', { entries: entries(had + 1, has) }))
+  return changes
+}
+
+/** `show` does not say whether the node has made a snapshot or has got it from its leader, so the words fit both. */
+function snapshotChanges(before: ShownState, after: ShownState): readonly TextValue[] {
+  const { index } = after.snapshot ?? NO_SHOWN_SNAPSHOT
+  const old = before.snapshot?.index ?? 0
+  if (index === old || index === 0) return []
+  return [text(index > old ? 'ownRaft.does.hasSnapshot' : 'ownRaft.does.olderSnapshot', { index })]
+}
+
+const isNo = ({ json }: { readonly json: string }): boolean => messageVerdict(json) === 'no'
+
+/** The changes of a node, as clauses such as "votes for S1 in term 1". */
+export function shownChanges(node: string, before: ShownState, after: ShownState): readonly TextValue[] {
+  const changes: TextValue[] = []
+  const { role, term = 0, votedFor, commitIndex = 0 } = after
+  const isNewTerm = term !== (before.term ?? 0)
+  const hasVoted = typeof votedFor === 'string' && votedFor !== node && (isNewTerm || votedFor !== before.votedFor)
+  if (role === 'leader' && (before.role !== role || isNewTerm)) changes.push(text('ownRaft.does.leads', { term }))
+  else if (role === 'candidate' && (before.role !== role || isNewTerm))
+    changes.push(text('ownRaft.does.campaigns', { term }))
+  else if (role === 'follower' && before.role === 'leader') changes.push(text('ownRaft.does.stepsDown'))
+  else if (isNewTerm && !hasVoted) changes.push(text('ownRaft.does.enters', { term }))
+  else if (role === 'follower' && before.role === 'candidate' && !hasVoted) changes.push(text('ownRaft.does.follows'))
+  if (hasVoted) changes.push(text('ownRaft.does.votes', { votedFor, term }))
+  if (votedFor === null && !isNewTerm && typeof before.votedFor === 'string') {
+    changes.push(text('ownRaft.does.dropsVote', { votedFor: before.votedFor }))
+  }
+  const { commitIndex: oldCommit = 0 } = before
+  pushAll(changes, logChanges(before, after))
+  if (commitIndex > oldCommit)
+    changes.push(text('ownRaft.does.commits', { entries: entries(oldCommit + 1, commitIndex) }))
+  return [...changes, ...snapshotChanges(before, after)]
+}
+
+/** The state that a node has lost in a restart. Undefined if nothing is missing that Raft must save. */
+export function forgottenAtStart(before: ShownState, after: ShownState): TextValue | undefined {
+  const { term = 0, votedFor } = before
+  const parts: TextValue[] = []
+  const hasLostTerm = (after.term ?? 0) < term
+  if (typeof votedFor === 'string' && (hasLostTerm || (after.term === term && after.votedFor !== votedFor))) {
+    parts.push(text('ownRaft.step.itsVote', { votedFor }))
+  } else if (hasLostTerm) parts.push(text('ownRaft.step.itsTerm', { term }))
+  pushAll(parts, forgottenEntries(before, after))
+  return parts.length === 0 ? undefined : inSeries(parts, 'names')
+}
+
+/** A log that has lost its snapshot moves to the front, so an entry may have the right term and still be another one. */
+function forgottenEntries(before: ShownState, after: ShownState): readonly TextValue[] {
+  const { snapshot = NO_SHOWN_SNAPSHOT, log = [] } = before
+  const inSnapshot = after.snapshot?.index ?? 0
+  const hasLostSnapshot = snapshot.index > inSnapshot && shownTermAt(after, snapshot.index) !== snapshot.term
+  const firstLost = log.findIndex(({ term, command }, place) => {
+    const index = snapshot.index + place + 1
+    if (index <= inSnapshot) return false
+    const kept = after.log?.[index - inSnapshot - 1]
+    return kept?.term !== term || sortedCommandJson(kept.command) !== sortedCommandJson(command)
+  })
+  return [
+    ...(hasLostSnapshot ? [text('ownRaft.step.itsSnapshot', { index: snapshot.index })] : []),
+    ...(firstLost === -1 ? [] : [entries(snapshot.index + firstLost + 1, lastShownIndex(before))]),
+  ]
+}
+
+/** `{cause}: it {a} and {b}`, or only the cause. */
+export const withEffects = (cause: TextValue, effects: readonly TextValue[]): TextValue =>
+  effects.length === 0 ? cause : text('ownRaft.step.effects', { cause, effects: inSeries(effects, 'clauses') })
+
+/**
+ * A step as a sentence.
+ *
+ * @param before what its node showed
+ * @param after what it shows now; as before if a power cut hides its new state
+ */
+export function stepSentence(
+  taken: TakenStep,
+  before: ShownState,
+  after: ShownState,
+  requests: ReadonlyMap<number, WatchedRequest>,
+): TextValue {
+  const { step, outputs, lost } = taken
+  const { node } = step
+  if (step.kind === 'power-cut') return text('ownRaft.step.losesPower', { node })
+  const said = stepWithoutCut(taken, before, after, requests)
+  if (step.cutAfter === undefined) return said
+  const isUnsaved = lost.some(({ type }) => type === 'save') && outputs.some(reachesOthers)
+  return text(isUnsaved ? 'ownRaft.step.cutUnsaved' : 'ownRaft.step.cut', { said })
+}
+
+/** How a node changes in a step, and what it answers to clients, as clauses. */
+export function stepEffects(
+  { step, outputs }: TakenStep,
+  before: ShownState,
+  after: ShownState,
+  requests: ReadonlyMap<number, WatchedRequest>,
+): readonly TextValue[] {
+  const { node } = step
+  const effects = [...shownChanges(node, before, after)]
+  for (const output of outputs) {
+    const command = output.type === 'reply' || output.type === 'refuse' ? requests.get(output.id)?.command : undefined
+    if (command === undefined) continue
+    const isOwn = step.kind === 'request' && step.command.id === command.id
+    const request = isOwn ? text('ownRaft.step.that') : text('ownRaft.step.request', { command: commandText(command) })
+    if (output.type !== 'reply') effects.push(text('ownRaft.does.refuses', { request }))
+    else if (command.op !== 'get') effects.push(text('ownRaft.does.confirms', { request }))
+    else
+      effects.push(text('ownRaft.does.answers', { key: requestKeyText(command.key), value: quotedValue(output.value) }))
+  }
+  return effects
+}
+
+/** A clause for each type of message that a step sends. */
+export function sendEffects({ sent }: TakenStep): readonly TextValue[] {
+  const [first] = sent
+  if (first === undefined) return []
+  if (isNo(first)) return [text('ownRaft.does.saysNo', { to: first.to })]
+  return [...new Set(sent.map(({ label }) => label))].map((label) => {
+    const to = inSeries([...new Set(sent.filter((each) => each.label === label).map((each) => each.to))], 'names')
+    return text('ownRaft.does.sends', { message: messageText(label), to })
+  })
+}
+
+function stepWithoutCut(
+  taken: TakenStep,
+  before: ShownState,
+  after: ShownState,
+  requests: ReadonlyMap<number, WatchedRequest>,
+): TextValue {
+  const { step, arrived, isLate } = taken
+  const { node } = step
+  if (step.kind === 'start' || step.kind === 'power-cut') {
+    const forgotten = forgottenAtStart(before, after)
+    return forgotten === undefined
+      ? text('ownRaft.step.starts', { node })
+      : text('ownRaft.step.forgets', { node, forgotten })
+  }
+  const effects = [...stepEffects(taken, before, after, requests)]
+  if (step.kind === 'request') {
+    return withEffects(text('ownRaft.step.asked', { node, command: commandText(step.command) }), effects)
+  }
+  if (step.kind === 'message' && taken.sent.some((each) => each.to === step.from && isNo(each))) {
+    effects.push(text('ownRaft.does.saysNo', { to: step.from }))
+  }
+  const [only] = effects.length === 1 && typeof effects[0] === 'object' && 'id' in effects[0] ? [effects[0].id] : []
+  const { term = 0 } = after
+  if (step.kind === 'timer' && only === 'ownRaft.does.campaigns') return text('ownRaft.step.timesOut', { node, term })
+  if (effects.length === 0) pushAll(effects, sendEffects(taken))
+  if (step.kind === 'timer') return withEffects(text('ownRaft.step.timer', { node, name: step.name }), effects)
+  const { from } = step
+  const message = isNo(step) ? text('ownRaft.step.no') : messageText(step.label)
+  const manner = (arrived?.arrivedAt.length ?? 0) > 1 ? 'again' : isLate ? 'late' : 'gets'
+  if (manner === 'late' && arrived !== undefined && arrived.term < (before.term ?? 0)) {
+    return withEffects(text('ownRaft.step.old', { node, from, message, term: arrived.term }), effects)
+  }
+  const isPlain = manner === 'gets' && !isNo(step)
+  if (isPlain && only === 'ownRaft.does.votes' && after.votedFor === from) {
+    return text('ownRaft.step.votes', { node, from, term })
+  }
+  if (isPlain && only === 'ownRaft.does.leads') return text('ownRaft.step.elected', { node, from, term })
+  return withEffects(text(`ownRaft.step.${manner}`, { node, from, message }), effects)
+}
+
+export const messageText = (label: string): TextValue =>
+  label === '' ? text('ownRaft.step.unnamed') : text('ownRaft.step.named', { label })

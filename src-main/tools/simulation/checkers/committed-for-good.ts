@@ -1,0 +1,49 @@
+import type { LogUpdate } from '../../../database/raft/log/raft-log-store'
+import type { GroupRecord } from '../group-record'
+import type { NodeRecord } from '../node-record'
+import type { GroupChecker } from './group-checker'
+import { text } from '../../../words/text'
+
+/** Committed entries never change. */
+export class CommittedForGood implements GroupChecker {
+  readonly name = 'committed-for-good'
+  readonly #group: GroupRecord
+
+  constructor(group: GroupRecord) {
+    this.#group = group
+  }
+
+  readonly commits = (node: NodeRecord, index: number): void => {
+    this.#compare(node, node.commit + 1, index)
+  }
+
+  readonly nodeRecovers = (node: NodeRecord): void => {
+    if (node.log !== undefined) this.#compare(node, node.log.firstIndex, node.log.hardState.commit)
+  }
+
+  readonly logAppends = (node: NodeRecord, { reset, entries }: LogUpdate): void => {
+    const from = reset === undefined ? entries?.[0]?.index : reset.index + 1
+    if (from === undefined || from > node.commit) return
+    this.#group.report(
+      this.name,
+      node.id,
+      text('violations.replacesCommitted', { node: node.id, index: from, committed: node.commit }),
+    )
+  }
+
+  #compare(node: NodeRecord, from: number, to: number): void {
+    const { history } = this.#group
+    for (let index = Math.min(to, history.lastIndex); index >= Math.max(from, history.start.index); index -= 1) {
+      const term = node.termAt(index)
+      // A snapshot was checked when it was installed.
+      if (term === undefined) return
+      if (term === history.term(index)) continue
+      this.#group.report(
+        this.name,
+        node.id,
+        text('violations.otherTermCommitted', { node: node.id, term, index, committed: history.term(index) }),
+      )
+      return
+    }
+  }
+}

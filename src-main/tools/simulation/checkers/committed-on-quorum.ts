@@ -1,0 +1,55 @@
+import type { GroupRecord } from '../group-record'
+import type { NodeRecord } from '../node-record'
+import { isQuorum } from '../quorum-members'
+import type { GroupChecker } from './group-checker'
+import { text } from '../../../words/text'
+
+/**
+ * Only the leader of an entry's term may commit it first, when it is durable on a quorum of the current membership.
+ * This extends the committed history, which all other nodes follow.
+ */
+export class CommittedOnQuorum implements GroupChecker {
+  readonly name = 'committed-on-quorum'
+  readonly #group: GroupRecord
+  readonly #needsOwnTerm: () => boolean
+
+  /** @param needsOwnTerm false lets any node commit an entry that is on a quorum, to see what follows from that */
+  constructor(group: GroupRecord, needsOwnTerm = () => true) {
+    this.#group = group
+    this.#needsOwnTerm = needsOwnTerm
+  }
+
+  readonly commits = (node: NodeRecord, index: number): void => {
+    if (index > this.#group.history.lastIndex) this.#extendHistory(node, index)
+  }
+
+  readonly snapshotInstalled = (node: NodeRecord, index: number, term: number): void => {
+    const { history } = this.#group
+    if (index <= history.lastIndex && history.term(index) === term) return
+    this.#group.report(this.name, node.id, text('violations.snapshotNotCommitted', { node: node.id, index, term }))
+  }
+
+  #extendHistory(leader: NodeRecord, index: number): void {
+    const { history } = this.#group
+    const term = leader.termAt(index)
+    const place = { node: leader.id, index, term: term ?? 0 }
+    if (term === undefined || ((term === 0 || term !== leader.lastLedTerm) && this.#needsOwnTerm())) {
+      this.#group.report(this.name, leader.id, text('violations.commitsOtherTerm', place))
+      return
+    }
+    if (
+      leader.confState.voters.length === 0 ||
+      !isQuorum(leader.confState, (id) => this.#group.node(id).holdsDurably(index, term))
+    ) {
+      const isReported = this.#group.report(
+        this.name,
+        leader.id,
+        text('violations.notOnQuorum', { ...place, members: JSON.stringify(leader.confState) }),
+      )
+      if (isReported) return
+    }
+    const entries = leader.log?.cachedEntries(history.lastIndex + 1, index + 1, Number.POSITIVE_INFINITY)
+    if (entries?.length === index - history.lastIndex) history.append(entries)
+    else this.#group.report(this.name, leader.id, text('violations.commitsWithGap', place))
+  }
+}

@@ -1,0 +1,60 @@
+import type { Message } from '../../../database/raft/core/model/message'
+import type { NodeId } from '../../../database/raft/core/model/node-id'
+import type { GroupRecord } from '../group-record'
+import type { NodeRecord } from '../node-record'
+import type { GroupChecker } from './group-checker'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+/** Votes and acknowledgements are sent only after their data is durable, and a node votes once per term. */
+export class DurablePromises implements GroupChecker {
+  readonly name = 'durable-promises'
+  readonly #group: GroupRecord
+  /** The candidate, by node and term. */
+  readonly #votes = new Map<NodeId, Map<number, NodeId>>()
+
+  constructor(group: GroupRecord) {
+    this.#group = group
+  }
+
+  readonly diskLost = (node: NodeRecord): void => {
+    this.#votes.delete(node.id)
+  }
+
+  readonly messageSent = (node: NodeRecord, to: NodeId, message: Message): void => {
+    if (message.reject) return
+    if (message.type === 'MsgVoteResp') this.#checkVote(node, to, message.term)
+    else if (message.type === 'MsgAppResp') this.#checkAcknowledgement(node, message)
+  }
+
+  #checkVote(node: NodeRecord, candidate: NodeId, term: number): void {
+    let votes = this.#votes.get(node.id)
+    if (votes === undefined) this.#votes.set(node.id, (votes = new Map<number, NodeId>()))
+    const earlier = votes.get(term)
+    if (earlier !== undefined && earlier !== candidate) {
+      this.#report(node, text('violations.votesTwice', { node: node.id, peer: candidate, term, earlier }))
+    }
+    votes.set(term, candidate)
+    const { term: durableTerm, vote } = node.durableHardState
+    if (durableTerm > term || (durableTerm === term && vote === candidate)) return
+    this.#report(
+      node,
+      text('violations.voteNotDurable', { node: node.id, peer: candidate, term, durable: durableTerm, vote }),
+    )
+  }
+
+  #checkAcknowledgement(node: NodeRecord, { index, term }: Message): void {
+    const { log, durableHardState } = node
+    // A later term may have replaced the entries.
+    if (log === undefined || log.hardState.term > term) return
+    if (durableHardState.term < term) {
+      this.#report(node, text('violations.termNotDurable', { node: node.id, term, durable: durableHardState.term }))
+    } else if (log.savedIndex < index) {
+      this.#report(node, text('violations.indexNotDurable', { node: node.id, index, durable: log.savedIndex }))
+    }
+  }
+
+  #report(node: NodeRecord, what: Text): void {
+    this.#group.report(this.name, node.id, what)
+  }
+}

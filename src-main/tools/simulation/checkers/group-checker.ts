@@ -1,0 +1,35 @@
+import type { ConfState } from '../../../database/raft/core/model/conf-state'
+import type { Entry } from '../../../database/raft/core/model/entry'
+import type { Message } from '../../../database/raft/core/model/message'
+import type { NodeId } from '../../../database/raft/core/model/node-id'
+import type { LogUpdate } from '../../../database/raft/log/raft-log-store'
+import type { NodeRecord } from '../node-record'
+
+export interface AnsweredCommand {
+  readonly index: number
+  readonly term: number
+  readonly command: Uint8Array
+  readonly result: unknown
+}
+
+/** Checks one rule of Raft, event by event. `node` is the state before the event unless stated otherwise. */
+export interface GroupChecker {
+  readonly name: string
+  /** `node.log` is new; everything else is from the previous run. */
+  readonly nodeRecovers?: (node: NodeRecord) => void
+  /** Called when a node loses its disk, and with it all its votes and acknowledged entries. */
+  readonly diskLost?: (node: NodeRecord) => void
+  readonly logAppends?: (node: NodeRecord, update: LogUpdate) => void
+  readonly logAppended?: (node: NodeRecord, update: LogUpdate) => void
+  readonly messageSent?: (node: NodeRecord, to: NodeId, message: Message) => void
+  readonly roleChanges?: (node: NodeRecord, role: NodeRecord['role'], term: number) => void
+  readonly membershipChanges?: (node: NodeRecord, confState: ConfState) => void
+  /** All entries up to `index` are committed. */
+  readonly commits?: (node: NodeRecord, index: number) => void
+  /** The state machine has applied them. */
+  readonly applies?: (node: NodeRecord, entries: readonly Entry[], results: readonly unknown[]) => void
+  /** Called when a snapshot replaces a node's log and state. */
+  readonly snapshotInstalled?: (node: NodeRecord, index: number, term: number) => void
+  /** A client got the answer that its command is applied. */
+  readonly answered?: (node: NodeRecord, answer: AnsweredCommand) => void
+}

@@ -1,0 +1,31 @@
+import type { GroupRecord } from '../group-record'
+import type { NodeRecord } from '../node-record'
+import { areSameBytes } from '../same-entry'
+import type { AnsweredCommand, GroupChecker } from './group-checker'
+import { text } from '../../../words/text'
+
+/** A command is acknowledged only after the node has applied it, and each index acknowledges one command. */
+export class HonestAnswers implements GroupChecker {
+  readonly name = 'honest-answers'
+  readonly #group: GroupRecord
+  readonly #answered = new Set<number>()
+
+  constructor(group: GroupRecord) {
+    this.#group = group
+  }
+
+  readonly answered = (node: NodeRecord, { index, term, command }: AnsweredCommand): void => {
+    const { history } = this.#group
+    const place = { node: node.id, index, term }
+    if (index > history.lastIndex || history.term(index) !== term) {
+      this.#group.report(this.name, node.id, text('violations.answersUncommitted', place))
+    } else if (!areSameBytes(history.entry(index).data, command)) {
+      this.#group.report(this.name, node.id, text('violations.answersOther', place))
+    } else if (node.applied < index) {
+      this.#group.report(this.name, node.id, text('violations.answersUnapplied', { ...place, applied: node.applied }))
+    } else if (this.#answered.has(index)) {
+      this.#group.report(this.name, node.id, text('violations.answersTwice', place))
+    }
+    this.#answered.add(index)
+  }
+}

@@ -1,0 +1,31 @@
+import type { LogUpdate } from '../../../database/raft/log/raft-log-store'
+import type { GroupRecord } from '../group-record'
+import type { NodeRecord } from '../node-record'
+import type { GroupChecker } from './group-checker'
+import { text } from '../../../words/text'
+
+/** A leader never replaces or deletes its own entries. Raft paper, section 5.3. */
+export class LeaderAppendOnly implements GroupChecker {
+  readonly name = 'leader-append-only'
+  readonly #group: GroupRecord
+
+  constructor(group: GroupRecord) {
+    this.#group = group
+  }
+
+  readonly logAppends = (node: NodeRecord, { hardState, reset, entries }: LogUpdate): void => {
+    const { log } = node
+    const first = entries?.[0]
+    if (log === undefined || node.lastLedTerm === 0 || (reset === undefined && first === undefined)) return
+    // A write can reach the log after the leader stepped down.
+    const term = hardState?.term ?? log.hardState.term
+    if (term !== node.lastLedTerm) return
+    const replacesFrom = reset?.index ?? first?.index ?? 0
+    if (reset === undefined && replacesFrom > log.lastIndex) return
+    this.#group.report(
+      this.name,
+      node.id,
+      text('violations.leaderReplaces', { node: node.id, index: replacesFrom, term, last: log.lastIndex }),
+    )
+  }
+}

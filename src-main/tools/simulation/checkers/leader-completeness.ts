@@ -1,0 +1,49 @@
+import type { GroupRecord } from '../group-record'
+import type { NodeRecord } from '../node-record'
+import type { GroupChecker } from './group-checker'
+import { text } from '../../../words/text'
+
+/**
+ * A leader has all entries committed in earlier terms. Because of log matching, the last one is enough. Raft paper,
+ * section 5.4.
+ */
+export class LeaderCompleteness implements GroupChecker {
+  readonly name = 'leader-completeness'
+  readonly #group: GroupRecord
+
+  constructor(group: GroupRecord) {
+    this.#group = group
+  }
+
+  readonly roleChanges = (node: NodeRecord, role: NodeRecord['role'], term: number): void => {
+    if (role === 'StateLeader' && node.lastLedTerm !== term) this.#check(node, this.#group.history.lastIndex, term)
+  }
+
+  /** The quorum may have been complete before a later leader was elected. */
+  readonly commits = (node: NodeRecord): void => {
+    const { history } = this.#group
+    if (history.lastIndex === 0) return
+    const committedTerm = history.term(history.lastIndex)
+    for (const other of this.#group.nodes) {
+      if (other !== node && other.isLeader && other.lastLedTerm > committedTerm) {
+        this.#check(other, history.lastIndex, other.lastLedTerm)
+      }
+    }
+  }
+
+  #check(leader: NodeRecord, index: number, term: number): void {
+    const committedTerm = this.#group.history.term(index)
+    // Late votes can still elect a leader of an earlier term.
+    if (committedTerm > term) return
+    const found = leader.termAt(index)
+    if (found === undefined || found === committedTerm) return
+    this.#group.report(
+      this.name,
+      leader.id,
+      text('violations.leadsWithout', {
+        ...{ node: leader.id, leads: term, index, term: committedTerm },
+        held: found === 0 ? text('violations.nothing') : text('violations.ofTerm', { term: found }),
+      }),
+    )
+  }
+}

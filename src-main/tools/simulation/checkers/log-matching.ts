@@ -1,0 +1,68 @@
+import type { Entry } from '../../../database/raft/core/model/entry'
+import type { LogUpdate } from '../../../database/raft/log/raft-log-store'
+import type { GroupRecord } from '../group-record'
+import type { NodeRecord } from '../node-record'
+import { isSameEntry } from '../same-entry'
+import type { GroupChecker } from './group-checker'
+import { text } from '../../../words/text'
+
+interface KnownEntry {
+  readonly entry: Entry
+  readonly previousTerm: number
+}
+
+/**
+ * Logs with the same (index, term) are identical up to it. By induction, comparing each entry and the term before it is
+ * enough. Raft paper, section 5.3.
+ */
+export class LogMatching implements GroupChecker {
+  readonly name = 'log-matching'
+  readonly #group: GroupRecord
+  /** The entries that have been seen at each index. */
+  readonly #known: Array<KnownEntry[] | undefined> = []
+
+  constructor(group: GroupRecord) {
+    this.#group = group
+  }
+
+  readonly logAppended = (node: NodeRecord, { entries }: LogUpdate): void => {
+    if (entries !== undefined) this.#compare(node, entries)
+  }
+
+  /** A node must read back what it wrote. */
+  readonly nodeRecovers = (node: NodeRecord): void => {
+    const { log } = node
+    if (log === undefined) return
+    const entries = log.cachedEntries(log.firstIndex, log.lastIndex + 1, Number.POSITIVE_INFINITY)
+    if (entries !== undefined) this.#compare(node, entries)
+  }
+
+  #compare(node: NodeRecord, entries: readonly Entry[]): void {
+    const first = entries[0]
+    if (first === undefined) return
+    let previousTerm = node.termAt(first.index - 1) ?? 0
+    for (const entry of entries) {
+      this.#compareOne(node, entry, previousTerm)
+      previousTerm = entry.term
+    }
+  }
+
+  #compareOne(node: NodeRecord, entry: Entry, previousTerm: number): void {
+    const named = (this.#known[entry.index] ??= [])
+    const known = named.find((other) => other.entry.term === entry.term)
+    if (known === undefined) {
+      named.push({ entry, previousTerm })
+      return
+    }
+    const place = { node: node.id, index: entry.index, term: entry.term }
+    if (!isSameEntry(known.entry, entry)) {
+      this.#group.report(this.name, node.id, text('violations.differentEntry', place))
+    } else if (known.previousTerm !== previousTerm) {
+      this.#group.report(
+        this.name,
+        node.id,
+        text('violations.differentPrevious', { ...place, previous: previousTerm, known: known.previousTerm }),
+      )
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import { checkHistory } from './linearizability/check'
+import { HistoryRecorder } from './linearizability/history-recorder'
+import type { ClientOperation } from './linearizability/operation'
+import { unknownOutput } from './linearizability/model'
+import type { KeyValueInput, KeyValueOutput } from './linearizability/models/key-value'
+import { keyValueModel } from './linearizability/models/key-value'
+import { text } from '../../words/text'
+import type { Text } from '../../words/text'
+
+/** Per key: enough for every history of a simulation. */
+const MEMORY_LIMIT_BYTES = 64 * 1024 * 1024
+
+export interface HistoryFault {
+  readonly text: Text
+  /** As the model describes it, such as `get("people/ada") → nothing`. */
+  readonly operation?: string
+  /** Whose answer no order explains; undefined if the check had too little memory. */
+  readonly blocked?: KeyValueOperation
+  /** The last write of the same key that was confirmed before its call. */
+  readonly lastWrite?: KeyValueOperation & { readonly outcome: 'known' }
+}
+
+export type KeyValueOperation = ClientOperation<KeyValueInput, KeyValueOutput>
+
+/** The requests of the clients and their answers. An operation without an answer may take effect at any time. */
+export class ClientHistory extends HistoryRecorder<KeyValueInput, KeyValueOutput> {
+  /**
+   * @param others that were not recorded here
+   * @returns undefined if the history is linearizable
+   */
+  findFault(others: readonly KeyValueOperation[] = []): HistoryFault | undefined {
+    const operations = [...this.history(), ...others]
+    const { verdict, partitions } = checkHistory(keyValueModel, operations, { memoryBytes: MEMORY_LIMIT_BYTES })
+    if (verdict === 'linearizable') return undefined
+    for (const partition of partitions) {
+      if (partition.verdict !== 'not-linearizable') continue
+      const { blocked } = partition
+      const output = blocked.outcome === 'known' ? blocked.output : unknownOutput
+      const operation = keyValueModel.describeOperation(blocked.input, output)
+      const lastWrite = partition.operations.reduce<HistoryFault['lastWrite']>((last, each) => {
+        const isEarlier = each.outcome === 'known' && each.returnedAt < blocked.calledAt && hasWritten(each)
+        return isEarlier && each.returnedAt > (last?.returnedAt ?? 0) ? each : last
+      }, undefined)
+      const said = text('violations.noOrder', { client: blocked.client, operation })
+      return { text: said, operation, blocked, ...(lastWrite && { lastWrite }) }
+    }
+    const unknown = partitions.find((partition) => partition.verdict === 'unknown')
+    return unknown && { text: text('violations.tooLong', { key: unknown.partition }) }
+  }
+}
+
+const hasWritten = ({ input, output }: KeyValueOperation & { readonly outcome: 'known' }): boolean =>
+  input.kind !== 'get' && output !== false

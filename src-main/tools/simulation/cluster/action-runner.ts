@@ -1,0 +1,371 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { nodeOfMember } from '../../../database/model/member-id'
+import { text } from '../../../words/text'
+import type { ClusterNodeState } from '../../../database/cluster/cluster-events'
+import type { ClusterHost } from '../../../database/cluster/cluster-host'
+import type { ActiveDiskFault, DiskFaultRule, Survival } from '../../../base/env/simulated'
+import { jobs } from '../../../database/coordinator/meta/meta-table'
+import type { Message } from '../../../database/raft/core/model/message'
+import { canBeTornTail } from '../../../database/raft/log/log-damage'
+import type { NodeId } from '../../../database/raft/core/model/node-id'
+import { CoordinatorChannel } from '../../../database/rpc/coordinator-channel'
+import { CoordinatorService } from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import type { Action, Performers } from './actions'
+import { messageFates, typedValuesOf } from './actions'
+import type { ClusterWatch } from './checks/cluster-watch'
+import type { MessageDisturbance } from './disturbed-transport'
+import { EagerClient } from './clients/eager-client'
+import { messageKind } from './message-kind'
+import { requestPerformers } from './clients/perform-requests'
+import { MOST_CLOCK_DRIFT } from './promises/one-lease'
+import type { NetworkSettings } from './run-settings'
+import { changeSettings } from './run-settings'
+import type { SimulatedCluster } from './simulated-cluster'
+import type { Workload } from './clients/workload'
+
+/** The answer for a fault that was skipped. */
+const skipped = () => new SandboxError('NODE_WRONG_STATE', text('labErrors.skipped'))
+
+const linkOf = (from: NodeId, to: NodeId, regionId: number) => [from, to, regionId].join(' ')
+
+/** The names of the coordinators' jobs that change a region. */
+const changes: ReadonlySet<string> = new Set(['SplitRegion', 'MergeRegion', 'ChangePeerRegion'])
+
+/** Performs actions on a simulated cluster. An action that is impossible at the moment does nothing. */
+export class ActionRunner {
+  /** The nodes whose disk had a fault in this run, so that they may fail. */
+  readonly faultyDisks = new Set<NodeId>()
+  /** The nodes with a damaged log. They cannot start while the others do not have all their data. */
+  readonly damagedLogs = new Set<NodeId>()
+  /** How much later nodes apply entries. */
+  readonly applyDelaysMs = new Map<NodeId, number>()
+  /** The longest time that reads of nodes take. */
+  readonly readDelaysMs = new Map<NodeId, number>()
+  network: NetworkSettings
+  readonly #soundNetwork: NetworkSettings
+  readonly #cluster: SimulatedCluster
+  readonly #watch: ClusterWatch
+  readonly #workload: Workload
+  readonly #threw: (thrown: unknown) => void
+  readonly #planned = new Map<string, MessageDisturbance>()
+  /** For each node, the pause that begins after its next message of a kind. */
+  readonly #pausesAfter = new Map<NodeId, { readonly kind: string; readonly ms: number }>()
+  readonly #hangingDisks = new Set<NodeId>()
+  readonly #diskFaults = new Map<NodeId, ActiveDiskFault[]>()
+
+  readonly #performers: Performers
+
+  constructor(parts: {
+    readonly cluster: SimulatedCluster
+    readonly watch: ClusterWatch
+    readonly workload: Workload
+    readonly network: NetworkSettings
+    /** For errors of work that continues after its action. */
+    readonly threw: (thrown: unknown) => void
+  }) {
+    this.#cluster = parts.cluster
+    this.#watch = parts.watch
+    this.#workload = parts.workload
+    this.network = parts.network
+    this.#threw = parts.threw
+    this.#performers = { ...requestPerformers(parts.workload), ...this.#faultPerformers() }
+    this.#watch.onSent = this.#sent
+    this.#soundNetwork = { ...parts.network, loss: 0, duplicate: 0, reorder: 0 }
+  }
+
+  /** @returns the answer to a request of a client, or a SandboxError that says why the action failed */
+  async perform(action: Action): Promise<unknown> {
+    // The form determines the types of the arguments, but TypeScript cannot relate the two here.
+    const perform = this.#performers[action.form] as (...values: ReadonlyArray<string | number>) => unknown
+    try {
+      return await perform(...typedValuesOf(action))
+    } catch (thrown) {
+      // Such as a node that is down already, or is killed while it stops. A defect has the code INTERNAL.
+      if (!SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
+      return thrown
+    }
+  }
+
+  /** Ends all faults and starts all nodes. */
+  async repair(): Promise<void> {
+    const host = this.#host
+    this.#setNetwork(this.#soundNetwork)
+    this.applyDelaysMs.clear()
+    this.readDelaysMs.clear()
+    this.#planned.clear()
+    this.#pausesAfter.clear()
+    this.#workload.clients.releaseAll()
+    // While a node waits for its disk, nothing else can be changed.
+    for (const nodeId of this.#hangingDisks) await host.killNode(nodeId)
+    await host.faults.reconnectAll()
+    for (const { nodeId, state } of host.nodes()) {
+      this.#mendDisk(nodeId)
+      this.#cluster.machine(nodeId).disk.crashAt(undefined)
+      if (state === 'paused') await host.resumeNode(nodeId)
+    }
+    await Promise.all(host.nodes().map(({ nodeId }) => this.#restart(nodeId)))
+  }
+
+  /** The planned fate of the next message on a link. It applies only once. */
+  takeFate(from: NodeId, to: NodeId, regionId: number): MessageDisturbance | undefined {
+    if (this.#planned.size === 0) return undefined
+    const link = linkOf(from, to, regionId)
+    const fate = this.#planned.get(link)
+    this.#planned.delete(link)
+    return fate
+  }
+
+  /** @param name such as `store-1` or `leader of users/42` @returns undefined if there is no such node now */
+  find(name: string): NodeId | undefined {
+    const [, path] = /^leader of (.+)$/s.exec(name) ?? []
+    if (path === undefined) return this.#host.nodes().find((node) => node.name === name)?.nodeId
+    const regionId = this.#workload.regionIdOf(path)
+    return regionId === undefined ? undefined : this.#watch.leaderOf(regionId)
+  }
+
+  #faultPerformers() {
+    return {
+      'kill NODE': (name) => this.#each([name], (nodeId) => this.#host.killNode(nodeId)),
+      'power-loss NODE': (name) => this.#each([name], (nodeId) => this.#cluster.losePower(nodeId)),
+      'power-loss NODE keeps SURVIVAL': (name, survival) =>
+        this.#each([name], (nodeId) => {
+          const kept = survival as Survival
+          return this.#cluster.losePower(nodeId, { writes: kept, names: kept })
+        }),
+      'power-loss NODE in COUNT writes': (name, count) =>
+        this.#each([name], (nodeId) => {
+          const own = this.#host.nodes().find((node) => node.nodeId === nodeId)?.name ?? ''
+          this.#cluster.losePowerIn(nodeId, count, () => {
+            void this.perform({ form: 'kill NODE', values: [own] })
+          })
+        }),
+      'lose-disk NODE': (name) => this.#each([name], (nodeId) => this.#loseDisk(nodeId)),
+      'damage-log NODE': (name) => this.#each([name], (nodeId) => this.#damageLog(nodeId)),
+      'start NODE': (name) =>
+        this.#each([name], (nodeId) =>
+          // Otherwise the starts of a store with a damaged log, which waits for others, would queue up.
+          this.#stateOf(nodeId) === 'starting' ? undefined : this.#restart(nodeId),
+        ),
+      'stop NODE': (name) => this.#each([name], (nodeId) => this.#host.stopNode(nodeId)),
+      'add-store': () => this.#host.addStore(),
+      'remove-store NODE': (name) => this.#each([name], (nodeId) => this.#host.removeStore(nodeId)),
+      'pause NODE': (name) => this.#each([name], (nodeId) => this.#pause(nodeId)),
+      'pause NODE after MESSAGE for MS': (name, kind, ms) =>
+        this.#each([name], (nodeId) => {
+          this.#pausesAfter.set(nodeId, { kind, ms })
+        }),
+      'suspend NODE': (name) =>
+        this.#each([name], async (nodeId) => {
+          await this.#pause(nodeId)
+          this.#cluster.machine(nodeId).clock.suspend()
+        }),
+      'resume NODE': (name) => this.#each([name], (nodeId) => this.#host.resumeNode(nodeId)),
+      'disconnect NODE': (name) =>
+        this.#each([name], (nodeId) =>
+          this.#disconnect(
+            nodeId,
+            this.#host.nodes().map((node) => node.nodeId),
+          ),
+        ),
+      'disconnect NODE from NODE': (name, other) =>
+        this.#each([name, other], (from, to) => this.#host.faults.disconnectLink(from, to)),
+      'disconnect NODE to NODE': (name, other) =>
+        this.#each([name, other], (from, to) => this.#host.faults.disconnectLink(from, to, 'one-way')),
+      'delay NODE to NODE MS': (name, other, ms) =>
+        this.#each([name, other], (from, to) => this.#host.faults.delayLink(from, to, ms, 'one-way')),
+      'message NODE to NODE of REGION FATE': (name, other, regionId, fate) =>
+        this.#each([name, other], (from, to) => {
+          this.#planned.set(linkOf(from, to, regionId), messageFates[fate as keyof typeof messageFates])
+        }),
+      reconnect: () => this.#host.faults.reconnectAll(),
+      'network SETTING SETTING? SETTING? SETTING?': (...settings) => {
+        this.#setNetwork(
+          changeSettings(
+            this.#soundNetwork,
+            settings.filter((setting) => setting !== undefined),
+          ),
+        )
+      },
+      'disk NODE slow MS': (name, ms) => this.#breakDisk(name, { fault: { kind: 'delay', delayMs: ms } }),
+      'disk NODE fail COUNT': (name, count) =>
+        this.#breakDisk(name, { operations: ['sync', 'write'], count, fault: { kind: 'fail' } }),
+      'disk NODE hang': (name) => this.#breakDisk(name, { fault: { kind: 'hang' } }),
+      'disk NODE sound': (name) =>
+        this.#each([name], (nodeId) => {
+          this.#mendDisk(nodeId)
+        }),
+      'slow-apply NODE MS': (name, ms) =>
+        this.#each([name], (nodeId) => {
+          this.applyDelaysMs.set(nodeId, ms)
+        }),
+      'slow-reads NODE MS': (name, ms) =>
+        this.#each([name], (nodeId) => {
+          this.readDelaysMs.set(nodeId, ms)
+        }),
+      'clock NODE RATE': (name, rate) =>
+        this.#each([name], (nodeId) => {
+          const machine = this.#cluster.machine(nodeId)
+          // Such a run shows what harm the clock does.
+          if (Math.abs(rate - 1) > MOST_CLOCK_DRIFT) this.#watch.ignoredChecks.add('one-lease').add('current-reads')
+          machine.setClockOptions({ ...machine.clockOptions, rate })
+          if (machine.isRunning) machine.clock.setRate(rate)
+        }),
+      'clock NODE ahead MS': (name, ms) =>
+        this.#each([name], (nodeId) => {
+          const machine = this.#cluster.machine(nodeId)
+          machine.setClockOptions({ ...machine.clockOptions, wallOffsetMs: ms })
+          if (machine.isRunning) machine.clock.setWallOffset(ms)
+        }),
+      'reseed WORD': (seed) => {
+        this.#cluster.reseed(seed)
+      },
+      'snapshot NODE': (name) =>
+        this.#each([name], (nodeId) =>
+          Promise.all([...(this.#watch.nodes.get(nodeId)?.raftManager.nodes ?? [])].map((node) => node.saveSnapshot())),
+        ),
+      'transfer KEY to NODE': (path, name) =>
+        this.#each([`leader of ${path}`, name], (from, to) => {
+          const manager = this.#watch.nodes.get(from)?.raftManager
+          return manager?.find(this.#workload.regionIdOf(path) ?? -1)?.transferLeadership(to)
+        }),
+      'transfer KEY': (path) =>
+        this.#each([`leader of ${path}`], (from) => {
+          const member = this.#watch.nodes.get(from)?.raftManager.find(this.#workload.regionIdOf(path) ?? -1)
+          const other = member?.confState.voters.find((id) => nodeOfMember(id) !== from)
+          return other === undefined ? undefined : member?.transferLeadership(other)
+        }),
+      'move KEY to NODE': (path, name) => this.#each([name], (storeId) => this.#workload.move(path, storeId)),
+      'cancel-changes': () => this.#cancelChanges(),
+      schedulers: () => this.#workload.turnSchedulersOn(),
+      'eager-client': () => {
+        const client = new EagerClient(this.#cluster, this.#watch, this.#workload.keyValues)
+        this.#watch.onRegionChange = (regionId, nodeId) => {
+          // As an event of its own, because the node is still changing.
+          this.#cluster.env.clock.setTimer(0, () => {
+            client.visit(regionId, nodeId).catch(this.#threw)
+          })
+        }
+      },
+      finish: () => undefined,
+    } satisfies Partial<Performers>
+  }
+
+  readonly #sent = (from: NodeId, message: Message): void => {
+    const pause = this.#pausesAfter.get(from)
+    if (pause === undefined || messageKind(message) !== pause.kind) return
+    const { clock } = this.#cluster.env
+    const name = this.#host.nodes().find(({ nodeId }) => nodeId === from)?.name ?? ''
+    const perform = (form: 'pause NODE' | 'resume NODE') => {
+      this.perform({ form, values: [name] }).catch(this.#threw)
+    }
+    // The message leaves the node at the end of its turn.
+    clock.setTimer(0, () => {
+      // Another message was faster, or the run has repaired everything.
+      if (this.#pausesAfter.get(from) !== pause) return
+      this.#pausesAfter.delete(from)
+      perform('pause NODE')
+      clock.setTimer(pause.ms, () => {
+        perform('resume NODE')
+      })
+    })
+  }
+
+  get #host(): ClusterHost {
+    return this.#cluster.host
+  }
+
+  /** Votes and acknowledged entries are lost with a disk, so a second one may have held the only copy. */
+  async #loseDisk(nodeId: NodeId): Promise<void> {
+    if (!this.#watch.mayLoseDisk(nodeId)) throw skipped()
+    await this.#cluster.loseDisk(nodeId)
+    this.#watch.diskLost(nodeId)
+  }
+
+  /** Skips a node that is still starting: its pause would take effect later, perhaps after the repair. */
+  async #pause(nodeId: NodeId): Promise<void> {
+    if (this.#stateOf(nodeId) !== 'running') throw skipped()
+    await this.#host.pauseNode(nodeId)
+  }
+
+  #stateOf(nodeId: NodeId): ClusterNodeState | undefined {
+    return this.#host.nodes().find((node) => node.nodeId === nodeId)?.state
+  }
+
+  /** The store begins again with the data of the others, like after the loss of its disk. */
+  async #damageLog(nodeId: NodeId): Promise<void> {
+    await this.#host.killNode(nodeId)
+    const { disk } = this.#cluster.machine(nodeId)
+    const logs = [...disk.visibleFiles()].filter(([path]) => /\/store-\d+\/raft\/log_\d+$/.test(path))
+    const [[path, bytes] = []] = logs.sort(([left], [right]) => (left < right ? -1 : 1))
+    // Another action may have started it again.
+    const isDown = this.#stateOf(nodeId) === 'killed'
+    if (path === undefined || bytes === undefined || !isDown || !this.#watch.mayLoseDisk(nodeId)) throw skipped()
+    // It would look as if a power loss had interrupted the first write.
+    if (canBeTornTail(bytes, 0, undefined)) throw skipped()
+    disk.damage(path, { position: 8, length: 4 })
+    this.damagedLogs.add(nodeId)
+    this.#watch.diskLost(nodeId)
+  }
+
+  async #disconnect(nodeId: NodeId, others: readonly NodeId[]): Promise<void> {
+    const { faults } = this.#host
+    // At once: a node that is starting answers late, and the links may be repaired until then.
+    await Promise.all(others.filter((other) => other !== nodeId).map((other) => faults.disconnectLink(nodeId, other)))
+  }
+
+  /** A node with a faulty disk may hang, so it cannot be stopped. */
+  async #restart(nodeId: NodeId): Promise<void> {
+    const host = this.#host
+    // The host looks at the disk before a start, and would wait for ever.
+    if (this.#hangingDisks.has(nodeId)) return
+    if (this.faultyDisks.has(nodeId)) await host.killNode(nodeId)
+    // A fault that is not over may stop the next run, too.
+    if (!this.#diskFaults.has(nodeId)) this.faultyDisks.delete(nodeId)
+    await host.startNode(nodeId)
+    this.damagedLogs.delete(nodeId)
+  }
+
+  async #cancelChanges(): Promise<void> {
+    const open = this.#watch.metadata?.state.list(jobs).filter(({ name }) => changes.has(name)) ?? []
+    const { coordinators: addresses } = this.#host.addresses()
+    const channel = new CoordinatorChannel({
+      ...this.#cluster.env,
+      channels: this.#cluster.createChannels(),
+      addresses,
+    })
+    // Some cannot be cancelled.
+    await Promise.allSettled(
+      open.map(({ id }) => channel.call(CoordinatorService.method.cleanJobList, { jobId: BigInt(id) })),
+    )
+  }
+
+  /** @returns an error if there is no such node now */
+  async #each(names: readonly string[], work: (...nodeIds: NodeId[]) => unknown): Promise<SandboxError | undefined> {
+    const found = names.map((name) => this.find(name))
+    const missing = names[found.indexOf(undefined)]
+    if (missing !== undefined) return new SandboxError('NODE_NOT_FOUND', text('labErrors.noNodeNow', { node: missing }))
+    const nodeIds = found.filter((nodeId) => nodeId !== undefined)
+    if (new Set(nodeIds).size === names.length) await work(...nodeIds)
+    return undefined
+  }
+
+  #setNetwork(network: NetworkSettings): void {
+    this.network = network
+    this.#cluster.setTravelMs(network.delay, network.reorder)
+  }
+
+  #breakDisk(name: string, rule: DiskFaultRule): Promise<SandboxError | undefined> {
+    return this.#each([name], (nodeId = 0) => {
+      this.faultyDisks.add(nodeId)
+      if (rule.fault.kind === 'hang') this.#hangingDisks.add(nodeId)
+      const fault = this.#cluster.machine(nodeId).disk.faults.add(rule)
+      this.#diskFaults.set(nodeId, [...(this.#diskFaults.get(nodeId) ?? []), fault])
+    })
+  }
+
+  #mendDisk(nodeId: NodeId): void {
+    for (const fault of this.#diskFaults.get(nodeId) ?? []) fault.remove()
+    this.#diskFaults.delete(nodeId)
+    this.#hangingDisks.delete(nodeId)
+  }
+}

@@ -1,0 +1,286 @@
+import type { ArgumentRule, Statement } from '../common/statements'
+import { argumentNames, LEADER_OF, valuesOf } from '../common/statements'
+import { checkTable, MAX_PARTITIONS } from '../../../database/model/rows/table-description'
+import type { Survival } from '../../../base/env/simulated/crash-options'
+import type { ClusterTopology } from '../../../database/cluster/cluster-topology'
+import { stopCalls, stopMoments } from './clients/client-process'
+import { messageKinds } from './message-kind'
+import { MAX_TIME_MS, networkRule, parseMs, parseNumber } from './run-settings'
+
+/** See {@link Statement}. */
+export const actionForms = [
+  'put KEY VALUE',
+  /** Only if the key has the second value; `""` for none. */
+  'put KEY VALUE if VALUE',
+  'get KEY',
+  'delete KEY',
+  /** Only if the key has no value. */
+  'insert KEY VALUE',
+  /** The value that the key had this time ago. */
+  'get KEY as of MS',
+  /** Sends one request per region. */
+  'get-many KEY and KEY and KEY',
+  /** Of all keys from the first to the second, which is excluded. */
+  'delete-range KEY to KEY',
+  'scan KEY to KEY PAGING? PAGING? PAGING?',
+  /** In one request if both keys are in the same region. */
+  'batch put KEY VALUE and KEY VALUE',
+  'batch put KEY VALUE if VALUE and KEY VALUE if VALUE',
+  'batch insert KEY VALUE and KEY VALUE',
+  'batch delete KEY and KEY',
+  'table NAME REGIONS?',
+  /** Only for transactions. */
+  'transactional-table NAME REGIONS?',
+  /** To the lists of both keys, in one transaction. */
+  'append VALUE to KEY and KEY',
+  /** The client of this transaction dies after this many calls. */
+  'append VALUE to KEY and KEY for COUNT calls',
+  /** The client waits so long before it commits. */
+  'append VALUE to KEY and KEY as SHAPE MS?',
+  /** In one transaction. */
+  'read KEY and KEY',
+  /** In COUNT transactions, each as soon as the last one has ended. */
+  'read KEY and KEY COUNT times',
+  /** Twice in one transaction. */
+  'read KEY and KEY again after MS',
+  /** All lists of a table, in one transaction. */
+  'read-all NAME',
+  /** Its vectors have one number. Each region but the last has {@link VECTORS_PER_PARTITION} ids. */
+  'vector-table NAME INDEX REGIONS?',
+  /** The key is TABLE/ID. With several vectors, the next ids get the next points. */
+  'put-vector KEY at POINT VECTORS?',
+  'delete-vector KEY VECTORS?',
+  /** For the nearest vectors. */
+  'search NAME for VECTORS near POINT',
+  /** With a filter: only among the vectors whose point is odd. */
+  'search NAME for VECTORS odd near POINT',
+  'drop NAME',
+  /** The client of the next request stops as a whole at its first such call, or at number COUNT. Its time limits pass meanwhile. */
+  'pause-client for MS MOMENT CALL COUNT?',
+  /** The same, as when its machine sleeps: it does not notice that time has passed. */
+  'suspend-client for MS MOMENT CALL COUNT?',
+  'kill NODE',
+  'power-loss NODE',
+  'power-loss NODE keeps SURVIVAL',
+  /** After COUNT changes of its disk, and before a sync: when the most data can be lost or torn. */
+  'power-loss NODE in COUNT writes',
+  'lose-disk NODE',
+  /** Ends a store and damages a file of its Raft log. */
+  'damage-log NODE',
+  'start NODE',
+  'stop NODE',
+  /** The next one, such as `store-4`. */
+  'add-store',
+  /** Only a store without replicas. */
+  'remove-store NODE',
+  'pause NODE',
+  /** As soon as it has sent its next Raft message of this kind. */
+  'pause NODE after MESSAGE for MS',
+  /** As when its machine sleeps: only the wall clock continues. */
+  'suspend NODE',
+  'resume NODE',
+  'disconnect NODE',
+  'disconnect NODE from NODE',
+  /** In this direction only. */
+  'disconnect NODE to NODE',
+  'delay NODE to NODE MS',
+  /** Only the next one of this Raft group in this direction, without heartbeats; `late` by a second. */
+  'message NODE to NODE of REGION FATE',
+  'reconnect',
+  /** For all messages from here on, such as `network loss=0.1 delay=1..5ms`. `changeSettings` applies the values. */
+  'network SETTING SETTING? SETTING? SETTING?',
+  'disk NODE slow MS',
+  'disk NODE fail COUNT',
+  'disk NODE hang',
+  'disk NODE sound',
+  /** Applies the entries of all its groups later, from here on; 0 ends this. */
+  'slow-apply NODE MS',
+  /** Its engine takes up to this time for each read, from here on; 0 ends this. */
+  'slow-reads NODE MS',
+  'clock NODE RATE',
+  /** The wall clock only. */
+  'clock NODE ahead MS',
+  'reseed WORD',
+  /** Of all its groups, whose logs are then truncated. */
+  'snapshot NODE',
+  /** The leadership of the region that has the key. */
+  'transfer KEY to NODE',
+  /** To another voter. */
+  'transfer KEY',
+  /** Divides its region: the key begins the second half. */
+  'split KEY',
+  /** The region of the key and the next one, or the one before. */
+  'merge KEY',
+  /** Any two regions that are next to each other. */
+  'merge',
+  /** A replica of the region that has the key. */
+  'move KEY to NODE',
+  /** Jobs that split, merge or move regions, if they can be cancelled. */
+  'cancel-changes',
+  /** Turns them all on, with limits that a few keys and seconds exceed. */
+  'schedulers',
+  /** See `EagerClient`. */
+  'eager-client',
+  /** Repairs everything, then checks that the cluster recovers, agrees and has lost nothing. */
+  'finish',
+] as const
+
+export type ActionForm = (typeof actionForms)[number]
+
+/** An input to a run. A node is `store-1`, `coordinator-2` or `leader of TABLE/KEY`. */
+export type Action = Statement<ActionForm>
+
+export const action = (form: ActionForm, ...values: readonly string[]): Action => ({ form, values })
+
+/** A lifetime of locks that is shorter than an election. */
+export const SHORT_TTL_MS = 1_500
+
+/** The options of a transaction for each word that `SHAPE` can be. */
+export const transactionShapes = {
+  /** Locks its keys at the end, and commits with another request. */
+  optimistic: { mayCommitEarly: false },
+  /** Is committed as soon as its keys are locked. */
+  early: { mayCommitEarly: true },
+  pessimistic: { isPessimistic: true },
+  /** The client rolls the transaction back instead of committing it. */
+  'rolled-back': { isPessimistic: true, isRolledBack: true },
+  /** Others may end it soon, although its client lives. */
+  'short-ttl': { isPessimistic: true, lockLifeMs: SHORT_TTL_MS },
+} as const
+
+export type TransactionShape = keyof typeof transactionShapes
+
+/** The words that `INDEX` can be. */
+export const vectorIndexTypes = ['flat', 'hnsw'] as const
+
+/** The greatest id of a vector. With the largest `efSearch`, HNSW finds all vectors up to this id. */
+export const MOST_VECTORS = 1_000
+
+/** Few, so that the ids of most runs are in several partitions. */
+export const VECTORS_PER_PARTITION = 5
+
+/** The fate of a message for each word that `FATE` can be. */
+export const messageFates = { lost: 'drop', twice: 'duplicate', late: { delayMs: 1_000 } } as const
+
+/** The work of a node grows with the rate of its clock. */
+const FASTEST_CLOCK = 10
+const SLOWEST_CLOCK = 0.1
+const MOST_COUNT = 1_000
+
+const nodeName = /^(coordinator|store)-([1-9]\d*)$/
+const survivals: readonly Survival[] = ['none', 'all', 'prefix', 'subset', 'random']
+
+const isWhole = (value: string, most = Number.MAX_SAFE_INTEGER) => /^[1-9]\d*$/.test(value) && Number(value) <= most
+
+const keyRule: ArgumentRule = {
+  possible: 'TABLE/KEY',
+  isValid: (value) => /^[^/]+\/[^]+$/.test(value),
+}
+
+export const actionRules: Readonly<Record<string, ArgumentRule>> = {
+  KEY: keyRule,
+  NODE: {
+    possible: 'S1, C1, leader of TABLE/KEY',
+    isValid: (value) =>
+      nodeName.test(value) || (value.startsWith(LEADER_OF) && keyRule.isValid(value.slice(LEADER_OF.length))),
+  },
+  NAME: {
+    possible: 'people, order_items',
+    isValid: (name) => checkTable({ name }).length === 0,
+  },
+  REGIONS: {
+    possible: `1 … ${String(MAX_PARTITIONS)}`,
+    isValid: (value) => isWhole(value, MAX_PARTITIONS),
+  },
+  SURVIVAL: {
+    possible: survivals.join(', '),
+    isValid: (value) => survivals.some((survival) => survival === value),
+  },
+  REGION: { possible: '1001', isValid: (value) => isWhole(value) },
+  MESSAGE: {
+    possible: messageKinds.join(', '),
+    isValid: (value) => messageKinds.some((kind) => kind === value),
+  },
+  FATE: {
+    possible: Object.keys(messageFates).join(', '),
+    isValid: (value) => Object.hasOwn(messageFates, value),
+  },
+  SHAPE: {
+    possible: Object.keys(transactionShapes).join(', '),
+    isValid: (value) => Object.hasOwn(transactionShapes, value),
+  },
+  MOMENT: {
+    possible: stopMoments.join(', '),
+    isValid: (value) => stopMoments.some((moment) => moment === value),
+  },
+  CALL: {
+    possible: Object.keys(stopCalls).join(', '),
+    isValid: (value) => Object.hasOwn(stopCalls, value),
+  },
+  PAGING: {
+    possible: 'page=10, limit=25, pause=100',
+    isValid: (value) => /^(page|limit|pause)=[1-9]\d{0,2}$/.test(value),
+  },
+  INDEX: {
+    possible: vectorIndexTypes.join(', '),
+    isValid: (value) => vectorIndexTypes.some((type) => type === value),
+  },
+  VECTORS: { possible: `1 … ${String(MOST_VECTORS)}`, isValid: (value) => isWhole(value, MOST_VECTORS) },
+  POINT: { possible: '1 … 1000000', isValid: (value) => isWhole(value, 1_000_000) },
+  SETTING: networkRule,
+  MS: {
+    possible: `0 … ${String(MAX_TIME_MS)}`,
+    isValid: (value) => parseMs(value) !== undefined,
+  },
+  COUNT: { possible: `1 … ${String(MOST_COUNT)}`, isValid: (value) => isWhole(value, MOST_COUNT) },
+  RATE: {
+    possible: `${String(SLOWEST_CLOCK)} … ${String(FASTEST_CLOCK)}`,
+    isValid(value) {
+      const rate = parseNumber(value) ?? 0
+      return rate >= SLOWEST_CLOCK && rate <= FASTEST_CLOCK
+    },
+  },
+}
+
+/** The tables that must exist for the action to have an effect. */
+export function tablesNeededBy(of: Action): readonly string[] {
+  const leaders = valuesOf(of, 'NODE').filter((node) => node.startsWith(LEADER_OF))
+  const keys = [...valuesOf(of, 'KEY'), ...leaders.map((node) => node.slice(LEADER_OF.length))]
+  const named = /^(drop|read-all|search) /.test(of.form) ? of.values.slice(0, 1) : []
+  return [...keys.map((key) => key.slice(0, key.indexOf('/'))), ...named]
+}
+
+/** The smallest cluster with all nodes that the actions name, and that they do not add. */
+export function requiredTopology(actions: readonly Action[]): ClusterTopology {
+  const most = { coordinator: 1, store: 1 }
+  for (const node of actions.flatMap((each) => valuesOf(each, 'NODE'))) {
+    const [, role, number] = nodeName.exec(node) ?? []
+    if (role === 'coordinator' || role === 'store') most[role] = Math.max(most[role], Number(number))
+  }
+  const added = actions.filter(({ form }) => form === 'add-store').length
+  return { coordinators: most.coordinator, stores: Math.max(1, most.store - added) }
+}
+
+const numericArguments = ['MS', 'COUNT', 'RATE', 'REGION', 'REGIONS', 'VECTORS', 'POINT'] as const
+
+type ValueOfWord<Word extends string> = Word extends `${infer Name}?`
+  ? Partial<ValueOfWord<Name>>
+  : Word extends (typeof numericArguments)[number]
+    ? [number]
+    : Word extends Uppercase<Word>
+      ? [string]
+      : []
+
+/** The types of a form's arguments, such as `[string, number]` for `disk NODE slow MS`. */
+type ValuesOfForm<Form extends string> = Form extends `${infer Word} ${infer Rest}`
+  ? [...ValueOfWord<Word>, ...ValuesOfForm<Rest>]
+  : ValueOfWord<Form>
+
+/** For each form, the function that performs its actions. */
+export type Performers = { readonly [Form in ActionForm]: (...values: ValuesOfForm<Form>) => unknown }
+
+/** The values of an action as its performer takes them, with numbers for the numeric arguments. */
+export function typedValuesOf({ form, values }: Action): ReadonlyArray<string | number> {
+  const names = argumentNames(form)
+  return values.map((value, place) => (numericArguments.some((name) => name === names[place]) ? Number(value) : value))
+}

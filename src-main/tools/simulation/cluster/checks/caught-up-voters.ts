@@ -1,0 +1,35 @@
+import type { ConfState } from '../../../../database/raft/core/model/conf-state'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import { text } from '../../../../words/text'
+import type { GroupChecker } from '../../checkers/group-checker'
+import type { GroupRecord } from '../../group-record'
+import type { NodeRecord } from '../../node-record'
+
+/** That a learner may lack when it becomes a voter, and those that others propose in the meantime. */
+const MAX_LAG = 64
+
+/**
+ * A replica becomes a voter only after it has the data. Otherwise, the group has fewer complete replicas than voters: the next failure
+ * can stop it, or lose data.
+ */
+export class CaughtUpVoters implements GroupChecker {
+  readonly name = 'caught-up-voters'
+  readonly #group: GroupRecord
+  readonly #known = new Set<NodeId>()
+
+  constructor(group: GroupRecord) {
+    this.#group = group
+  }
+
+  readonly membershipChanges = (node: NodeRecord, { voters }: ConfState): void => {
+    const before = node.confState.voters
+    const added = before.length === 0 ? [] : voters.filter((id) => !before.includes(id) && !this.#known.has(id))
+    for (const id of [...before, ...voters]) this.#known.add(id)
+    for (const id of added) {
+      const voter = this.#group.node(id)
+      const has = voter.greatestDurableIndex
+      if (has > 0 && has >= node.commit - MAX_LAG) continue
+      this.#group.report(this.name, id, text('violations.lateVoter', { node: id, index: has, committed: node.commit }))
+    }
+  }
+}

@@ -1,0 +1,349 @@
+import type { NodeHooks, OpenNode } from '../../../../database/cluster/node/node-surroundings'
+import { META_REGION_ID, regions } from '../../../../database/coordinator/meta/meta-table'
+import { MetaStateMachine } from '../../../../database/coordinator/meta/meta-state-machine'
+import type { Message } from '../../../../database/raft/core/model/message'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import { messagesOf } from '../../../../database/raft/node/heartbeat-batches'
+import { GROUP_START } from '../../../../database/raft/node/node-recovery'
+import type { RaftLogStore } from '../../../../database/raft/log/raft-log-store'
+import type { RaftNodeObserver, RaftNodeOptions, RaftSettings } from '../../../../database/raft/node/raft-node-options'
+import type { StateMachine } from '../../../../database/raft/node/state-machine'
+import type { PeerMessage, PeerMessageHandler } from '../../../../database/raft/transport/peer-message'
+import type { CheckName } from '../../../lab/common/lab-rules'
+import { maxOf } from '../../../../base/collections'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { memberIdOf, nodeOfMember } from '../../../../database/model/member-id'
+import { GroupWatch } from '../../group-watch'
+import type { NodeRecord } from '../../node-record'
+import type { RunTrace } from '../../run-trace'
+import type { Violation } from '../../violation'
+import { CaughtUpVoters } from './caught-up-voters'
+import type { MessageControl } from '../disturbed-transport'
+import { delayReads } from '../delay-reads'
+import type { ReadControl } from '../delay-reads'
+import { DisturbedTransport } from '../disturbed-transport'
+import type { PlantedBug } from '../planted-bugs'
+import { promiseChecks } from '../promises/promise-checks'
+import type { PromisingNode } from '../promises/promise-watch'
+import { PromiseWatch } from '../promises/promise-watch'
+import type { RunObserver } from '../run-observer'
+import { english } from '../../../../words/text'
+import type { TextValue } from '../../../../words/text'
+
+/** A violation that was found in a simulated cluster. */
+export interface ClusterViolation extends Violation {
+  /** Undefined if it concerns no single region. */
+  readonly regionId: number | undefined
+}
+
+interface NodeControl
+  extends
+    Omit<MessageControl, 'onSent' | 'onReceived' | 'receivers'>,
+    ReadControl,
+    Pick<PromisingNode, 'durableNames'> {
+  /** How much later the node applies entries now, in ms. */
+  readonly applyDelayMs: () => number
+}
+
+export interface ClusterWatchOptions {
+  /** See RunSettings. */
+  readonly segmentBytes?: number | undefined
+  readonly bug?: PlantedBug | undefined
+  readonly observer?: RunObserver | undefined
+  readonly ignoredChecks?: readonly string[] | undefined
+}
+
+/** Observes all Raft groups of a cluster. At each event, the checks of that group run. */
+export class ClusterWatch {
+  onNodeEnded: ((nodeId: NodeId) => void) | undefined
+  /** A node begins to lead a region, or has applied a change of its keys. */
+  onRegionChange: ((regionId: number, nodeId: NodeId) => void) | undefined
+  /** Open nodes, by id. */
+  readonly nodes = new Map<NodeId, OpenNode>()
+  /** Right after a node has sent a Raft message. */
+  onSent: ((from: NodeId, message: Message) => void) | undefined
+  /** Violations of these checks are not reported. */
+  readonly ignoredChecks: Set<string>
+  readonly promises = new PromiseWatch(
+    (regionId) => this.#groups.get(regionId)?.group.history.lastIndex ?? 0,
+    this.report.bind(this),
+  )
+  readonly #trace: RunTrace
+  readonly #settings: Partial<RaftSettings>
+  readonly #groups = new Map<number, GroupWatch>()
+  readonly #metadata = new Map<NodeId, MetaStateMachine>()
+  readonly #receivers = new Map<NodeId, PeerMessageHandler>()
+  /** The newest term of a group when a member lost its disk, by region and node. */
+  readonly #lostIn = new Map<string, number>()
+  /** `lostBeforeTerm` of each restored replica, by region and node. */
+  readonly #restoredSince = new Map<string, number>()
+  readonly #bug: PlantedBug | undefined
+  readonly #observer: RunObserver | undefined
+  readonly #segmentBytes: number | undefined
+  #violation: ClusterViolation | undefined
+
+  /** @param settings of all groups, instead of their own */
+  constructor(
+    trace: RunTrace,
+    settings: Partial<RaftSettings>,
+    { segmentBytes, bug, observer, ignoredChecks = [] }: ClusterWatchOptions = {},
+  ) {
+    this.#trace = trace
+    this.#settings = settings
+    this.#bug = bug
+    // A planted bug runs until it does harm.
+    const unnoticedBy = bug === undefined ? [] : [...promiseChecks, ...(bug.unnoticedBy ?? [])]
+    this.ignoredChecks = new Set([...ignoredChecks, ...unnoticedBy])
+    this.#observer = observer
+    this.#segmentBytes = segmentBytes
+  }
+
+  /** The first violation only, because later ones may be its consequences. */
+  get violation(): ClusterViolation | undefined {
+    return this.#violation
+  }
+
+  /** By region; {@link META_REGION_ID} is the coordinators' group. */
+  get groups(): ReadonlyMap<number, GroupWatch> {
+    return this.#groups
+  }
+
+  /** The metadata of the running coordinator that has applied the most entries. */
+  get metadata(): MetaStateMachine | undefined {
+    let newest: MetaStateMachine | undefined
+    for (const machine of this.#metadata.values())
+      if (newest === undefined || machine.applied.last.index > newest.applied.last.index) newest = machine
+    return newest
+  }
+
+  report(check: CheckName, said: TextValue, nodeId = 0, regionId?: number): void {
+    if (this.ignoredChecks.has(check)) return
+    this.#violation ??= { check, message: english(said), text: said, nodeId, regionId }
+  }
+
+  /** The store or coordinator that leads a region, as far as it knows; in the highest term if there are several. */
+  leaderOf(regionId: number): NodeId | undefined {
+    const leaders = [...(this.#groups.get(regionId)?.group.nodes ?? [])].filter(({ isLeader }) => isLeader)
+    const [newest] = leaders.sort((left, right) => right.term - left.term)
+    return newest && nodeOfMember(newest.id)
+  }
+
+  /** For one run of a node. @param onOpen called before the node starts */
+  hooks(nodeId: NodeId, isCurrent: () => boolean, control: NodeControl, onOpen?: (node: OpenNode) => void): NodeHooks {
+    const onSent = (to: NodeId, message: PeerMessage) => {
+      if (isCurrent()) this.#sent(nodeId, to, message)
+    }
+    const onReceived = (from: NodeId, message: PeerMessage) => {
+      this.#observer?.received(from, nodeId, message)
+    }
+    const bytes = this.#segmentBytes
+    const promises = this.promises.hooks({
+      nodeId,
+      isCurrent,
+      clock: control.clock,
+      durableNames: control.durableNames,
+    })
+    return {
+      ...(bytes !== undefined && { log: { segmentBytes: bytes, cacheBytes: bytes } }),
+      transport: (inner) =>
+        new DisturbedTransport(inner, { ...control, receivers: this.#receivers, onSent, onReceived }),
+      group: (options) => {
+        delayApplying(options.stateMachine, control)
+        const watched = this.#watchGroup(nodeId, options, isCurrent)
+        const { createCore, observer } = promises.group(watched)
+        return { ...watched, createCore, observer: joined(observer, watched.observer) }
+      },
+      opened: (node) => {
+        // A store with a damaged log begins again within the same run.
+        if (this.nodes.has(nodeId)) this.onNodeEnded?.(nodeId)
+        this.nodes.set(nodeId, node)
+        promises.opened(node)
+        delayReads(node.rawEngine, control)
+        this.#bug?.plant?.(node)
+        this.#observer?.opened(nodeId, node)
+        onOpen?.(node)
+      },
+    }
+  }
+
+  nodeEnded(nodeId: NodeId): void {
+    this.onNodeEnded?.(nodeId)
+    this.nodes.delete(nodeId)
+    this.#metadata.delete(nodeId)
+    this.#receivers.delete(nodeId)
+    for (const member of this.#membersOn(nodeId)) member.isRunning = false
+    this.#trace.event('ended', nodeId, 0)
+    this.#observer?.ended(nodeId)
+  }
+
+  /** Whether a majority of each group would still have all votes and acknowledged entries. */
+  mayLoseDisk(nodeId: NodeId): boolean {
+    return [...this.#groups].every(([regionId, { group }]) => {
+      const { voters, votersOutgoing } = group.confState
+      const isHere = (id: NodeId) => nodeOfMember(id) === nodeId
+      // A group without a vote can begin again. After a split, it has data that one store must not be the last to have.
+      if ([...group.nodes].every(({ term }) => term <= GROUP_START.term)) {
+        const lost = voters.filter((id) => isHere(id) || this.#lostIn.has(`${String(regionId)} ${String(id)}`))
+        return !this.#hasSplit(regionId) || lost.length * 2 < voters.length
+      }
+      const others = [...group.nodes].filter(({ id }) => !isHere(id) && [...voters, ...votersOutgoing].includes(id))
+      const remaining = new Set(others.map(({ id }) => id).filter((id) => this.#remembers(regionId, id)))
+      // A learner may already be a voter in a change that is in the log, but not committed.
+      const isLost = (id: NodeId) =>
+        isHere(id) || (this.#lostIn.has(`${String(regionId)} ${String(id)}`) && !this.#remembers(regionId, id))
+      // A member that has not applied the last change still needs the votes of those that were removed, and may be deleted.
+      const known = [group.confState, ...others.map(({ confState }) => confState)]
+      return known.every(({ voters: present, votersOutgoing: before, learners }) =>
+        [present, before].every((half) => {
+          if (half.length === 0 || ![...half, ...learners].some(isHere)) return true
+          const lost = half.filter((id) => !remaining.has(id)).length + learners.filter(isLost).length
+          return lost * 2 < half.length
+        }),
+      )
+    })
+  }
+
+  /** Notes that a node has lost its disk. The node must have ended before. */
+  diskLost(nodeId: NodeId): void {
+    this.#observer?.diskLost(nodeId)
+    for (const [regionId, watch] of this.#groups) {
+      const { group } = watch
+      const terms = [...group.nodes].map(({ term }) => term)
+      // A store may have accepted a replica, and lost it before it existed.
+      const members = new Set([...[...group.nodes].map(({ id }) => id), ...group.confState.voters])
+      for (const id of members) {
+        if (nodeOfMember(id) !== nodeId) continue
+        this.#lostIn.set(`${String(regionId)} ${String(id)}`, maxOf(terms, 0))
+        if (group.has(id)) watch.diskLost(id)
+      }
+    }
+  }
+
+  #hasSplit(regionId: number): boolean {
+    const version = this.metadata?.state.get(regions, regionId)?.epoch.version
+    return version !== undefined && version > 1
+  }
+
+  /**
+   * A member that lost its disk has caught up when it has an entry of a leader that was elected without it. Until then, it
+   * does not vote. Others may not exist yet.
+   */
+  #remembers(regionId: number, memberId: NodeId): boolean {
+    const name = `${String(regionId)} ${String(memberId)}`
+    const lastTerm = this.#groups.get(regionId)?.group.node(memberId).durableLastTerm ?? 0
+    return lastTerm > (this.#lostIn.get(name) ?? 0) && lastTerm >= (this.#restoredSince.get(name) ?? 0)
+  }
+
+  #membersOn(nodeId: NodeId): readonly NodeRecord[] {
+    return [...this.#groups.values()]
+      .flatMap(({ group }) => [...group.nodes])
+      .filter(({ id }) => nodeOfMember(id) === nodeId)
+  }
+
+  #watchGroup<Result>(
+    nodeId: NodeId,
+    options: RaftNodeOptions<Result>,
+    isCurrent: () => boolean,
+  ): RaftNodeOptions<Result> {
+    const { regionId, stateMachine, lostBeforeTerm, incarnation = 0 } = options
+    const memberId = memberIdOf(nodeId, incarnation)
+    const watch = this.#group(regionId)
+    const name = `${String(regionId)} ${String(memberId)}`
+    // A replica that was interrupted while it was restored after data loss is deleted and restored again.
+    if (this.#restoredSince.has(name) && this.#restoredSince.get(name) !== lostBeforeTerm) watch.diskLost(memberId)
+    if (lostBeforeTerm !== undefined) this.#restoredSince.set(name, lostBeforeTerm)
+    const log = this.#changedLog(nodeId, regionId, watch.watchLog(memberId, options.log))
+    if (stateMachine instanceof MetaStateMachine) this.#metadata.set(nodeId, stateMachine)
+    const settings = { ...options.settings, ...this.#settings }
+    return { ...options, log, settings, observer: joined(watch.observer(memberId, isCurrent), options.observer) }
+  }
+
+  #changedLog(nodeId: NodeId, regionId: number, log: RaftLogStore): RaftLogStore {
+    const change = regionId === META_REGION_ID ? undefined : this.#bug?.log
+    const changed = change?.(log) ?? log
+    const observer = this.#observer
+    if (observer === undefined) return changed
+    const append = changed.append.bind(changed)
+    changed.append = (update) => {
+      append(update)
+      observer.appended(nodeId, regionId, update, log)
+    }
+    return changed
+  }
+
+  #group(regionId: number): GroupWatch {
+    let watch = this.#groups.get(regionId)
+    if (watch === undefined) {
+      const name = regionId === META_REGION_ID ? 'coordinators' : `region ${String(regionId)}`
+      watch = new GroupWatch({
+        start: GROUP_START,
+        ignoredChecks: [...this.ignoredChecks],
+        describeResult,
+        checkers: (group) => [
+          new CaughtUpVoters(group),
+          {
+            name: 'leaders',
+            roleChanges: ({ id }, role) => {
+              if (role === 'StateLeader') this.onRegionChange?.(regionId, nodeOfMember(id))
+            },
+          },
+        ],
+        trace: {
+          event: (kind, nodeId, value, detail) => {
+            this.#trace.event(`${name} ${kind}`, nodeId, value, detail)
+          },
+        },
+        onViolation: ({ check, text, nodeId }) => {
+          this.report(check, text, nodeId, regionId)
+        },
+      })
+      this.#groups.set(regionId, watch)
+    }
+    return watch
+  }
+
+  #sent(from: NodeId, to: NodeId, message: PeerMessage): void {
+    this.#trace.message({ kind: 'sent', from, to, message })
+    this.#observer?.sent(from, to, message)
+    if (message.kind === 'raft') this.onSent?.(from, message.message)
+    const sent =
+      message.kind === 'heartbeats' ? messagesOf(from, to, message) : message.kind === 'raft' ? [message] : []
+    for (const { regionId, message: raft } of sent) this.#group(regionId).messageSent(raft.from, raft.to, raft)
+  }
+}
+
+function delayApplying(machine: StateMachine<unknown>, { nodeClock, applyDelayMs }: NodeControl): void {
+  const apply = machine.apply.bind(machine)
+  machine.apply = async (batch) => {
+    const delayMs = applyDelayMs()
+    if (delayMs > 0) await nodeClock.sleep(delayMs)
+    return apply(batch)
+  }
+}
+
+/** Without the moments, which differ between replicas. */
+function describeResult(result: unknown): string {
+  return JSON.stringify(result, (name, value: unknown) => {
+    if (name === 'moments' || name === '$typeName') return undefined
+    if (value instanceof Uint8Array) return bytesToHex(value)
+    return typeof value === 'bigint' ? String(value) : value
+  })
+}
+
+/** Calls the first observer before the second. */
+function joined<Result>(
+  first: RaftNodeObserver,
+  second: RaftNodeObserver<Result> | undefined,
+): RaftNodeObserver<Result> {
+  const both: RaftNodeObserver<Result> = { ...second }
+  for (const [name, report] of Object.entries(first) as Array<[keyof RaftNodeObserver, (...values: never[]) => void]>) {
+    const next = second?.[name] as ((...values: never[]) => void) | undefined
+    Object.assign(both, {
+      [name]: (...values: never[]) => {
+        report(...values)
+        next?.(...values)
+      },
+    })
+  }
+  return both
+}

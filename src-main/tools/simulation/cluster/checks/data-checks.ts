@@ -1,0 +1,120 @@
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { rangeContains } from '../../../../database/model/key-range'
+import { META_REGION_ID } from '../../../../database/coordinator/meta/meta-table'
+import { dataFamilies, META_FAMILY, readRecord } from '../../../../database/engine/apply/raft-record'
+import { encodeRange, mayEnd, versionTimestamp } from '../../../../database/engine/mvcc/version-codec'
+import { defaultColumnFamily } from '../../../../database/raw-engines/column-family'
+import type { Replica, VersionBounds } from '../../../../database/model/replica'
+import type { RawEngine } from '../../../../database/raw-engines/raw-engine'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import { StoreNode } from '../../../../database/store/store-node'
+import type { ClusterWatch } from './cluster-watch'
+import type { SimulatedCluster } from '../simulated-cluster'
+import { text } from '../../../../words/text'
+
+/** One line for each record. */
+type Content = readonly string[]
+
+/**
+ * Checks the stored data of a cluster in which all replicas have applied the same entries: they are equal, and nothing is left
+ * of dropped regions. Takes no time of the run.
+ */
+export async function checkData(watch: ClusterWatch, cluster: SimulatedCluster): Promise<void> {
+  /** The first replica of each region. */
+  const known = new Map<number, { readonly nodeId: NodeId; readonly content: Content }>()
+  const compare = (regionId: number, nodeId: NodeId, content: Content): void => {
+    const other = known.get(regionId)
+    if (other === undefined) {
+      known.set(regionId, { nodeId, content })
+      return
+    }
+    const expected = new Set(other.content)
+    const found = new Set(content)
+    const difference = content.find((line) => !expected.has(line)) ?? other.content.find((line) => !found.has(line))
+    if (difference === undefined) return
+    const nodes = { node: nodeId, peer: other.nodeId, difference }
+    const said =
+      regionId === META_REGION_ID
+        ? text('violations.otherMetadata', nodes)
+        : text('violations.otherData', { ...nodes, region: regionId })
+    watch.report('same-state', said, nodeId, regionId)
+  }
+  for (const [nodeId, { role, rawEngine }] of watch.nodes) {
+    if (!(role instanceof StoreNode)) {
+      compare(META_REGION_ID, nodeId, await contentOf(rawEngine, META_FAMILY))
+      continue
+    }
+    const regions = role.regions.list()
+    const leftover = (what: string): void => {
+      watch.report('no-leftovers', text('violations.leftover', { node: nodeId, what }), nodeId)
+    }
+    const rawEngines = role.storage.rawEngines()
+    const records = await Promise.all(rawEngines.map((each) => contentOf(each, META_FAMILY)))
+    for (const line of records.flat()) {
+      const [, key = '', id] = /^meta (META_(?:REGION|RAFT|LOST)_(\d+)) /.exec(line) ?? []
+      if (id !== undefined && !regions.some((region) => region.id === Number(id))) leftover(`the record ${key}`)
+    }
+    for (const path of cluster.machine(nodeId).disk.visibleFiles().keys()) {
+      const [, id] = /\/store-\d+\/snapshot\/(\d+)\//.exec(path) ?? []
+      if (id !== undefined && !regions.some((region) => region.id === Number(id))) leftover(`the file ${path}`)
+    }
+    const logged = (await watch.nodes.get(nodeId)?.raftManager.storedReplicas()) ?? []
+    for (const { regionId } of logged)
+      if (!regions.some((region) => region.id === regionId)) leftover(`the log of region ${String(regionId)}`)
+    const newer = (region: number, key: Uint8Array, known: bigint): void => {
+      const said = { node: nodeId, region, known: String(known), key: bytesToHex(key) }
+      const timestamp = String(versionTimestamp(key))
+      watch.report('timestamps-grow', text('violations.unknownVersion', { ...said, timestamp }), nodeId, region)
+    }
+    for (const each of rawEngines) {
+      const own = regions.filter((region) => role.storage.rawEngineOf(region) === each)
+      const contents = await contentsOf(each, own, { leftover, newer })
+      for (const [regionId, content] of contents) compare(regionId, nodeId, content)
+    }
+  }
+}
+
+async function contentsOf(
+  rawEngine: RawEngine,
+  regions: readonly Replica[],
+  found: {
+    readonly leftover: (what: string) => void
+    /** A version that the region does not know: its next leader could write an older one. */
+    readonly newer: (regionId: number, key: Uint8Array, knownTs: bigint) => void
+  },
+): Promise<ReadonlyMap<number, Content>> {
+  const contents = new Map<number, string[]>()
+  const bounds = new Map<number, VersionBounds>()
+  for (const { id } of regions) {
+    const record = await readRecord(rawEngine, id)
+    bounds.set(id, record)
+    const { maxAppliedTs, maxEndingTs, safePoint } = record
+    contents.set(id, [`the timestamps ${[maxAppliedTs, maxEndingTs, safePoint].join(', ')}`])
+  }
+  const ranges = regions.map(({ id, range }) => ({ id, range: encodeRange(range) }))
+  for (const columnFamily of dataFamilies(rawEngine)) {
+    for await (const { key, value } of rawEngine.iterate({ columnFamily })) {
+      const place = ranges.find(({ range }) => rangeContains(range, key))
+      const name = `the key ${bytesToHex(key)}`
+      if (place === undefined) {
+        found.leftover(name)
+        continue
+      }
+      contents.get(place.id)?.push(`${name} with the value ${bytesToHex(value)} in ${columnFamily}`)
+      if (columnFamily !== defaultColumnFamily) continue
+      const { maxAppliedTs = 0n, maxEndingTs = 0n } = bounds.get(place.id) ?? {}
+      const knownTs = mayEnd(value) && maxEndingTs < maxAppliedTs ? maxEndingTs : maxAppliedTs
+      if (versionTimestamp(key) > knownTs) found.newer(place.id, key, knownTs)
+    }
+  }
+  return contents
+}
+
+/** Keys of this family are text. */
+async function contentOf(rawEngine: RawEngine, columnFamily: string): Promise<Content> {
+  const lines: string[] = []
+  for await (const { key, value } of rawEngine.iterate({ columnFamily })) {
+    lines.push(`${columnFamily} ${new TextDecoder().decode(key)} ${bytesToHex(value)}`)
+  }
+  return lines
+}

@@ -1,0 +1,132 @@
+import { regions } from '../../../../database/coordinator/meta/meta-table'
+import { Op } from '../../../../database/rpc/generated/dingodb/store_pb'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { text } from '../../../../words/text'
+import {
+  decodeVersionKey,
+  encodeRange,
+  encodeVersionKey,
+  isSameKey,
+  mayEnd,
+  versionKeyAt,
+  versionTimestamp,
+} from '../../../../database/engine/mvcc/version-codec'
+import { VECTOR_FAMILIES } from '../../../../database/engine/vectors/vector-records'
+import { VECTOR_KEY_BYTES } from '../../../../database/model/keys/vector-key'
+import type { Collector } from '../../../../database/engine/mvcc/region-collector'
+import { storedVersionsOf } from '../../../../database/engine/mvcc/stored-versions'
+import {
+  decodeLock,
+  decodeWrite,
+  isTransactional,
+  transactionFamilies,
+} from '../../../../database/engine/transactions/transaction-records'
+import type { KeyRange } from '../../../../database/model/key-range'
+import type { RawEngine } from '../../../../database/raw-engines/raw-engine'
+import { isPlaceholder } from '../../../../database/model/key-range'
+import { StoreNode } from '../../../../database/store/store-node'
+import type { ClusterWatch } from './cluster-watch'
+import type { SimulatedCluster } from '../simulated-cluster'
+
+/** A region whose leader can still remove old versions, or that has none; undefined if there is no such region. */
+export function findUncollected(
+  watch: ClusterWatch,
+): { readonly nodeId: number; readonly regionId: number } | undefined {
+  for (const { id } of watch.metadata?.state.list(regions) ?? []) {
+    const regionId = Number(id)
+    const leaderId = watch.leaderOf(regionId)
+    // If all replicas are closed, that of the first voter has a collector.
+    const nodeIds = leaderId === undefined ? [...watch.nodes.keys()] : [leaderId]
+    const collector = nodeIds.map((nodeId) => collectorOn(watch, nodeId, regionId)).find(Boolean)
+    // A new leader has none yet.
+    if (collector === undefined || collector.removableAt !== undefined) return { nodeId: leaderId ?? 0, regionId }
+  }
+  return undefined
+}
+
+function collectorOn(watch: ClusterWatch, nodeId: number, regionId: number): Collector | undefined {
+  const role = watch.nodes.get(nodeId)?.role
+  if (!(role instanceof StoreNode)) return undefined
+  const region = role.regions.find(regionId)
+  return region && role.storage.collectorOf(region)
+}
+
+/** A snapshot that has arrived in part, although no replica needs one; undefined if there is none. */
+export function findPartialSnapshot(
+  cluster: SimulatedCluster,
+): { readonly nodeId: number; readonly path: string } | undefined {
+  for (const { nodeId } of cluster.host.nodes()) {
+    const path = [...cluster.machine(nodeId).disk.visibleFiles().keys()].find((each) =>
+      /\/store-\d+\/snapshot\/\d+\/receiving_/.test(each),
+    )
+    if (path !== undefined) return { nodeId, path }
+  }
+  return undefined
+}
+
+/** After all old versions were removed, each key has its newest one, or none if it was deleted. */
+export async function checkGarbage(watch: ClusterWatch): Promise<void> {
+  for (const [nodeId, { role }] of watch.nodes) {
+    if (!(role instanceof StoreNode)) continue
+    for (const region of role.regions.list()) {
+      const { id, range, leaderStoreId, vectorIndex } = region
+      // The others may apply the last removal later. When the cluster has recovered again, they have the same data.
+      if (leaderStoreId !== nodeId || isPlaceholder(range)) continue
+      const rawEngine = role.storage.rawEngineOf(region)
+      let key = await findGarbage(rawEngine, range)
+      if (vectorIndex !== undefined) key ??= await findVectorGarbage(rawEngine, range)
+      if (key === undefined) continue
+      const said = text('violations.garbage', { node: nodeId, region: id, key: bytesToHex(key) })
+      watch.report('no-leftovers', said, nodeId, id)
+    }
+  }
+}
+
+async function findGarbage(rawEngine: RawEngine, range: KeyRange): Promise<Uint8Array | undefined> {
+  const encoded = encodeRange(range)
+  const { columnFamily, longValues } = storedVersionsOf(range)
+  const hasEnded = isTransactional(range) ? (value: Uint8Array) => decodeWrite(value).op !== Op.Put : mayEnd
+  let before: Uint8Array | undefined
+  const referenced = new Set<string>()
+  for await (const { key, value } of rawEngine.iterate({ columnFamily, range: encoded })) {
+    if (hasEnded(value) || (before !== undefined && isSameKey(before, key))) return key
+    before = key
+    const long = longValues?.keyOf({ key, value })
+    if (long !== undefined) referenced.add(bytesToHex(long))
+  }
+  if (longValues === undefined) return undefined
+  for await (const { key, value } of rawEngine.iterate({ columnFamily: transactionFamilies.lock, range: encoded })) {
+    referenced.add(bytesToHex(versionKeyAt(key, decodeLock(value).lockTs)))
+  }
+  for await (const { key } of rawEngine.iterate({ columnFamily: longValues.columnFamily, range: encoded })) {
+    if (!referenced.has(bytesToHex(key))) return key
+  }
+  return undefined
+}
+
+/** A record of a vector whose version in `default` was removed. */
+async function findVectorGarbage(rawEngine: RawEngine, range: KeyRange): Promise<Uint8Array | undefined> {
+  for (const columnFamily of VECTOR_FAMILIES) {
+    for await (const { key } of rawEngine.iterate({ columnFamily, range: encodeRange(range) })) {
+      const version = encodeVersionKey(decodeVersionKey(key).subarray(0, VECTOR_KEY_BYTES), versionTimestamp(key))
+      if ((await rawEngine.get(version)) === undefined) return key
+    }
+  }
+  return undefined
+}
+
+/** Reports as violations what stores have not removed within `limitMs`. */
+export function reportUncollected(watch: ClusterWatch, cluster: SimulatedCluster, limitMs: number): void {
+  const partial = findPartialSnapshot(cluster)
+  if (partial !== undefined) {
+    const { nodeId, path } = partial
+    watch.report('no-leftovers', text('violations.partialSnapshot', { node: nodeId, path }), nodeId)
+  }
+  const { nodeId, regionId } = findUncollected(watch) ?? { nodeId: 0, regionId: 0 }
+  const said = text('violations.notCollected', {
+    seconds: limitMs / 1000,
+    node: nodeId,
+    region: regionId,
+  })
+  watch.report('no-leftovers', said, nodeId, regionId)
+}

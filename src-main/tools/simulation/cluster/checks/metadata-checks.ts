@@ -1,0 +1,237 @@
+import { epochText } from '../../../../database/model/epoch'
+import type { Job } from '../../../../database/model/job'
+import { memberIdOfPeer } from '../../../../database/model/peer'
+import type { RegionEntry } from '../../../../database/model/region'
+import { peerOn } from '../../../../database/model/region'
+import { compareBytes } from '../../../../base/bytes/bytes'
+import { groupBy, maxOf } from '../../../../base/collections'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { nodeOfMember } from '../../../../database/model/member-id'
+import {
+  archivedJobs,
+  counterOf,
+  jobs,
+  META_REGION_ID,
+  regions,
+  tables,
+} from '../../../../database/coordinator/meta/meta-table'
+import { IdEpochType } from '../../../../database/rpc/generated/dingodb/coordinator_pb'
+import type { Replica } from '../../../../database/model/replica'
+import { isPlaceholder } from '../../../../database/model/key-range'
+import { StoreNode } from '../../../../database/store/store-node'
+import type { ClusterWatch } from './cluster-watch'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+import type { Epoch } from '../../../../database/model/epoch'
+
+/** Reading the metadata of all stores at each event would take most of the time. */
+const EVENTS_BETWEEN_STORE_CHECKS = 50
+
+/** A store replaces these values when they change, so identity is enough to compare them. */
+const CHECKED_FIELDS = ['epoch', 'range', 'peers', 'frozen', 'isJoining'] as const
+
+/** Rules above Raft, for the metadata of coordinators and stores. */
+export class MetadataChecks {
+  readonly #watch: ClusterWatch
+  /** The newest epoch seen, by place and region. */
+  readonly #epochs = new Map<string, Epoch>()
+  /** Of the first replica seen in each epoch, by region and epoch. */
+  readonly #contents = new Map<string, string>()
+  /** A copy of each replica as it was last checked. */
+  readonly #checked = new WeakMap<Replica, Replica>()
+  #checkedIndex = 0
+  #safePoint = 0n
+  #eventsLeft = EVENTS_BETWEEN_STORE_CHECKS
+
+  constructor(watch: ClusterWatch) {
+    this.#watch = watch
+    watch.onNodeEnded = (nodeId) => {
+      this.#nodeEnded(nodeId)
+    }
+  }
+
+  /** The greatest so far: stores may have removed versions that are covered by newer ones up to here. */
+  get safePoint(): bigint {
+    return this.#safePoint
+  }
+
+  /** How many jobs have ended as planned, such as `SplitRegion`, or in another way, such as `cancelled SplitRegion`. */
+  endedJobs(): Readonly<Record<string, number>> {
+    const jobs = this.#watch.metadata?.state.list(archivedJobs) ?? []
+    const outcomes = groupBy(jobs, ({ name, status }) => (status === 'DONE' ? name : `${status.toLowerCase()} ${name}`))
+    return Object.fromEntries([...outcomes].map(([outcome, all]) => [outcome, all.length]))
+  }
+
+  /** At each event. Reports to the watch. */
+  check(): void {
+    const { metadata } = this.#watch
+    if (metadata !== undefined && metadata.lastIncrementIndex > this.#checkedIndex) {
+      this.#checkedIndex = metadata.lastIncrementIndex
+      const safePoint = counterOf(metadata.state, IdEpochType.ID_GC_SAFE_POINT)
+      if (safePoint > this.#safePoint) this.#safePoint = safePoint
+      this.#checkCoverage(metadata.state.list(regions))
+      for (const region of metadata.state.list(regions)) this.#checkEpoch('coordinators', region)
+    }
+    this.#eventsLeft -= 1
+    if (this.#eventsLeft > 0) return
+    this.#eventsLeft = EVENTS_BETWEEN_STORE_CHECKS
+    for (const [nodeId, { role }] of this.#watch.nodes) {
+      if (!(role instanceof StoreNode)) continue
+      for (const region of role.regions.list()) {
+        const checked = this.#checked.get(region)
+        if (CHECKED_FIELDS.every((field) => region[field] === checked?.[field])) continue
+        this.#checked.set(region, { ...region })
+        // A replica that has returned begins again.
+        const place = `store ${String(nodeId)} incarnation ${String(region.incarnation)}`
+        const before = this.#epochs.get(epochName(place, region.id))
+        this.#checkEpoch(place, region, region.isJoining)
+        this.#checkContent(nodeId, region)
+        if (before !== undefined && before.version < region.epoch.version)
+          this.#watch.onRegionChange?.(region.id, nodeId)
+      }
+    }
+  }
+
+  /** A power loss takes back what is not durable; the log then makes the same changes again. */
+  #nodeEnded(nodeId: number): void {
+    for (const place of [...this.#epochs.keys()]) {
+      if (place.startsWith(`store ${String(nodeId)} `)) this.#epochs.delete(place)
+    }
+  }
+
+  /** @returns what coordinators and stores disagree about; undefined if nothing, and no job is open */
+  disagreement(): Text | undefined {
+    const state = this.#watch.metadata?.state
+    if (state === undefined) return text('violations.noCoordinator')
+    const [job] = state.list(jobs)
+    if (job !== undefined) return text('violations.openJob', { job: describeJob(job) })
+    const expected = new Map(state.list(regions).map((region) => [region.id, region]))
+    for (const [nodeId, { role }] of this.#watch.nodes) {
+      if (!(role instanceof StoreNode)) continue
+      const held = new Map(role.regions.list().map((region) => [region.id, region]))
+      for (const [regionId, region] of expected) {
+        const belongs = peerOn(region, nodeId) !== undefined
+        const replica = held.get(regionId)
+        const place = { region: regionId, node: nodeId }
+        if (belongs !== (replica !== undefined))
+          return text(belongs ? 'violations.missing' : 'violations.surplus', place)
+        if (replica === undefined) continue
+        if (region.state !== 'REGION_NORMAL') return text('violations.notNormal', { region: regionId })
+        if (replica.state !== 'NORMAL') return text('violations.inState', { ...place, state: replica.state })
+        if (describe(replica) !== describe(region)) {
+          return text('violations.otherDefinition', {
+            ...{ ...place, definition: describe(replica), known: describe(region) },
+          })
+        }
+      }
+      for (const regionId of held.keys())
+        if (!expected.has(regionId)) return text('violations.dropped', { region: regionId, node: nodeId })
+    }
+    const coordinators = [...this.#watch.nodes].flatMap(([nodeId, { role }]) =>
+      role instanceof StoreNode ? [] : [nodeId],
+    )
+    const members = new Map([[META_REGION_ID, coordinators]])
+    for (const [regionId, { peers }] of expected) members.set(regionId, peers.map(memberIdOfPeer))
+    return [...members].map(([regionId, nodeIds]) => this.#lagging(regionId, nodeIds)).find(Boolean)
+  }
+
+  /** Undefined if all members have applied the same entries, and the group has a leader, or all of them are closed. */
+  #lagging(regionId: number, nodeIds: readonly number[]): Text | undefined {
+    const closedAt = new Set(nodeIds.map((id) => this.#lastIndexIfClosed(regionId, nodeOfMember(id))))
+    if (closedAt.size === 1 && !closedAt.has(undefined)) return undefined
+    const isMetadata = regionId === META_REGION_ID
+    const named = {
+      region: regionId,
+      name: isMetadata ? text('violations.metadata') : text('violations.region', { region: regionId }),
+    }
+    const group = this.#watch.groups.get(regionId)?.group
+    const missing = nodeIds.find((id) => group?.has(id) !== true || !group.node(id).isRunning)
+    if (missing !== undefined) return text('violations.notRunning', { ...named, node: nodeOfMember(missing) })
+    if (this.#watch.leaderOf(regionId) === undefined) return text('violations.noLeader', named)
+    const members = nodeIds.flatMap((id) => group?.node(id) ?? [])
+    const last = maxOf(
+      members.map(({ applied }) => applied),
+      0,
+    )
+    const late = members.find(({ applied }) => applied < last)
+    if (late === undefined) return undefined
+    return text('violations.lagging', { ...named, node: nodeOfMember(late.id), index: late.applied, last })
+  }
+
+  /** Of a closed replica, which has applied all its entries. */
+  #lastIndexIfClosed(regionId: number, nodeId: number): number | undefined {
+    const role = this.#watch.nodes.get(nodeId)?.role
+    const region = role instanceof StoreNode ? role.regions.find(regionId) : undefined
+    if (region === undefined || !(role instanceof StoreNode) || !role.storage.isClosed(region)) return undefined
+    return role.storage.statusOf(region)?.lastIndex
+  }
+
+  /** The regions of each table cover the ranges of its partitions, without a gap or an overlap. */
+  #checkCoverage(all: readonly RegionEntry[]): void {
+    const byStart = all.toSorted((left, right) => compareBytes(left.range.start, right.range.start))
+    for (const [place, { id, range }] of byStart.entries()) {
+      const next = byStart[place + 1]
+      if (next === undefined || compareBytes(range.end, next.range.start) <= 0) continue
+      this.#watch.report(
+        'no-overlap',
+        text('violations.overlap', {
+          region: String(id),
+          other: String(next.id),
+          key: bytesToHex(next.range.start),
+        }),
+      )
+    }
+    for (const { id, definition } of this.#watch.metadata?.state.list(tables) ?? []) {
+      for (const { range } of definition.tablePartition?.partitions ?? []) {
+        if (range === undefined) continue
+        let covered = range.startKey
+        for (const region of byStart)
+          if (region.tableId === id && compareBytes(region.range.start, covered) === 0) covered = region.range.end
+        if (compareBytes(covered, range.endKey) < 0)
+          this.#watch.report('no-gap', text('violations.gap', { table: String(id), key: bytesToHex(covered) }))
+      }
+    }
+  }
+
+  /** @param isJoining the replica waits for a snapshot, whose members may be older than those that it has from the coordinators */
+  #checkEpoch(place: string, region: Pick<RegionEntry, 'id' | 'epoch'>, isJoining = false): void {
+    const epoch = isJoining ? { ...region.epoch, confVersion: 0 } : region.epoch
+    const name = epochName(place, region.id)
+    const before = this.#epochs.get(name)
+    if (before !== undefined && (epoch.confVersion < before.confVersion || epoch.version < before.version)) {
+      const epochs = { before: epochText(before), epoch: epochText(epoch) }
+      const sentence = text('violations.epochFell', { region: String(region.id), ...epochs, place })
+      this.#watch.report('epoch-grows', sentence, 0, region.id)
+    }
+    this.#epochs.set(name, epoch)
+  }
+
+  /** Without regions that wait for a snapshot or were merged. */
+  #checkContent(nodeId: number, replica: Replica): void {
+    const { id, range, epoch, frozen } = replica
+    if (isPlaceholder(range) || replica.isJoining) return
+    const content = `${describe(replica)}${frozen === undefined ? '' : ', frozen'}`
+    const name = `${String(id)} ${epochText(epoch)}`
+    const known = this.#contents.get(name) ?? content
+    this.#contents.set(name, known)
+    if (known === content) return
+    const sentence = text('violations.sameEpoch', { region: id, known, node: nodeId, content })
+    this.#watch.report('same-epoch', sentence, nodeId, id)
+  }
+}
+
+function describeJob({ id, name, nextStep, steps }: Job): string {
+  const reason =
+    steps
+      .flat()
+      .flatMap(({ errors }) => errors)
+      .at(-1)?.message ?? 'it waits'
+  return `${String(id)} ${name}, step ${String(nextStep)} of ${String(steps.length)} (${reason})`
+}
+
+const epochName = (place: string, regionId: number): string => `${place} region ${String(regionId)}`
+
+function describe({ epoch, range, peers }: Pick<RegionEntry, 'epoch' | 'range' | 'peers'>): string {
+  const stores = peers.map((peer) => String(memberIdOfPeer(peer))).sort()
+  return `${epochText(epoch)} from ${bytesToHex(range.start)} to ${bytesToHex(range.end)} on ${stores.join(', ')}`
+}

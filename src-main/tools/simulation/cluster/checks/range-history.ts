@@ -1,0 +1,34 @@
+import type { KeyRange } from '../../../../database/model/key-range'
+import { rangeContains } from '../../../../database/model/key-range'
+import type { KeyValueOperation } from '../../client-history'
+import type { UsedTable } from '../clients/used-table'
+
+/** A scan, or the deletion of a range. */
+export interface RangeOperation {
+  readonly client: string
+  readonly table: UsedTable
+  /** That it has read, or should delete. */
+  readonly ranges: readonly KeyRange[]
+  /** The result of a scan, by key; undefined for a deletion. */
+  readonly rows: ReadonlyMap<string, string> | undefined
+  readonly calledAt: number
+  /** Undefined for a deletion whose outcome is unknown. */
+  readonly returnedAt: number | undefined
+}
+
+/**
+ * An operation on a range as one operation for each key that clients have used until the end of the run: so it is certain that a scan
+ * has every key that was there.
+ */
+export function operationsByKey(operation: RangeOperation): readonly KeyValueOperation[] {
+  const { client, table, ranges, rows, calledAt, returnedAt } = operation
+  const keys = [...table.used].filter(([, encoded]) => ranges.some((range) => rangeContains(range, encoded)))
+  return keys.map(([name]): KeyValueOperation => {
+    const key = table.historyKey(name)
+    const of = { client, calledAt }
+    if (returnedAt === undefined) return { ...of, outcome: 'unknown', input: { kind: 'delete', key } }
+    const ended = { ...of, outcome: 'known', returnedAt } as const
+    if (rows === undefined) return { ...ended, input: { kind: 'delete', key }, output: true }
+    return { ...ended, input: { kind: 'get', key, isScanned: true }, output: rows.get(name) ?? null }
+  })
+}

@@ -1,0 +1,88 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { requestContextOf } from '../../../../database/client/regions/region-route'
+import { Errno } from '../../../../database/rpc/generated/dingodb/error_pb'
+import type { ContextSchema } from '../../../../database/rpc/generated/dingodb/store_pb'
+import { IsolationLevel, Op, StoreService } from '../../../../database/rpc/generated/dingodb/store_pb'
+import { epochMessage } from '../../../../database/rpc/messages/region'
+import type { RpcChannel } from '../../../../database/rpc/rpc-channel'
+import { isTransactional } from '../../../../database/engine/transactions/transaction-records'
+import type { FallibleResponse } from '../../../../database/rpc/errors/response-error'
+import { StoreNode } from '../../../../database/store/store-node'
+import type { ClusterWatch } from './cluster-watch'
+import type { SimulatedCluster } from '../simulated-cluster'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+
+const value = new TextEncoder().encode('misrouted')
+
+/**
+ * Sends each leader requests that a client with other knowledge of its region's keys would send. It must refuse them. Takes no
+ * time of the run.
+ */
+export async function checkRequests(watch: ClusterWatch, cluster: SimulatedCluster): Promise<void> {
+  const { value: served } = await cluster.inspect(async (channels) => {
+    const found: Text[] = []
+    for (const { nodeId, serverAddress } of cluster.host.nodes()) {
+      const role = watch.nodes.get(nodeId)?.role
+      if (!(role instanceof StoreNode)) continue
+      const channel = channels.to(serverAddress)
+      for (const region of role.regions.list()) {
+        const { id, range, epoch, leaderStoreId } = region
+        // These requests are for pairs, which a region with vectors refuses for another reason.
+        if (leaderStoreId !== nodeId || region.vectorIndex !== undefined) continue
+        const context = requestContextOf({ id, epoch })
+        const otherEpochs = {
+          'an old epoch': epochMessage({ ...epoch, version: epoch.version - 1 }),
+          'a future epoch': epochMessage({ ...epoch, version: epoch.version + 1 }),
+        }
+        const expect = (what: string, errno: Errno, { error }: FallibleResponse): void => {
+          if (error?.errcode === errno) return
+          const request = { node: nodeId, what, region: id }
+          found.push(
+            error === undefined
+              ? text('violations.served', request)
+              : text('violations.otherRefusal', { ...request, code: Errno[error.errcode] ?? error.errcode }),
+          )
+        }
+        const { read, write } = isTransactional(range) ? transactional(channel) : raw(channel)
+        for (const [what, regionEpoch] of Object.entries(otherEpochs)) {
+          const outdated = { ...context, regionEpoch }
+          expect(`read with ${what} of`, Errno.EREGION_VERSION, await read(outdated, range.start))
+          expect(`write with ${what} of`, Errno.EREGION_VERSION, await write(outdated, range.start))
+        }
+        // The client need not know the members. The end of the range is exclusive.
+        const withOtherMembers = {
+          ...context,
+          regionEpoch: epochMessage({ ...epoch, confVersion: epoch.confVersion + 1 }),
+        }
+        expect('read of a key after', Errno.EKEY_OUT_OF_RANGE, await read(withOtherMembers, range.end))
+        expect('write of a key after', Errno.EKEY_OUT_OF_RANGE, await write(withOtherMembers, range.end))
+      }
+    }
+    return found
+  })
+  for (const message of served) watch.report('misrouted-request', message)
+}
+
+type Requests = Readonly<
+  Record<
+    'read' | 'write',
+    (context: MessageInitShape<typeof ContextSchema>, key: Uint8Array) => Promise<FallibleResponse>
+  >
+>
+
+const raw = (channel: RpcChannel): Requests => ({
+  read: (context, key) => channel.unary(StoreService.method.kvGet, { context, key }),
+  write: (context, key) => channel.unary(StoreService.method.kvPut, { context, kv: { key, value } }),
+})
+
+const transactional = (channel: RpcChannel): Requests => ({
+  read: (context, key) => {
+    const isolationLevel = IsolationLevel.ReadCommitted
+    return channel.unary(StoreService.method.txnGet, { context: { ...context, isolationLevel }, key, startTs: 1n })
+  },
+  write: (context, key) => {
+    const lock = { primaryLock: key, startTs: 1n, lockTtl: 1n, txnSize: 1n }
+    return channel.unary(StoreService.method.txnPrewrite, { context, mutations: [{ op: Op.Put, key, value }], ...lock })
+  },
+})

@@ -1,0 +1,55 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import { MetaService, TsoResponseSchema } from '../../../../database/rpc/generated/dingodb/meta_pb'
+import type { LocalMessage } from '../../../../database/rpc/local/local-message'
+import { methodName } from '../../../../database/rpc/errors/call-errors'
+import type { CheckName } from '../../../lab/common/lab-rules'
+import { LOGICAL_BITS } from '../../../../database/model/keys/timestamp'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+
+const METHOD = methodName(MetaService.method.tsoService)
+
+/** The timestamps from `first` to `last`, both included. */
+interface TimestampRange {
+  readonly first: bigint
+  readonly last: bigint
+}
+
+/** Timestamps are unique, and above all that the coordinators had returned when they were requested. */
+export class TimestampCheck {
+  readonly #report: (check: CheckName, said: Text) => void
+  readonly #onReturned: ((address: string, last: bigint) => void) | undefined
+  /** That were returned, in ascending order. */
+  readonly #returned: TimestampRange[] = []
+  /** The newest timestamp at the time of each request. */
+  readonly #requested = new WeakMap<object, bigint>()
+
+  constructor(report: (check: CheckName, said: Text) => void, onReturned?: (address: string, last: bigint) => void) {
+    this.#onReturned = onReturned
+    this.#report = report
+  }
+
+  readonly onMessage = ({ method, from, bytes, isResponse = false, call = {} }: LocalMessage): void => {
+    if (method !== METHOD) return
+    if (!isResponse) {
+      this.#requested.set(call, this.#returned.at(-1)?.last ?? 0n)
+      return
+    }
+    const before = this.#requested.get(call)
+    const { startTimestamp, count } = fromBinary(TsoResponseSchema, bytes)
+    if (startTimestamp === undefined) return
+    const first = (startTimestamp.physical << LOGICAL_BITS) + startTimestamp.logical
+    const last = first + count - 1n
+    this.#onReturned?.(from, last)
+    const place = this.#returned.findLastIndex((range) => range.first <= last)
+    const isUsed = (this.#returned[place]?.last ?? -1n) >= first
+    if (isUsed || (before !== undefined && first <= before)) {
+      const used = String(isUsed ? first : before)
+      this.#report(
+        'timestamps-grow',
+        text('violations.usedTimestamp', { address: from, timestamp: String(first), used }),
+      )
+    }
+    this.#returned.splice(place + 1, 0, { first, last })
+  }
+}

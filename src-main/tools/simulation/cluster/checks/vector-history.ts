@@ -1,0 +1,110 @@
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+
+/** A write of one vector. Times are positions in the history. */
+interface VectorWrite {
+  /** The only number of the vector; undefined for a deletion. */
+  readonly point: number | undefined
+  readonly calledAt: number
+  /** It cannot take effect later. Infinite until it ends; negative if it was refused. */
+  endedAt: number
+  /** It has taken effect by then: it was confirmed, or a search has seen it. */
+  effectiveAt: number
+}
+
+/** A search for the `k` vectors nearest to a point. */
+export interface PointSearch {
+  readonly point: number
+  readonly k: number
+  /** Only among the vectors whose point is odd. */
+  readonly onlyOdd?: boolean
+}
+
+/** A result of a search. `point` is the number that came with it. */
+export interface FoundPoint {
+  readonly id: number
+  readonly distance: number
+  readonly point: number | undefined
+}
+
+/** Why an answer is impossible. */
+export interface ImpossibleResult {
+  readonly id: number
+  readonly reason: Text
+}
+
+/**
+ * The writes of one vector table, to check exact searches as soon as they end. A search asks several regions at different
+ * moments, so each vector is checked on its own: the answer must fit a value that it may have had during the search.
+ */
+export class VectorHistory {
+  readonly #writes = new Map<number, VectorWrite[]>()
+  #position = 0
+
+  /** Call it when a write begins. Without an end, it may take effect at any later time. @param points by id; undefined deletes */
+  write(points: ReadonlyMap<number, number | undefined>): { confirmed(): void; refused(): void } {
+    const calledAt = ++this.#position
+    const writes = [...points].map(([id, point]) => {
+      const write = { point, calledAt, endedAt: Infinity, effectiveAt: Infinity }
+      this.#writesOf(id).push(write)
+      return write
+    })
+    return {
+      confirmed: () => {
+        const endedAt = ++this.#position
+        for (const write of writes) Object.assign(write, { endedAt, effectiveAt: Math.min(write.effectiveAt, endedAt) })
+      },
+      refused: () => {
+        for (const write of writes) write.endedAt = -Infinity
+      },
+    }
+  }
+
+  /** Call it when a search begins. @returns a function that checks its answer */
+  search({ point, k, onlyOdd = false }: PointSearch): (found: readonly FoundPoint[]) => ImpossibleResult | undefined {
+    const calledAt = ++this.#position
+    const distanceOf = (write: VectorWrite) =>
+      write.point === undefined || (onlyOdd && write.point % 2 === 0)
+        ? Infinity
+        : Math.fround((write.point - point) ** 2)
+    return (found) => {
+      const endedAt = ++this.#position
+      const seen = new Set<number>()
+      for (const [place, { id, distance, point: returned }] of found.entries()) {
+        if (seen.has(id) || place >= k || distance < (found[place - 1]?.distance ?? 0)) {
+          return { id, reason: text('violations.vectorOrder', { id }) }
+        }
+        seen.add(id)
+        const possible = this.#possible(id, calledAt)
+        const [write, other] = possible.filter((each) => each.point === returned && distanceOf(each) === distance)
+        if (write === undefined) {
+          return {
+            id,
+            reason: text('violations.vectorWrong', { id, point: String(returned), distance: String(distance) }),
+          }
+        }
+        if (other === undefined) write.effectiveAt = Math.min(write.effectiveAt, endedAt)
+      }
+      const farthest = found[k - 1]?.distance ?? Infinity
+      for (const id of this.#writes.keys()) {
+        if (seen.has(id) || this.#possible(id, calledAt).some((write) => distanceOf(write) >= farthest)) continue
+        return { id, reason: text('violations.vectorMissing', { id }) }
+      }
+      return undefined
+    }
+  }
+
+  /** The writes that no other one had certainly replaced at a position. */
+  #possible(id: number, at: number): readonly VectorWrite[] {
+    const writes = this.#writesOf(id)
+    const replacedBefore = writes.findLast(({ effectiveAt }) => effectiveAt < at)?.calledAt ?? 0
+    return writes.filter(({ endedAt }) => endedAt >= replacedBefore)
+  }
+
+  /** In the order of their calls. The first one represents the empty table. */
+  #writesOf(id: number): VectorWrite[] {
+    const writes = this.#writes.get(id) ?? [{ point: undefined, calledAt: 0, endedAt: 0, effectiveAt: 0 }]
+    this.#writes.set(id, writes)
+    return writes
+  }
+}

@@ -1,0 +1,57 @@
+import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import type { ComposedCall } from '../../../../database/client/composed-call'
+import type { ComposedClient } from '../../../../database/client/composed-client'
+import { StoreService } from '../../../../database/rpc/generated/dingodb/store_pb'
+import { noBytes } from '../../../../base/bytes/bytes'
+import type { KeyValueInput, KeyValueOutput } from '../../linearizability/models/key-value'
+import { encodeClientValue } from './client-values'
+
+export interface BatchedRequest {
+  readonly key: Uint8Array
+  readonly input: KeyValueInput
+}
+
+/**
+ * Sends requests of one kind together.
+ *
+ * @returns their answers
+ * @throws SandboxError as `ComposedClient.run`
+ */
+export async function composedBatch(
+  client: ComposedClient,
+  requests: readonly BatchedRequest[],
+): Promise<readonly KeyValueOutput[]> {
+  const keys = requests.map(({ key }) => key)
+  const kvs = requests.map(({ key, input }) => ({ key, value: bytesOf(writtenBy(input)) }))
+  const expectValues = requests.map(({ input }) => bytesOf(input.kind === 'compare-and-set' ? input.expected : null))
+  const done = requests.map(() => true)
+  const { kvBatchPut, kvBatchPutIfAbsent, kvBatchCompareAndSet, kvBatchDelete } = StoreService.method
+  const run = async <Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    effect: ComposedCall['effect'],
+    request: MessageInitShape<Input>,
+  ) => (await client.run({ method, effect, keys, request: create(method.input, request) }, {})) as MessageShape<Output>
+  const first = requests[0]?.input
+  switch (first?.kind) {
+    case 'put':
+      await run(kvBatchPut, 'write', { kvs })
+      return done
+    case 'delete':
+      await run(kvBatchDelete, 'write', { keys })
+      return done
+    case 'compare-and-set':
+      return first.isInsert === true
+        ? (await run(kvBatchPutIfAbsent, 'conditional', { kvs })).keyStates
+        : (await run(kvBatchCompareAndSet, 'conditional', { kvs, expectValues })).keyStates
+    default:
+      throw new RangeError('Only writes can be sent together.')
+  }
+}
+
+function writtenBy(input: KeyValueInput): string | null {
+  if (input.kind === 'compare-and-set') return input.replacement
+  return input.kind === 'put' ? input.value : null
+}
+
+const bytesOf = (value: string | null): Uint8Array => (value === null ? noBytes : encodeClientValue(value))

@@ -1,0 +1,197 @@
+import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { requestContextOf } from '../../../../database/client/regions/region-route'
+import { reactionTo } from '../../../../database/client/calls/retry-policy'
+import type { OpenNode } from '../../../../database/cluster/node/node-surroundings'
+import { META_REGION_ID } from '../../../../database/coordinator/meta/meta-table'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import { MetaService, TsoOpType } from '../../../../database/rpc/generated/dingodb/meta_pb'
+import { StoreService } from '../../../../database/rpc/generated/dingodb/store_pb'
+import { errnoOf } from '../../../../database/rpc/errors/dingo-error'
+import { throwIfError } from '../../../../database/rpc/errors/response-error'
+import type { FallibleResponse } from '../../../../database/rpc/errors/response-error'
+import type { RpcChannels } from '../../../../database/rpc/rpc-channel'
+import { EXTRA_CLIENT } from '../../../lab/common/lab-rules'
+import { rangeContains } from '../../../../database/model/key-range'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { Replica } from '../../../../database/model/replica'
+import { StoreNode } from '../../../../database/store/store-node'
+import { decodeClientValue, encodeClientValue } from './client-values'
+import type { ClusterWatch } from '../checks/cluster-watch'
+import type { KeyValueWorkload, WrittenKey } from './key-value-workload'
+import type { SimulatedCluster } from '../simulated-cluster'
+
+/** A paused node answers when it resumes. */
+const TIMEOUT_MS = 5_000
+const KEYS_PER_VISIT = 2
+/** While a new leader has not confirmed a write, it may already answer reads. */
+const LOOK_AGAIN_MS = 250
+const MOST_LOOKS = 6
+
+/** A node that believes it leads a region. */
+interface Leader {
+  readonly address: string
+  readonly term: number
+  /** Also its version, as the node knows it. */
+  readonly region: Pick<Replica, 'id' | 'epoch'>
+}
+
+/**
+ * Acts as soon as a region has a new leader or other keys, while old leaders, replicas and caches may still answer. It asks
+ * all nodes that believe they lead, as clients with old and new routes do: once one has confirmed a write, none may return an
+ * older value or timestamp.
+ */
+export class EagerClient {
+  readonly #cluster: SimulatedCluster
+  readonly #watch: ClusterWatch
+  readonly #keyValues: KeyValueWorkload
+  readonly #channels: RpcChannels
+  readonly #visiting = new Set<number>()
+  #writes = 0
+
+  constructor(cluster: SimulatedCluster, watch: ClusterWatch, keyValues: KeyValueWorkload) {
+    this.#cluster = cluster
+    this.#watch = watch
+    this.#keyValues = keyValues
+    this.#channels = cluster.createChannels('eager client')
+  }
+
+  /** Call it when a node begins to lead a region, or has applied a change of its keys. */
+  async visit(regionId: number, nodeId: NodeId): Promise<void> {
+    if (this.#visiting.has(regionId)) return
+    this.#visiting.add(regionId)
+    try {
+      if (regionId === META_REGION_ID) return await this.#compareTimestamps()
+      const role = this.#watch.nodes.get(nodeId)?.role
+      const range = role instanceof StoreNode ? role.regions.find(regionId)?.range : undefined
+      const keys = range === undefined ? [] : this.#keyValues.lastWritten(range, KEYS_PER_VISIT)
+      await Promise.all(keys.map((key) => this.#compareValues(key)))
+    } finally {
+      this.#visiting.delete(regionId)
+    }
+  }
+
+  async #compareValues(key: WrittenKey): Promise<void> {
+    const reads = [this.#readEverywhere(key)]
+    let isOver = false
+    const written = this.#write(key).finally(() => {
+      isOver = true
+    })
+    for (let looks = 0; looks < MOST_LOOKS; looks += 1) {
+      await Promise.race([written, this.#cluster.env.clock.sleep(LOOK_AGAIN_MS)])
+      if (isOver) break
+      reads.push(this.#readEverywhere(key))
+    }
+    if (await written) reads.push(this.#readEverywhere(key))
+    await Promise.all(reads)
+  }
+
+  async #readEverywhere(written: WrittenKey): Promise<void> {
+    const { table, key } = written
+    const asked = this.#leadersOf(table.encode(key)).map(({ address, region }) =>
+      this.#keyValues.record(
+        EXTRA_CLIENT,
+        { table, key, input: (name) => ({ kind: 'get', key: name }) },
+        async (encoded) => {
+          const request = { context: requestContextOf(region), keys: [encoded] }
+          const { kvs } = await this.#ask(address, StoreService.method.kvBatchGet, request)
+          return { output: kvs[0] === undefined ? null : decodeClientValue(kvs[0].value), from: address }
+        },
+      ),
+    )
+    await Promise.all(asked)
+  }
+
+  /** To the newest leader, in one attempt. @returns whether it was confirmed */
+  async #write({ table, key }: WrittenKey): Promise<boolean> {
+    const [newest] = this.#leadersOf(table.encode(key)).sort(
+      (left, right) => right.region.epoch.version - left.region.epoch.version || right.term - left.term,
+    )
+    if (newest === undefined) return false
+    const { address, region } = newest
+    this.#writes += 1
+    const value = `e${String(this.#writes)}`
+    const answer = await this.#keyValues.record(
+      EXTRA_CLIENT,
+      { table, key, input: (name) => ({ kind: 'put', key: name, value }) },
+      async (encoded) => {
+        const request = { context: requestContextOf(region), kv: { key: encoded, value: encodeClientValue(value) } }
+        const { ts: timestamp } = await this.#ask(address, StoreService.method.kvPut, request)
+        return { output: true, from: address, timestamp }
+      },
+    )
+    return !SandboxError.is(answer)
+  }
+
+  /** A timestamp from the new leader, and then one from all others. */
+  async #compareTimestamps(): Promise<void> {
+    for (let looks = 0; looks < MOST_LOOKS; looks += 1) {
+      const [newest, ...others] = this.#leadingCoordinators()
+      if (newest === undefined) return
+      if ((await this.#takeTimestamp(newest)) && others.length > 0) {
+        await Promise.all(others.map((each) => this.#takeTimestamp(each)))
+        return
+      }
+      await this.#cluster.env.clock.sleep(LOOK_AGAIN_MS)
+    }
+  }
+
+  /**
+   * Asks a coordinator for a timestamp, which TimestampCheck then checks. Returns whether it answered.
+   *
+   * @returns whether there was one
+   */
+  async #takeTimestamp(address: string): Promise<boolean> {
+    try {
+      await this.#ask(address, MetaService.method.tsoService, { opType: TsoOpType.OP_GEN_TSO, count: 1n })
+      return true
+    } catch (thrown) {
+      if (!SandboxError.is(thrown)) throw thrown
+      return false
+    }
+  }
+
+  /** @throws SandboxError CLIENT_OUTCOME_UNKNOWN if a write may have taken effect */
+  async #ask<Input extends DescMessage, Output extends DescMessage>(
+    address: string,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+  ): Promise<MessageShape<Output>> {
+    try {
+      const response = await this.#channels.to(address).unary(method, request, { timeoutMs: TIMEOUT_MS })
+      throwIfError(response as FallibleResponse)
+      return response
+    } catch (thrown) {
+      if (!SandboxError.is(thrown)) throw thrown
+      const errno = errnoOf(thrown)
+      const isRefused = errno === undefined ? thrown.details['sent'] === false : reactionTo(errno) !== 'unknown'
+      if (isRefused || method.name !== StoreService.method.kvPut.name) throw thrown
+      throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', thrown.text ?? thrown.message, { cause: thrown })
+    }
+  }
+
+  #leadersOf(key: Uint8Array): Leader[] {
+    return this.#openNodes().flatMap(({ address, role, raftManager }) => {
+      if (!(role instanceof StoreNode)) return []
+      return role.regions.list().flatMap((region) => {
+        const member = rangeContains(region.range, key) ? raftManager.find(region.id) : undefined
+        return member?.isLeader === true ? [{ address, region, term: member.term }] : []
+      })
+    })
+  }
+
+  /** The newest first. */
+  #leadingCoordinators(): readonly string[] {
+    const leaders = this.#openNodes().flatMap(({ address, raftManager }) => {
+      const member = raftManager.find(META_REGION_ID)
+      return member?.isLeader === true ? [{ address, term: member.term }] : []
+    })
+    return leaders.sort((left, right) => right.term - left.term).map(({ address }) => address)
+  }
+
+  #openNodes(): ReadonlyArray<OpenNode & { readonly address: string }> {
+    return this.#cluster.host.nodes().flatMap(({ nodeId, serverAddress: address }) => {
+      const node = this.#watch.nodes.get(nodeId)
+      return node === undefined ? [] : [{ ...node, address }]
+    })
+  }
+}

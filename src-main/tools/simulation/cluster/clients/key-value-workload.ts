@@ -1,0 +1,370 @@
+import { errnoOf } from '../../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../../database/rpc/generated/dingodb/error_pb'
+import type { CheckName } from '../../../lab/common/lab-rules'
+import { compareBytes, keyAfter } from '../../../../base/bytes/bytes'
+import type { KeyRange } from '../../../../database/model/key-range'
+import { rangeContains } from '../../../../database/model/key-range'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+import type { KvClient } from '../../../../database/client/kv-client'
+import type { Clock } from '../../../../base/env'
+import type { HistoryFault } from '../../client-history'
+import { ClientHistory } from '../../client-history'
+import type { KeyValueInput, KeyValueOutput } from '../../linearizability/models/key-value'
+import { composedBatch } from './client-batches'
+import type { ClientPool } from './client-pool'
+import { decodeClientValue, encodeClientValue } from './client-values'
+import type { RangeOperation } from '../checks/range-history'
+import { operationsByKey } from '../checks/range-history'
+import type { LoggedRequest, RequestLog } from './request-log'
+import type { UsedTable } from './used-table'
+import { WrittenVersions } from '../checks/written-versions'
+
+/** How many of the last written keys are remembered, for all regions together. */
+const RECENT_WRITES = 20
+
+/** To a request; `output` is null if the key does not exist. */
+export interface KeyValueAnswer {
+  readonly output: KeyValueOutput
+  /** `host:port` of the node that has answered. Empty if the client has joined the answers of several nodes. */
+  readonly from: string
+}
+
+export interface WrittenKey {
+  readonly table: UsedTable
+  readonly key: string
+}
+
+export interface KeyRequest extends WrittenKey {
+  /** @param key in the history */
+  readonly input: (key: string) => KeyValueInput
+}
+
+export interface ScanPaging {
+  /** Pairs per call. */
+  readonly page?: number | undefined
+  /** The most pairs to read from each partition. */
+  readonly limit?: number | undefined
+  /** After each pair, so that regions change meanwhile. */
+  readonly pauseMs?: number | undefined
+  /** The timeout of each page. */
+  readonly timeoutMs?: number
+}
+
+export interface KeyValueWorkloadOptions {
+  readonly clients: ClientPool
+  readonly log: RequestLog
+  readonly clock: Clock
+  /** The number of events so far. */
+  readonly events: () => number
+  /** Reads before it may be refused, because old versions are removed. */
+  readonly safePoint: () => bigint
+  readonly report: (check: CheckName, said: Text, table: UsedTable, key: string) => void
+}
+
+/** Where an answer in the history came from, and at which event. */
+export interface AnswerOrigin extends Pick<KeyValueAnswer, 'from'> {
+  readonly event: number
+  readonly request: LoggedRequest
+}
+
+/** A request that is in the history and in the log. */
+interface OpenRequest {
+  readonly operation: number
+  readonly request: LoggedRequest
+}
+
+/** Requests for single pairs and ranges, and their history. */
+export class KeyValueWorkload {
+  readonly history = new ClientHistory()
+  readonly #options: KeyValueWorkloadOptions
+  readonly #ranges: RangeOperation[] = []
+  readonly #versions = new WrittenVersions()
+  /** Of confirmed writes, by key in the history. */
+  readonly #newestTs = new Map<string, bigint>()
+  /** By the position of the answer in the history. */
+  readonly #origins = new Map<number, AnswerOrigin>()
+  /** The newest first. */
+  #written: readonly WrittenKey[] = []
+
+  constructor(options: KeyValueWorkloadOptions) {
+    this.#options = options
+  }
+
+  /** @returns why there is no answer, if there is none */
+  ask(request: KeyRequest, timeoutMs?: number): Promise<KeyValueAnswer | SandboxError> {
+    const { clients } = this.#options
+    const { client, name } = clients.next()
+    return this.record(name, request, async (encoded, asked) => {
+      const answer = await send(client.kv, asked, encoded, timeoutMs)
+      return { ...answer, from: clients.lastAddressOf(name) }
+    })
+  }
+
+  /**
+   * Adds a request and its answer to the history.
+   *
+   * @param ask must throw CLIENT_OUTCOME_UNKNOWN if the request may have taken effect. `timestamp`: of a write
+   * @returns why there is no answer, if there is none
+   */
+  async record(
+    client: string,
+    { table, key, input }: KeyRequest,
+    ask: (encoded: Uint8Array, asked: KeyValueInput) => Promise<KeyValueAnswer & { readonly timestamp?: bigint }>,
+  ): Promise<KeyValueAnswer | SandboxError> {
+    const encoded = table.use(key)
+    const asked = input(table.historyKey(key))
+    const open = this.#call(client, { table, key }, asked)
+    const { clock } = this.#options
+    const calledMs = clock.monotonicMs()
+    const before = this.#newestTs.get(asked.key) ?? 0n
+    try {
+      const { timestamp, ...answer } = await ask(encoded, asked)
+      if (timestamp !== undefined) this.#checkOrder(table, key, { before, timestamp })
+      if (asked.kind === 'put' && timestamp !== undefined) {
+        this.#versions.add(table, key, { timestamp, value: asked.value, atMs: clock.monotonicMs() }, calledMs)
+      }
+      this.#answered(open, answer)
+      if (asked.kind !== 'get') this.#written = [{ table, key }, ...this.#written].slice(0, RECENT_WRITES)
+      return answer
+    } catch (thrown) {
+      return this.#failed([open], thrown)
+    }
+  }
+
+  /**
+   * Readers take the version with the greatest timestamp for the newest one.
+   *
+   * @param before of writes that had ended when this one began
+   */
+  #checkOrder(
+    table: UsedTable,
+    key: string,
+    { before, timestamp }: { readonly before: bigint; readonly timestamp: bigint },
+  ): void {
+    const name = table.historyKey(key)
+    if (timestamp > (this.#newestTs.get(name) ?? 0n)) this.#newestTs.set(name, timestamp)
+    if (timestamp > before) return
+    const said = { key: `${table.name}/${key}`, timestamp: String(timestamp), before: String(before) }
+    this.#options.report('timestamps-grow', text('violations.writesBack', said), table, key)
+  }
+
+  /** The keys of a range that were written last, the newest first. */
+  lastWritten(range: KeyRange, most: number): readonly WrittenKey[] {
+    const found = new Map<string, WrittenKey>()
+    for (const written of this.#written) {
+      const { table, key } = written
+      const name = table.historyKey(key)
+      if (!table.isDropped && !found.has(name) && rangeContains(range, table.encode(key))) found.set(name, written)
+    }
+    return [...found.values()].slice(0, most)
+  }
+
+  /** Sends one request, or one per key if the keys are in different regions. @returns the answer for each key */
+  async askTogether(requests: readonly KeyRequest[]): Promise<SandboxError | readonly KeyValueOutput[]> {
+    const { client, name } = this.#options.clients.next()
+    const asked = requests.map(({ table, key, input }) => ({
+      key: table.use(key),
+      row: { table, key },
+      input: input(table.historyKey(key)),
+    }))
+    const operations = asked.map(({ row, input }) => this.#call(name, row, input))
+    try {
+      const outputs = await composedBatch(client.composed, asked)
+      const from = this.#options.clients.lastAddressOf(name)
+      for (const [place, operation] of operations.entries()) {
+        this.#answered(operation, { output: outputs[place] ?? true, from })
+      }
+      return outputs
+    } catch (thrown) {
+      const error = this.#failed(operations, thrown)
+      if (error.code !== 'INVALID_ARGUMENT' || requests.length === 1) return error
+    }
+    const ends = await Promise.all(requests.map((request) => this.askTogether([request])))
+    return ends.find((end) => SandboxError.is(end)) ?? ends.flatMap((end) => (SandboxError.is(end) ? [] : end))
+  }
+
+  /** Reads keys with one request per region. @returns the values that exist, by path */
+  async getTogether(keys: readonly WrittenKey[]): Promise<SandboxError | ReadonlyMap<string, string>> {
+    const { clients } = this.#options
+    const { client, name } = clients.next()
+    const found = client.kv.batchGet(keys.map(({ table, key }) => table.encode(key)))
+    const rows = new Map<string, string>()
+    const reads = keys.map(({ table, key }) =>
+      this.record(name, { table, key, input: (named) => ({ kind: 'get', key: named }) }, async (encoded) => {
+        const pair = (await found).find((each) => compareBytes(each.key, encoded) === 0)
+        const output = pair === undefined ? null : decodeClientValue(pair.value)
+        if (output !== null) rows.set(`${table.name}/${key}`, output)
+        // The client joins the answers of several stores, and the last one may not have been asked for this key.
+        return { output, from: '' }
+      }),
+    )
+    return (await Promise.all(reads)).find((answer) => SandboxError.is(answer)) ?? rows
+  }
+
+  /** Checks the order of the keys. @returns the values by key */
+  async scan(
+    table: UsedTable,
+    [start, end]: KeyNames,
+    { page, limit, pauseMs, timeoutMs }: ScanPaging,
+  ): Promise<SandboxError | ReadonlyMap<string, string>> {
+    const { clients, log } = this.#options
+    const { client, name } = clients.next()
+    const request = log.begin(name, 'scan', table.name, null, table.name)
+    const calledAt = this.history.nextPosition()
+    const rows = new Map<string, string>()
+    const ranges: KeyRange[] = []
+    let error: SandboxError | undefined
+    for (const range of table.ranges(start, end)) {
+      let reached = range.start
+      let left = limit ?? Infinity
+      try {
+        for await (const { key, value } of client.kv.scan(range, { pageSize: page, limit, timeoutMs })) {
+          const found = table.decode(key) ?? ''
+          if (!rangeContains({ start: reached, end: range.end }, key)) {
+            this.#options.report(
+              'complete-scans',
+              text('violations.scanOrder', { client: name, key: found }),
+              table,
+              found,
+            )
+          }
+          reached = keyAfter(key)
+          left -= 1
+          table.use(found)
+          rows.set(found, decodeClientValue(value))
+          if (pauseMs !== undefined) await client.clock.sleep(pauseMs)
+        }
+        if (left > 0) reached = range.end
+      } catch (thrown) {
+        if (!SandboxError.is(thrown)) throw thrown
+        error = thrown
+      }
+      if (compareBytes(range.start, reached) < 0) ranges.push({ start: range.start, end: reached })
+      if (error !== undefined) break
+    }
+    if (error === undefined) log.answered(request, rows.size)
+    else log.failed(request, error)
+    const returnedAt = this.#position(request)
+    if (!table.isDropped) this.#ranges.push({ client: name, table, ranges, rows, calledAt, returnedAt })
+    return error ?? rows
+  }
+
+  async deleteRange(table: UsedTable, [start, end]: KeyNames): Promise<SandboxError | undefined> {
+    const { clients, log } = this.#options
+    const { client, name } = clients.next()
+    const request = log.begin(name, 'delete-range', table.name, null, table.name)
+    const operation = { client: name, table, rows: undefined, calledAt: this.history.nextPosition() }
+    const ranges = table.ranges(start, end)
+    const erased = this.#versions.erase(table, ranges)
+    try {
+      for (const range of ranges) await client.kv.deleteRange(range)
+      this.#ranges.push({ ...operation, ranges, returnedAt: this.#position(request) })
+      log.answered(request)
+      erased(this.#options.clock.monotonicMs())
+      return undefined
+    } catch (thrown) {
+      // Some regions may have done it.
+      this.#ranges.push({ ...operation, ranges, returnedAt: undefined })
+      if (!SandboxError.is(thrown)) throw thrown
+      log.failed(request, thrown, true)
+      return thrown
+    }
+  }
+
+  /** Reads the value that a client wrote so long ago, or before, as of the time of that write. */
+  async getAsOf(table: UsedTable, key: string, ageMs: number): Promise<KeyValueAnswer | SandboxError | undefined> {
+    const version = this.#versions.find(table, key, this.#options.clock.monotonicMs() - ageMs)
+    if (version === undefined) return undefined
+    const { clients, log, safePoint, report } = this.#options
+    const { client, name } = clients.next()
+    const { timestamp, value: written } = version
+    const named = { client: name, key: `${table.name}/${key}`, timestamp: String(timestamp), written }
+    const request = log.begin(name, 'get-past', key, null, table.name)
+    try {
+      const bytes = await client.kv.get(table.encode(key), { timestamp })
+      const output = bytes === undefined ? null : decodeClientValue(bytes)
+      log.answered(request, output)
+      log.answeredBy(request, clients.lastAddressOf(name))
+      if (output !== written && this.#versions.has(table, key, version)) {
+        request.mark = 'wrong'
+        const value = output ?? text('violations.nothing')
+        report('repeatable-reads', text('violations.otherPast', { ...named, value }), table, key)
+      }
+      return { output, from: clients.lastAddressOf(name) }
+    } catch (thrown) {
+      if (!SandboxError.is(thrown)) throw thrown
+      log.failed(request, thrown)
+      if (errnoOf(thrown) === Errno.EILLEGAL_PARAMTETERS && timestamp >= safePoint()) {
+        report('repeatable-reads', text('violations.pastTooEarlyGone', named), table, key)
+      }
+      return thrown
+    }
+  }
+
+  findFault(): HistoryFault | undefined {
+    return this.history.findFault(this.#ranges.flatMap(operationsByKey))
+  }
+
+  /** @param position `returnedAt` of an operation in the history */
+  originOf(position: number): AnswerOrigin | undefined {
+    return this.#origins.get(position)
+  }
+
+  #call(client: string, { table, key }: WrittenKey, input: KeyValueInput): OpenRequest {
+    const request = this.#options.log.beginInput(client, table.name, key, input)
+    return { operation: this.history.call(client, input), request }
+  }
+
+  #answered({ operation, request }: OpenRequest, { output, from }: KeyValueAnswer): void {
+    this.#options.log.answered(request, output)
+    this.#options.log.answeredBy(request, from)
+    this.#origins.set(this.history.return(operation, output), { event: this.#options.events(), from, request })
+  }
+
+  #failed(operations: readonly OpenRequest[], thrown: unknown): SandboxError {
+    if (!SandboxError.is(thrown)) throw thrown
+    for (const { operation, request } of operations) {
+      this.#options.log.failed(request, thrown)
+      if (thrown.code !== 'CLIENT_OUTCOME_UNKNOWN') this.history.discard(operation)
+    }
+    return thrown
+  }
+
+  /** The position of an answer that the history gets at its end. Several stores may have contributed to it. */
+  #position(request: LoggedRequest): number {
+    const position = this.history.nextPosition()
+    this.#origins.set(position, { event: this.#options.events(), from: '', request })
+    return position
+  }
+}
+
+/** Without the second key: up to the end of the table. */
+export type KeyNames = readonly [start?: string, end?: string]
+
+async function send(
+  kv: KvClient,
+  input: KeyValueInput,
+  key: Uint8Array,
+  timeoutMs: number | undefined,
+): Promise<{ readonly output: KeyValueOutput; readonly timestamp?: bigint }> {
+  switch (input.kind) {
+    case 'get': {
+      const value = await kv.get(key, { timeoutMs })
+      return { output: value === undefined ? null : decodeClientValue(value) }
+    }
+    case 'put':
+      return { output: true, timestamp: await kv.put(key, encodeClientValue(input.value)) }
+    case 'delete':
+      return { output: true, timestamp: (await kv.delete(key)).timestamp }
+    case 'compare-and-set': {
+      if (input.isInsert === true)
+        return { output: await kv.putIfAbsent(key, encodeClientValue(input.replacement ?? '')) }
+      const [expected, replacement] = [input.expected, input.replacement].map((value) =>
+        value === null ? undefined : encodeClientValue(value),
+      )
+      return { output: await kv.compareAndSet(key, expected, replacement) }
+    }
+  }
+}

@@ -1,0 +1,82 @@
+import type { Performers, TransactionShape } from '../actions'
+import type { ClientStop, StopCall, StopMoment } from './client-process'
+import type { Workload } from './workload'
+
+const put = (value: string) => (key: string) => ({ kind: 'put', key, value }) as const
+const insert = (value: string) => (key: string) =>
+  ({ kind: 'compare-and-set', key, expected: null, replacement: value, isInsert: true }) as const
+const remove = (key: string) => ({ kind: 'delete', key }) as const
+/** @param expected empty if the key must not exist */
+const compareAndSet = (expected: string, replacement: string) => (key: string) =>
+  ({ kind: 'compare-and-set', key, expected: expected || null, replacement }) as const
+
+/** Performs the actions that are requests of clients. ActionRunner performs the faults. */
+export function requestPerformers(workload: Workload) {
+  const stopNext =
+    (how: ClientStop['how']) =>
+    (ms: number, moment: string, call: string, count = 1) => {
+      workload.clients.stopNext({ how, ms, moment: moment as StopMoment, call: call as StopCall, count })
+    }
+  return {
+    'put KEY VALUE': (path, value) => workload.ask(path, put(value)),
+    'put KEY VALUE if VALUE': (path, value, expected) => workload.ask(path, compareAndSet(expected, value)),
+    'get KEY': (path) => workload.ask(path, (key) => ({ kind: 'get', key })),
+    'delete KEY': (path) => workload.ask(path, remove),
+    'insert KEY VALUE': (path, value) => workload.ask(path, insert(value)),
+    'get KEY as of MS': (path, ms) => workload.getAsOf(path, ms),
+    'get-many KEY and KEY and KEY': (...paths) => workload.getTogether(paths),
+    'delete-range KEY to KEY': (start, end) => workload.deleteRange(start, end),
+    'scan KEY to KEY PAGING? PAGING? PAGING?': (start, end, ...paging) => {
+      const given = new Map(paging.map((word = '') => word.split('=') as [string, string]))
+      const [page, limit, pauseMs] = ['page', 'limit', 'pause'].map((name) =>
+        given.has(name) ? Number(given.get(name)) : undefined,
+      )
+      return workload.scan(start, end, { page, limit, pauseMs })
+    },
+    'batch put KEY VALUE and KEY VALUE': (first, value, second, other) =>
+      workload.askTogether([
+        [first, put(value)],
+        [second, put(other)],
+      ]),
+    'batch put KEY VALUE if VALUE and KEY VALUE if VALUE': (first, value, expected, second, other, otherExpected) =>
+      workload.askTogether([
+        [first, compareAndSet(expected, value)],
+        [second, compareAndSet(otherExpected, other)],
+      ]),
+    'batch insert KEY VALUE and KEY VALUE': (first, value, second, other) =>
+      workload.askTogether([
+        [first, insert(value)],
+        [second, insert(other)],
+      ]),
+    'batch delete KEY and KEY': (first, second) =>
+      workload.askTogether([
+        [first, remove],
+        [second, remove],
+      ]),
+    'table NAME REGIONS?': (name, partitions = 1) => workload.createTable(name, partitions),
+    'transactional-table NAME REGIONS?': (name, partitions = 1) =>
+      workload.createTable(name, partitions, { isTransactional: true }),
+    'append VALUE to KEY and KEY': (value, first, second) => workload.append(value, [first, second]),
+    'append VALUE to KEY and KEY for COUNT calls': (value, first, second, calls) =>
+      workload.append(value, [first, second], { calls }),
+    'append VALUE to KEY and KEY as SHAPE MS?': (value, first, second, shape, ms = 0) =>
+      workload.append(value, [first, second], { shape: shape as TransactionShape, pauseMs: ms }),
+    'read KEY and KEY': (first, second) => workload.readTogether([first, second]),
+    'read KEY and KEY COUNT times': (first, second, count) => workload.readRepeatedly([first, second], count),
+    'read KEY and KEY again after MS': (first, second, ms) => workload.readTogether([first, second], ms),
+    'read-all NAME': (name) => workload.readTable(name),
+    'vector-table NAME INDEX REGIONS?': (name, type, partitions = 1) =>
+      workload.createVectorTable(name, type === 'hnsw' ? type : 'flat', partitions),
+    'put-vector KEY at POINT VECTORS?': (path, point, count = 1) => workload.vectors.write(path, count, point),
+    'delete-vector KEY VECTORS?': (path, count = 1) => workload.vectors.write(path, count, undefined),
+    'search NAME for VECTORS near POINT': (name, k, point) => workload.vectors.search(name, { k, point }),
+    'search NAME for VECTORS odd near POINT': (name, k, point) =>
+      workload.vectors.search(name, { k, point, onlyOdd: true }),
+    'drop NAME': (name) => workload.drop(name),
+    'pause-client for MS MOMENT CALL COUNT?': stopNext('pause'),
+    'suspend-client for MS MOMENT CALL COUNT?': stopNext('suspend'),
+    'split KEY': (path) => workload.split(path),
+    'merge KEY': (path) => workload.merge(path),
+    merge: () => workload.merge(),
+  } satisfies Partial<Performers>
+}

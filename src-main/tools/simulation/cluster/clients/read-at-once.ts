@@ -1,0 +1,44 @@
+import type { OpenNode } from '../../../../database/cluster/node/node-surroundings'
+import { CoordinatorNode } from '../../../../database/coordinator/coordinator-node'
+import type { Engine } from '../../../../database/engine/engine'
+import type { EngineContext } from '../../../../database/engine/engine-context'
+import { StoreNode } from '../../../../database/store/store-node'
+
+/**
+ * Makes a store answer reads with what it has applied while the run is inspected. With a stopped clock, a leader may be unable to prove
+ * that it still leads, or to apply what is committed.
+ */
+export function readAtOnce({ role }: OpenNode, isInspected: () => boolean): void {
+  if (!(role instanceof StoreNode)) return
+  const { storage } = role
+  const changed = new Set<Engine>()
+  const engineOf = storage.engineOf.bind(storage)
+  storage.engineOf = (region) => {
+    const engine = engineOf(region)
+    if (changed.has(engine)) return engine
+    changed.add(engine)
+    const newReader = engine.newReader.bind(engine)
+    const readTransactions = engine.readTransactions.bind(engine)
+    const local = (context: EngineContext) => (isInspected() ? { ...context, readMode: 'local' as const } : context)
+    engine.newReader = (context) => newReader(local(context))
+    engine.readTransactions = (context, scope, read) => readTransactions(local(context), scope, read)
+    return engine
+  }
+}
+
+/**
+ * Makes a coordinator name the present leaders of all regions while the run is inspected. With a stopped clock, it does not learn of a new
+ * one.
+ *
+ * @param leaderOf the store that leads a region; 0 if none does
+ */
+export function nameLeadersAtOnce(
+  { role }: OpenNode,
+  isInspected: () => boolean,
+  leaderOf: (regionId: number) => number,
+): void {
+  if (!(role instanceof CoordinatorNode)) return
+  const { reports } = role
+  const reported = reports.leaderOf.bind(reports)
+  reports.leaderOf = (regionId) => (isInspected() ? leaderOf(regionId) : reported(regionId))
+}

@@ -1,0 +1,297 @@
+import type { ClusterClient } from '../../../../database/client/cluster-client'
+import type { Transaction, TransactionOptions } from '../../../../database/client/transactions/transaction'
+import type { Clock } from '../../../../base/env'
+import { errnoOf } from '../../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../../database/rpc/generated/dingodb/error_pb'
+import type { CheckName } from '../../../lab/common/lab-rules'
+import { keyAfter } from '../../../../base/bytes/bytes'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+import { SHORT_TTL_MS, transactionShapes } from '../actions'
+import type { TransactionShape } from '../actions'
+import type { ClientPool } from './client-pool'
+import { LAST_READ_MS, OPERATION_MS } from './client-pool'
+import { partsOfValue } from './client-values'
+import type { RequestLog } from './request-log'
+import type { RecordedTransaction } from '../checks/transaction-history'
+import { TransactionHistory } from '../checks/transaction-history'
+import type { UsedTable } from './used-table'
+import { splitPath } from './used-table'
+
+const SEPARATOR = ' '
+/** Before what only makes a row longer. */
+const END = '\n'
+/** The row after a list. It exists while the list has an odd length, so that transactions also delete rows. */
+const MARKER = new TextEncoder().encode('odd')
+const MARKER_SUFFIX = '\0'
+const LOCK_PAUSE_MS = 1_000
+/** Then others may have ended the transaction because its client seemed to be gone. */
+const LONG_MS = 10_000
+
+/** A key by its path, TABLE/KEY. */
+export interface TransactionalKey {
+  readonly path: string
+  readonly key: Uint8Array
+}
+
+export interface AppendOptions {
+  /** Default: they take turns. */
+  readonly shape?: TransactionShape | undefined
+  /** Between the last read and the commit. */
+  readonly pauseMs?: number
+  readonly timeoutMs?: number
+  /** The client can die or stop at any time. Its locks soon end. */
+  readonly mayDie?: boolean
+}
+
+export interface TransactionWorkloadOptions {
+  readonly clients: Pick<ClientPool, 'nameOf'>
+  readonly log: RequestLog
+  readonly clock: Clock
+  /** Transactions that began before it may be refused, because old versions are removed. */
+  readonly safePoint: () => bigint
+  readonly report: (check: CheckName, said: Text) => void
+}
+
+/** The lists that a transaction has read, by path, or why it has failed. */
+export type TransactionResult = ReadonlyMap<string, readonly string[]> | SandboxError
+
+interface Work {
+  /** Undefined if the transaction only reads. */
+  readonly value?: string
+  readonly isRolledBack?: boolean
+  readonly mayDie?: boolean
+  readonly options: TransactionOptions
+  readonly run: (transaction: Transaction, lists: Map<string, readonly string[]>) => Promise<void>
+}
+
+const encoder = new TextEncoder()
+const decoder = new TextDecoder()
+
+/** Runs transactions on lists, and keeps their history. */
+export class TransactionWorkload {
+  readonly history = new TransactionHistory()
+  readonly #options: TransactionWorkloadOptions
+  readonly #used = new Map<string, TransactionalKey>()
+  #count = 0
+
+  constructor(options: TransactionWorkloadOptions) {
+    this.#options = options
+  }
+
+  /** Appends a value to several lists. */
+  async append(
+    client: ClusterClient,
+    value: string,
+    keys: readonly TransactionalKey[],
+    { shape, pauseMs = 0, timeoutMs = OPERATION_MS, mayDie = false }: AppendOptions = {},
+  ): Promise<TransactionResult> {
+    const { beginning, length } = partsOfValue(value)
+    const { isRolledBack = false, ...options }: TransactionOptions & { readonly isRolledBack?: boolean } =
+      shape === undefined ? this.#nextShape() : transactionShapes[shape]
+    const isPessimistic = options.isPessimistic === true
+    return this.#run(client, keys, {
+      ...{ value: beginning, isRolledBack, mayDie },
+      options: { ...(mayDie && { lockLifeMs: SHORT_TTL_MS }), ...options, timeoutMs },
+      run: async (transaction, lists) => {
+        for (const { path, key } of keys) {
+          const list = listOf(await (isPessimistic ? transaction.lock(key) : transaction.get(key)))
+          const row = encoder.encode([...list, beginning].join(SEPARATOR) + (length > 0 ? END.padEnd(length) : ''))
+          if (shape !== undefined && list.length === 0) await transaction.insert(key, row)
+          else await transaction.put(key, row)
+          if (list.length % 2 === 0) await transaction.put(keyAfter(key), MARKER)
+          else await transaction.delete(keyAfter(key))
+          lists.set(path, list)
+        }
+        if (pauseMs > 0) await client.clock.sleep(pauseMs)
+      },
+    })
+  }
+
+  /** Reads several lists in one snapshot. @param againMs after which it reads them again */
+  async read(client: ClusterClient, keys: readonly TransactionalKey[], againMs?: number): Promise<TransactionResult> {
+    return this.#run(client, keys, {
+      options: {},
+      run: async (transaction, lists) => {
+        for (const { path, key } of keys) lists.set(path, listOf(await transaction.get(key)))
+        if (againMs === undefined) return
+        await client.clock.sleep(againMs)
+        for (const { path, key } of keys) {
+          const [before = '', after] = [
+            lists.get(path)?.join(SEPARATOR),
+            listOf(await transaction.get(key)).join(SEPARATOR),
+          ]
+          if (after === before) continue
+          const said = { start: String(transaction.startTs), key: path, before, after }
+          this.#options.report('snapshot-isolation', text('violations.changedRead', said))
+        }
+      },
+    })
+  }
+
+  /** Reads all lists of a table in one snapshot. */
+  async readAll(client: ClusterClient, table: UsedTable): Promise<TransactionResult> {
+    const pathOf = (key: string): string => `${table.name}/${key}`
+    const known = [...this.#used.values()].filter(({ path }) => path.startsWith(pathOf('')))
+    return this.#run(client, [], {
+      options: {},
+      run: async (transaction, lists) => {
+        const found = new Map<string, readonly string[]>()
+        const marked = new Set<string>()
+        for (const range of table.ranges()) {
+          for await (const { key, value } of transaction.scan(range)) {
+            const path = pathOf(table.decode(key) ?? '')
+            if (path.endsWith(MARKER_SUFFIX)) marked.add(path.slice(0, -MARKER_SUFFIX.length))
+            else {
+              this.#used.set(path, { path, key })
+              found.set(path, listOf(value))
+            }
+          }
+        }
+        if (table.isDropped) return
+        for (const { path } of known) lists.set(path, [])
+        for (const [path, list] of found) lists.set(path, list)
+        for (const [path, list] of lists) this.#checkMarker(transaction, path, list, marked.has(path))
+      },
+    })
+  }
+
+  /**
+   * When the cluster has recovered: runs a few transactions alone, and reads all lists.
+   *
+   * @param isThere whether the table of a key still exists
+   */
+  async check(client: ClusterClient, isThere: (path: string) => boolean): Promise<void> {
+    const { report } = this.#options
+    if (this.#used.size === 0) return
+    await this.#endLocks(client)
+    const keys = [...this.#used.values()].filter(({ path }) => isThere(path))
+    for (const [place, shape] of (['optimistic', 'early', 'pessimistic'] as const).entries()) {
+      const some = keys.slice(place, place + 2)
+      if (some.length === 0) continue
+      const failure = await this.append(client, `last-${String(place)}`, some, { shape, timeoutMs: LAST_READ_MS })
+      if (!SandboxError.is(failure)) continue
+      const said = { keys: some.map(({ path }) => path).join(', '), reason: failure.words }
+      report('no-needless-abort', text('violations.failsAlone', said))
+    }
+    const final = new Map<string, readonly string[]>()
+    while (final.size < keys.length) await this.#readFinal(client, keys.slice(final.size), final)
+    const fault = this.history.findFault(final)
+    if (fault !== undefined) report('snapshot-isolation', fault)
+    const needless = this.history.findNeedlessConflict()
+    if (needless !== undefined) report('no-needless-abort', needless)
+  }
+
+  /** With many lists and a slow network, stores collect the snapshot before the reads finish. No client writes, so the next snapshot is identical. */
+  async #readFinal(
+    client: ClusterClient,
+    keys: readonly TransactionalKey[],
+    final: Map<string, readonly string[]>,
+  ): Promise<void> {
+    const transaction = await client.transactions.begin({ timeoutMs: LAST_READ_MS })
+    const before = final.size
+    try {
+      for (const { path, key } of keys) {
+        const list = listOf(await transaction.get(key))
+        this.#checkMarker(transaction, path, list, (await transaction.get(keyAfter(key))) !== undefined)
+        final.set(path, list)
+      }
+    } catch (thrown) {
+      const isCollected =
+        errnoOf(SandboxError.from(thrown)) === Errno.EILLEGAL_PARAMTETERS &&
+        transaction.startTs <= this.#options.safePoint()
+      if (!isCollected || final.size === before) throw thrown
+    }
+  }
+
+  #checkMarker({ startTs }: Transaction, key: string, list: readonly string[], hasMarker: boolean): void {
+    if ((list.length % 2 === 1) === hasMarker) return
+    const said = { start: String(startTs), key, count: list.length }
+    const id = hasMarker ? 'violations.lastingRow' : 'violations.missingRow'
+    this.#options.report('snapshot-isolation', text(id, said))
+  }
+
+  /** Those whose client is gone, as soon as they have expired. */
+  async #endLocks(client: ClusterClient): Promise<void> {
+    const { clock, report } = this.#options
+    const untilMs = clock.monotonicMs() + LAST_READ_MS
+    const { startTs } = await client.transactions.begin({ timeoutMs: LAST_READ_MS })
+    while ((await client.transactions.resolveLocks(startTs, { timeoutMs: LAST_READ_MS })) < startTs) {
+      if (clock.monotonicMs() >= untilMs) {
+        report('no-leftovers', text('violations.lastingLocks', { seconds: LAST_READ_MS / 1000 }))
+        return
+      }
+      await clock.sleep(LOCK_PAUSE_MS)
+    }
+  }
+
+  #nextShape(): TransactionOptions {
+    this.#count += 1
+    return { isPessimistic: this.#count % 3 === 0, mayCommitEarly: this.#count % 3 !== 2 }
+  }
+
+  async #run(
+    client: ClusterClient,
+    keys: readonly TransactionalKey[],
+    { value, isRolledBack = false, mayDie = false, options, run }: Work,
+  ): Promise<TransactionResult> {
+    for (const each of keys) this.#used.set(each.path, each)
+    const { clients, log } = this.#options
+    const rows = keys.map(({ path }) => splitPath(path)[1]).join(', ') || '*'
+    const request = log.begin(clients.nameOf(client), value === undefined ? 'read' : 'append', rows, value)
+    const beganAt = this.history.nextMoment()
+    const beganMs = this.#options.clock.monotonicMs()
+    let transaction: Transaction
+    try {
+      transaction = await client.transactions.begin({ timeoutMs: OPERATION_MS, ...options })
+    } catch (thrown) {
+      log.failed(request, SandboxError.from(thrown))
+      throw thrown
+    }
+    const { startTs } = transaction
+    request.startTs = String(startTs)
+    const readsNewest = options.isPessimistic === true
+    const recorded = this.history.begin({ beganAt, value, startTs, readsNewest, keys: keys.map(({ path }) => path) })
+    try {
+      await run(transaction, recorded.lists)
+      if (isRolledBack) await transaction.rollback()
+      else recorded.commitTs = await transaction.commit()
+      this.history.ended(recorded, isRolledBack ? 'aborted' : 'committed')
+      log.answered(request, !isRolledBack)
+      return recorded.lists
+    } catch (thrown) {
+      await transaction.rollback()
+      const error = SandboxError.from(thrown)
+      // A client that has died does not know, either.
+      const isUnknown = error.code === 'CLIENT_OUTCOME_UNKNOWN' || error.code === 'CLIENT_CLOSED'
+      this.history.ended(recorded, isUnknown ? 'unknown' : 'aborted')
+      log.failed(request, error, isUnknown)
+      if (!SandboxError.is(thrown)) throw thrown
+      const mayBeEnded = options.lockLifeMs !== undefined || this.#options.clock.monotonicMs() - beganMs >= LONG_MS
+      this.#judge(recorded, error, mayBeEnded)
+      return error
+    } finally {
+      // A client that has died leaves its locks, also those of an asynchronous commit.
+      if (!mayDie) {
+        void transaction.finished.then(() => {
+          this.history.released(recorded)
+        })
+      }
+    }
+  }
+
+  /** Whether a transaction may fail with this error. @param mayBeEnded by others */
+  #judge(transaction: RecordedTransaction, error: SandboxError, mayBeEnded: boolean): void {
+    const { startTs } = transaction
+    if (errnoOf(error) === Errno.EILLEGAL_PARAMTETERS && startTs > this.#options.safePoint()) {
+      const said = text('violations.transactionTooEarlyGone', { start: String(startTs), reason: error.words })
+      this.#options.report('repeatable-reads', said)
+    }
+    const isConflict = error.code === 'CLIENT_CONFLICT' || error.code === 'CLIENT_KEY_EXISTS'
+    transaction.hasConflicted = isConflict && !mayBeEnded
+  }
+}
+
+const listOf = (value: Uint8Array | undefined): readonly string[] =>
+  value === undefined ? [] : (decoder.decode(value).split(END, 1)[0] ?? '').split(SEPARATOR)

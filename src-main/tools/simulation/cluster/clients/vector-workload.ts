@@ -1,0 +1,175 @@
+import type { CheckName } from '../../../lab/common/lab-rules'
+import type { NearRow } from '../../../../database/model/vector-row'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+import type { VectorTable } from '../../../../database/client/cluster-client'
+import { keyOfVector } from '../../../../database/client/vectors/vector-table'
+import { MOST_VECTORS, VECTORS_PER_PARTITION } from '../actions'
+import type { ClientPool } from './client-pool'
+import { LAST_READ_MS } from './client-pool'
+import type { LoggedRequest, RequestLog } from './request-log'
+import { noSuchTable, splitPath } from './used-table'
+import type { PointSearch } from '../checks/vector-history'
+import { VectorHistory } from '../checks/vector-history'
+
+/** Few links, so that even small graphs have several levels and drop links. */
+const HNSW = { nlinks: 3, efConstruction: 8 }
+
+export interface VectorWorkloadOptions {
+  readonly clients: ClientPool
+  readonly log: RequestLog
+  /** By default, the client chooses. */
+  readonly replicas: number | undefined
+  /** @param path TABLE/ID of the vector concerned */
+  readonly report: (check: CheckName, said: Text, path?: string) => void
+}
+
+interface UsedVectorTable {
+  readonly table: VectorTable
+  readonly history: VectorHistory
+  /** By id, the write that was confirmed last. */
+  readonly confirmed: Map<number, LoggedRequest>
+}
+
+/** Writes and searches in vector tables. Clients repeat a search while an index is not ready; each answer is checked. */
+export class VectorWorkload {
+  readonly #options: VectorWorkloadOptions
+  readonly #tables = new Map<string, UsedVectorTable>()
+
+  constructor(options: VectorWorkloadOptions) {
+    this.#options = options
+  }
+
+  get isUnused(): boolean {
+    return this.#tables.size === 0
+  }
+
+  has(name: string): boolean {
+    return this.#tables.has(name)
+  }
+
+  /** @throws SandboxError as the client does; no client then uses the table */
+  async create(name: string, type: 'flat' | 'hnsw', partitions: number): Promise<void> {
+    const { clients, replicas } = this.#options
+    const boundaries = Array.from({ length: partitions - 1 }, (_, at) => BigInt((at + 1) * VECTORS_PER_PARTITION + 1))
+    const description = { name, type, dimension: 1, hnsw: HNSW, boundaries, replicas }
+    const table = await clients.next().client.vectors.create(description)
+    this.#tables.set(name, { table, history: new VectorHistory(), confirmed: new Map() })
+  }
+
+  /** @throws SandboxError as the client does */
+  async drop(name: string): Promise<void> {
+    const { table } = this.#named(name)
+    this.#tables.delete(name)
+    await this.#options.clients.next().client.vectors.drop(table)
+  }
+
+  /** The key in the cluster; undefined unless the path is TABLE/ID of a vector. */
+  encode(path: string): Uint8Array | undefined {
+    const [name, key] = splitPath(path)
+    const table = this.#tables.get(name)?.table
+    return table && isId(key) ? keyOfVector(table, BigInt(key)) : undefined
+  }
+
+  /**
+   * Writes `count` vectors with ascending ids and points.
+   *
+   * @param point undefined deletes them
+   * @throws SandboxError INVALID_ARGUMENT, and as the client does
+   */
+  async write(path: string, count: number, point: number | undefined): Promise<void> {
+    const [name, key] = splitPath(path)
+    const { table, history, confirmed } = this.#named(name)
+    const ids = Array.from({ length: count }, (_, at) => Number(key) + at)
+    if (!isId(key) || !isId(String(ids.at(-1)))) {
+      throw new SandboxError('INVALID_ARGUMENT', `Vector ids must be from 1 to ${String(MOST_VECTORS)}.`)
+    }
+    const points = new Map(ids.map((id, at) => [id, point === undefined ? undefined : point + at]))
+    const { clients, log } = this.#options
+    const { client, name: asker } = clients.next()
+    const { vectors } = client
+    const verb = point === undefined ? 'delete' : 'put'
+    const request =
+      ids.length === 1
+        ? log.begin(asker, `${verb}-vector`, key, point === undefined ? null : vectorText(point), name)
+        : log.begin(asker, `${verb}-vectors`, `${key}–${String(ids.at(-1))}`, null, name)
+    const write = history.write(points)
+    try {
+      const rows = [...points].map(([id, value = 0]) => ({
+        ...{ id: BigInt(id), values: Float32Array.of(value) },
+        scalars: { isOdd: value % 2 === 1 },
+      }))
+      await (point === undefined ? vectors.delete(table, ids.map(BigInt)) : vectors.put(table, rows))
+      write.confirmed()
+      log.answered(request)
+      for (const id of ids) confirmed.set(id, request)
+    } catch (thrown) {
+      if (!SandboxError.is(thrown)) throw thrown
+      // Of several vectors, some may be in a region that has not refused.
+      const isRefused = ids.length === 1 && thrown.code !== 'CLIENT_OUTCOME_UNKNOWN'
+      if (isRefused) write.refused()
+      log.failed(request, thrown, !isRefused)
+      throw thrown
+    }
+  }
+
+  /** @returns the vectors by id, the nearest first. @throws SandboxError as the client does */
+  async search(name: string, search: PointSearch, timeoutMs?: number): Promise<ReadonlyMap<string, string>> {
+    const { clients, log, report } = this.#options
+    const { table, history, confirmed } = this.#named(name)
+    const { client, name: asker } = clients.next()
+    const check = history.search(search)
+    const kind = search.onlyOdd === true ? 'search-odd' : 'search'
+    const where = kind === 'search-odd' ? { isOdd: true } : undefined
+    // With a place for every vector, HNSW misses none.
+    const options = { count: search.k, efSearch: MOST_VECTORS, where, timeoutMs }
+    const request = log.begin(asker, kind, vectorText(search.point), null, name)
+    let rows: readonly NearRow[]
+    try {
+      rows = await client.vectors.search(table, Float32Array.of(search.point), options)
+    } catch (thrown) {
+      if (SandboxError.is(thrown)) log.failed(request, thrown, false)
+      throw thrown
+    }
+    log.answered(request, rows.length)
+    const found = rows.map(({ id, distance, values }) => ({ id: Number(id), distance, point: values[0] }))
+    const answer = new Map(found.map(({ id, point }) => [String(id), vectorText(point)]))
+    const impossible = check(found)
+    if (impossible !== undefined) {
+      const key = String(impossible.id)
+      Object.assign(request, { mark: 'wrong', wrongRow: { key, value: answer.get(key) ?? null } })
+      const missed = confirmed.get(impossible.id)
+      if (missed !== undefined && (missed.endedAt ?? Infinity) <= request.askedAt) missed.mark = 'missed'
+      const said = { client: asker, table: name, point: String(search.point), reason: impossible.reason }
+      report(
+        'vector-search',
+        text(where ? 'violations.vectorSearchOdd' : 'violations.vectorSearch', said),
+        `${name}/${key}`,
+      )
+    }
+    return answer
+  }
+
+  /** Searches for all vectors of a cluster that has recovered. */
+  async searchAll(): Promise<void> {
+    for (const table of this.#tables.keys()) {
+      try {
+        await this.search(table, { point: 0, k: MOST_VECTORS }, LAST_READ_MS)
+      } catch (thrown) {
+        if (!SandboxError.is(thrown)) throw thrown
+        this.#options.report('liveness', text('violations.searchFails', { table, reason: thrown.words }))
+      }
+    }
+  }
+
+  #named(name: string): UsedVectorTable {
+    const used = this.#tables.get(name)
+    if (used === undefined) throw noSuchTable(name)
+    return used
+  }
+}
+
+const vectorText = (point: number | undefined): string => `[${String(point)}]`
+
+const isId = (key: string): boolean => /^[1-9]\d*$/.test(key) && Number(key) <= MOST_VECTORS

@@ -1,0 +1,406 @@
+import type { CheckName } from '../../../lab/common/lab-rules'
+import { compareBytes, keyAfter } from '../../../../base/bytes/bytes'
+import { rangeContains } from '../../../../database/model/key-range'
+import type { RegionEntry } from '../../../../database/model/region'
+import { storeIdsOf } from '../../../../database/model/region'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { visibleText } from '../../../../base/strings/visible-text'
+import { regions } from '../../../../database/coordinator/meta/meta-table'
+import type { MetaView } from '../../../../database/coordinator/meta/meta-table'
+import type { KeyValueOperation } from '../../client-history'
+import { unknownOutput } from '../../linearizability/model'
+import { keyValueModel } from '../../linearizability/models/key-value'
+import { ClientPool, LAST_READ_MS, OPERATION_MS } from './client-pool'
+import type { KeyValueAnswer, KeyRequest, ScanPaging, WrittenKey } from './key-value-workload'
+import { KeyValueWorkload } from './key-value-workload'
+import { markWrong, RequestLog } from './request-log'
+import type { SimulatedCluster } from '../simulated-cluster'
+import type { AppendOptions, TransactionalKey, TransactionResult } from './transaction-workload'
+import { TransactionWorkload } from './transaction-workload'
+import { noSuchTable, splitPath, UsedTable } from './used-table'
+import { VectorWorkload } from './vector-workload'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+
+const INSIST_EVERY_MS = 300
+
+export interface WorkloadFault {
+  readonly check: CheckName
+  readonly text: Text
+  /** 0 if no single store is concerned. */
+  readonly nodeId: number
+  readonly regionId: number | undefined
+}
+
+export interface WorkloadOptions {
+  /** The number of replicas of each table. By default, the client chooses. */
+  readonly replicas: number | undefined
+  /** See {@link Workload.turnSchedulersOn}. */
+  readonly scheduling: Readonly<Record<string, string>>
+  /** The metadata as the coordinators have it. */
+  readonly metadata: () => MetaView | undefined
+  /** Reads before it may be refused, because old versions are removed. */
+  readonly safePoint: () => bigint
+  readonly report: (fault: WorkloadFault) => void
+  /** Called for each key that a request names. */
+  readonly onUse: (key: Uint8Array) => void
+}
+
+const isSame = (left: Uint8Array, right: Uint8Array): boolean => compareBytes(left, right) === 0
+
+/** Regions of different partitions are never merged. */
+function areNeighbours(left: RegionEntry, right: RegionEntry): boolean {
+  if (left.partitionId !== right.partitionId) return false
+  return isSame(left.range.start, right.range.end) || isSame(left.range.end, right.range.start)
+}
+
+const createdBefore = (name: string): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', `The run has created a table ${visibleText(name)} before.`)
+
+/** Several clients that take turns, their tables, and their requests. */
+export class Workload {
+  readonly clients: ClientPool
+  readonly log: RequestLog
+  readonly keyValues: KeyValueWorkload
+  readonly transactions: TransactionWorkload
+  readonly vectors: VectorWorkload
+  readonly #cluster: SimulatedCluster
+  readonly #options: WorkloadOptions
+  /** By name; undefined while a table is created, and for vector tables. */
+  readonly #tables = new Map<string, UsedTable | undefined>()
+
+  constructor(cluster: SimulatedCluster, options: WorkloadOptions) {
+    const { clock } = cluster.env
+    const { safePoint, report } = options
+    this.#cluster = cluster
+    this.#options = options
+    this.clients = new ClientPool(cluster)
+    const events = () => cluster.simulation.clock.eventCount
+    this.log = new RequestLog(events, (address, path) => ({
+      storeId: cluster.host.nodes().find(({ serverAddress }) => serverAddress === address)?.nodeId,
+      regionId: this.regionIdOf(path),
+    }))
+    const { clients, log } = this
+    this.keyValues = new KeyValueWorkload({
+      ...{ clients, log, clock, safePoint, events },
+      report: (check, said, table, key) => {
+        report({ check, text: said, nodeId: 0, regionId: this.regionIdOf(`${table.name}/${key}`) })
+      },
+    })
+    this.transactions = new TransactionWorkload({
+      ...{ clients, log, clock, safePoint },
+      report: (check, said) => {
+        report({ check, text: said, nodeId: 0, regionId: undefined })
+      },
+    })
+    this.vectors = new VectorWorkload({
+      ...{ clients, log, replicas: options.replicas },
+      report: (check, said, path) => {
+        report({ check, text: said, nodeId: 0, regionId: path === undefined ? undefined : this.regionIdOf(path) })
+      },
+    })
+  }
+
+  /** Whether clients can use it: it was created and not dropped. */
+  hasTable(name: string): boolean {
+    return this.#tables.get(name) !== undefined || this.vectors.has(name)
+  }
+
+  /** @returns the error, if it failed */
+  async createTable(
+    name: string,
+    partitions: number,
+    { isTransactional = false } = {},
+  ): Promise<SandboxError | undefined> {
+    if (this.#tables.has(name)) return createdBefore(name)
+    this.#tables.set(name, undefined)
+    const { client } = this.clients.next()
+    try {
+      const table = await client.tables.create({
+        name,
+        partitions,
+        replicas: this.#options.replicas,
+        ...(isTransactional && { namespace: 'x' }),
+      })
+      this.#tables.set(name, new UsedTable(name, table, client.tables.keys(table), this.#options.onUse))
+      return undefined
+    } catch (thrown) {
+      // Whether the table exists is unknown, so no client uses it.
+      if (!SandboxError.is(thrown)) throw thrown
+      return thrown
+    }
+  }
+
+  /** @throws SandboxError if it failed */
+  async createVectorTable(name: string, type: 'flat' | 'hnsw', partitions: number): Promise<void> {
+    if (this.#tables.has(name)) throw createdBefore(name)
+    this.#tables.set(name, undefined)
+    await this.vectors.create(name, type, partitions)
+  }
+
+  /** @returns the error, if it failed */
+  async drop(name: string): Promise<SandboxError | undefined> {
+    if (this.vectors.has(name)) {
+      this.#tables.delete(name)
+      return this.vectors.drop(name).then(() => undefined)
+    }
+    const used = this.#tables.get(name)
+    if (used === undefined) return noSuchTable(name)
+    this.#tables.delete(name)
+    used.isDropped = true
+    try {
+      await this.clients.next().client.tables.drop(used.table)
+      return undefined
+    } catch (thrown) {
+      // The coordinators may still drop it. No key of it is read again.
+      if (!SandboxError.is(thrown)) throw thrown
+      return thrown
+    }
+  }
+
+  /** @param path TABLE/KEY */
+  async ask(path: string, input: KeyRequest['input']): Promise<KeyValueAnswer | SandboxError> {
+    const [name, key] = splitPath(path)
+    const table = this.#tables.get(name)
+    return table === undefined ? noSuchTable(name) : this.keyValues.ask({ table, key, input })
+  }
+
+  async askTogether(requests: ReadonlyArray<readonly [path: string, input: KeyRequest['input']]>): Promise<unknown> {
+    const found = requests.flatMap(([path, input]) => {
+      const [name, key] = splitPath(path)
+      const table = this.#tables.get(name)
+      return table === undefined ? [] : [{ table, key, input }]
+    })
+    return found.length === 0 ? noSuchTable(splitPath(requests[0]?.[0] ?? '')[0]) : this.keyValues.askTogether(found)
+  }
+
+  /** @param paths TABLE/KEY */
+  async getTogether(paths: readonly string[]): Promise<unknown> {
+    const keys: WrittenKey[] = []
+    for (const [name, key] of [...new Set(paths)].map(splitPath)) {
+      const table = this.#tables.get(name)
+      if (table === undefined) return noSuchTable(name)
+      keys.push({ table, key })
+    }
+    return this.keyValues.getTogether(keys)
+  }
+
+  async scan(start: string, end: string, paging: ScanPaging): Promise<unknown> {
+    const [table, keys] = this.#locateRange(start, end)
+    return table === undefined ? noSuchTable(splitPath(start)[0]) : this.keyValues.scan(table, keys, paging)
+  }
+
+  async deleteRange(start: string, end: string): Promise<unknown> {
+    const [table, keys] = this.#locateRange(start, end)
+    return table === undefined ? noSuchTable(splitPath(start)[0]) : this.keyValues.deleteRange(table, keys)
+  }
+
+  async getAsOf(path: string, ageMs: number): Promise<unknown> {
+    const [name, key] = splitPath(path)
+    const table = this.#tables.get(name)
+    return table === undefined ? noSuchTable(name) : this.keyValues.getAsOf(table, key, ageMs)
+  }
+
+  /** Reads all keys of all tables. @returns the keys whose reads got no answer */
+  async readAll(): Promise<readonly string[]> {
+    const unanswered: string[] = []
+    for (const [name, table] of this.#tables) {
+      if (table === undefined) continue
+      for (const key of table.used.keys()) {
+        const answer = await this.keyValues.ask(
+          { table, key, input: (name) => ({ kind: 'get', key: name }) },
+          LAST_READ_MS,
+        )
+        if (SandboxError.is(answer)) unanswered.push(`${name}/${key}`)
+      }
+      const failure =
+        table.used.size > 0 ? await this.keyValues.scan(table, [], { timeoutMs: LAST_READ_MS }) : undefined
+      if (!SandboxError.is(failure)) continue
+      const said = text('violations.scanFails', { table: name, reason: failure.words })
+      this.#options.report({ check: 'complete-scans', text: said, nodeId: 0, regionId: undefined })
+    }
+    return unanswered
+  }
+
+  /** Appends a value to lists in one transaction. @param calls after which the client dies */
+  async append(
+    value: string,
+    paths: readonly string[],
+    { calls, ...options }: AppendOptions & { readonly calls?: number } = {},
+  ): Promise<TransactionResult> {
+    const keys = this.#transactionalKeys(paths)
+    if (SandboxError.is(keys)) return keys
+    const mayDie = calls !== undefined
+    const { client, process } = mayDie ? this.clients.create(`client of ${value}`, calls) : this.clients.next()
+    return await this.transactions.append(client, value, keys, { ...options, mayDie: mayDie || process !== undefined })
+  }
+
+  /** Reads several keys in one transaction. @param againMs after which it reads them again */
+  async readTogether(paths: readonly string[], againMs?: number): Promise<TransactionResult> {
+    const keys = this.#transactionalKeys(paths)
+    if (SandboxError.is(keys)) return keys
+    return await this.transactions.read(this.clients.next().client, keys, againMs)
+  }
+
+  /** Reads the keys in this many transactions, one after the other. Ends early if their table does not exist. */
+  async readRepeatedly(paths: readonly string[], count: number): Promise<void> {
+    for (let left = count; left > 0; left -= 1) {
+      // Without a table, reads cause no events, so the limit of events would not end them.
+      if (SandboxError.is(this.#transactionalKeys(paths))) return
+      await this.readTogether(paths)
+    }
+  }
+
+  /** Reads a whole table in one transaction. */
+  async readTable(name: string): Promise<TransactionResult> {
+    const table = this.#tables.get(name)
+    if (table === undefined) return noSuchTable(name)
+    return await this.transactions.readAll(this.clients.next().client, table)
+  }
+
+  /** Reports an answer that no order of the requests explains. */
+  checkAnswers(): void {
+    const fault = this.keyValues.findFault()
+    const { blocked, lastWrite } = fault ?? {}
+    // Too many requests for one key at the same time cannot be checked, which is no defect of the cluster.
+    if (fault === undefined || blocked === undefined) return
+    const path = this.#nameTable(blocked.input.key)
+    const origin = blocked.outcome === 'known' ? this.keyValues.originOf(blocked.returnedAt) : undefined
+    const before = lastWrite && this.keyValues.originOf(lastWrite.returnedAt)
+    if (origin !== undefined) markWrong(origin.request, blocked)
+    if (before !== undefined) before.request.mark = 'missed'
+    const node = this.#cluster.host.nodes().find(({ serverAddress }) => serverAddress === origin?.from)
+    // The region may have split since the answer.
+    const regionId = origin?.request.regionId ?? this.regionIdOf(path)
+    const check: CheckName =
+      blocked.input.kind === 'get' && blocked.input.isScanned === true ? 'complete-scans' : 'linearizability'
+    const found = { check, nodeId: node?.nodeId ?? 0, regionId }
+    const operation = this.#describe(blocked)
+    if (origin === undefined || node === undefined || regionId === undefined) {
+      this.#options.report({ ...found, text: text('violations.noOrder', { client: blocked.client, operation }) })
+      return
+    }
+    const answer = { store: node.name, region: regionId, client: blocked.client, event: origin.event, operation }
+    const since = before?.event
+    this.#options.report({
+      ...found,
+      text:
+        lastWrite === undefined || since === undefined
+          ? text('violations.noOrderAt', answer)
+          : text('violations.noOrderSince', { ...answer, write: this.#describe(lastWrite), since }),
+    })
+  }
+
+  /** With the path of the key instead of that in the history. */
+  #describe({ input, ...operation }: KeyValueOperation): string {
+    const output = operation.outcome === 'known' ? operation.output : unknownOutput
+    return keyValueModel.describeOperation({ ...input, key: this.#nameTable(input.key) }, output)
+  }
+
+  /** @param historyKey see {@link UsedTable.historyKey} */
+  #nameTable(historyKey: string): string {
+    const [id, key] = splitPath(historyKey)
+    const [name] = [...this.#tables].find(([, used]) => String(used?.table.tableId) === id) ?? []
+    return `${name ?? id}/${key}`
+  }
+
+  /** Transactions in a cluster that has recovered, and the history of all others. */
+  checkTransactions(): Promise<void> {
+    return this.transactions.check(this.clients.next().client, (path) => this.hasTable(splitPath(path)[0]))
+  }
+
+  async turnSchedulersOn(): Promise<void> {
+    await this.clients.next().client.scheduling.configure(this.#options.scheduling)
+  }
+
+  async split(path: string): Promise<void> {
+    const at = this.#encode(path)
+    if (at === undefined) return
+    await this.#insist(() => this.clients.next().client.regions.split(at, { timeoutMs: OPERATION_MS }))
+  }
+
+  /** @param path default: of any region that has a neighbour */
+  merge(path?: string): Promise<void> {
+    return this.#insist(() => this.#merge(path))
+  }
+
+  /** Moves the replica that has been there for the longest time. */
+  move(path: string, storeId: number): Promise<void> {
+    return this.#insist(() => this.#move(path, storeId))
+  }
+
+  /** Repeats a change that is refused, often because another one has not ended. */
+  async #insist(change: () => Promise<unknown>): Promise<void> {
+    const { clock } = this.#cluster.env
+    const endMs = clock.monotonicMs() + OPERATION_MS
+    for (;;) {
+      try {
+        await change()
+        return
+      } catch (thrown) {
+        if (!SandboxError.is(thrown, 'DINGODB_ERROR') || clock.monotonicMs() >= endMs) throw thrown
+        await clock.sleep(INSIST_EVERY_MS)
+      }
+    }
+  }
+
+  /** @param path default: of any region that has a neighbour */
+  async #merge(path?: string): Promise<void> {
+    const all = this.#options.metadata()?.list(regions) ?? []
+    const region = path === undefined ? undefined : this.#regionOf(path)
+    const sources = path === undefined ? all.toReversed() : region === undefined ? [] : [region]
+    for (const source of sources) {
+      const neighbour = all.find((other) => areNeighbours(source, other))
+      if (neighbour === undefined) continue
+      const ids = [source.id, neighbour.id] as const
+      await this.clients.next().client.regions.merge(...ids, { timeoutMs: OPERATION_MS })
+      return
+    }
+  }
+
+  async #move(path: string, storeId: number): Promise<void> {
+    const region = this.#regionOf(path)
+    const [, ...others] = region === undefined ? [] : storeIdsOf(region)
+    if (region === undefined || others.includes(storeId)) return
+    const stores = [...others, storeId]
+    await this.clients.next().client.regions.setStores(region.id, stores, { timeoutMs: OPERATION_MS })
+  }
+
+  /** The region that holds a key, according to the coordinators. */
+  regionIdOf(path: string): number | undefined {
+    return this.#regionOf(path)?.id
+  }
+
+  #transactionalKeys(paths: readonly string[]): readonly TransactionalKey[] | SandboxError {
+    const keys: TransactionalKey[] = []
+    for (const path of paths) {
+      const [name, key] = splitPath(path)
+      const table = this.#tables.get(name)
+      if (table === undefined) return noSuchTable(name)
+      keys.push({ path, key: table.use(key) })
+      // Appends also write and delete the row after each list.
+      this.#options.onUse(keyAfter(table.encode(key)))
+    }
+    return keys
+  }
+
+  /** Undefined if there is no such table, or if the paths are of different ones. */
+  #locateRange(start: string, end: string): readonly [UsedTable | undefined, readonly [string, string]] {
+    const [[name, first], [last, beyond]] = [splitPath(start), splitPath(end)]
+    return [name === last ? this.#tables.get(name) : undefined, [first, beyond]]
+  }
+
+  #encode(path: string): Uint8Array | undefined {
+    const [name, key] = splitPath(path)
+    return this.#tables.get(name)?.encode(key) ?? this.vectors.encode(path)
+  }
+
+  #regionOf(path: string): RegionEntry | undefined {
+    const encoded = this.#encode(path)
+    if (encoded === undefined) return undefined
+    return this.#options
+      .metadata()
+      ?.list(regions)
+      .find(({ range }) => rangeContains(range, encoded))
+  }
+}

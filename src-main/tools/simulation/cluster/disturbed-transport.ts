@@ -1,0 +1,100 @@
+import type { Random } from '../../../base/env'
+import { oncePerKey } from '../../../base/collections'
+import type { SimulatedClock, SimulatedNodeClock } from '../../../base/env/simulated'
+import type { NodeId } from '../../../database/raft/core/model/node-id'
+import type { PeerMessage, PeerMessageHandler, RaftPeerMessage } from '../../../database/raft/transport/peer-message'
+import type { RaftTransport } from '../../../database/raft/transport/raft-transport'
+import { messageKind } from './message-kind'
+import type { NetworkSettings } from './run-settings'
+
+/** How much later than others a reordered message may arrive. */
+export const REORDER_FACTOR = 20
+
+export type MessageDisturbance = 'drop' | 'duplicate' | { readonly delayMs: number }
+
+export interface MessageControl {
+  readonly clock: SimulatedClock
+  /** The clock that the node has until it stops. */
+  readonly nodeClock: SimulatedNodeClock
+  readonly random: Random
+  readonly faults: () => NetworkSettings
+  /** The fate that a run has planned for the next message to this node. Applies once. */
+  readonly planned: (to: NodeId, regionId: number) => MessageDisturbance | undefined
+  /** Handlers of all nodes, by id. */
+  readonly receivers: Map<NodeId, PeerMessageHandler>
+  readonly onSent: (to: NodeId, message: PeerMessage) => void
+  readonly onReceived: (from: NodeId, message: PeerMessage) => void
+}
+
+/** Loses, doubles and delays single Raft messages before they enter a stream, which would keep them in order. */
+export class DisturbedTransport implements RaftTransport {
+  readonly #inner: RaftTransport
+  readonly #control: MessageControl
+  readonly #randomOf: (link: string) => Random
+
+  constructor(inner: RaftTransport, control: MessageControl) {
+    this.#inner = inner
+    this.#control = control
+    this.#randomOf = oncePerKey((link) => control.random.fork(link))
+  }
+
+  get nodeId(): NodeId {
+    return this.#inner.nodeId
+  }
+
+  get maxCommandBytes(): number | undefined {
+    return this.#inner.maxCommandBytes
+  }
+
+  send(to: NodeId, message: PeerMessage): void {
+    this.#control.onSent(to, message)
+    const fate =
+      (isSubstantial(message) ? this.#control.planned(to, message.regionId) : undefined) ?? this.#drawFate(to, message)
+    if (fate === 'drop') return
+    if (typeof fate === 'object') {
+      const { clock, nodeClock, receivers } = this.#control
+      clock.setTimer(fate.delayMs, () => {
+        // The message had left the node before the node ended.
+        if (nodeClock.stopped) receivers.get(to)?.(this.nodeId, message)
+        else this.#inner.send(to, message)
+      })
+      return
+    }
+    this.#inner.send(to, message)
+    if (fate === 'duplicate') this.#inner.send(to, message)
+  }
+
+  /** A resumed node handles requests of clients first, which is the worst order for a leader that was replaced. */
+  listen(handler: PeerMessageHandler): void {
+    const { nodeClock, receivers, onReceived } = this.#control
+    const receive: PeerMessageHandler = (from, message) => {
+      onReceived(from, message)
+      if (!nodeClock.paused) {
+        handler(from, message)
+        return
+      }
+      nodeClock.setTimer(0, () => {
+        handler(from, message)
+      })
+    }
+    receivers.set(this.nodeId, receive)
+    this.#inner.listen(receive)
+  }
+
+  close(): Promise<void> {
+    return this.#inner.close()
+  }
+
+  #drawFate(to: NodeId, message: PeerMessage): MessageDisturbance | undefined {
+    const { loss, duplicate, reorder, delay } = this.#control.faults()
+    if (loss + duplicate + reorder === 0) return undefined
+    const random = this.#randomOf(`to ${String(to)} of ${'regionId' in message ? String(message.regionId) : 'all'}`)
+    if (loss > 0 && random.chance(loss)) return 'drop'
+    if (reorder > 0 && random.chance(reorder)) return { delayMs: random.fraction() * (delay[1] * REORDER_FACTOR) }
+    return duplicate > 0 && random.chance(duplicate) ? 'duplicate' : undefined
+  }
+}
+
+/** Not a heartbeat or the like. */
+const isSubstantial = (message: PeerMessage): message is RaftPeerMessage =>
+  message.kind === 'raft' && messageKind(message.message) !== undefined

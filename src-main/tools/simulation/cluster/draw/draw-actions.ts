@@ -1,0 +1,398 @@
+import type { Random } from '../../../../base/env'
+import { drawExponential } from '../../../../base/env/simulated'
+import { LEADER_OF } from '../../common/statements'
+import { leaseLengthMs } from '../../../../database/raft/node/lease-clock'
+import type { Action } from '../actions'
+import { action } from '../actions'
+import type { ClusterFault } from '../fault-kinds'
+import {
+  clusterFaults,
+  drawRollingFault,
+  drawWrongClocks,
+  FAULTS_DURING_CHANGES,
+  MEAN_INTERVAL_MS,
+} from '../fault-kinds'
+import { ClockFaults } from './draw-clock-faults'
+import type { Weights } from './draw-focus'
+import type { DrawnAction } from './draw-load'
+import { LoadSource } from './draw-load'
+import { drawOutage, MAX_DELAYS_MS } from './draw-outage'
+import { StopSource } from './draw-stops'
+import { TransactionSource } from './draw-transactions'
+import { VectorSource } from './draw-vectors'
+import { messageKinds } from '../message-kind'
+import type { RunSettings } from '../run-settings'
+import { nodeSettingsOf } from '../setting-overrides'
+
+/** Faults that aim at a lease may last this much longer. */
+const AFTER_LEASE_MS = 150
+/** The writes before a power loss: few hit a node while it starts, more hit it later. */
+const MOST_WRITES = [5, 50] as const
+/** The time of a read from memory, or from a busy disk. */
+const MOST_READ_MS = [2, 50] as const
+const MEAN_FAULT_MS = [500, 2_000, 5_000] as const
+const MAX_TABLES = 4
+/** The fraction of rests with an outage. The other rests guarantee that stores collect old versions. */
+const OUTAGE_CHANCE = 0.6
+/** After a rest, faults begin first, so a node may restart between the collection of a key's versions and its next use. */
+const FAULTS_BEFORE_REQUESTS_MS = 2_000
+/** For a store to create its replicas of a new table, and to lose them. */
+const CREATION_MS = 2_000
+/** Longer than an election, and short enough that clients still wait for its answers. */
+const OLD_LEADER_MS = 5_000
+
+/** Draws the load and the faults of a run, as actions in order of time. A fault includes its later repair. */
+export class ActionSource {
+  readonly #random: Random
+  readonly #nodes: readonly string[]
+  readonly #stores: readonly string[]
+  readonly #faults: readonly ClusterFault[]
+  readonly #meanFaultMs: number
+  readonly #longestElectionMs: number
+  readonly #maxLeaseFaultMs: number
+  readonly #weights: Weights
+  /** In the order of their times. */
+  readonly #planned: DrawnAction[] = []
+  readonly #next = new Map<ClusterFault | 'load' | 'transactions' | 'vectors' | 'clocks' | 'stops', number>()
+  readonly #load: LoadSource
+  readonly #transactions: TransactionSource
+  readonly #vectors: VectorSource | undefined
+  /** Draws the bursts of transactions. */
+  readonly #bursts: Random
+  readonly #outages: Random
+  readonly #clocks: ClockFaults
+  readonly #stops: StopSource
+  readonly #tables: string[] = []
+  #tableCount = 0
+  #restEndMs = 0
+
+  constructor({ coordinators, stores, overrides }: RunSettings, random: Random, startMs: number, weights: Weights) {
+    this.#random = random
+    this.#weights = weights
+    const { raft, keepVersionsMs } = nodeSettingsOf(overrides)
+    const { electionTimeoutMs, tickMs } = raft
+    this.#longestElectionMs = 2 * electionTimeoutMs
+    this.#maxLeaseFaultMs = leaseLengthMs(electionTimeoutMs / tickMs, tickMs) + AFTER_LEASE_MS
+    const names = (role: string, count: number) =>
+      Array.from({ length: count }, (_, place) => `${role}-${String(place + 1)}`)
+    this.#stores = names('store', stores)
+    this.#nodes = [...names('coordinator', coordinators), ...this.#stores]
+    this.#faults = clusterFaults.filter((fault) => random.chance(weights.chanceOf(fault)))
+    this.#meanFaultMs = random.pick(MEAN_FAULT_MS)
+    if (random.chance(0.5)) this.#planAll(drawWrongClocks(random, this.#nodes, startMs))
+    // The other actions of a seed do not depend on it.
+    if (random.fork('schedulers').chance(0.5)) this.#plan(startMs, action('schedulers'))
+    if (random.fork('eager client').chance(0.8)) this.#plan(startMs, action('eager-client'))
+    // With their own random generators, so that the faults of a seed do not depend on the load.
+    this.#load = new LoadSource(random.fork('load'), this.#tables)
+    this.#transactions = new TransactionSource(random.fork('transactions'), this.#stores, this.#faults)
+    if (random.fork('transactional').chance(0.9)) {
+      this.#plan(startMs, this.#transactions.table)
+      this.#next.set('transactions', startMs)
+    }
+    if (weights.hasVectors) {
+      this.#vectors = new VectorSource(random.fork('vectors'))
+      this.#plan(startMs, this.#vectors.table)
+      this.#next.set('vectors', startMs)
+    }
+    this.#bursts = random.fork('bursts')
+    this.#outages = random.fork('outages')
+    this.#clocks = new ClockFaults(random.fork('clocks'), this.#nodes)
+    if (random.fork('clock faults').chance(weights.chanceOf('clocks'))) {
+      this.#next.set('clocks', this.#clocks.nextMs(startMs))
+    }
+    this.#createTable(startMs)
+    this.#next.set('load', this.#load.nextMs(startMs))
+    const transactions = this.#next.has('transactions') ? this.#transactions : undefined
+    this.#stops = new StopSource(random.fork('stops'), {
+      load: this.#load,
+      transactions,
+      stores: this.#stores,
+      keepVersionsMs,
+    })
+    this.#planAll(this.#stops.prepare(startMs + CREATION_MS))
+    this.#next.set('stops', this.#stops.nextStopMs(startMs + CREATION_MS))
+    for (const kind of this.#faults) this.#scheduleNext(kind, startMs)
+  }
+
+  /** Whether a rest has begun at this time, and its clients have not continued yet. */
+  isResting(atMs: number): boolean {
+    return atMs < this.#restEndMs
+  }
+
+  /** @param now the position that the run has reached */
+  next(now: { readonly event: number; readonly atMs: number }): DrawnAction {
+    if (now.event >= this.#stops.restEvent && !this.isResting(now.atMs)) this.#planRest(now.atMs)
+    for (;;) {
+      const [kind, atMs] = [...this.#next].reduce((first, each) => (each[1] < first[1] ? each : first))
+      const [planned] = this.#planned
+      if (planned !== undefined && planned.atMs <= atMs) {
+        this.#planned.shift()
+        return planned
+      }
+      if (kind === 'clocks') {
+        this.#planAll(this.#clocks.next(atMs))
+        this.#next.set(kind, this.#clocks.nextMs(atMs))
+      } else if (kind === 'stops') {
+        this.#planAll(this.#stops.stop(atMs))
+        this.#next.set(kind, this.#stops.nextStopMs(atMs))
+      } else if (kind === 'transactions') {
+        // Those that come together meet each other's locks.
+        const random = this.#bursts
+        for (let count = random.pick([1, 1, 2, 4]); count > 0; count -= 1) {
+          this.#plan(atMs + random.fraction() * 5, ...this.#transactions.next())
+        }
+        const pauseMs = this.#transactions.nextMs(atMs) - atMs
+        this.#next.set(kind, atMs + pauseMs * this.#weights.transactionInterval)
+      } else if (kind === 'vectors') {
+        this.#planAll(this.#vectors?.burst(atMs) ?? [])
+        this.#next.set(kind, this.#vectors?.nextMs(atMs) ?? Infinity)
+      } else if (kind === 'load') {
+        this.#planAll(this.#load.burst(atMs))
+        const pauseMs = this.#load.nextMs(atMs) - atMs
+        this.#next.set(kind, atMs + pauseMs * this.#weights.loadInterval)
+      } else {
+        this.#drawFault(kind, atMs)
+        this.#scheduleNext(kind, atMs)
+      }
+    }
+  }
+
+  /**
+   * Begins the run with a leader that is cut off and paused until another one has been elected, while a client asks both.
+   * The random load and faults follow: they would use up the events of a run before the election.
+   */
+  beginWithOldLeader(startMs: number): void {
+    const key = this.#drawKey()
+    const leader = LEADER_OF + key
+    const atMs = startMs + CREATION_MS
+    const endMs = atMs + OLD_LEADER_MS
+    this.#plan(startMs, action('eager-client'))
+    this.#plan(atMs - 500, action('put KEY VALUE', key, this.#load.value(key)))
+    this.#plan(atMs, action('disconnect NODE', leader))
+    this.#plan(atMs, action('pause NODE', leader))
+    this.#plan(endMs, ...this.#stores.map((store) => action('resume NODE', store)))
+    this.#plan(endMs + 100, action('reconnect'))
+    for (const [kind, nextMs] of this.#next) this.#next.set(kind, nextMs + endMs + 100 - startMs)
+  }
+
+  /** The other requests and faults wait, so that the seconds until old versions are collected cost few events. */
+  #planRest(atMs: number): void {
+    // Without leaders, no client would get to its stop. So the faults that have begun end first.
+    const repairedMs = Math.max(atMs, this.#planned.at(-1)?.atMs ?? 0)
+    this.#startAll(repairedMs)
+    this.#planAll(this.#stops.prepare(repairedMs + this.#longestElectionMs / 2))
+    const { actions, quietMs, endMs } = this.#stops.rest(repairedMs + this.#longestElectionMs + CREATION_MS / 2)
+    this.#planAll(actions)
+    if (this.#outages.chance(OUTAGE_CHANCE)) {
+      const coordinators = this.#nodes.filter((node) => !this.#stores.includes(node))
+      const parts = { stores: this.#stores, coordinators, longestElectionMs: this.#longestElectionMs }
+      this.#planAll(drawOutage(this.#outages, { ...parts, key: this.#drawKey() }, quietMs))
+    }
+    this.#restEndMs = endMs
+    for (const [kind, nextMs] of this.#next) {
+      const isFault = kind in MEAN_INTERVAL_MS
+      this.#next.set(kind, nextMs + endMs - atMs - (isFault ? FAULTS_BEFORE_REQUESTS_MS : 0))
+    }
+  }
+
+  #scheduleNext(kind: ClusterFault, afterMs: number): void {
+    const meanMs = MEAN_INTERVAL_MS[kind] * this.#weights.intervalOf(kind)
+    this.#next.set(kind, afterMs + drawExponential(meanMs, this.#random))
+  }
+
+  #plan(atMs: number, ...actions: readonly Action[]): void {
+    for (const each of actions) {
+      const place = this.#planned.findIndex((other) => other.atMs > atMs)
+      this.#planned.splice(place < 0 ? this.#planned.length : place, 0, {
+        atMs,
+        action: this.#vectors?.adapt(each) ?? each,
+      })
+    }
+  }
+
+  #planAll(drawn: readonly DrawnAction[]): void {
+    for (const each of drawn) this.#plan(each.atMs, each.action)
+  }
+
+  #drawKey(): string {
+    return this.#vectors?.key() ?? this.#load.key()
+  }
+
+  #createTable(atMs: number): void {
+    this.#tableCount += 1
+    const name = this.#tableCount === 1 ? 'people' : `people${String(this.#tableCount)}`
+    this.#tables.push(name)
+    if (this.#faults.includes('lose-disk') && this.#random.chance(0.3)) this.#planEarlyLoss(atMs)
+    this.#plan(atMs, action('table NAME REGIONS?', name, String(this.#random.integer(1, 5))))
+  }
+
+  /** A store loses its disk before the regions of a new table have leaders, because it cannot reach the others. */
+  #planEarlyLoss(atMs: number): void {
+    const store = this.#random.pick(this.#stores)
+    const others = this.#stores.filter((each) => each !== store)
+    const lostMs = atMs + this.#random.fraction() * CREATION_MS
+    this.#plan(atMs, ...others.map((each) => action('disconnect NODE', each)))
+    this.#plan(lostMs, action('lose-disk NODE', store))
+    this.#plan(lostMs + this.#random.fraction() * CREATION_MS, action('start NODE', store))
+    this.#plan(lostMs + 2 * CREATION_MS, action('reconnect'))
+  }
+
+  /** Often a leader, because its failure has the largest effect. */
+  #drawNode(): string {
+    return this.#random.chance(0.3) ? LEADER_OF + this.#drawKey() : this.#random.pick(this.#nodes)
+  }
+
+  #drawFault(
+    kind: ClusterFault,
+    atMs: number,
+    node = this.#drawNode(),
+    endMs = atMs + drawExponential(this.#meanFaultMs, this.#random),
+  ): void {
+    const random = this.#random
+    const other = random.pick(this.#nodes)
+    const survival = () => random.pick(['none', 'random', 'random'])
+    switch (kind) {
+      case 'kill':
+        this.#plan(atMs, action(random.chance(0.25) ? 'stop NODE' : 'kill NODE', node))
+        return this.#startAll(endMs)
+      case 'power-loss':
+        this.#plan(
+          atMs,
+          random.chance(0.5)
+            ? action('power-loss NODE in COUNT writes', node, String(random.integer(1, random.pick(MOST_WRITES))))
+            : action('power-loss NODE keeps SURVIVAL', node, survival()),
+        )
+        return this.#startAll(endMs)
+      case 'blackout':
+        this.#plan(atMs, ...this.#nodes.map((each) => action('power-loss NODE keeps SURVIVAL', each, survival())))
+        return this.#startAll(endMs)
+      case 'lose-disk':
+        this.#plan(
+          atMs,
+          random.chance(0.3) ? action('damage-log NODE', random.pick(this.#stores)) : action('lose-disk NODE', node),
+        )
+        return this.#startAll(endMs)
+      case 'pause':
+        if (random.chance(0.3)) {
+          const forMs = String(Math.round(endMs - atMs))
+          return this.#plan(atMs, action('pause NODE after MESSAGE for MS', node, random.pick(messageKinds), forMs))
+        }
+        this.#plan(atMs, action('pause NODE', node))
+        if (node.startsWith(LEADER_OF)) this.#planLateReads(node.slice(LEADER_OF.length), endMs)
+        return this.#plan(endMs, ...this.#nodes.map((each) => action('resume NODE', each)))
+      case 'partition': {
+        const side = this.#nodes.filter(() => random.chance(0.4))
+        const rest = this.#nodes.filter((each) => !side.includes(each))
+        const links = side.flatMap((one) => rest.map((far) => action('disconnect NODE from NODE', one, far)))
+        this.#plan(atMs, ...(random.chance(0.5) ? links : [action('disconnect NODE', node)]))
+        return this.#plan(endMs, action('reconnect'))
+      }
+      case 'one-way-cut':
+        this.#plan(atMs, action('disconnect NODE to NODE', node, other))
+        return this.#plan(endMs, action('reconnect'))
+      case 'slow-link':
+        this.#plan(atMs, action('delay NODE to NODE MS', node, other, String(random.integer(10, 3_000))))
+        return this.#plan(endMs, action('reconnect'))
+      case 'storm': {
+        const settings = [
+          `loss=${random.pick(['0.1', '0.3'])}`,
+          `duplicate=${random.pick(['0', '0.3'])}`,
+          'reorder=0.5',
+        ]
+        this.#plan(atMs, action('network SETTING SETTING? SETTING? SETTING?', ...settings))
+        return this.#plan(endMs, action('network SETTING SETTING? SETTING? SETTING?', 'loss=0'))
+      }
+      case 'slow-disk':
+        this.#plan(
+          atMs,
+          random.chance(0.8)
+            ? action('disk NODE slow MS', node, String(random.integer(5, 500)))
+            : action('disk NODE hang', node),
+        )
+        return this.#startAll(endMs)
+      case 'failing-disk':
+        this.#plan(atMs, action('disk NODE fail COUNT', node, String(random.integer(1, 3))))
+        return this.#startAll(endMs)
+      case 'slow-apply':
+        this.#plan(atMs, action('slow-apply NODE MS', node, String(random.integer(10, 3_000))))
+        return this.#plan(endMs, ...this.#nodes.map((each) => action('slow-apply NODE MS', each, '0')))
+      case 'slow-reads':
+        this.#plan(atMs, action('slow-reads NODE MS', node, String(random.integer(1, random.pick(MOST_READ_MS)))))
+        return this.#plan(endMs, ...this.#nodes.map((each) => action('slow-reads NODE MS', each, '0')))
+      case 'rolling':
+        return this.#planAll(drawRollingFault(random, this.#nodes, this.#longestElectionMs, atMs))
+      case 'snapshot':
+        return this.#plan(atMs, action('snapshot NODE', node))
+      case 'transfer':
+        return this.#planTransfer(atMs, this.#drawKey())
+      case 'split':
+        return this.#planSplit(atMs, this.#drawKey())
+      case 'merge':
+        return this.#planChange(atMs, this.#drawKey(), action('merge'))
+      case 'move': {
+        const key = this.#drawKey()
+        return this.#planChange(atMs, key, action('move KEY to NODE', key, random.pick(this.#stores)))
+      }
+      case 'table':
+        if (this.#tables.length >= MAX_TABLES || (this.#tables.length > 1 && random.chance(0.5))) {
+          const [name = ''] = this.#tables.splice(random.integer(0, this.#tables.length - 1), 1)
+          return this.#plan(atMs, action('drop NAME', name))
+        }
+        return this.#createTable(atMs)
+    }
+  }
+
+  /** Often merges the regions again: others rarely have a neighbour in their partition. */
+  #planSplit(atMs: number, key: string): void {
+    this.#planChange(atMs, key, action('split KEY', key))
+    if (this.#random.chance(0.3)) return
+    this.#planChange(atMs + drawExponential(MEAN_INTERVAL_MS.merge, this.#random), key, action('merge KEY', key))
+  }
+
+  /** Often to a store that has to catch up first, and while the old leader does not learn of its successor. */
+  #planTransfer(atMs: number, key: string): void {
+    const random = this.#random
+    if (random.chance(0.3)) {
+      return this.#plan(atMs, action('transfer KEY to NODE', key, random.pick(this.#stores)))
+    }
+    const leader = LEADER_OF + key
+    const lateMs = random.integer(1, random.pick(MAX_DELAYS_MS))
+    const cutMs = atMs + lateMs * (1 + random.fraction())
+    if (random.chance(0.5)) {
+      const delays = this.#stores.map((store) => action('delay NODE to NODE MS', leader, store, String(lateMs)))
+      this.#plan(atMs, ...delays)
+    }
+    this.#plan(atMs, action('put KEY VALUE', key, this.#load.value(key)))
+    this.#plan(atMs + random.fraction() * 3, action('transfer KEY', key))
+    if (random.chance(0.5)) {
+      const forMs = String(random.integer(10, this.#maxLeaseFaultMs))
+      this.#plan(atMs, action('pause NODE after MESSAGE for MS', leader, 'lead', forMs))
+    } else this.#plan(cutMs, action('disconnect NODE', leader))
+    this.#plan(cutMs + random.fraction() * this.#maxLeaseFaultMs, action('reconnect'))
+  }
+
+  /** Random times would rarely place a fault within a change. */
+  #planChange(atMs: number, key: string, change: Action): void {
+    const random = this.#random
+    this.#plan(atMs, change)
+    const soonMs = atMs + random.fraction() * random.pick(MAX_DELAYS_MS)
+    const leaderOrOther = () => (random.chance(0.5) ? LEADER_OF + key : this.#drawNode())
+    // Then stores have different regions for a while.
+    if (random.chance(0.3)) this.#drawFault('slow-apply', atMs, leaderOrOther())
+    const choice = random.integer(1, 10)
+    if (choice === 1) this.#plan(soonMs, action('cancel-changes'))
+    else if (choice <= 5) this.#drawFault(random.pick(FAULTS_DURING_CHANGES), soonMs, leaderOrOther())
+  }
+
+  /** Plans reads of clients that may still ask the old leader when it resumes. */
+  #planLateReads(key: string, endMs: number): void {
+    this.#plan(endMs - 20, action('put KEY VALUE', key, this.#load.value(key)))
+    this.#plan(endMs - 5, ...Array.from({ length: 3 }, () => action('get KEY', key)))
+  }
+
+  /** Mends all disks, and starts the nodes that are down or have failed. */
+  #startAll(atMs: number): void {
+    this.#plan(atMs, ...this.#nodes.flatMap((node) => [action('disk NODE sound', node), action('start NODE', node)]))
+  }
+}

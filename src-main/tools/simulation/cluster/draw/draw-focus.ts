@@ -1,0 +1,81 @@
+import type { Random } from '../../../../base/env'
+
+/** The part of the program that a run mainly tests. */
+interface RunFocus {
+  /** The faults that the run usually has. */
+  readonly faults: readonly string[]
+  /** Multiplies the time between requests for single pairs and ranges. */
+  readonly loadInterval: number
+  readonly transactionInterval: number
+  /** Whether nodes always have an engine that keeps data when they die. */
+  readonly isDurable: boolean
+  /** The number of stores is drawn from these. */
+  readonly stores: readonly number[]
+}
+
+/** With one store, each Raft group has a single member. */
+const USUAL_STORES = [1, 3, 3, 4, 4, 5, 6]
+
+const focusOf = {
+  transactions: {
+    faults: ['kill', 'pause', 'partition', 'transfer', 'split', 'slow-apply', 'slow-reads', 'clocks'],
+    ...{ loadInterval: 3, transactionInterval: 0.4, isDurable: false, stores: USUAL_STORES },
+  },
+  moves: {
+    faults: ['split', 'merge', 'move', 'table', 'lose-disk', 'snapshot', 'transfer'],
+    ...{ loadInterval: 1.5, transactionInterval: 1.5, isDurable: false, stores: [4, 5, 6] },
+  },
+  reads: {
+    faults: ['pause', 'one-way-cut', 'slow-link', 'partition', 'transfer', 'slow-apply', 'slow-reads', 'clocks'],
+    ...{ loadInterval: 0.6, transactionInterval: 3, isDurable: false, stores: USUAL_STORES },
+  },
+  disk: {
+    faults: ['kill', 'power-loss', 'blackout', 'slow-disk', 'failing-disk', 'snapshot'],
+    ...{ loadInterval: 1, transactionInterval: 1, isDurable: true, stores: USUAL_STORES },
+  },
+  vectors: {
+    faults: ['split', 'merge', 'move', 'kill', 'power-loss', 'pause', 'snapshot', 'transfer', 'slow-reads'],
+    ...{ loadInterval: 6, transactionInterval: 6, isDurable: false, stores: USUAL_STORES },
+  },
+} as const satisfies Readonly<Record<string, RunFocus>>
+
+export type Focus = keyof typeof focusOf
+export const focuses = Object.keys(focusOf) as readonly Focus[]
+/** Vectors came later. They are only drawn on request, so that each seed keeps its run. */
+const rotatingFocuses = focuses.filter((focus) => focus !== 'vectors')
+
+const USUAL_CHANCE = 0.9
+const OTHER_CHANCE = 0.3
+/** The faults of the focus come at this share of their usual interval. */
+const USUAL_INTERVAL = 0.5
+
+/** How likely and frequent the parts of a run are. */
+export class Weights {
+  readonly loadInterval: number
+  readonly transactionInterval: number
+  readonly isDurable: boolean
+  readonly hasVectors: boolean
+  readonly stores: readonly number[]
+  readonly #faults: readonly string[] | undefined
+
+  /** @param focus default: seeds rotate through all but `vectors`, and some have none */
+  constructor(random: Random, focus: Focus | undefined = random.fork('focus').pick([undefined, ...rotatingFocuses])) {
+    const chosen: RunFocus | undefined = focus && focusOf[focus]
+    this.loadInterval = chosen?.loadInterval ?? 1
+    this.transactionInterval = chosen?.transactionInterval ?? 1
+    this.isDurable = chosen?.isDurable ?? false
+    this.hasVectors = focus === 'vectors'
+    this.stores = chosen?.stores ?? USUAL_STORES
+    this.#faults = chosen?.faults
+  }
+
+  chanceOf(fault: string): number {
+    if (this.#faults === undefined) return 0.5
+    return this.#faults.includes(fault) ? USUAL_CHANCE : OTHER_CHANCE
+  }
+
+  /** Multiplies the time between two faults of this kind. */
+  intervalOf(fault: string): number {
+    return this.#faults?.includes(fault) === true ? USUAL_INTERVAL : 1
+  }
+}

@@ -1,0 +1,179 @@
+import type { Random } from '../../../../base/env'
+import { drawExponential } from '../../../../base/env/simulated'
+import type { Action } from '../actions'
+import { action } from '../actions'
+
+export interface DrawnAction {
+  readonly atMs: number
+  readonly action: Action
+}
+
+/** Schedules these actions for the same time. */
+export const actionsAt = (atMs: number, ...actions: readonly Action[]): readonly DrawnAction[] =>
+  actions.map((each) => ({ atMs, action: each }))
+
+/** The requests that every run makes, with their weights. */
+const usualRequests = { get: 4, put: 3, 'compare-and-set': 2, delete: 1 } as const
+/** In about half of the runs. */
+const rareRequests = ['insert', 'as-of', 'scan', 'batch', 'delete-range', 'batch-get'] as const
+export type LoadRequest = keyof typeof usualRequests | (typeof rareRequests)[number]
+
+/** Longer than a Raft message of some runs, a value that is stored apart, a chunk of a snapshot, and a page of a scan. */
+const LENGTHS = [0, 300, 5_000, 70_000, 300_000, 5_000_000] as const
+/** As many bytes in all values of one length, so that long ones are rare. */
+const BYTES_OF_LENGTH = 20_000
+/** Then new keys are used, which keeps the history of each short enough to check. */
+const OPERATIONS_PER_KEY = 12
+/** The keys of a table. Later sets of keys have a number after the name. */
+const NAMES = ['ada', 'bob', 'cal', 'dan', 'eva', 'fay', 'gus', 'hal', 'ian', 'joe', 'kim', 'lou'] as const
+/** Versions are kept for 10 s. */
+const MAX_AGE_MS = 12_000
+
+/** The kind of requests in one run, and how often they come. */
+interface LoadMix {
+  /** Each as often as it is likely. */
+  readonly requests: readonly LoadRequest[]
+  /** Of requests that come together and often concern the same key. */
+  readonly burstSizes: readonly number[]
+  readonly meanBurstIntervalMs: number
+  readonly keys: number
+  /** Of requests for keys that have rested for a while. */
+  readonly oldKeys: number
+  readonly lengths: readonly number[]
+}
+
+function drawMix(random: Random): LoadMix {
+  const usual = Object.entries(usualRequests) as ReadonlyArray<[LoadRequest, number]>
+  const rare = rareRequests.map((request) => [request, random.pick([0, 1, 3])] as const)
+  return {
+    requests: [...usual, ...rare].flatMap(([request, weight]) => Array<LoadRequest>(weight).fill(request)),
+    burstSizes: random.pick([[1], [1, 1, 2, 5], [1, 1, 2, 5], [2, 8]]),
+    meanBurstIntervalMs: random.pick([100, 150, 150, 400]),
+    keys: random.pick([3, 5, 5, 12]),
+    oldKeys: random.pick([0, 0.1, 0.3]),
+    lengths: random.chance(0.5) ? [] : LENGTHS.filter(() => random.chance(0.4)),
+  }
+}
+
+/** Draws the requests of clients for single pairs and ranges. */
+export class LoadSource {
+  readonly #random: Random
+  readonly #tables: readonly string[]
+  readonly #mix: LoadMix
+  /** That the keys may have, by path. */
+  readonly #values = new Map<string, string>()
+  #operations = 0
+
+  /** @param tables at least one, and always the present ones */
+  constructor(random: Random, tables: readonly string[]) {
+    this.#random = random
+    this.#tables = tables
+    this.#mix = drawMix(random)
+  }
+
+  nextMs(afterMs: number): number {
+    return afterMs + drawExponential(this.#mix.meanBurstIntervalMs, this.#random)
+  }
+
+  burst(atMs: number): readonly DrawnAction[] {
+    const random = this.#random
+    const key = this.key()
+    return Array.from({ length: random.pick(this.#mix.burstSizes) }, () => {
+      const path = random.chance(0.7) ? key : this.key()
+      return { atMs: atMs + random.fraction() * 3, action: this.request(random.pick(this.#mix.requests), path) }
+    })
+  }
+
+  /** Draws the key of a request that clients may make now. */
+  key(): string {
+    return this.#key(this.#mix.oldKeys)
+  }
+
+  /** Draws any key that the load has used so far. */
+  earlierKey(): string {
+    return this.#key(1)
+  }
+
+  #key(oldKeys: number): string {
+    const random = this.#random
+    const { keys } = this.#mix
+    const newest = Math.floor(this.#operations / (keys * OPERATIONS_PER_KEY))
+    const set = random.chance(oldKeys) ? random.integer(0, newest) : newest
+    return `${random.pick(this.#tables)}/${this.#name()}${set === 0 ? '' : String(set + 1)}`
+  }
+
+  #name(): string {
+    return NAMES[this.#random.integer(1, this.#mix.keys) - 1] ?? ''
+  }
+
+  /** Draws a value to write, a new one each time. */
+  value(path: string): string {
+    this.#operations += 1
+    const length = this.#random.pick([undefined, undefined, undefined, ...this.#mix.lengths])
+    const isLong = length !== undefined && this.#random.chance(Math.min(1, BYTES_OF_LENGTH / length))
+    const value = `v${String(this.#operations)}${isLong && length > 0 ? ` of ${String(length)} bytes` : ''}`
+    this.#values.set(path, value)
+    return value
+  }
+
+  /** Draws the values of a request of this kind. */
+  request(request: LoadRequest, path: string): Action {
+    const random = this.#random
+    const other = () => this.key()
+    const expected = (of: string) => this.#values.get(of) ?? ''
+    switch (request) {
+      case 'get':
+        return action('get KEY', path)
+      case 'put':
+        return this.#mix.lengths.includes(0) && random.chance(0.1)
+          ? action('put KEY VALUE', path, '')
+          : action('put KEY VALUE', path, this.value(path))
+      case 'compare-and-set': {
+        const before = expected(path)
+        return action('put KEY VALUE if VALUE', path, this.value(path), before)
+      }
+      case 'delete':
+        this.#values.delete(path)
+        return action('delete KEY', path)
+      case 'insert':
+        return action('insert KEY VALUE', path, this.value(path))
+      case 'as-of':
+        return action('get KEY as of MS', path, String(random.integer(0, random.pick([100, MAX_AGE_MS]))))
+      case 'scan':
+        return this.#scan(path)
+      case 'delete-range':
+        return action('delete-range KEY to KEY', path, `${path}${random.pick(['0', 'z'])}`)
+      case 'batch-get': {
+        // Nearby keys in random order, so that a split can fall between them.
+        const neighbour = () => path.replace(/\/[a-z]+/, `/${this.#name()}`)
+        return action('get-many KEY and KEY and KEY', path, neighbour(), neighbour())
+      }
+      case 'batch':
+        return this.#batch(path, other())
+    }
+  }
+
+  #scan(path: string): Action {
+    const random = this.#random
+    const table = path.slice(0, path.indexOf('/'))
+    const start = random.chance(0.5) ? `${table}/a` : path
+    const end = random.chance(0.5) ? `${table}/z` : `${start}z`
+    const page = random.pick(['', '', 'page=1', 'page=2', 'page=5'])
+    const limit = random.pick(['', '', 'limit=1', 'limit=3'])
+    const pause = random.pick(['', '', 'pause=20', 'pause=200'])
+    return action('scan KEY to KEY PAGING? PAGING? PAGING?', start, end, ...[page, limit, pause].filter(Boolean))
+  }
+
+  #batch(first: string, second: string): Action {
+    const random = this.#random
+    const choice = random.integer(1, 4)
+    if (first === second || choice === 1) return action('batch delete KEY and KEY', first, second)
+    const before = [first, second].map((path) => this.#values.get(path) ?? '')
+    const [one, other] = [this.value(first), this.value(second)]
+    if (choice === 2) return action('batch insert KEY VALUE and KEY VALUE', first, one, second, other)
+    if (choice === 3) return action('batch put KEY VALUE and KEY VALUE', first, one, second, other)
+    const [expected = '', otherExpected = ''] = before
+    const values = [first, one, expected, second, other, otherExpected]
+    return action('batch put KEY VALUE if VALUE and KEY VALUE if VALUE', ...values)
+  }
+}

@@ -1,0 +1,57 @@
+import { TOPOLOGY_LIMITS } from '../../../../database/cluster/cluster-topology'
+import type { Random } from '../../../../base/env'
+import type { Weights } from './draw-focus'
+import type { RunSettings } from '../run-settings'
+import type { SettingOverrides } from '../setting-overrides'
+import { nodeSettingsOf, overrideRules } from '../setting-overrides'
+
+/** The chance that a setting differs from its default. Most runs have a few that do. */
+const OVERRIDE_CHANCE = 0.2
+/** These settings change the path through the code, not just the timing. */
+const OFTEN_CHANGED = ['readMode', 'replicas']
+const OFTEN_CHANCE = 0.35
+/** The chance of a store count that the focus does not name. Large clusters spend their events on heartbeats. */
+const ANY_SIZE_CHANCE = 0.1
+
+/** Draws the cluster, the network and the disks of a run. */
+export function drawSettings(seed: string, random: Random, { isDurable, stores }: Weights): RunSettings {
+  // The more time messages take, the more requests meet.
+  const least = random.pick([0.1, 0.2, 1, 5])
+  // The rest of a seed does not depend on it.
+  const storage = random.fork('storage')
+  const size = random.fork('size')
+  return {
+    seed,
+    coordinators: random.pick([1, 1, 2, 3, 3, 3, 3, 4, 4, 5]),
+    stores: size.chance(ANY_SIZE_CHANCE) ? size.integer(1, TOPOLOGY_LIMITS.stores) : random.pick(stores),
+    network: {
+      delay: [least, (10 * least * random.pick([1, 3, 10])) / 10],
+      ...{ loss: 0, duplicate: 0, reorder: random.fork('reorder').pick([0, 0.01, 0.1, 0.1]) },
+    },
+    disk: {
+      sync: random.pick([
+        [0.1, 1],
+        [0.5, 5],
+        [0, 0.1],
+      ] as const),
+    },
+    engine: storage.pick([isDurable ? 'durable' : undefined, 'durable']),
+    segmentBytes: storage.pick([undefined, 1_000, 10_000]),
+    messageBytes: random.fork('messages').pick([undefined, undefined, undefined, 1, 2_000]),
+    overrides: drawOverrides(random),
+    program: undefined,
+  }
+}
+
+function drawOverrides(random: Random): SettingOverrides | undefined {
+  const overrides: Record<string, string> = {}
+  for (const [name, { drawn }] of overrideRules) {
+    // A new setting does not change the others of a seed.
+    const own = random.fork(`setting ${name}`)
+    if (own.chance(OFTEN_CHANGED.includes(name) ? OFTEN_CHANCE : OVERRIDE_CHANCE)) overrides[name] = own.pick(drawn)
+  }
+  const { electionTimeoutMs, heartbeatMs } = nodeSettingsOf(overrides).raft
+  // Otherwise, each late heartbeat would cause an election.
+  if (2 * heartbeatMs > electionTimeoutMs) overrides['raft.heartbeatMs'] = String(electionTimeoutMs / 4)
+  return Object.keys(overrides).length === 0 ? undefined : overrides
+}

@@ -1,0 +1,325 @@
+import type { Random } from '../../../../base/env'
+import { drawExponential } from '../../../../base/env/simulated'
+import type { Action, TransactionShape } from '../actions'
+import { action, SHORT_TTL_MS } from '../actions'
+import type { ClientStop, StopCall, StopMoment } from '../clients/client-process'
+import { stopMoments } from '../clients/client-process'
+import type { DrawnAction, LoadSource, LoadRequest } from './draw-load'
+import { actionsAt } from './draw-load'
+import type { TransactionSource } from './draw-transactions'
+import { splitPath } from '../clients/used-table'
+
+/** The calls at which a client can stop. Repeated entries are more likely. A number picks one of several such calls. */
+type Calls = ReadonlyArray<StopCall | `${StopCall} ${number}`>
+
+/** Two lists are in one region or two, so a commit has one or two calls of each kind. */
+const earlyCommit: Calls = ['timestamp', 'prewrite', 'prewrite', 'prewrite 2', 'prewrite 2', 'commit']
+const locking: Calls = ['timestamp 2', 'lock', 'lock 2', 'lock 3', 'lock 4']
+const callsOfShape: ReadonlyArray<readonly [TransactionShape, Calls]> = [
+  ['optimistic', ['timestamp', 'read 2', 'prewrite', 'prewrite 2', 'timestamp 2', 'commit', 'commit', 'commit 2']],
+  ['optimistic', ['timestamp 2', 'commit']],
+  ['early', [...earlyCommit, 'read', 'read 2']],
+  ['early', earlyCommit],
+  ['pessimistic', [...earlyCommit, ...locking]],
+  ['pessimistic', earlyCommit],
+  ['rolled-back', ['timestamp', 'rollback', ...locking]],
+]
+/** The call that decides the result of a transaction in two regions, and whether it comes late or once more. */
+type LateCall = readonly [TransactionShape | 'reader', StopMoment, call: Calls[number]]
+/** Each rest has all of these: random stops would rarely hit them, and most depend on what stores have collected. */
+const lateCalls: readonly LateCall[] = [
+  ['optimistic', 'before', 'commit'],
+  ['optimistic', 'during', 'commit'],
+  ['early', 'before', 'prewrite 2'],
+  ['early', 'during', 'prewrite 2'],
+  ['pessimistic', 'before', 'prewrite 2'],
+  ['reader', 'before', 'read'],
+  ['reader', 'before', 'read 2'],
+]
+/** The shapes for the other clients, because the usual load of a run may roll back all its transactions. */
+const committing = ['optimistic', 'early', 'pessimistic'] as const
+const callsOfReader: Calls = ['timestamp', 'read', 'read 2']
+const callsOfResolver: Calls = ['check', 'check 2', 'resolve']
+const callsOfRequest: ReadonlyArray<readonly [LoadRequest, Calls]> = [
+  ['get', ['read']],
+  ['as-of', ['read']],
+  ['scan', ['read', 'read 2', 'page', 'page 2']],
+  ['scan', ['page']],
+  ...(['put', 'put', 'compare-and-set', 'insert', 'delete', 'batch'] as const).map(
+    (each) => [each, ['write']] as const,
+  ),
+]
+const requestsAfterRest = ['put', 'insert', 'compare-and-set', 'delete', 'batch', 'scan', 'get'] as const
+/** Includes the calls that look up regions and leaders. */
+const MOST_CALLS = 14
+
+/** The shortest and longest time of a stop: within the life of its locks, about as long, and longer. */
+const STOP_MS = [
+  [5, 300],
+  [SHORT_TTL_MS - 300, SHORT_TTL_MS + 300],
+  [SHORT_TTL_MS + 500, 4_000],
+  [SHORT_TTL_MS + 500, 4_000],
+] as const
+/** Time for the write that gives a key its first value. */
+const LEAD_MS = 300
+/** Time for other clients to end the transactions of those that stopped at the beginning of a rest. */
+const BEFORE_REST_MS = 3_000
+/** A multiple of the time that versions are kept. Stores collect four times in that time, and rows need two passes. */
+const REST_FACTOR = 1.5
+/** Clocks differ by up to 5 s. */
+const REST_MARGIN_MS = 6_000
+/** Clients start within this time before a rest, and resume within it afterwards. */
+const SPREAD_MS = 500
+const REST_CHANCE = 0.9
+/** Counted in events, as the length of a run is: under load, a whole run may last less time than versions are kept. */
+const EVENTS_TO_FIRST_REST = [1_500, 5_500] as const
+const EVENTS_BETWEEN_RESTS = [20_000, 40_000] as const
+
+interface StoppedTransaction {
+  readonly lists: readonly [string, string]
+  /** The stop and the request. */
+  readonly stopped: readonly Action[]
+  readonly isReader: boolean
+}
+
+export interface Rest {
+  readonly actions: readonly DrawnAction[]
+  /** All clients are idle during this period. */
+  readonly quietMs: readonly [from: number, until: number]
+  /** Other requests must wait until then. */
+  readonly endMs: number
+}
+
+export interface StopSourceParts {
+  readonly load: LoadSource
+  /** Undefined if the run has none. */
+  readonly transactions: TransactionSource | undefined
+  readonly stores: readonly string[]
+  /** 0 if versions are never collected. */
+  readonly keepVersionsMs: number
+}
+
+/** Draws clients that stop in the middle of a request, what others do with their keys meanwhile, and rests of all clients. */
+export class StopSource {
+  readonly #random: Random
+  readonly #load: LoadSource
+  readonly #transactions: TransactionSource | undefined
+  readonly #stores: readonly string[]
+  readonly #meanStopIntervalMs: number
+  readonly #keepVersionsMs: number
+  #restEvent: number
+  #ownLists = 0
+
+  constructor(random: Random, { load, transactions, stores, keepVersionsMs }: StopSourceParts) {
+    this.#keepVersionsMs = keepVersionsMs
+    this.#random = random
+    this.#load = load
+    this.#transactions = transactions
+    this.#stores = stores
+    this.#meanStopIntervalMs = random.pick([Infinity, 4_000, 4_000, 1_000])
+    const hasRests = keepVersionsMs > 0 && random.chance(REST_CHANCE)
+    this.#restEvent = hasRests ? random.integer(...EVENTS_TO_FIRST_REST) : Infinity
+  }
+
+  /** The event of the run at which the next rest is due; Infinity if it has none. */
+  get restEvent(): number {
+    return this.#restEvent
+  }
+
+  /** Often puts the two lists of a transaction that stops into different regions, even if their table has one partition. */
+  prepare(atMs: number): readonly DrawnAction[] {
+    const isNeeded = Math.min(this.#meanStopIntervalMs, this.#restEvent) < Infinity && this.#random.chance(0.7)
+    return isNeeded && this.#transactions ? actionsAt(atMs, action('split KEY', this.#transactions.list('m'))) : []
+  }
+
+  /** Infinity if the run has no stops. */
+  nextStopMs(afterMs: number): number {
+    const meanMs = this.#meanStopIntervalMs
+    return meanMs === Infinity ? Infinity : afterMs + drawExponential(meanMs, this.#random)
+  }
+
+  /** One client stops for up to a few seconds. */
+  stop(atMs: number): readonly DrawnAction[] {
+    const [least, most] = this.#random.pick(STOP_MS)
+    return this.#stop(atMs, this.#random.integer(least, most))
+  }
+
+  /**
+   * Clients leave deletions, rollbacks and locks behind, and some stop. When stores have collected the old versions, these continue, and
+   * others use the same keys again.
+   *
+   * @param atMs when the cluster works again
+   */
+  rest(atMs: number): Rest {
+    const random = this.#random
+    this.#restEvent += random.integer(...EVENTS_BETWEEN_RESTS)
+    const forMs = BEFORE_REST_MS + REST_FACTOR * this.#keepVersionsMs + REST_MARGIN_MS
+    const some = (count: number, draw: (startMs: number) => readonly DrawnAction[]) =>
+      Array.from({ length: count }, () => draw(atMs + random.fraction() * SPREAD_MS)).flat()
+    const actions = [
+      ...lateCalls.flatMap((late) => some(1, (startMs) => this.#stopLateCall(late, startMs, forMs))),
+      // These clients resume while their transaction records still exist.
+      ...some(2, (startMs) => this.#stopLateCall(random.pick(lateCalls), startMs, SHORT_TTL_MS + 3 * LEAD_MS)),
+      ...some(4, (startMs) => this.#stop(startMs, forMs)),
+      ...some(4, (startMs) => this.#restingLists(startMs, forMs)),
+      ...some(5, (startMs) => this.#restingKey(startMs, forMs)),
+      ...some(12, (startMs) => this.#useAgain(this.#load.earlierKey(), startMs, forMs)),
+    ]
+    const quietMs = [atMs + SPREAD_MS + BEFORE_REST_MS + LEAD_MS, atMs + forMs - LEAD_MS] as const
+    return { actions, quietMs, endMs: atMs + forMs + SPREAD_MS + 3 * LEAD_MS }
+  }
+
+  #stop(atMs: number, forMs: number): readonly DrawnAction[] {
+    const transactions = this.#transactions
+    if (transactions !== undefined && this.#random.chance(0.75)) return this.#stopTransaction(transactions, atMs, forMs)
+    const random = this.#random
+    const key = this.#load.key()
+    const [request, calls] = random.pick(callsOfRequest)
+    return [
+      ...actionsAt(atMs, this.#load.request('put', key)),
+      ...actionsAt(atMs + LEAD_MS, this.#stopAt(calls, forMs), this.#longRequest(request, key)),
+      ...actionsAt(this.#meanwhile(atMs, forMs), this.#load.request(random.pick(['put', 'delete']), key)),
+      ...this.#change(key, atMs, forMs),
+      ...actionsAt(atMs + 2 * LEAD_MS + forMs, action('get KEY', key)),
+    ]
+  }
+
+  /** A scan needs several pages to stop between them, and a read of the past needs a version. */
+  #longRequest(request: LoadRequest, key: string): Action {
+    if (request === 'as-of') return action('get KEY as of MS', key, '0')
+    if (request !== 'scan') return this.#load.request(request, key)
+    const [table] = splitPath(key)
+    return action('scan KEY to KEY PAGING? PAGING? PAGING?', `${table}/a`, `${table}/z`, 'page=1')
+  }
+
+  #stopTransaction(transactions: TransactionSource, atMs: number, forMs: number): readonly DrawnAction[] {
+    const random = this.#random
+    const lists = this.#lists(transactions)
+    const [shape, calls] = random.pick(callsOfShape)
+    const read = random.chance(0.3) ? transactions.readAll : action('read KEY and KEY', ...lists)
+    const isReader = random.chance(0.2)
+    const stopped = isReader
+      ? [this.#stopAt(callsOfReader, forMs), read]
+      : [this.#stopAt(calls, forMs), transactions.append(lists, shape)]
+    return this.#surround(transactions, { lists, stopped, isReader }, atMs, forMs)
+  }
+
+  /** Its client is suspended: after a pause, it would have no time left for the call. */
+  #stopLateCall([shape, moment, call]: LateCall, atMs: number, forMs: number): readonly DrawnAction[] {
+    const transactions = this.#transactions
+    if (transactions === undefined) return []
+    const lists = this.#lists(transactions)
+    const isReader = shape === 'reader'
+    const request = isReader ? action('read KEY and KEY', ...lists) : transactions.append(lists, shape)
+    const stopped = [stopAction('suspend', forMs, moment, call), request]
+    return this.#surround(transactions, { lists, stopped, isReader }, atMs, forMs)
+  }
+
+  /** Adds what others do with the lists of a transaction before it stops, meanwhile, and afterwards. */
+  #surround(
+    transactions: TransactionSource,
+    { lists, stopped, isReader }: StoppedTransaction,
+    atMs: number,
+    forMs: number,
+  ): readonly DrawnAction[] {
+    const random = this.#random
+    const read = action('read KEY and KEY', ...lists)
+    const append = (to: readonly string[]) => transactions.append(to, random.pick(committing))
+    const othersMs = this.#meanwhile(atMs, forMs)
+    // The client that ends the transaction can stop, too. If no client does, the coordinators end it.
+    const reader = random.pick([[], [read], [read], [this.#stopAt(callsOfResolver, forMs), read]])
+    // A newer value lets stores collect the older ones, but also refuses a late writer. So often only one list gets one.
+    const [first, second] = lists
+    const [, third] = this.#lists(transactions)
+    const written = random.pick([lists, [second, first], [first, third], [first, third], [second, third]])
+    // Up to two writes, because only every second one deletes the row after a list.
+    const writes = Array.from({ length: random.pick(isReader ? [1, 2] : [0, 1, 1, 1, 2]) }, (_, place) =>
+      actionsAt(othersMs + LEAD_MS * (place + 1), append(written)),
+    )
+    const endMs = atMs + LEAD_MS + forMs + random.fraction() * random.pick([10, LEAD_MS])
+    const halfway = [stopAction('pause', 2 * LEAD_MS, 'before', 'commit'), transactions.append(written, 'optimistic')]
+    return [
+      // A reader can only go wrong if there is a value in its snapshot.
+      ...(isReader || random.chance(0.3) ? actionsAt(atMs, transactions.append(lists, 'early')) : []),
+      ...actionsAt(atMs + LEAD_MS, ...stopped),
+      ...actionsAt(othersMs, ...reader),
+      ...writes.flat(),
+      ...this.#change(random.pick(lists), atMs, forMs),
+      // By the time the client resumes, another client may have locked its rows.
+      ...(forMs > LEAD_MS && forMs < BEFORE_REST_MS && random.chance(0.5) ? actionsAt(atMs + forMs, ...halfway) : []),
+      ...actionsAt(endMs, read),
+      ...(random.chance(0.2) ? actionsAt(endMs + LEAD_MS, append(written)) : []),
+    ]
+  }
+
+  #restingKey(atMs: number, forMs: number): readonly DrawnAction[] {
+    const key = this.#load.earlierKey()
+    return [
+      ...actionsAt(atMs, this.#load.request('put', key)),
+      ...actionsAt(
+        atMs + BEFORE_REST_MS - 500,
+        this.#load.request(this.#random.pick(['put', 'delete', 'delete']), key),
+      ),
+      ...this.#change(key, atMs, forMs),
+      // Asks for the first value, which is collected.
+      ...actionsAt(atMs + forMs, action('get KEY as of MS', key, String(forMs - 2 * LEAD_MS))),
+      ...this.#useAgain(key, atMs, forMs),
+    ]
+  }
+
+  #useAgain(key: string, atMs: number, forMs: number): readonly DrawnAction[] {
+    return [
+      ...actionsAt(atMs + forMs, this.#load.request(this.#random.pick(requestsAfterRest), key)),
+      ...actionsAt(atMs + forMs + 100, action('get KEY', key)),
+    ]
+  }
+
+  /** The client of the last transaction before the rest dies. The usual load has left versions behind, too. */
+  #restingLists(atMs: number, forMs: number): readonly DrawnAction[] {
+    const transactions = this.#transactions
+    if (transactions === undefined) return []
+    const lists = this.#lists(transactions)
+    return [
+      ...actionsAt(atMs + LEAD_MS, transactions.dyingAppend(lists)),
+      ...actionsAt(atMs + forMs, transactions.append(lists)),
+      ...actionsAt(atMs + forMs, action('read KEY and KEY', transactions.list(), transactions.list())),
+    ]
+  }
+
+  /** The lists of the usual load are often locked, so a transaction would rarely reach its last calls. */
+  #lists(transactions: TransactionSource): readonly [string, string] {
+    this.#ownLists += 1
+    const own = (name: string) => transactions.list(`${name}${String(this.#ownLists)}`)
+    return [this.#random.chance(0.2) ? transactions.list() : own('a'), own('z')]
+  }
+
+  #stopAt(calls: Calls, forMs: number): Action {
+    const random = this.#random
+    const call = random.chance(0.1) ? `call ${String(random.integer(1, MOST_CALLS))}` : random.pick(calls)
+    return stopAction(random.pick(['pause', 'suspend', 'suspend']), forMs, random.pick(stopMoments), call)
+  }
+
+  /** When others use the keys of a client that has stopped: after its locks have expired, if it stops for that long. */
+  #meanwhile(atMs: number, forMs: number): number {
+    const latestMs = Math.min(forMs, BEFORE_REST_MS - 700)
+    const earliestMs = latestMs > SHORT_TTL_MS + 300 ? SHORT_TTL_MS + 300 : latestMs / 2
+    return atMs + LEAD_MS + earliestMs + this.#random.fraction() * (latestMs - earliestMs)
+  }
+
+  /** Sometimes gives the key another region or leader before its next use. The new one must know what was collected. */
+  #change(key: string, atMs: number, forMs: number): readonly DrawnAction[] {
+    const random = this.#random
+    if (forMs < SHORT_TTL_MS || random.chance(0.85)) return []
+    const changeMs = atMs + forMs - random.fraction() * Math.min(forMs, 3_000)
+    const split = action('split KEY', key)
+    return random.pick([
+      actionsAt(changeMs, split),
+      [...actionsAt(atMs + forMs / 8, split), ...actionsAt(changeMs, action('merge KEY', key))],
+      actionsAt(changeMs, action('move KEY to NODE', key, random.pick(this.#stores))),
+      actionsAt(changeMs, action('transfer KEY', key)),
+    ])
+  }
+}
+
+const stopAction = (how: ClientStop['how'], forMs: number, moment: StopMoment, call: string): Action =>
+  action(`${how}-client for MS MOMENT CALL COUNT?`, String(forMs), moment, ...call.split(' '))

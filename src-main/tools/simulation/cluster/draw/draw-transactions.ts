@@ -1,0 +1,122 @@
+import type { Random } from '../../../../base/env'
+import { drawExponential } from '../../../../base/env/simulated'
+import { valuesOf } from '../../common/statements'
+import type { Action, TransactionShape } from '../actions'
+import { action, transactionShapes } from '../actions'
+
+const TABLE = 'lists'
+const shapes = Object.keys(transactionShapes) as readonly TransactionShape[]
+/** Longer than the time that old versions are kept. */
+const MAX_PAUSE_MS = 12_000
+/** A transaction with two lists needs about this many, with its commit. */
+const MOST_CALLS = 12
+/** The number of repeated reads, which together last as long as most commits. */
+const READS = '5'
+/** Long enough that a transaction stores the value apart from its write record. */
+const LONG_ROW_BYTES = 300
+
+/** The kind of transactions in one run, and how often they come. */
+interface TransactionMix {
+  readonly regions: number
+  readonly lists: number
+  readonly meanIntervalMs: number
+  readonly shapes: readonly TransactionShape[]
+  /** Of transactions that stay open for a while. */
+  readonly pauses: number
+  readonly areRowsLong: boolean
+  /** Of transactions whose lists others read until they have committed. */
+  readonly watched: number
+  /** The actions that change the regions of the lists. */
+  readonly changes: readonly string[]
+}
+
+/** Draws transactions that append to few lists or read them. */
+export class TransactionSource {
+  readonly readAll = action('read-all NAME', TABLE)
+  readonly #random: Random
+  readonly #stores: readonly string[]
+  readonly #mix: TransactionMix
+  #count = 0
+  #last: string | undefined
+
+  /** @param faults of this run */
+  constructor(random: Random, stores: readonly string[], faults: readonly string[]) {
+    this.#random = random
+    this.#stores = stores
+    this.#mix = {
+      regions: random.integer(1, 4),
+      lists: random.pick([3, 6, 30]),
+      meanIntervalMs: random.pick([100, 200, 500]),
+      shapes: random.pick([shapes, [random.pick(shapes)]]),
+      pauses: random.pick([0, 0.1]),
+      areRowsLong: random.chance(0.3),
+      watched: random.pick([0, 0.3, 1]),
+      changes: ['split', 'merge', 'move', 'transfer'].filter((change) => faults.includes(change)),
+    }
+  }
+
+  get table(): Action {
+    return action('transactional-table NAME REGIONS?', TABLE, String(this.#mix.regions))
+  }
+
+  nextMs(afterMs: number): number {
+    return afterMs + drawExponential(this.#mix.meanIntervalMs, this.#random)
+  }
+
+  /** Draws the next transactions, which start at about the same time. */
+  next(): readonly Action[] {
+    const next = this.#draw()
+    const [first, second] = valuesOf(next, 'KEY')
+    const isWatched = next.form.startsWith('append') && this.#random.chance(this.#mix.watched)
+    if (!isWatched || first === undefined || second === undefined) return [next]
+    return [next, action('read KEY and KEY COUNT times', first, second, READS)]
+  }
+
+  /** The path of a list. @param name default: one of those that the usual load shares */
+  list(name = String(this.#random.integer(1, this.#mix.lists))): string {
+    return `${TABLE}/${name}`
+  }
+
+  /** @param lists two paths @param pauseMs before the commit */
+  append(lists: readonly string[], shape = this.#random.pick(this.#mix.shapes), pauseMs?: string): Action {
+    const pause = pauseMs === undefined ? [] : [pauseMs]
+    return action('append VALUE to KEY and KEY as SHAPE MS?', this.#value(), ...lists, shape, ...pause)
+  }
+
+  /** Its client dies after one of its calls. @param lists two paths */
+  dyingAppend(lists: readonly string[]): Action {
+    const calls = String(this.#random.integer(1, MOST_CALLS))
+    return action('append VALUE to KEY and KEY for COUNT calls', this.#value(), ...lists, calls)
+  }
+
+  #draw(): Action {
+    const random = this.#random
+    // Transactions that come together often meet.
+    const first = this.#last !== undefined && random.chance(0.5) ? this.#last : this.list()
+    const second = this.list()
+    this.#last = first
+    const pause = random.chance(this.#mix.pauses)
+      ? String(random.integer(1, random.pick([500, MAX_PAUSE_MS])))
+      : undefined
+    const choice = random.integer(1, 20)
+    if (choice <= 11 && first !== second) {
+      return choice > 9 ? this.dyingAppend([first, second]) : this.append([first, second], undefined, pause)
+    }
+    if (choice === 12 && this.#mix.changes.length > 0) return this.#change(random.pick(this.#mix.changes), first)
+    if (choice <= 14) return this.readAll
+    if (pause !== undefined) return action('read KEY and KEY again after MS', first, second, pause)
+    return action('read KEY and KEY', first, second)
+  }
+
+  #change(change: string, list: string): Action {
+    if (change === 'split') return action('split KEY', list)
+    if (change === 'merge') return action('merge KEY', list)
+    const store = this.#random.pick(this.#stores)
+    return change === 'move' ? action('move KEY to NODE', list, store) : action('transfer KEY to NODE', list, store)
+  }
+
+  #value(): string {
+    this.#count += 1
+    return `${String(this.#count)}${this.#mix.areRowsLong ? ` of ${String(LONG_ROW_BYTES)} bytes` : ''}`
+  }
+}

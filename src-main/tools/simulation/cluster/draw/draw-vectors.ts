@@ -1,0 +1,73 @@
+import type { Random } from '../../../../base/env'
+import { drawExponential } from '../../../../base/env/simulated'
+import type { Action } from '../actions'
+import { action, MOST_VECTORS, vectorIndexTypes } from '../actions'
+import type { DrawnAction } from './draw-load'
+
+const TABLE = 'vectors'
+/** Large enough that two values of a vector rarely have the same distance. */
+const LAST_POINT = 2_000
+
+/** Draws the requests for a table of vectors. */
+export class VectorSource {
+  readonly table: Action
+  readonly #random: Random
+  /** With few, requests meet each other. With many, an index is built in several parts. */
+  readonly #ids: number
+  readonly #meanIntervalMs: number
+
+  constructor(random: Random) {
+    this.#random = random
+    this.#ids = random.pick([8, 30, 30, 400])
+    this.#meanIntervalMs = random.pick([100, 200, 500])
+    this.table = action(
+      'vector-table NAME INDEX REGIONS?',
+      TABLE,
+      random.pick(vectorIndexTypes),
+      random.pick(['1', '1', '2']),
+    )
+  }
+
+  nextMs(afterMs: number): number {
+    return afterMs + drawExponential(this.#meanIntervalMs, this.#random)
+  }
+
+  key(): string {
+    return `${TABLE}/${String(this.#random.integer(1, this.#ids))}`
+  }
+
+  burst(atMs: number): readonly DrawnAction[] {
+    const random = this.#random
+    return Array.from({ length: random.pick([1, 1, 2, 4]) }, () => {
+      const choice = random.integer(1, 10)
+      const count = random.chance(0.3) ? [String(random.integer(2, this.#ids))] : []
+      const drawn =
+        choice <= 4
+          ? this.#search()
+          : choice <= 8
+            ? action('put-vector KEY at POINT VECTORS?', this.key(), this.#point(), ...count)
+            : action('delete-vector KEY VECTORS?', this.key(), ...count)
+      return { atMs: atMs + random.fraction() * 5, action: drawn }
+    })
+  }
+
+  /** Faults come with reads and writes of their key. For a vector, these become a search and a write of a vector. */
+  adapt(planned: Action): Action {
+    const [key = ''] = planned.values
+    if (!key.startsWith(`${TABLE}/`)) return planned
+    if (planned.form === 'put KEY VALUE') return action('put-vector KEY at POINT VECTORS?', key, this.#point())
+    return planned.form === 'get KEY' ? this.#search() : planned
+  }
+
+  #search(): Action {
+    const k = this.#random.pick([1, 5, MOST_VECTORS, MOST_VECTORS])
+    const form = this.#random.chance(0.4)
+      ? 'search NAME for VECTORS odd near POINT'
+      : 'search NAME for VECTORS near POINT'
+    return action(form, TABLE, String(k), this.#point())
+  }
+
+  #point(): string {
+    return String(this.#random.integer(1, LAST_POINT))
+  }
+}

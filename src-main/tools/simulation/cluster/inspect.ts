@@ -1,0 +1,34 @@
+import { isSideEffectFree } from '../../../database/client/calls/side-effect-free'
+import type { Env } from '../../../base/env'
+import type { Simulation } from '../../../base/env/simulated'
+import type { LocalNetwork } from '../../../database/rpc/local/local-network'
+import type { RpcChannels } from '../../../database/rpc/rpc-channel'
+
+export interface Inspection<T> {
+  readonly value: T
+  /** Whether the run may continue differently than without the inspection. */
+  readonly hasSideEffects: boolean
+}
+
+/** Must use this clock and this generator, not those of the run. */
+export type InspectionQuery<T> = (channels: RpcChannels, env: Pick<Env, 'clock' | 'random'>) => Promise<T>
+
+export async function inspect<T>(
+  simulation: Simulation,
+  network: LocalNetwork,
+  query: InspectionQuery<T>,
+): Promise<Inspection<T>> {
+  const activity = (): string =>
+    [network.messageCount, network.callsInProgress, ...simulation.nodes.map(({ disk }) => disk.mutationCount)].join()
+  let activityBefore = ''
+  let isProven = true
+  const { value, timerChanges } = await simulation.clock.runOutOfBand((clock) => {
+    activityBefore = activity()
+    const own = network.withClock(clock)
+    own.onMessage = ({ method }) => {
+      isProven &&= isSideEffectFree(method)
+    }
+    return query(own.channels('inspection'), { clock, random: simulation.random.fork('inspection') })
+  })
+  return { value, hasSideEffects: !isProven || timerChanges > 0 || activity() !== activityBefore }
+}

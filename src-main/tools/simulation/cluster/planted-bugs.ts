@@ -1,0 +1,106 @@
+import type { OpenNode } from '../../../database/cluster/node/node-surroundings'
+import type { RaftLogStore } from '../../../database/raft/log/raft-log-store'
+import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import { StoreNode } from '../../../database/store/store-node'
+import { ForwardingLog } from '../forwarding-log'
+import type { Focus } from './draw/draw-focus'
+
+/** A defect that users can plant, to see how it shows and how a search finds it. */
+export interface PlantedBug {
+  /** Checks that would notice the defect itself, besides the `promiseChecks`. Without them, the run continues until it does harm. */
+  readonly unnoticedBy?: readonly string[]
+  /** Whether it shows only if a leader wakes up after it was replaced. Random faults rarely do that, so each run begins with it. */
+  readonly needsOldLeader?: boolean
+  /** The workload that is needed to expose it. */
+  readonly focus?: Focus
+  /** Wraps the Raft logs of all regions. */
+  readonly log?: (inner: RaftLogStore) => RaftLogStore
+  /** Called for each run of a node before it starts. */
+  readonly plant?: (node: OpenNode) => void
+}
+
+export class AcknowledgesBeforeSync extends ForwardingLog {
+  override sync(onWritten?: () => void): Promise<void> {
+    // The sync continues in the background; its failure shows in the next append.
+    super.sync(onWritten).catch(() => undefined)
+    return Promise.resolve()
+  }
+}
+
+/** The stored value of a deleted key. */
+const DELETION = Uint8Array.of(2)
+
+/** By the name in run files. */
+export const plantedBugs = {
+  /** Stores report entries as saved before they are on disk. */
+  'early-answers': {
+    unnoticedBy: ['durable-promises', 'committed-on-quorum', 'durable-recovery'],
+    log: (inner) => new AcknowledgesBeforeSync(inner),
+  },
+  /** Stores answer writes before they have applied them. */
+  'early-results': {
+    // The answers lack a timestamp.
+    unnoticedBy: ['timestamps-grow'],
+    plant: ({ role }) => {
+      if (!(role instanceof StoreNode)) return
+      const { storage } = role
+      const write = storage.writeToRegion.bind(storage)
+      storage.writeToRegion = (context, datum) => {
+        write(context, datum).catch(() => undefined)
+        return Promise.resolve({ ts: 0n, keyStates: [true] })
+      }
+    },
+  },
+  /** A leader answers reads although another one has been elected. */
+  'long-leases': {
+    needsOldLeader: true,
+    plant: ({ role, raftManager }) => {
+      if (!(role instanceof StoreNode)) return
+      const open = raftManager.open.bind(raftManager)
+      raftManager.open = (options) => open({ ...options, settings: { ...options.settings, leaseMs: 20_000 } })
+    },
+  },
+  /** The index of a new leader lacks the vectors of the last write. DingoDB 4.0.0 has a similar defect. */
+  'lost-vectors': {
+    focus: 'vectors',
+    plant: ({ role }) => {
+      if (!(role instanceof StoreNode)) return
+      const { vectorIndexes, options } = role
+      let last: readonly RawWriteOperation[] = []
+      const write = options.rawEngine.write.bind(options.rawEngine)
+      options.rawEngine.write = (batch, how) => {
+        const of = (family: string) => batch.operations.filter(({ columnFamily }) => columnFamily === family)
+        if (of('vector_scalar').length > 0) last = of('default')
+        return write(batch, how)
+      }
+      const damaged = new WeakSet<object>()
+      const ready = vectorIndexes.ready.bind(vectorIndexes)
+      vectorIndexes.ready = async (regionId) => {
+        const index = await ready(regionId)
+        if (!damaged.has(index)) index.written(last.map((operation) => ({ ...operation, value: DELETION })))
+        damaged.add(index)
+        return index
+      }
+    },
+  },
+  /** Stores apply each command twice. */
+  'double-writes': {
+    plant: ({ role, raftManager }) => {
+      if (!(role instanceof StoreNode)) return
+      const open = raftManager.open.bind(raftManager)
+      raftManager.open = (options) => {
+        const { stateMachine } = options
+        const apply = stateMachine.apply.bind(stateMachine)
+        stateMachine.apply = async (batch) => {
+          await apply(batch)
+          return apply(batch)
+        }
+        return open(options)
+      }
+    },
+  },
+} as const satisfies Readonly<Record<string, PlantedBug>>
+
+export type PlantedBugName = keyof typeof plantedBugs
+
+export const isPlantedBug = (name: string): name is PlantedBugName => Object.hasOwn(plantedBugs, name)

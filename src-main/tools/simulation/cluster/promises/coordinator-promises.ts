@@ -1,0 +1,75 @@
+import type { MetaStateMachine } from '../../../../database/coordinator/meta/meta-state-machine'
+import { counterOf, regions, timestampBounds } from '../../../../database/coordinator/meta/meta-table'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import { IdEpochType } from '../../../../database/rpc/generated/dingodb/coordinator_pb'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { LOGICAL_BITS } from '../../../../database/model/keys/timestamp'
+import { text } from '../../../../words/text'
+import type { OpenLock } from './one-outcome'
+import type { ReportPromise } from './promise-checks'
+
+/** The limits that the coordinators have committed. They only rise, and all nodes stay below them. */
+export class CoordinatorPromises {
+  /** Stores may remove old versions up to here. */
+  safePoint = 0n
+  /** Stores may remove records of transactions up to here: older locks are resolved. */
+  transactionSafePoint = 0n
+  /** All timestamps must be below this bound, because the next leader begins there. */
+  #bound = 0n
+  #index = 0
+  /**
+   * The term and the open locks when {@link transactionSafePoint} last rose. The next search for old locks starts after that, unless
+   * the leader changes. Newer locks may have been written after that search.
+   */
+  #earlier: { readonly term: number; readonly locks: readonly OpenLock[] } | undefined
+  readonly #report: ReportPromise
+  readonly #openLocks: () => readonly OpenLock[]
+
+  constructor(report: ReportPromise, openLocks: () => readonly OpenLock[]) {
+    this.#openLocks = openLocks
+    this.#report = report
+  }
+
+  /** Call it when a coordinator has applied entries, before it answers. */
+  applied(nodeId: NodeId, machine: MetaStateMachine): void {
+    const { state, lastIncrementIndex } = machine
+    if (lastIncrementIndex <= this.#index) return
+    this.#index = lastIncrementIndex
+    const risen = (check: 'safe-points' | 'reserved-timestamps', before: bigint, now: bigint): bigint => {
+      if (now < before) {
+        const limit = text(check === 'safe-points' ? 'violations.safePoint' : 'violations.timestampBound')
+        this.#report(check, text('violations.limitFell', { limit, before: String(before), now: String(now) }), nodeId)
+      }
+      return now
+    }
+    const resolvedUntil = counterOf(state, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT)
+    const bound = BigInt(state.get(timestampBounds, 0) ?? 0) << LOGICAL_BITS
+    if (resolvedUntil > this.transactionSafePoint) this.#checkLocks(nodeId, machine, resolvedUntil)
+    this.safePoint = risen('safe-points', this.safePoint, counterOf(state, IdEpochType.ID_GC_SAFE_POINT))
+    this.transactionSafePoint = risen('safe-points', this.transactionSafePoint, resolvedUntil)
+    this.#bound = risen('reserved-timestamps', this.#bound, bound)
+  }
+
+  #checkLocks(nodeId: NodeId, { state, applied }: MetaStateMachine, resolvedUntil: bigint): void {
+    const open = this.#openLocks()
+    const { term } = applied.last
+    const passed = (this.#earlier?.term === term ? this.#earlier.locks : []).find(
+      ({ startTs, key }) =>
+        startTs <= resolvedUntil &&
+        open.some((lock) => lock.startTs === startTs && lock.key === key) &&
+        // If no region contains the key, its table was dropped.
+        state.list(regions).some(({ range }) => key >= bytesToHex(range.start) && key < bytesToHex(range.end)),
+    )
+    this.#earlier = { term, locks: open }
+    if (passed === undefined) return
+    const said = { timestamp: String(resolvedUntil), transaction: String(passed.startTs), key: passed.key }
+    this.#report('safe-points', text('violations.lockPassed', said), nodeId)
+  }
+
+  /** Call it with the greatest timestamp of each answer. */
+  readonly returned = (address: string, timestamp: bigint): void => {
+    if (timestamp < this.#bound) return
+    const said = text('violations.unreserved', { address, timestamp: String(timestamp), bound: String(this.#bound) })
+    this.#report('reserved-timestamps', said, 0)
+  }
+}

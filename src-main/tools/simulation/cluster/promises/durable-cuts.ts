@@ -1,0 +1,62 @@
+import type { RawEngine } from '../../../../database/raw-engines/raw-engine'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import type { RaftNodeOptions } from '../../../../database/raft/node/raft-node-options'
+import type { StateMachine } from '../../../../database/raft/node/state-machine'
+import { maxOf } from '../../../../base/collections'
+import { text } from '../../../../words/text'
+import type { ReportPromise } from './promise-checks'
+import { whenDone } from './promise-checks'
+
+const SNAPSHOT_NAME = /^snapshot_(\d+)_\d+$/
+
+/** Checks, for one run of a node, that a log drops only entries that are durable in the engine or in a snapshot. */
+export class DurableCuts {
+  readonly #nodeId: NodeId
+  readonly #report: ReportPromise
+  readonly #durableNames: (directory: string) => readonly string[]
+  /** By region: the newest state machine, and its applied index when the last completed flush or sync began. */
+  readonly #replicas = new Map<number, { readonly machine: StateMachine<unknown>; flushed: number }>()
+
+  /** @param durableNames the files of a directory that a power loss would leave now */
+  constructor(nodeId: NodeId, durableNames: (directory: string) => readonly string[], report: ReportPromise) {
+    this.#nodeId = nodeId
+    this.#durableNames = durableNames
+    this.#report = report
+  }
+
+  watchEngine(engine: RawEngine): void {
+    for (const name of ['flush', 'sync'] as const) {
+      const makeDurable = engine[name].bind(engine)
+      engine[name] = () => {
+        const covered = [...this.#replicas.values()].map((each) => [each, each.machine.applied.last.index] as const)
+        return whenDone(makeDurable(), () => {
+          for (const [replica, index] of covered) replica.flushed = Math.max(replica.flushed, index)
+        })
+      }
+    }
+  }
+
+  watchGroup<Result>({ regionId, log, stateMachine, snapshotDirectory }: RaftNodeOptions<Result>): void {
+    const replica = { machine: stateMachine, flushed: 0 }
+    this.#replicas.set(regionId, replica)
+    const cutPrefix = log.cutPrefix.bind(log)
+    log.cutPrefix = (index) => {
+      // A snapshot is not enough for an engine that keeps its data: the entries may have changed other regions, too.
+      const durable = stateMachine.persist === undefined ? this.#newestSnapshot(snapshotDirectory) : replica.flushed
+      if (index > durable) {
+        const said = text('violations.earlyCut', { node: this.#nodeId, region: regionId, index, durable })
+        this.#report('durable-cuts', said, this.#nodeId, regionId)
+      }
+      return cutPrefix(index)
+    }
+  }
+
+  /** @returns its index; 0 if there is none */
+  #newestSnapshot(directory: string): number {
+    const names = this.#durableNames(directory)
+    return maxOf(
+      names.map((name) => Number(SNAPSHOT_NAME.exec(name)?.[1] ?? 0)),
+      0,
+    )
+  }
+}

@@ -1,0 +1,100 @@
+import { decodeVersionKey, versionTimestamp } from '../../../../database/engine/mvcc/version-codec'
+import { isPessimistic } from '../../../../database/engine/transactions/outcomes'
+import {
+  decodeLock,
+  decodeWrite,
+  transactionFamilies,
+} from '../../../../database/engine/transactions/transaction-records'
+import type { RawWriteOperation } from '../../../../database/raw-engines/raw-write-batch'
+import { Op } from '../../../../database/rpc/generated/dingodb/store_pb'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/text'
+
+interface Transaction {
+  /** By prewritten key: the primary key that must be committed first; undefined for an asynchronous commit. */
+  readonly prewritten: Map<string, string | undefined>
+  /** By key: the timestamp of its commit, or 0 after a rollback. */
+  readonly ends: Map<string, bigint>
+}
+
+export interface OpenLock {
+  readonly startTs: bigint
+  /** Hex-encoded. */
+  readonly key: string
+}
+
+const describeEnd = (commitTs: bigint): Text =>
+  commitTs === 0n ? text('violations.rolledBack') : text('violations.committedAt', { timestamp: String(commitTs) })
+
+/**
+ * On all stores, the locks of a transaction end in the same way: all are rolled back, or all are committed at one timestamp, and
+ * the primary key first.
+ */
+export class OneOutcome {
+  /** By start timestamp. */
+  readonly #transactions = new Map<bigint, Transaction>()
+
+  /** @param operations of a batch that a replica applies @returns the broken promise, if any */
+  applies(operations: readonly RawWriteOperation[]): Text | undefined {
+    const committed: Array<readonly [startTs: bigint, key: string]> = []
+    for (const [place, operation] of operations.entries()) {
+      if (operation.kind !== 'put') continue
+      if (operation.columnFamily === transactionFamilies.lock) this.#locks(operation.value)
+      if (operation.columnFamily !== transactionFamilies.write) continue
+      const { startTs, op } = decodeWrite(operation.value)
+      const key = bytesToHex(decodeVersionKey(operation.key))
+      const commitTs = op === Op.Rollback ? 0n : versionTimestamp(operation.key)
+      // A rollback that removes no prewritten lock only stops late requests. It may follow a commit whose records are removed.
+      const { prewritten, ends } = this.#of(startTs)
+      // If the lock has ended before, the deletion is that of another transaction's lock, in the same batch.
+      const isOpen = prewritten.has(key) && !ends.has(key)
+      if (commitTs === 0n && !(isOpen && unlocks(operations[place - 1], key))) continue
+      const differs = this.#ends(startTs, key, commitTs)
+      if (differs !== undefined) return differs
+      if (commitTs !== 0n) committed.push([startTs, key])
+    }
+    // The keys of one batch are committed together.
+    for (const [startTs, key] of committed) {
+      const { prewritten, ends } = this.#of(startTs)
+      const primary = prewritten.get(key)
+      if (primary !== undefined && !ends.has(primary))
+        return text('violations.beforePrimary', { transaction: String(startTs), key, primary })
+    }
+    return undefined
+  }
+
+  /** The prewritten locks that are neither committed nor rolled back. */
+  openLocks(): readonly OpenLock[] {
+    return [...this.#transactions].flatMap(([startTs, { prewritten, ends }]) =>
+      [...prewritten.keys()].filter((key) => !ends.has(key)).map((key) => ({ startTs, key })),
+    )
+  }
+
+  #locks(stored: Uint8Array): void {
+    const lock = decodeLock(stored)
+    if (isPessimistic(lock)) return
+    const primary = lock.useAsyncCommit ? undefined : bytesToHex(lock.primaryLock)
+    this.#of(lock.lockTs).prewritten.set(bytesToHex(lock.key), primary)
+  }
+
+  #ends(startTs: bigint, key: string, commitTs: bigint): Text | undefined {
+    const { ends } = this.#of(startTs)
+    const [[other, otherTs] = [key, commitTs]] = ends
+    ends.set(key, commitTs)
+    if (otherTs === commitTs) return undefined
+    const outcomes = { end: describeEnd(commitTs), otherEnd: describeEnd(otherTs) }
+    return text('violations.twoOutcomes', { transaction: String(startTs), key, other, ...outcomes })
+  }
+
+  #of(startTs: bigint): Transaction {
+    const transaction = this.#transactions.get(startTs) ?? { prewritten: new Map(), ends: new Map() }
+    this.#transactions.set(startTs, transaction)
+    return transaction
+  }
+}
+
+const unlocks = (operation: RawWriteOperation | undefined, key: string): boolean =>
+  operation?.kind === 'delete' &&
+  operation.columnFamily === transactionFamilies.lock &&
+  bytesToHex(decodeVersionKey(operation.key)) === key

@@ -1,0 +1,91 @@
+import type { OpenNode } from '../../../../database/cluster/node/node-surroundings'
+import { MetaStateMachine } from '../../../../database/coordinator/meta/meta-state-machine'
+import { RegionStateMachine } from '../../../../database/engine/raft-kv/region-state-machine'
+import type { Clock } from '../../../../base/env'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import type { RaftNodeObserver, RaftNodeOptions } from '../../../../database/raft/node/raft-node-options'
+import { memberIdOf } from '../../../../database/model/member-id'
+import { StoreNode } from '../../../../database/store/store-node'
+import { CoordinatorPromises } from './coordinator-promises'
+import { DurableCuts } from './durable-cuts'
+import { OneLease } from './one-lease'
+import { OneOutcome } from './one-outcome'
+import type { ReportPromise } from './promise-checks'
+import { watchReads, watchWrites } from './store-promises'
+
+/** One run of a node. */
+export interface PromisingNode {
+  readonly nodeId: NodeId
+  /** False when the run has ended. The node may still be working, but that has no effect. */
+  readonly isCurrent: () => boolean
+  /** The clock of the whole run. */
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  /** The files of a directory that a power loss would leave now. */
+  readonly durableNames: (directory: string) => readonly string[]
+}
+
+export interface PromiseHooks {
+  /** Call it before anything else changes the node. */
+  opened(node: OpenNode): void
+  /** @returns options to add to those of the group */
+  group<Result>(
+    options: RaftNodeOptions<Result>,
+  ): Required<Pick<RaftNodeOptions<Result>, 'createCore'>> & { readonly observer: RaftNodeObserver }
+}
+
+/** Runs the `promiseChecks`. They only observe: they never wait, draw a number or send a message. */
+export class PromiseWatch {
+  readonly coordinators: CoordinatorPromises
+  readonly #outcomes = new OneOutcome()
+  /** By region. */
+  readonly #leases = new Map<number, OneLease>()
+  readonly #committedIndex: (regionId: number) => number
+  readonly #report: ReportPromise
+
+  /** @param committedIndex the greatest index of a region that any replica knows to be committed */
+  constructor(committedIndex: (regionId: number) => number, report: ReportPromise) {
+    this.coordinators = new CoordinatorPromises(report, () => this.#outcomes.openLocks())
+    this.#committedIndex = committedIndex
+    this.#report = report
+  }
+
+  hooks({ nodeId, isCurrent, clock, durableNames }: PromisingNode): PromiseHooks {
+    const { coordinators } = this
+    const report: ReportPromise = (...violation) => {
+      if (isCurrent()) this.#report(...violation)
+    }
+    const cuts = new DurableCuts(nodeId, durableNames, report)
+    const machines = new Map<number, RegionStateMachine>()
+    return {
+      opened: ({ role: store, rawEngine }) => {
+        cuts.watchEngine(rawEngine)
+        if (!(store instanceof StoreNode)) return
+        const parts = {
+          ...{ nodeId, store, report, coordinators, outcomes: this.#outcomes, committedIndex: this.#committedIndex },
+          machineOf: (regionId: number) => machines.get(regionId),
+        }
+        watchWrites(rawEngine, parts)
+        watchReads(parts)
+      },
+      group: (options) => {
+        const { regionId, incarnation = 0 } = options
+        const machine: unknown = options.stateMachine
+        if (machine instanceof RegionStateMachine) machines.set(regionId, machine)
+        cuts.watchGroup(options)
+        const leases = this.#leases.get(regionId) ?? new OneLease(regionId, this.#report)
+        this.#leases.set(regionId, leases)
+        return {
+          createCore: (config) => leases.createCore(config, clock, isCurrent),
+          observer: {
+            roleChanged: ({ role }, term) => {
+              if (role === 'StateLeader' && isCurrent()) leases.elected(memberIdOf(nodeId, incarnation), term)
+            },
+            applied: () => {
+              if (machine instanceof MetaStateMachine) coordinators.applied(nodeId, machine)
+            },
+          },
+        }
+      },
+    }
+  }
+}

@@ -1,0 +1,123 @@
+import { DATA_FAMILIES, META_FAMILY } from '../../../../database/engine/apply/raft-record'
+import type { EngineContext } from '../../../../database/engine/engine-context'
+import { encodeRange } from '../../../../database/engine/mvcc/version-codec'
+import type { RegionStateMachine } from '../../../../database/engine/raft-kv/region-state-machine'
+import { isTransactional } from '../../../../database/engine/transactions/transaction-records'
+import type { NodeId } from '../../../../database/raft/core/model/node-id'
+import type { RawEngine } from '../../../../database/raw-engines/raw-engine'
+import type { RawWriteOperation } from '../../../../database/raw-engines/raw-write-batch'
+import { noBytes } from '../../../../base/bytes/bytes'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import type { KeyRange } from '../../../../database/model/key-range'
+import { rangeContains, rangeCovers } from '../../../../database/model/key-range'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/text'
+import type { StoreNode } from '../../../../database/store/store-node'
+import type { CoordinatorPromises } from './coordinator-promises'
+import type { OneOutcome } from './one-outcome'
+import type { ReportPromise } from './promise-checks'
+import { whenDone } from './promise-checks'
+
+/** See `recordKey`. */
+const RECORD_KEY = /^META_RAFT_(\d+)$/
+const decoder = new TextDecoder()
+
+export interface StorePromiseParts {
+  readonly nodeId: NodeId
+  readonly store: StoreNode
+  /** The newest state machine of a region on this store. */
+  readonly machineOf: (regionId: number) => RegionStateMachine | undefined
+  /** The greatest index of a region that any replica knows to be committed. */
+  readonly committedIndex: (regionId: number) => number
+  readonly coordinators: CoordinatorPromises
+  readonly outcomes: OneOutcome
+  readonly report: ReportPromise
+}
+
+/** Checks each batch of commands right before the engine of a store gets it. */
+export function watchWrites(engine: RawEngine, parts: StorePromiseParts): void {
+  const write = engine.write.bind(engine)
+  engine.write = (batch, options) => {
+    checkBatch(batch.operations, parts)
+    return write(batch, options)
+  }
+}
+
+function checkBatch(operations: readonly RawWriteOperation[], parts: StorePromiseParts): void {
+  const { nodeId, store, machineOf, coordinators, outcomes } = parts
+  const data = operations.filter(({ columnFamily }) => DATA_FAMILIES.includes(columnFamily))
+  // Commands change data and the record of their replica. Splits, merges and snapshots also change other records.
+  const record = operations.at(-1)
+  if (data.length !== operations.length - 1 || record?.kind !== 'put' || record.columnFamily !== META_FAMILY) return
+  const region = store.regions.find(Number(RECORD_KEY.exec(decoder.decode(record.key))?.[1]))
+  if (region === undefined || data.length === 0) return
+  const place = { node: nodeId, region: region.id }
+  const report = (check: Parameters<ReportPromise>[0], said: Text) => {
+    parts.report(check, said, nodeId, region.id)
+  }
+  if (region.frozen !== undefined) report('frozen-regions', text('violations.frozenWrite', place))
+  const range = encodeRange(region.range)
+  const outside = data.find((operation) => !isWithin(range, operation))
+  if (outside !== undefined) {
+    const key = bytesToHex(outside.kind === 'delete-range' ? (outside.range.start ?? noBytes) : outside.key)
+    report('writes-in-range', text('violations.outsideRange', { ...place, key }))
+  }
+  const removedUntil = machineOf(region.id)?.safePoint ?? 0n
+  const allowed = isTransactional(region.range) ? coordinators.transactionSafePoint : coordinators.safePoint
+  if (removedUntil > allowed) {
+    const points = { timestamp: String(removedUntil), allowed: String(allowed) }
+    report('safe-points', text('violations.pastSafePoint', { ...place, ...points }))
+  }
+  const differs = outcomes.applies(data)
+  if (differs !== undefined) report('one-outcome', differs)
+}
+
+function isWithin(range: KeyRange, operation: RawWriteOperation): boolean {
+  if (operation.kind !== 'delete-range') return rangeContains(range, operation.key)
+  const { start, end } = operation.range
+  return start !== undefined && end !== undefined && rangeCovers(range, { start, end })
+}
+
+/** Checks that a read sees all entries that were committed when it began, and respects the splits and freezes among them. */
+export function watchReads({ nodeId, store, machineOf, committedIndex, report }: StorePromiseParts): void {
+  const { storage } = store
+  /** @returns the check for the moment of the read */
+  const begin = ({ regionId, readMode }: EngineContext) => {
+    const committed = promisesNothing(readMode) ? 0 : committedIndex(regionId)
+    return (): void => {
+      const index = machineOf(regionId)?.applied.last.index ?? committed
+      if (index >= committed) return
+      const said = text('violations.oldRead', { node: nodeId, region: regionId, index, committed })
+      report('current-reads', said, nodeId, regionId)
+    }
+  }
+  const engine = storage.engineOf({ id: 0, storeEngine: 'STORE_ENG_RAFT_STORE' })
+  const newReader = engine.newReader.bind(engine)
+  engine.newReader = (context) => {
+    const check = begin(context)
+    return whenDone(newReader(context), check)
+  }
+  const readTransactions = engine.readTransactions.bind(engine)
+  engine.readTransactions = (context, scope, read) => {
+    const check = begin(context)
+    return readTransactions(context, scope, (reader) => {
+      check()
+      return read(reader)
+    })
+  }
+  const newRegionReader = storage.newReader.bind(storage)
+  storage.newReader = (context) => {
+    const { region, epoch, readMode } = context
+    const committed = committedIndex(region.id)
+    return whenDone(newRegionReader(context), () => {
+      // A change that is committed during the read may count as happening after the read.
+      if (promisesNothing(readMode) || (machineOf(region.id)?.snapshotsFrom ?? Infinity) > committed) return
+      const place = { node: nodeId, region: region.id }
+      if (region.frozen !== undefined) report('frozen-regions', text('violations.frozenRead', place), nodeId, region.id)
+      else if (region.epoch.version !== epoch.version)
+        report('current-reads', text('violations.readAfterSplit', place), nodeId, region.id)
+    })
+  }
+}
+
+const promisesNothing = (mode: EngineContext['readMode']): boolean => mode === 'local' || mode === 'leader'

@@ -1,0 +1,330 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
+import { formatStatement } from '../common/statements'
+import type { NodeSettings } from '../../../database/cluster/node/node-settings'
+import type { MetaView } from '../../../database/coordinator/meta/meta-table'
+import type { SimulatedClock } from '../../../base/env/simulated'
+import { RealClock } from '../../../base/env'
+import type { RunTrace } from '../run-trace'
+import type { ActionRunner } from './action-runner'
+import type { Action } from './actions'
+import type { ClusterViolation } from './checks/cluster-watch'
+import type { ClusterWatch } from './checks/cluster-watch'
+import { checkData } from './checks/data-checks'
+import { checkGarbage, findPartialSnapshot, findUncollected, reportUncollected } from './checks/garbage-checks'
+import type { KeyReuse } from './clients/key-reuse'
+import type { MetadataChecks } from './checks/metadata-checks'
+import { checkRequests } from './checks/request-checks'
+import type { Position } from './run-file'
+import type { RunParts, RunPartsOptions } from './run-parts'
+import { openRunParts } from './run-parts'
+import type { RunSettings } from './run-settings'
+import type { SimulatedCluster } from './simulated-cluster'
+import { timeLimitsOf } from './time-limits'
+import type { Workload } from './clients/workload'
+import { text } from '../../../words/text'
+import type { Text, TextValue } from '../../../words/text'
+
+/** Comparing all regions at each event would take most of the time. */
+const EVENTS_BETWEEN_COMPARISONS = 50
+/** Of the event loop, which must turn for Node to handle signals. */
+export const EVENTS_PER_TURN = 1_000
+/** Of a run that may come from a stranger: more events, a few minutes of work, need the consent of the user. */
+export const EVENTS_WITHOUT_CONSENT = 2_000_000
+
+export interface ReplayOptions extends RunPartsOptions {
+  /** Ends the run: its methods throw CANCELLED. */
+  readonly signal?: Pick<AbortSignal, 'aborted'>
+  /** Called every {@link EVENTS_PER_TURN} events. The run waits for it, and its methods throw its error. */
+  readonly onTurn?: ((event: number) => Promise<void> | void) | undefined
+}
+
+export interface KeyLeader {
+  readonly regionId: number
+  /** Such as `store-2`. */
+  readonly store: string
+}
+
+/** One execution of a run: the same settings, and the same actions at the same events, give the same course. */
+export class Replay {
+  readonly cluster: SimulatedCluster
+  readonly workload: Workload
+  readonly #watch: ClusterWatch
+  readonly #trace: RunTrace
+  readonly #runner: ActionRunner
+  readonly #checks: MetadataChecks
+  readonly #reuse: KeyReuse
+  readonly #options: ReplayOptions
+  readonly #nodeSettings: NodeSettings
+  /** Work that has begun, such as an action. */
+  readonly #unfinished = new Set<{ readonly name: string }>()
+  /** The event before which the event loop turns. */
+  #nextTurn = EVENTS_PER_TURN
+  #finishing: Promise<void> | undefined
+  /** See {@link finishUntil}. */
+  #holdAt = Infinity
+  #held: () => void = () => undefined
+  #continue: () => void = () => undefined
+
+  private constructor(
+    { cluster, watch, trace, workload, runner, checks, reuse, nodeSettings }: RunParts,
+    options: ReplayOptions,
+  ) {
+    this.cluster = cluster
+    this.workload = workload
+    this.#watch = watch
+    this.#trace = trace
+    this.#runner = runner
+    this.#checks = checks
+    this.#reuse = reuse
+    this.#options = options
+    this.#nodeSettings = nodeSettings
+    cluster.host.subscribe((event) => {
+      if (event.kind !== 'node' || event.node.state !== 'failed') return
+      const { nodeId, name, lastError } = event.node
+      if (runner.faultyDisks.has(nodeId) || runner.damagedLogs.has(nodeId)) return
+      const region = lastError?.details['regionId']
+      const regionId = typeof region === 'number' ? region : undefined
+      watch.report(
+        'node-failed',
+        text('violations.nodeFailed', { name, reason: reasonOf(lastError) }),
+        nodeId,
+        regionId,
+      )
+    })
+  }
+
+  /** Resolves when the cluster is ready. @throws SandboxError CLUSTER_NOT_READY */
+  static async start(settings: RunSettings, options: ReplayOptions = {}): Promise<Replay> {
+    const parts = await openRunParts(settings, options)
+    const replay = new Replay(parts, options)
+    await parts.cluster.run(parts.cluster.host.start())
+    return replay
+  }
+
+  /** The number of events so far. */
+  get event(): number {
+    return this.#clock.eventCount
+  }
+
+  get atMs(): number {
+    return this.#clock.monotonicMs()
+  }
+
+  get traceHash(): string {
+    return this.#trace.digest
+  }
+
+  /** How many jobs of the coordinators and transactions of clients have ended as planned, and the counts of {@link KeyReuse}, by name. */
+  get done(): Readonly<Record<string, number>> {
+    return { ...this.#checks.endedJobs(), ...this.workload.transactions.history.counts(), ...this.#reuse.counts() }
+  }
+
+  /** The metadata that the coordinators have. */
+  get metadata(): MetaView | undefined {
+    return this.#watch.metadata?.state
+  }
+
+  get violation(): ClusterViolation | undefined {
+    return this.#watch.violation
+  }
+
+  /** Undefined if the region of the key has no leader now. @param path TABLE/KEY */
+  leaderOf(path: string): KeyLeader | undefined {
+    const regionId = this.workload.regionIdOf(path)
+    const leader = regionId === undefined ? undefined : this.#watch.leaderOf(regionId)
+    const store = this.cluster.host.nodes().find(({ nodeId }) => nodeId === leader)?.name
+    return regionId === undefined || store === undefined ? undefined : { regionId, store }
+  }
+
+  /** Runs until a position, or until a violation if that comes first. @throws SandboxError CANCELLED */
+  async runTo({ event, atMs = 0 }: Position): Promise<void> {
+    const isReached = () => this.event >= event && (this.#clock.nextEventMs ?? Infinity) >= atMs
+    if (await this.#runUntil(isReached)) this.#clock.skipTo(atMs)
+  }
+
+  /** Begins an action. Its effects follow as time passes. */
+  act(action: Action): void {
+    this.#trace.action(formatStatement(action))
+    const performed = this.#runner.perform(action)
+    this.#begin(
+      performed.then((answer) => this.#options.observer?.performed(action, answer)),
+      formatStatement(action),
+    )
+  }
+
+  /**
+   * Repairs everything, lets all machines lose power, and checks that the cluster recovers and has lost nothing.
+   *
+   * @throws SandboxError CANCELLED
+   */
+  async finish(): Promise<void> {
+    const { host } = this.cluster
+    this.#reuse.end()
+    if (!(await this.#recovers('repaired')) || !(await this.#collects())) return
+    for (const { nodeId } of host.nodes()) {
+      await this.#do(this.cluster.losePower(nodeId, { writes: 'none', names: 'none' }))
+    }
+    if (!(await this.#recovers('restarted'))) return
+    await this.#do(
+      this.workload.readAll().then(([key]) => {
+        if (key === undefined) return
+        this.#watch.report('liveness', text('violations.noAnswer', { key }))
+      }),
+    )
+    this.workload.checkAnswers()
+    if (!this.workload.vectors.isUnused) await this.#do(this.workload.vectors.searchAll())
+    await this.#do(this.workload.checkTransactions())
+  }
+
+  /** As {@link finish}, but only up to an event. Call it again to continue. @returns whether everything is finished */
+  async finishUntil(event: number): Promise<boolean> {
+    let isFinished = false
+    this.#holdAt = event
+    const held = new Promise<void>((resolve) => (this.#held = resolve))
+    if (this.#finishing === undefined) this.#finishing = this.finish()
+    else this.#continue()
+    await Promise.race([held, this.#finishing.then(() => (isFinished = true))])
+    if (isFinished) this.#holdAt = Infinity
+    return isFinished
+  }
+
+  get #clock(): SimulatedClock {
+    return this.cluster.simulation.clock
+  }
+
+  async #recovers(when: 'repaired' | 'restarted'): Promise<boolean> {
+    await this.#do(this.#runner.repair())
+    const limitMs = timeLimitsOf(this.#nodeSettings).recoveryMs
+    let reason: Text | undefined
+    /** The event at which it was noticed. */
+    let since = this.event
+    const recovered = await this.#runUntil(() => {
+      const isDue = this.event % EVENTS_BETWEEN_COMPARISONS === 0
+      if (!isDue) return false
+      const before = reason
+      const [unfinished] = this.#unfinished
+      reason =
+        unfinished === undefined
+          ? this.#checks.disagreement()
+          : text('violations.unfinished', { action: unfinished.name })
+      if (before === undefined || reason === undefined || placeOf(before) !== placeOf(reason)) since = this.event
+      return reason === undefined
+    }, limitMs)
+    if (recovered) {
+      await this.#checkSettled()
+      return this.violation === undefined
+    }
+    const said = text('violations.notRecovered', {
+      seconds: limitMs / 1000,
+      when: text(`violations.${when}`),
+      reason: reason ?? text('violations.unsettled'),
+      since,
+    })
+    const { node = 0, region } = reason?.parameters ?? {}
+    this.#watch.report('recovery', said, Number(node), region === undefined ? undefined : Number(region))
+    return false
+  }
+
+  /** Whether old versions and files are removed, so that what remains is certainly what reads need. */
+  async #collects(): Promise<boolean> {
+    const keepsAll = this.#nodeSettings.keepVersionsMs === 0
+    const limitMs = timeLimitsOf(this.#nodeSettings).collectionMs
+    const isCollected = () =>
+      this.event % EVENTS_BETWEEN_COMPARISONS === 0 &&
+      (keepsAll || findUncollected(this.#watch) === undefined) &&
+      findPartialSnapshot(this.cluster) === undefined
+    if (await this.#runUntil(isCollected, limitMs)) {
+      if (!keepsAll) await checkGarbage(this.#watch)
+      return this.violation === undefined
+    }
+    reportUncollected(this.#watch, this.cluster, limitMs)
+    return false
+  }
+
+  /** Takes no time, so that the replicas stay equal. */
+  async #checkSettled(): Promise<void> {
+    if (this.violation !== undefined) return
+    try {
+      await checkData(this.#watch, this.cluster)
+      await checkRequests(this.#watch, this.cluster)
+    } catch (thrown) {
+      this.threw(thrown)
+    }
+  }
+
+  /** Lets time pass until the work is done or a rule is violated. */
+  async #do(work: Promise<unknown>): Promise<void> {
+    const limitMs = timeLimitsOf(this.#nodeSettings).workMs
+    let isDone = false
+    this.#begin(
+      work.finally(() => {
+        isDone = true
+      }),
+      'finish',
+    )
+    if ((await this.#runUntil(() => isDone, limitMs)) || this.violation !== undefined) return
+    const [unfinished] = this.#unfinished
+    const said = { action: unfinished?.name ?? 'finish', seconds: limitMs / 1000 }
+    this.#watch.report('recovery', text('violations.neverEnds', said))
+  }
+
+  /** An unexpected error is a violation, too. */
+  #begin(work: Promise<unknown>, name: string): void {
+    const unfinished = { name }
+    this.#unfinished.add(unfinished)
+    work
+      .catch(this.threw)
+      .finally(() => {
+        this.#unfinished.delete(unfinished)
+      })
+      .catch(this.threw)
+  }
+
+  /** @returns whether the condition holds */
+  async #runUntil(condition: () => boolean, timeMs?: number): Promise<boolean> {
+    const { observer, signal, onTurn } = this.#options
+    let holds = false
+    const isOver = () => {
+      this.#checks.check()
+      observer?.settled()
+      holds = this.violation === undefined && condition()
+      return holds || this.violation !== undefined
+    }
+    const endMs = timeMs === undefined ? undefined : this.atMs + timeMs
+    for (;;) {
+      const limit = endMs === undefined ? {} : { timeMs: Math.max(0, endMs - this.atMs) }
+      try {
+        await this.#clock.runUntil(isOver, { ...limit, events: Math.min(this.#nextTurn, this.#holdAt) - this.event })
+      } catch (thrown) {
+        this.threw(thrown)
+      }
+      if (holds || this.violation !== undefined) return holds
+      if (this.event >= this.#holdAt) {
+        const continued = new Promise<void>((resolve) => (this.#continue = resolve))
+        this.#held()
+        await continued
+        continue
+      }
+      if (this.event < this.#nextTurn) return holds
+      this.#nextTurn = this.event + EVENTS_PER_TURN
+      await new Promise<void>((resolve) => {
+        new RealClock().atEndOfTurn(resolve)
+      })
+      await onTurn?.(this.event)
+      if (signal?.aborted === true) throw new SandboxError('CANCELLED', 'The run was interrupted.')
+    }
+  }
+
+  /** An unexpected error is a violation, too. */
+  readonly threw = (thrown: unknown): void => {
+    this.#watch.report('no-exception', SandboxError.from(thrown).words)
+  }
+}
+
+const reasonOf = (error: SerializedSandboxError | undefined): TextValue =>
+  error === undefined ? text('violations.noReason') : SandboxError.deserialize(error).words
+
+/** The same as long as the same replica, region or action keeps the cluster from recovering. */
+const placeOf = ({ id, parameters: { region, node, action } }: Text): string =>
+  JSON.stringify([id, region, node, action])

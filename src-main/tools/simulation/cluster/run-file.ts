@@ -1,0 +1,400 @@
+import { groupBy } from '../../../base/collections'
+import { MOST_RUN_CHARACTERS } from '../../lab/common/links'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ArgumentRule } from '../common/statements'
+import { formatStatement, invalidText, parseStatement, valuesOf } from '../common/statements'
+import { visibleText } from '../../../base/strings/visible-text'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/text'
+import type { ClusterTopology } from '../../../database/cluster/cluster-topology'
+import { checkTopology, DEFAULT_TOPOLOGY } from '../../../database/cluster/cluster-topology'
+import type { Action } from './actions'
+import { actionForms, actionRules, requiredTopology } from './actions'
+import { isPlantedBug, plantedBugs } from './planted-bugs'
+import type { RunSettings } from './run-settings'
+import {
+  changeSettings,
+  defaultDisk,
+  defaultNetwork,
+  diskRule,
+  formatSettings,
+  MAX_TIME_MS,
+  parseMs,
+  runEngines,
+} from './run-settings'
+import { overrideRules } from './setting-overrides'
+
+/**
+ * Reached when the run has reached both the event and the time. The same version of the program reaches both of a
+ * recorded position together. With event 0, only the time counts.
+ */
+export interface Position {
+  /** The number of events before it. */
+  readonly event: number
+  /** Since the start. Runs distinguish microseconds. */
+  readonly atMs?: number
+}
+
+export interface RunAction extends Position {
+  readonly action: Action
+  /** The hash of the run up to this event. */
+  readonly traceHash?: string
+}
+
+export interface RunNote {
+  /** The number of actions before it. */
+  readonly afterActions: number
+  readonly language: 'en' | 'zh'
+  /** The note, on one line. */
+  readonly text: string
+}
+
+export interface RunEnd extends Position {
+  readonly traceHash: string
+}
+
+export interface RunViolation extends Position {
+  /** Such as `election-safety`. */
+  readonly check: string
+  readonly message: string
+}
+
+interface Timeline {
+  /** In ascending order. */
+  readonly actions: readonly RunAction[]
+  readonly notes: readonly RunNote[]
+  readonly end?: RunEnd
+  readonly violation?: RunViolation
+}
+
+/** Continues another branch after all of its actions up to `from`. */
+export interface Branch extends Timeline {
+  readonly name: string
+  readonly from: Position
+  /** An earlier branch. Default: the run itself, `main`. */
+  readonly of?: string
+}
+
+/** One execution of a simulated cluster, which its settings and actions determine. */
+export interface SimulationRun extends Timeline {
+  readonly settings: RunSettings
+  readonly branches: readonly Branch[]
+}
+
+const FIRST_LINE = 'dingo-lab 1'
+const MAX_ACTIONS = 10_000
+const MAX_BRANCHES = 100
+/** Of all actions together. Both take memory before the limit of events can end a run. */
+const MAX_REGIONS = 4_096
+const MAX_VECTORS = 100_000
+const MAX_EVENT_DIGITS = 8
+const MAIN = 'main'
+
+/** The forms of lines without a position. */
+const lineForms = [
+  'seed WORD',
+  'cluster SIZE',
+  'network SETTING SETTING? SETTING? SETTING?',
+  'disk SYNC',
+  'messages BYTES',
+  'engine ENGINE',
+  'segments BYTES',
+  'set OPTION CHOICE',
+  'bug BUG',
+  'program VERSION',
+  'branch BRANCH from POSITION',
+  'branch BRANCH from POSITION of BRANCH',
+] as const
+const positionedForms = [...actionForms, 'trace-hash HASH', 'violation CHECK TEXT'] as const
+
+const positionRule: ArgumentRule = {
+  possible: `@0 … @${'9'.repeat(MAX_EVENT_DIGITS)}, @812/310ms … @812/${String(MAX_TIME_MS)}ms`,
+  isValid: (text) => parsePosition(text) !== undefined,
+}
+
+const rules: Readonly<Record<string, ArgumentRule>> = {
+  ...actionRules,
+  SIZE: { possible: 'COORDINATORS+STORES', isValid: (text) => /^\d+\+\d+$/.test(text) },
+  SYNC: diskRule,
+  BYTES: { possible: '1 … 9999999', isValid: (text) => /^[1-9]\d{0,6}$/.test(text) },
+  POSITION: positionRule,
+  ENGINE: { possible: runEngines.join(', '), isValid: (text) => runEngines.some((engine) => engine === text) },
+  OPTION: { possible: [...overrideRules.keys()].join(', '), isValid: (text) => overrideRules.has(text) },
+  BUG: { possible: Object.keys(plantedBugs).join(', '), isValid: isPlantedBug },
+  HASH: { possible: '0123456789abcdef', isValid: (text) => /^[0-9a-f]{16}$/.test(text) },
+}
+
+/**
+ * Executes nothing. Accepts up to a million characters and 10,000 actions.
+ *
+ * @throws SandboxError RUN_FILE_INVALID with the line in its details
+ */
+export function parseRun(text: string): SimulationRun {
+  const parser = new RunParser()
+  const lines = text.split('\n')
+  for (const [position, line] of lines.entries()) {
+    atLine(position + 1, () => {
+      parser.read(line)
+    })
+  }
+  return atLine(lines.length, () => parser.finish())
+}
+
+/** {@link parseRun} returns an equal run for this text. */
+export function formatRun({ settings, branches, ...main }: SimulationRun): string {
+  const { seed, coordinators, stores, network, disk, messageBytes, engine, segmentBytes, bug, program } = settings
+  const lines: readonly Line[] = [
+    { text: FIRST_LINE },
+    { text: formatStatement({ form: 'seed WORD', values: [seed] }) },
+    { text: `cluster ${String(coordinators)}+${String(stores)}` },
+    { text: `network ${formatSettings(network)}` },
+    { text: `disk ${formatSettings(disk)}` },
+    ...(messageBytes === undefined ? [] : [{ text: `messages ${String(messageBytes)}` }]),
+    ...(engine === undefined ? [] : [{ text: `engine ${engine}` }]),
+    ...(segmentBytes === undefined ? [] : [{ text: `segments ${String(segmentBytes)}` }]),
+    ...Object.entries(settings.overrides ?? {}).map(([name, value]) => ({ text: `set ${name} ${value}` })),
+    ...(bug === undefined ? [] : [{ text: `bug ${bug}` }]),
+    ...(program === undefined ? [] : [{ text: formatStatement({ form: 'program VERSION', values: [program] }) }]),
+    ...timelineLines(main),
+    ...branches.flatMap((branch) => [{ text: branchLine(branch) }, ...timelineLines(branch)]),
+  ]
+  const width = lines.reduce((most, { position = '' }) => Math.max(most, position.length), 0)
+  return lines
+    .map(({ position, text }) => (position === undefined ? `${text}\n` : `${position.padEnd(width)}  ${text}\n`))
+    .join('')
+}
+
+interface Line {
+  readonly position?: string
+  readonly text: string
+}
+
+function timelineLines({ actions, notes, violation, end }: Timeline): readonly Line[] {
+  const notesAfter = groupBy(notes, ({ afterActions }) => afterActions)
+  const noteLines = (afterActions: number): readonly Line[] =>
+    (notesAfter.get(afterActions) ?? []).map(({ language, text }) => ({
+      text: `note ${language}: ${text.replace(/[\r\n\u2028\u2029]+/g, ' ').trim()}`,
+    }))
+  const lineAt = (position: Position, text: string): Line => ({ position: formatPosition(position), text })
+  return [
+    ...noteLines(0),
+    ...actions.flatMap((each, index) => [
+      lineAt(each, formatStatement(each.action) + (each.traceHash === undefined ? '' : `  #${each.traceHash}`)),
+      ...noteLines(index + 1),
+    ]),
+    ...(violation === undefined
+      ? []
+      : [
+          lineAt(
+            violation,
+            formatStatement({ form: 'violation CHECK TEXT', values: [violation.check, violation.message] }),
+          ),
+        ]),
+    ...(end === undefined ? [] : [lineAt(end, `trace-hash ${end.traceHash}`)]),
+  ]
+}
+
+function branchLine({ name, from, of }: Branch): string {
+  const values = [name, formatPosition(from)]
+  return of === undefined
+    ? formatStatement({ form: 'branch BRANCH from POSITION', values })
+    : formatStatement({ form: 'branch BRANCH from POSITION of BRANCH', values: [...values, of] })
+}
+
+interface OpenTimeline {
+  readonly actions: RunAction[]
+  readonly notes: RunNote[]
+  end?: RunEnd
+  violation?: RunViolation
+}
+
+class RunParser {
+  readonly #settings: Omit<RunSettings, 'seed' | 'program'> = {
+    ...DEFAULT_TOPOLOGY,
+    network: defaultNetwork,
+    disk: defaultDisk,
+  }
+  #seed: string | undefined
+  #program: string | undefined
+  readonly #main: OpenTimeline = { actions: [], notes: [] }
+  readonly #branches: Array<OpenTimeline & Pick<Branch, 'name' | 'from' | 'of'>> = []
+  /** The timeline that the next lines belong to. */
+  #timeline = this.#main
+  /** The position of the last action. */
+  #last: Position = { event: 0 }
+  /** The settings so far. */
+  readonly #given = new Set<string>()
+  #hasFirstLine = false
+  #characters = 0
+  #actions = 0
+  #regions = 0
+  #vectors = 0
+  /** The actions that add a store. */
+  readonly #additions: Action[] = []
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  read(written: string): void {
+    this.#characters += written.length + 1
+    if (this.#characters > MOST_RUN_CHARACTERS) {
+      throw invalid(text('labErrors.tooLong', { characters: MOST_RUN_CHARACTERS }))
+    }
+    const line = written.trim()
+    if (line === '' || line.startsWith('#')) return
+    if (!this.#hasFirstLine) {
+      if (line !== FIRST_LINE) throw invalidText(line, FIRST_LINE)
+      this.#hasFirstLine = true
+      return
+    }
+    const [, language, note] = /^note (en|zh):(.*)$/.exec(line) ?? []
+    if (language !== undefined && note !== undefined) {
+      const { actions, notes } = this.#timeline
+      notes.push({ afterActions: actions.length, language: language as RunNote['language'], text: note.trim() })
+    } else if (line.startsWith('@')) this.#readPositioned(line)
+    else this.#readLine(line)
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  finish(): SimulationRun {
+    if (!this.#hasFirstLine) throw invalid(text('labErrors.runEmpty'))
+    if (this.#seed === undefined) throw invalid(text('labErrors.noSeed', { first: FIRST_LINE }))
+    const settings = { ...this.#settings, seed: this.#seed, program: this.#program }
+    return { settings, ...this.#main, branches: this.#branches }
+  }
+
+  #readLine(line: string): void {
+    const [word = ''] = line.split(/\s/, 1)
+    if (!lineForms.some((form) => form.startsWith(`${word} `))) {
+      throw invalidText(line, 'seed 145, @745 get users/42')
+    }
+    const { form, values } = parseStatement(lineForms, rules, line)
+    const [first = '', second = '', third] = values
+    if (form === 'branch BRANCH from POSITION' || form === 'branch BRANCH from POSITION of BRANCH') {
+      this.#openBranch(first, parsePosition(second) ?? { event: 0 }, third)
+      return
+    }
+    const setting = form === 'set OPTION CHOICE' ? `${word} ${first}` : word
+    if (this.#given.has(setting)) throw invalid(text('labErrors.repeated', { word: setting }))
+    this.#given.add(setting)
+    if (this.#actions > 0) throw invalid(text('labErrors.lateSetting', { word }))
+    switch (form) {
+      case 'seed WORD':
+        this.#seed = first
+        return
+      case 'cluster SIZE': {
+        const [coordinators = 0, stores = 0] = first.split('+').map(Number)
+        checkTopology({ coordinators, stores })
+        Object.assign(this.#settings, { coordinators, stores })
+        return
+      }
+      case 'network SETTING SETTING? SETTING? SETTING?':
+        Object.assign(this.#settings, { network: changeSettings(defaultNetwork, values) })
+        return
+      case 'disk SYNC':
+        Object.assign(this.#settings, { disk: changeSettings(defaultDisk, values) })
+        return
+      case 'messages BYTES':
+        Object.assign(this.#settings, { messageBytes: Number(first) })
+        return
+      case 'engine ENGINE':
+        Object.assign(this.#settings, { engine: first })
+        return
+      case 'segments BYTES':
+        Object.assign(this.#settings, { segmentBytes: Number(first) })
+        return
+      case 'set OPTION CHOICE': {
+        const rule = overrideRules.get(first)
+        if (rule?.isValid(second) === false) throw invalidText(second, rule.possible)
+        Object.assign(this.#settings, { overrides: { ...this.#settings.overrides, [first]: second } })
+        return
+      }
+      case 'bug BUG':
+        Object.assign(this.#settings, { bug: first })
+        return
+      case 'program VERSION':
+        this.#program = first
+    }
+  }
+
+  #openBranch(name: string, from: Position, of: string | undefined): void {
+    const names = [MAIN, ...this.#branches.map((branch) => branch.name)]
+    if (names.includes(name)) throw invalid(text('labErrors.branchExists', { branch: visibleText(name) }))
+    if (of !== undefined && !names.includes(of)) throw invalidText(of, names.join(', '))
+    if (names.length > MAX_BRANCHES) throw tooMany()
+    const branch = { name, from, ...(of !== undefined && { of }), actions: [], notes: [] }
+    this.#branches.push(branch)
+    this.#timeline = branch
+    this.#last = from
+  }
+
+  #readPositioned(line: string): void {
+    const [written = ''] = line.split(/\s/, 1)
+    const position = parsePosition(written)
+    if (position === undefined) throw invalidText(written, positionRule.possible)
+    // Values that look like a hash are in quotation marks.
+    const hash = /\s#([0-9a-f]{16})$/.exec(line)
+    const statement = parseStatement(positionedForms, rules, line.slice(written.length, hash?.index).trim())
+    const { form, values } = statement
+    const [first = '', second = ''] = values
+    if (form === 'trace-hash HASH') this.#timeline.end = { ...position, traceHash: first }
+    else if (form === 'violation CHECK TEXT') this.#timeline.violation = { ...position, check: first, message: second }
+    else
+      this.#addAction({ ...position, action: { form, values }, ...(hash?.[1] !== undefined && { traceHash: hash[1] }) })
+  }
+
+  #addAction(added: RunAction): void {
+    const { event, atMs = Infinity } = added
+    if (event < this.#last.event || atMs < (this.#last.atMs ?? 0)) {
+      const positions = { position: formatPosition(added), previous: formatPosition(this.#last) }
+      throw invalid(text('labErrors.wrongOrder', positions))
+    }
+    checkNodesExist(this.#settings, [...this.#additions, added.action])
+    if (added.action.form === 'add-store') this.#additions.push(added.action)
+    this.#actions += 1
+    if (this.#actions > MAX_ACTIONS) throw tooMany()
+    this.#countData(added.action)
+    this.#last = added
+    this.#timeline.actions.push(added)
+  }
+
+  #countData(added: Action): void {
+    this.#regions += Number(valuesOf(added, 'REGIONS')[0] ?? 0)
+    if (!added.form.startsWith('search ')) this.#vectors += Number(valuesOf(added, 'VECTORS')[0] ?? 0)
+    if (this.#regions <= MAX_REGIONS && this.#vectors <= MAX_VECTORS) return
+    throw invalid(text('labErrors.tooMuchData', { regions: MAX_REGIONS, vectors: MAX_VECTORS }))
+  }
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if an action names a node that the cluster never has */
+export function checkNodesExist({ coordinators, stores }: ClusterTopology, actions: readonly Action[]): void {
+  const required = requiredTopology(actions)
+  if (required.coordinators <= coordinators && required.stores <= stores) return
+  const size = `${String(coordinators)}+${String(stores)}`
+  throw invalid(text('labErrors.noSuchNode', { size }))
+}
+
+const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
+const tooMany = () => invalid(text('labErrors.tooMany', { actions: MAX_ACTIONS, branches: MAX_BRANCHES }))
+
+function atLine<Result>(line: number, work: () => Result): Result {
+  try {
+    return work()
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'INVALID_ARGUMENT')) throw thrown
+    const wrongLine = text('labErrors.line', { line, reason: thrown.words })
+    throw new SandboxError('RUN_FILE_INVALID', wrongLine, { details: { line }, cause: thrown })
+  }
+}
+
+function parsePosition(text: string): Position | undefined {
+  const [, event, time] = /^@(\d+)(?:\/(.+)ms)?$/.exec(text) ?? []
+  if (event === undefined || event.length > MAX_EVENT_DIGITS) return undefined
+  if (time === undefined) return { event: Number(event) }
+  const atMs = parseMs(time)
+  return atMs === undefined ? undefined : { event: Number(event), atMs }
+}
+
+/** As in {@link formatRun}, without its hash. */
+export const formatAction = (each: RunAction) => `${formatPosition(each)} ${formatStatement(each.action)}`
+
+const formatPosition = ({ event, atMs }: Position) =>
+  `@${String(event)}${atMs === undefined ? '' : `/${String(atMs)}ms`}`

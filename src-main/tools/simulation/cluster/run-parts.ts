@@ -1,0 +1,125 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { NodeSettings } from '../../../database/cluster/node/node-settings'
+import type { OpenNode } from '../../../database/cluster/node/node-surroundings'
+import { simulatedEnv } from '../../../base/env/simulated'
+import { RunTrace } from '../run-trace'
+import { ActionRunner } from './action-runner'
+import { ClusterWatch } from './checks/cluster-watch'
+import { KeyReuse } from './clients/key-reuse'
+import { MetadataChecks } from './checks/metadata-checks'
+import type { PlantedBug } from './planted-bugs'
+import { plantedBugs } from './planted-bugs'
+import type { RunObserver } from './run-observer'
+import type { RunSettings } from './run-settings'
+import { nodeSettingsOf, schedulerSettingsOf } from './setting-overrides'
+import { SimulatedCluster } from './simulated-cluster'
+import { TimestampCheck } from './checks/timestamp-check'
+import { Workload } from './clients/workload'
+import { text } from '../../../words/text'
+
+export interface RunPartsOptions {
+  /** Called with one line per event. */
+  readonly print?: (line: string) => void
+  /** Called for each run of a node before it starts. Tests use it to inject defects. */
+  readonly onOpen?: (node: OpenNode) => void
+  readonly observer?: RunObserver
+  /** These checks are off, so the run continues until another one notices the defect. */
+  readonly ignoredChecks?: readonly string[]
+}
+
+/** A simulated cluster with the clients, faults and checks of a run. */
+export interface RunParts {
+  readonly nodeSettings: NodeSettings
+  readonly cluster: SimulatedCluster
+  readonly watch: ClusterWatch
+  readonly trace: RunTrace
+  readonly workload: Workload
+  readonly runner: ActionRunner
+  readonly checks: MetadataChecks
+  readonly reuse: KeyReuse
+}
+
+/** Connects the parts of a run. Starts no node. */
+export async function openRunParts(settings: RunSettings, options: RunPartsOptions): Promise<RunParts> {
+  const { seed, coordinators, stores, disk, network, messageBytes, engine, segmentBytes, overrides, bug } = settings
+  const nodeSettings = nodeSettingsOf(overrides)
+  const replicas = overrides?.['replicas']
+  const simulation = simulatedEnv({
+    seed,
+    drawsByTime: true,
+    diskLatency: { sync: { kind: 'uniform', minMs: disk.sync[0], maxMs: disk.sync[1] } },
+    trace: ({ node, event }) => {
+      trace.disk(node, event)
+    },
+  })
+  const { clock, random } = simulation
+  const { observer, ignoredChecks } = options
+  const trace = new RunTrace(clock, options.print)
+  const logs = random.fork('logs')
+  // With the default limits, the log of a short run would never be cut.
+  const watch = new ClusterWatch(
+    trace,
+    {
+      ...{ snapshotLogGap: logs.pick([20, 100]), keepLogEntries: logs.pick([0, 5]) },
+      snapshotLogBytes: logs.pick([2_000, 1_000_000]),
+      ...(messageBytes !== undefined && { maxMessageBytes: messageBytes }),
+    },
+    { segmentBytes, observer, ignoredChecks, bug: bug && (plantedBugs[bug] as PlantedBug) },
+  )
+  const reuse = new KeyReuse(clock)
+  const cluster = await SimulatedCluster.open(simulation, {
+    topology: { coordinators, stores },
+    engine,
+    settings: nodeSettings,
+    travelMs: network.delay,
+    reorder: network.reorder,
+    hooks: (nodeId, isCurrent) => {
+      const control = {
+        clock,
+        nodeClock: cluster.machine(nodeId).clock,
+        random: random.fork(`messages of ${String(nodeId)}`),
+        faults: () => runner.network,
+        planned: (to: number, regionId: number) => runner.takeFate(nodeId, to, regionId),
+        durableNames: (directory: string) => cluster.machine(nodeId).disk.durableNames(directory),
+        applyDelayMs: () => runner.applyDelaysMs.get(nodeId) ?? 0,
+        readDelayMs: () => runner.readDelaysMs.get(nodeId) ?? 0,
+      }
+      return watch.hooks(nodeId, isCurrent, control, (node) => {
+        reuse.watch(node.rawEngine)
+        options.onOpen?.(node)
+      })
+    },
+    onEnd: (nodeId) => {
+      watch.nodeEnded(nodeId)
+    },
+  })
+  const timestamps = new TimestampCheck((check, message) => {
+    watch.report(check, message)
+  }, watch.promises.coordinators.returned)
+  cluster.network.onMessage = (message) => {
+    trace.bytes(message)
+    timestamps.onMessage(message)
+  }
+  cluster.network.onHandlerError = ({ code, message }, method, address) => {
+    if (code === 'INTERNAL')
+      watch.report('no-exception', text('violations.callFailed', { method, address, reason: message }))
+  }
+  const checks = new MetadataChecks(watch)
+  const workload = new Workload(cluster, {
+    replicas: replicas === undefined ? undefined : Math.min(Number(replicas), stores),
+    scheduling: schedulerSettingsOf(overrides),
+    metadata: () => watch.metadata?.state,
+    safePoint: () => checks.safePoint,
+    onUse: reuse.used,
+    report: ({ check, text: said, nodeId, regionId }) => {
+      watch.report(check, said, nodeId, regionId)
+    },
+  })
+  const runner = new ActionRunner({
+    ...{ cluster, watch, workload, network },
+    threw: (thrown) => {
+      watch.report('no-exception', SandboxError.from(thrown).words)
+    },
+  })
+  return { cluster, watch, trace, workload, runner, checks, reuse, nodeSettings }
+}

@@ -1,0 +1,104 @@
+import type { NodeSettings } from '../../../database/cluster/node/node-settings'
+import { DEFAULT_NODE_SETTINGS } from '../../../database/cluster/node/node-settings'
+import { KEEP_VERSIONS_LIMITS } from '../../../database/cluster/node/keep-versions'
+import { isSchedulingSetting } from '../../../database/coordinator/scheduling/scheduling-settings'
+import { schedulerModes, schedulerSwitches, schedulingSettings } from '../../../database/model/scheduling'
+import type { ArgumentRule } from '../common/statements'
+
+/** The settings of a run that differ from their defaults, by the names in {@link overrideRules}. Each is valid without the others. */
+export type SettingOverrides = Readonly<Record<string, string>>
+
+interface OverrideRule extends ArgumentRule {
+  /** The values that seeds draw instead of the default. */
+  readonly drawn: readonly string[]
+}
+
+/** With longer times, a run would do little but wait. */
+const MOST_MS = 60_000
+const MEBIBYTE = 1024 * 1024
+
+const wholeNumber = (least: number, most: number, ...drawn: readonly number[]): OverrideRule => ({
+  possible: `${String(least)} … ${String(most)}`,
+  isValid: (value) => /^(0|[1-9]\d*)$/.test(value) && Number(value) >= least && Number(value) <= most,
+  drawn: drawn.map(String),
+})
+
+const oneOf = (possible: readonly string[], ...drawn: readonly string[]): OverrideRule => ({
+  possible: possible.join(', '),
+  isValid: (value) => possible.includes(value),
+  drawn,
+})
+
+const keptVersions = wholeNumber(KEEP_VERSIONS_LIMITS.least, 600_000, 0, 20_000)
+
+type NodeSettingName = Exclude<keyof NodeSettings, 'raft'> | `raft.${keyof NodeSettings['raft']}`
+
+const nodeRules: Readonly<Record<NodeSettingName, OverrideRule>> = {
+  'raft.tickMs': wholeNumber(10, MOST_MS, 100, 500),
+  'raft.electionTimeoutMs': wholeNumber(10, MOST_MS, 1_000, 3_000),
+  'raft.heartbeatMs': wholeNumber(10, MOST_MS, 250, 1_000),
+  // The modes `leader` and `local` may return old values.
+  readMode: oneOf(['lease', 'read-index'], 'read-index'),
+  storeHeartbeatMs: wholeNumber(10, MOST_MS, 700, 4_000),
+  storeOfflineMs: wholeNumber(10, MOST_MS, 5_000, 30_000),
+  jobIntervalMs: wholeNumber(10, MOST_MS, 200, 3_000),
+  keepVersionsMs: {
+    ...keptVersions,
+    possible: `0, ${keptVersions.possible}`,
+    isValid: (value) => value === '0' || keptVersions.isValid(value),
+  },
+  schedulers: oneOf(schedulerModes, 'suggest', 'on'),
+  maxMessageBytes: wholeNumber(1024, 1024 * MEBIBYTE, 2 * MEBIBYTE, 8 * MEBIBYTE),
+  stopGraceMs: wholeNumber(1, MOST_MS, 1, 5_000),
+  openAtStart: wholeNumber(0, 1_000_000, 2, 256),
+}
+
+const drawnScheduling: Readonly<Record<string, readonly string[]>> = {
+  ...Object.fromEntries(Object.values(schedulerSwitches).map((name) => [name, ['off', 'suggest']])),
+  split_policy: ['HALF', 'SIZE'],
+  region_max_size: ['2000', '100000'],
+  split_keys_number: ['4', '40'],
+  max_merge_region_size: ['500', '1000000'],
+  max_merge_region_keys: ['1', '4'],
+  split_merge_interval: ['3', '30'],
+  repair_after_s: ['3', '60'],
+}
+
+/** The settings of the nodes, of the schedulers, and the replicas of each table. */
+export const overrideRules: ReadonlyMap<string, OverrideRule> = new Map([
+  ...Object.entries(nodeRules),
+  ['replicas', wholeNumber(1, 9, 1, 2, 2, 4, 5)],
+  ...Object.entries(drawnScheduling).map(([name, drawn]): [string, OverrideRule] => [
+    name,
+    { possible: drawn.join(', '), isValid: (value) => isSchedulingSetting(name, value), drawn },
+  ]),
+])
+
+/** Runs keep versions for the shortest time that users can choose, so that they collect garbage, and leave idle replicas closed. */
+const RUN_DEFAULTS: NodeSettings = {
+  ...DEFAULT_NODE_SETTINGS,
+  keepVersionsMs: KEEP_VERSIONS_LIMITS.least,
+  openAtStart: 0,
+}
+
+/** The settings of all nodes of a run. */
+export function nodeSettingsOf(overrides: SettingOverrides = {}): NodeSettings {
+  const changed = <Settings extends object>(defaults: Settings, prefix: string): Settings => {
+    const values = Object.entries(defaults).flatMap(([name, usual]) => {
+      const value = overrides[prefix + name]
+      return value === undefined ? [] : [[name, typeof usual === 'number' ? Number(value) : value] as const]
+    })
+    return { ...defaults, ...Object.fromEntries(values) }
+  }
+  return { ...changed(RUN_DEFAULTS, ''), raft: changed(RUN_DEFAULTS.raft, 'raft.') }
+}
+
+/** For the action `schedulers`. By default, all are on, with limits that a few keys and seconds exceed. */
+export const schedulerSettingsOf = (overrides: SettingOverrides = {}): Readonly<Record<string, string>> => ({
+  ...schedulingSettings({ mode: 'on' }),
+  split_policy: 'KEYS',
+  split_keys_number: '10',
+  split_merge_interval: '10',
+  repair_after_s: '15',
+  ...Object.fromEntries(Object.entries(overrides).filter(([name]) => Object.hasOwn(drawnScheduling, name))),
+})

@@ -1,0 +1,62 @@
+import type { TextValue } from '../../../words/text'
+import type { KeyLeader } from './replay'
+import type { RunViolation, SimulationRun } from './run-file'
+import { keysNamedBy } from './shrink-edits'
+import type { RunOptions } from './simulate-cluster'
+import { replayRun } from './simulate-cluster'
+
+/** A violation may come later when its messages take another course. */
+const EXTRA_MS = 5_000
+
+/** The result of one execution of a run, for shortening. It can be sent between threads. */
+export interface RunAttempt {
+  readonly violation: RunViolation | undefined
+  readonly events: number
+  /** How many actions came before the wrong answer, if the violation names one. It is noticed only at the end. */
+  readonly actionsBeforeCause: number | undefined
+  /** One for each action that was performed, in their order. */
+  readonly actions: ReadonlyArray<{
+    /** Time since the start of the run, chosen so that the action follows the same events, if that is possible. */
+    readonly atMs: number
+    /** The leader of the action's first key at that time. */
+    readonly leader: KeyLeader | undefined
+  }>
+}
+
+/** The time until which a run is simulated to see whether its violation comes again, in ms since its start. */
+export const patienceOf = ({ violation, actions }: SimulationRun): number =>
+  Math.max(violation?.atMs ?? 0, actions.at(-1)?.atMs ?? 0) + EXTRA_MS
+
+/** @throws SandboxError CANCELLED, CLUSTER_NOT_READY */
+export async function attemptRun(run: SimulationRun, options: RunOptions = {}): Promise<RunAttempt> {
+  const actions: Array<RunAttempt['actions'][number]> = []
+  let lastEvent = Infinity
+  const {
+    run: recorded,
+    events,
+    violation,
+  } = await replayRun(run, {
+    ...options,
+    // The final checks take as long as they need.
+    untilMs: run.actions.at(-1)?.action.form === 'finish' ? 0 : patienceOf(run),
+    onAction(action, replay) {
+      const [key] = keysNamedBy(action)
+      const { isAtEvent, nowUs } = replay.cluster.simulation.clock
+      // Placed by its time alone, the action would come before the event that it should follow.
+      const followsEvent = isAtEvent && replay.event > lastEvent
+      const atMs = Math.max(actions.at(-1)?.atMs ?? 0, (nowUs + (followsEvent ? 1 : 0)) / 1000)
+      lastEvent = replay.event
+      actions.push({ atMs, leader: key === undefined ? undefined : replay.leaderOf(key) })
+    },
+  })
+  const cause = causeOf(violation?.text)
+  const actionsBeforeCause =
+    cause === undefined ? undefined : recorded.actions.filter(({ event }) => event <= cause).length
+  return { violation: recorded.violation, events, actionsBeforeCause, actions }
+}
+
+/** The event that the text of a violation names. */
+function causeOf(said: TextValue | undefined): number | undefined {
+  const event = typeof said === 'object' && 'parameters' in said ? said.parameters['event'] : undefined
+  return typeof event === 'number' ? event : undefined
+}

@@ -1,0 +1,199 @@
+// The ways in which a run of a cluster can become simpler. `shrink.ts` decides in which order they are tried.
+import { groupBy } from '../../../base/collections'
+import type { Edit } from '../common/shrinker'
+import { LEADER_OF, valuesOf } from '../common/statements'
+import type { Action, ActionForm } from './actions'
+import { action, requiredTopology, tablesNeededBy } from './actions'
+import type { RunAction, SimulationRun } from './run-file'
+import type { RunSettings } from './run-settings'
+
+export type RunEdit = Edit<SimulationRun>
+
+const verbOf = ({ form }: Action): string => form.split(' ', 1)[0] ?? ''
+export const createsTable = (of: Action): boolean => verbOf(of).endsWith('table')
+export const isFinish = ({ form }: Action): boolean => form === 'finish'
+
+/** Actions of one kind stay or go together: a fault with its repair, or all requests of one sort. */
+const kinds: Readonly<Record<string, string>> = {
+  ...{ resume: 'pause', suspend: 'pause', reconnect: 'link', disconnect: 'link', delay: 'link' },
+  ...{ 'read-all': 'read', 'cancel-changes': 'cancel' },
+}
+export const kindOf = (of: Action): string => kinds[verbOf(of)] ?? verbOf(of)
+
+const requests = new Set([
+  'put',
+  'get',
+  'get-many',
+  'delete',
+  'insert',
+  'delete-range',
+  'scan',
+  'batch',
+  'append',
+  'read',
+  'read-all',
+  'put-vector',
+  'delete-vector',
+  'search',
+])
+export const isRequest = (of: Action): boolean => requests.has(verbOf(of))
+
+export const isWrite = (of: Action): boolean => isRequest(of) && !/^(get|scan|read|search)/.test(of.form)
+export const changesRegions = (of: Action): boolean => ['split', 'merge', 'move', 'add-store'].includes(verbOf(of))
+
+/** Whether a seed performs this action only once, at its start. */
+export const isSetUp = (of: Action): boolean => createsTable(of) || ['eager-client', 'schedulers'].includes(verbOf(of))
+
+/** Such as `people/ada`, also in `leader of people/ada`. */
+export function keysNamedBy(of: Action): readonly string[] {
+  const leaders = valuesOf(of, 'NODE').filter((node) => node.startsWith(LEADER_OF))
+  return [...valuesOf(of, 'KEY'), ...leaders.map((node) => node.slice(LEADER_OF.length))]
+}
+
+export const tablesNamedBy = (of: Action): readonly string[] =>
+  createsTable(of) ? of.values.slice(0, 1) : tablesNeededBy(of)
+
+/** The action with the name of a store instead of `leader of` its first key. */
+export function namingStore(of: Action, store: string): Action {
+  const leader = LEADER_OF + String(keysNamedBy(of)[0])
+  return { ...of, values: of.values.map((value) => (value === leader ? store : value)) }
+}
+
+/** Returns undefined if nothing is removed. */
+export function removing(
+  run: SimulationRun,
+  isRemoved: (action: Action, atMs: number) => boolean,
+): SimulationRun | undefined {
+  const actions = run.actions.filter((each) => !isRemoved(each.action, each.atMs ?? 0))
+  return actions.length < run.actions.length ? { ...run, actions } : undefined
+}
+
+/** The groups that have the most actions come last, so that they are omitted first. */
+export function groupsOf(run: SimulationRun, namesOf: (of: Action) => readonly string[]): readonly string[] {
+  const groups = groupBy(
+    run.actions.flatMap((each) => namesOf(each.action)),
+    (name) => name,
+  )
+  return [...groups].sort(([, one], [, other]) => one.length - other.length).map(([name]) => name)
+}
+
+const nodeFaults = new Set(['kill', 'stop', 'power-loss', 'lose-disk', 'damage-log', 'disk'])
+
+/** The fault that an action repairs; undefined for other actions. */
+function repairedBy(of: Action): ((fault: Action) => boolean) | undefined {
+  const verb = verbOf(of)
+  if (verb === 'start') return (fault) => nodeFaults.has(verbOf(fault)) && fault.form !== 'disk NODE sound'
+  if (verb === 'resume' || verb === 'reconnect')
+    return (fault) => verbOf(fault) !== verb && kindOf(fault) === kindOf(of)
+  const endsFault = of.form === 'disk NODE sound' || (verb.startsWith('slow-') && of.values[1] === '0')
+  return endsFault ? (fault) => verbOf(fault) === verb && repairedBy(fault) === undefined : undefined
+}
+
+/** A seed repairs all nodes after each fault, because it cannot know which one was the leader. Most of that has no effect. */
+export function withoutIdleRepairs(run: SimulationRun): SimulationRun {
+  const actions: RunAction[] = []
+  for (const each of run.actions) {
+    const isFault = repairedBy(each.action)
+    const [node] = valuesOf(each.action, 'NODE')
+    const mayConcern = ([other]: readonly string[]) =>
+      node === undefined || other === node || (other?.startsWith(LEADER_OF) === true && node.startsWith('store'))
+    const isSame = ({ form, values }: Action) =>
+      form === each.action.form && values.join() === each.action.values.join()
+    const last = actions.findLast(
+      ({ action: earlier }) =>
+        isFault !== undefined &&
+        ((isFault(earlier) && mayConcern(valuesOf(earlier, 'NODE'))) ||
+          // These faults may end a node much later.
+          (isSame(earlier) && !actions.some(({ action: fault }) => comesLate(fault)))),
+    )
+    if (isFault === undefined || (last !== undefined && !isSame(last.action))) actions.push(each)
+  }
+  return { ...run, actions }
+}
+
+const comesLate = ({ form }: Action): boolean =>
+  form === 'power-loss NODE in COUNT writes' || form === 'disk NODE fail COUNT'
+
+/** Moves everything from `fromMs` on in time. @param byMs negative for earlier */
+export function moved(run: SimulationRun, fromMs: number, byMs: number): SimulationRun {
+  const move = <Placed extends { readonly atMs?: number }>(each: Placed): Placed =>
+    each.atMs === undefined || each.atMs < fromMs
+      ? each
+      : { ...each, atMs: Math.round((each.atMs + byMs) * 1000) / 1000 }
+  return { ...run, actions: run.actions.map(move), ...(run.violation && { violation: move(run.violation) }) }
+}
+
+const constant = ([least]: readonly [number, number]) => [least, least] as const
+
+const changing =
+  (change: (settings: RunSettings) => Partial<RunSettings>): RunEdit =>
+  (run) => ({ ...run, settings: { ...run.settings, ...change(run.settings) } })
+
+const withoutOverride = (name: string): RunEdit =>
+  changing(({ overrides = {} }) => {
+    const others = Object.entries(overrides).filter(([other]) => other !== name)
+    return { overrides: others.length > 0 ? Object.fromEntries(others) : undefined }
+  })
+
+/** Edits that give each setting its default, and remove randomness from the network and the disks. */
+export const plainSettings = ({ overrides = {} }: RunSettings): readonly RunEdit[] => [
+  changing(() => ({ overrides: undefined })),
+  ...Object.keys(overrides).map(withoutOverride),
+  changing(({ network, disk }) => ({
+    network: { delay: constant(network.delay), loss: 0, duplicate: 0, reorder: 0 },
+    disk: { sync: constant(disk.sync) },
+  })),
+  changing(({ disk }) => ({ disk: { sync: constant(disk.sync) } })),
+  changing(({ network }) => ({ network: { ...network, delay: constant(network.delay) } })),
+  ...(['loss', 'duplicate', 'reorder'] as const).map((name) =>
+    changing(({ network }) => ({ network: { ...network, [name]: 0 } })),
+  ),
+  ...(['messageBytes', 'segmentBytes', 'engine'] as const).map((name) => changing(() => ({ [name]: undefined }))),
+]
+
+/** Also removes the actions of the removed nodes. */
+export const withNodes =
+  (role: 'stores' | 'coordinators', count: number): RunEdit =>
+  (run) =>
+    count >= run.settings[role]
+      ? undefined
+      : {
+          ...(removing(run, (each) => requiredTopology([each])[role] > count) ?? run),
+          settings: { ...run.settings, [role]: count },
+        }
+
+/** Simpler actions that may replace this one, the simplest first. */
+export function plainerActions({ form, values }: Action): readonly Action[] {
+  const [first = '', second = '', third = '', fourth = ''] = values
+  const plainer: Partial<Record<ActionForm, readonly Action[]>> = {
+    'table NAME REGIONS?': values.length > 1 ? [action(form, first)] : [],
+    'transactional-table NAME REGIONS?': values.length > 1 ? [action(form, first)] : [],
+    'vector-table NAME INDEX REGIONS?': values.length > 2 ? [action(form, first, second)] : [],
+    'put-vector KEY at POINT VECTORS?': values.length > 2 ? [action(form, first, second)] : [],
+    'delete-vector KEY VECTORS?': values.length > 1 ? [action(form, first)] : [],
+    'search NAME for VECTORS odd near POINT': [action('search NAME for VECTORS near POINT', ...values)],
+    'put KEY VALUE if VALUE': [action('put KEY VALUE', first, second)],
+    'get-many KEY and KEY and KEY': values.map((key) => action('get KEY', key)),
+    'insert KEY VALUE': [action('put KEY VALUE', first, second)],
+    'batch put KEY VALUE and KEY VALUE': [
+      action('put KEY VALUE', first, second),
+      action('put KEY VALUE', third, fourth),
+    ],
+    'batch insert KEY VALUE and KEY VALUE': [
+      action('put KEY VALUE', first, second),
+      action('put KEY VALUE', third, fourth),
+    ],
+    'batch delete KEY and KEY': [action('delete KEY', first), action('delete KEY', second)],
+    'scan KEY to KEY PAGING? PAGING? PAGING?': values.length > 2 ? [action(form, first, second)] : [],
+    'append VALUE to KEY and KEY as SHAPE MS?': [action('append VALUE to KEY and KEY', first, second, third)],
+    'read KEY and KEY COUNT times': [action('read KEY and KEY', first, second)],
+    'read KEY and KEY again after MS': [action('read KEY and KEY', first, second)],
+    'power-loss NODE keeps SURVIVAL': [action('kill NODE', first)],
+  }
+  const short = values.map((value) => value.replace(/ of \d+ bytes$/, ''))
+  return [...(plainer[form] ?? []), ...(short.join() === values.join() ? [] : [action(form, ...short)])]
+}
+
+export const replacing =
+  (old: Action, by: Action): RunEdit =>
+  (run) => ({ ...run, actions: run.actions.map((each) => (each.action === old ? { ...each, action: by } : each)) })

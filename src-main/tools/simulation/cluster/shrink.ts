@@ -1,0 +1,299 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { Shrinker } from '../common/shrinker'
+import type { Action } from './actions'
+import { action, requiredTopology } from './actions'
+import type { RunAction, SimulationRun } from './run-file'
+import { formatRun } from './run-file'
+import type { RunAttempt } from './shrink-attempt'
+import type { RunEdit } from './shrink-edits'
+import {
+  changesRegions,
+  createsTable,
+  groupsOf,
+  isFinish,
+  isRequest,
+  isSetUp,
+  isWrite,
+  keysNamedBy,
+  kindOf,
+  moved,
+  namingStore,
+  plainerActions,
+  plainSettings,
+  removing,
+  replacing,
+  tablesNamedBy,
+  withNodes,
+  withoutIdleRepairs,
+} from './shrink-edits'
+
+/**
+ * How many events may be simulated for one candidate in each round. A race that a simpler run just misses often comes again
+ * if the same actions happen a little later, so small candidates get several tries.
+ */
+const EVENTS_PER_CANDIDATE = [1_500, 5_000, 15_000, 45_000] as const
+/** A candidate with half of the actions may take twice as many events, and so on up to this factor. */
+const MOST_GAIN = 4
+/** The budget for one pass through all actions; it doubles each round. So long runs lose only large parts. */
+const EVENTS_PER_PASS = 100_000
+/** The shift between two tries of a candidate: longer than a moment of `TimedRandom`, and not a multiple of Raft's tick. */
+const LATER_MS = 53
+/** The shares of a run's actions to keep when its end is cut off. */
+const KEPT_SHARES = [1 / 8, 1 / 4, 1 / 2, 3 / 4, 7 / 8] as const
+/** With so few actions, another round is not worth the wait. */
+const FEW_ACTIONS = 7
+/** Time for a leadership transfer, and for clients to learn of it. */
+const TRANSFER_MS = 300
+
+export interface ShrinkRunOptions {
+  /** Calls `attemptRun`, perhaps in another thread. @param lane from 0; each has one attempt at a time */
+  readonly attempt: (run: SimulationRun, lane: number) => Promise<RunAttempt>
+  /** How many attempts run at once. Default 1, which always gives the same result. */
+  readonly lanes?: number
+  /** Called after each candidate, with the shortest run so far. */
+  readonly onProgress?: (best: SimulationRun, attempts: number) => void
+  /** Ends the search after the current attempts. */
+  readonly signal?: Pick<AbortSignal, 'aborted'>
+}
+
+/**
+ * Finds a shorter run in which the same check fails. Large parts go first, because each attempt then takes less time.
+ *
+ * Actions keep their time, not their event: without the messages of a removed action, the same event comes seconds
+ * later, when an election or a lease is long over. Run the result once to get its events and hashes.
+ *
+ * @returns the shortest run so far, without notes and branches. It keeps its events and hashes only if nothing else fails
+ * @throws SandboxError INVALID_ARGUMENT if no check fails; the errors of `attempt`
+ */
+export async function shrinkRun(run: SimulationRun, options: ShrinkRunOptions): Promise<SimulationRun> {
+  const found = await options.attempt(run, 0)
+  if (found.violation === undefined) {
+    const message = 'No check fails in this run, so it cannot be shortened. Use a run that "lab search" has found.'
+    throw new SandboxError('INVALID_ARGUMENT', message)
+  }
+  return new RunShrinker(run, found, options).shrink()
+}
+
+class RunShrinker {
+  readonly #options: ShrinkRunOptions
+  readonly #shrinker: Shrinker<SimulationRun>
+  readonly #check: string | undefined
+  /** For each candidate as text, the tries that did not fail, and their events. */
+  readonly #passed = new Map<string, { tries: number; events: number }>()
+  /** The attempts of the runs that fail. */
+  readonly #attempts = new WeakMap<SimulationRun, RunAttempt>()
+  /** The given run up to its violation, and the same with times alone, which need not fail. */
+  readonly #given: { readonly exact: SimulationRun; readonly timed: SimulationRun }
+  #round = 0
+
+  constructor(run: SimulationRun, found: RunAttempt, options: ShrinkRunOptions) {
+    const { lanes, onProgress, signal } = options
+    this.#options = options
+    this.#check = found.violation?.check
+    const actions = run.actions.slice(0, found.actions.length)
+    const first = { settings: run.settings, actions, notes: [], branches: [] }
+    const exact = { ...run, ...first, ...(found.violation && { violation: found.violation }) }
+    this.#given = { exact, timed: this.#failing(first, found) }
+    this.#shrinker = new Shrinker(this.#given.timed, {
+      lanes,
+      onProgress: (_best, attempts) => onProgress?.(this.#result, attempts),
+      isOver: () => signal?.aborted === true,
+      attempt: (candidate, lane) => this.#attempt(candidate, lane),
+    })
+  }
+
+  async shrink(): Promise<SimulationRun> {
+    const shrinker = this.#shrinker
+    while (this.#round < EVENTS_PER_CANDIDATE.length && !shrinker.isOver) {
+      const before = shrinker.best.actions.length
+      await this.#removeParts()
+      const after = shrinker.best.actions.length
+      if (after <= FEW_ACTIONS) break
+      // A round is repeated as long as it removes much.
+      if (after >= before * 0.8) this.#round += 1
+    }
+    this.#round = Math.min(this.#round, 1)
+    // Simplifying each detail pays off only if the run is short enough to read.
+    const { length } = shrinker.best.actions
+    if (length <= FEW_ACTIONS || this.#smallestShare * length <= 1) await this.#simplify()
+    return this.#result
+  }
+
+  get #result(): SimulationRun {
+    const { best } = this.#shrinker
+    return best === this.#given.timed ? this.#given.exact : best
+  }
+
+  async #removeParts(): Promise<void> {
+    const shrinker = this.#shrinker
+    await this.#cutEnd()
+    await this.#cutStart()
+    await shrinker.apply([withoutIdleRepairs])
+    await this.#omitTables()
+    await shrinker.applyFirst(clientActions.map((isRemoved) => (run) => removing(run, isRemoved)))
+    await this.#omitGroups((of) => (createsTable(of) || isFinish(of) ? [] : [kindOf(of)]))
+    await this.#omitGroups((of) => (isRequest(of) ? keysNamedBy(of) : []))
+    await shrinker.applyFirst([1, 3].map((count) => withNodes('coordinators', count)))
+    await shrinker.apply([withNodes('stores', 3)])
+    await shrinker.omit(actionsOf, withoutActions, this.#smallestShare)
+  }
+
+  async #simplify(): Promise<void> {
+    const shrinker = this.#shrinker
+    await shrinker.apply(plainSettings(shrinker.best.settings))
+    const plainer = ({ action: old }: RunAction) => plainerActions(old).map((by) => replacing(old, by))
+    while (await shrinker.apply(shrinker.best.actions.flatMap(plainer)));
+    await this.#closeGaps()
+    await this.#omitTables()
+    await shrinker.omit(actionsOf, withoutActions)
+  }
+
+  /** The smallest share of the actions that is worth an attempt. */
+  get #smallestShare(): number {
+    return (this.#attempts.get(this.#shrinker.best)?.events ?? 0) / (EVENTS_PER_PASS * 2 ** this.#round)
+  }
+
+  async #attempt(candidate: SimulationRun, lane: number): Promise<SimulationRun | undefined> {
+    const { settings, actions } = candidate
+    // The candidate names a store that it no longer adds.
+    if (requiredTopology(actions.map((each) => each.action)).stores > settings.stores) return undefined
+    const key = formatRun({ settings, actions, notes: [], branches: [] })
+    const passed = this.#passed.get(key) ?? { tries: 0, events: 0 }
+    this.#passed.set(key, passed)
+    const gain = this.#shrinker.best.actions.length / Math.max(1, actions.length)
+    const budget = (EVENTS_PER_CANDIDATE[this.#round] ?? 0) * Math.min(gain, MOST_GAIN)
+    const firstMs = actions.find((each) => !isSetUp(each.action))?.atMs ?? Infinity
+    const fitsAnother = () => firstMs < Infinity && passed.events + passed.events / passed.tries <= budget
+    while ((passed.tries === 0 || fitsAnother()) && !this.#shrinker.isOver) {
+      const tried = moved(candidate, firstMs, passed.tries * LATER_MS)
+      const attempt = await this.#options.attempt(tried, lane).catch((thrown: unknown) => {
+        // With its other settings, the cluster of a candidate may not start.
+        if (!SandboxError.is(thrown, 'CLUSTER_NOT_READY')) throw thrown
+      })
+      if (attempt === undefined) return undefined
+      if (attempt.violation !== undefined && attempt.violation.check === this.#check)
+        return this.#failing(tried, attempt)
+      passed.tries += 1
+      passed.events += Math.max(1, attempt.events)
+    }
+    return undefined
+  }
+
+  /** The run up to its violation, with times as its only positions. */
+  #failing(run: SimulationRun, attempt: RunAttempt): SimulationRun {
+    const { violation } = attempt
+    const actions = run.actions
+      .slice(0, attempt.actions.length)
+      .map((each, at) => ({ event: 0, atMs: attempt.actions[at]?.atMs ?? 0, action: each.action }))
+    const failing = { ...run, actions, ...(violation && { violation: { ...violation, event: 0 } }) }
+    this.#attempts.set(failing, attempt)
+    return failing
+  }
+
+  /** The final checks notice what happened long before. The beginning of a run stays exactly the same without its end. */
+  async #cutEnd(): Promise<void> {
+    const whole = this.#shrinker.best
+    const { actions } = whole
+    const finish = actions.at(-1)
+    if (finish === undefined || !isFinish(finish.action)) return
+    const cutAt =
+      (count: number): RunEdit =>
+      () =>
+        count >= actions.length - 1
+          ? undefined
+          : { ...whole, actions: [...actions.slice(0, count), { ...finish, atMs: actions[count]?.atMs ?? 0 }] }
+    const known = this.#attempts.get(whole)?.actionsBeforeCause
+    if (known !== undefined && (await this.#shrinker.apply([cutAt(known)]))) return
+    // Try short candidates first, because they are quick. The next round looks closer.
+    await this.#shrinker.applyFirst(KEPT_SHARES.map((share) => cutAt(Math.ceil(share * actions.length))))
+  }
+
+  /** Keeps the last moments and as little as possible of what came before, with the same stores as leaders. */
+  async #cutStart(): Promise<void> {
+    const run = this.#shrinker.best
+    const lastMs = run.actions.findLast((each) => !isFinish(each.action))?.atMs ?? 0
+    const firstMs = run.actions[0]?.atMs ?? 0
+    const edits: RunEdit[] = []
+    for (let keptMs = 200; keptMs < lastMs - firstMs; keptMs *= 3) {
+      const fromMs = lastMs - keptMs
+      const keys = new Set(run.actions.flatMap((each) => ((each.atMs ?? 0) >= fromMs ? keysNamedBy(each.action) : [])))
+      const writesKey = (of: Action) => isWrite(of) && keysNamedBy(of).some((key) => keys.has(key))
+      for (const isKept of [
+        () => false,
+        (of: Action) => changesRegions(of) || writesKey(of),
+        (of: Action) => !isRequest(of),
+      ]) {
+        const cut = removing(run, (each, atMs) => atMs < fromMs && !isSetUp(each) && !isKept(each))
+        const shorter = cut && this.#withLeaders(withoutIdleRepairs(cut), run, fromMs)
+        if (shorter !== undefined && shorter.actions.length < run.actions.length * 0.7) edits.push(() => shorter)
+      }
+    }
+    await this.#shrinker.applyFirst(edits)
+  }
+
+  /** One transfer per region replaces all the faults that gave the region its leader from `fromMs` on. */
+  #withLeaders(cut: SimulationRun, whole: SimulationRun, fromMs: number): SimulationRun {
+    const performed = this.#attempts.get(whole)?.actions ?? []
+    const atMs = Math.max(0, Math.floor(fromMs - TRANSFER_MS))
+    const transfers = new Map<number, RunAction>()
+    for (const [at, each] of whole.actions.entries()) {
+      const [[key], leader] = [keysNamedBy(each.action), performed[at]?.leader]
+      if ((each.atMs ?? 0) < fromMs || key === undefined || leader === undefined || transfers.has(leader.regionId))
+        continue
+      transfers.set(leader.regionId, { event: 0, atMs, action: action('transfer KEY to NODE', key, leader.store) })
+    }
+    return {
+      ...cut,
+      actions: [...cut.actions, ...transfers.values()].sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0)),
+    }
+  }
+
+  /** Omits tables with their requests. Faults that hit their leaders stay, and name the stores instead. */
+  #omitTables(): Promise<boolean> {
+    const without = (name: string) => (run: SimulationRun) => {
+      const performed = this.#attempts.get(run)?.actions ?? []
+      const actions = run.actions.map((each, at) => {
+        const store = performed[at]?.leader?.store
+        const isConcerned = store !== undefined && tablesNamedBy(each.action).includes(name)
+        return isConcerned ? { ...each, action: namingStore(each.action, store) } : each
+      })
+      return tidy(removing({ ...run, actions }, (each) => tablesNamedBy(each).includes(name)))
+    }
+    return this.#shrinker.apply(groupsOf(this.#shrinker.best, tablesNamedBy).toReversed().map(without))
+  }
+
+  #omitGroups(namesOf: (of: Action) => readonly string[]): Promise<boolean> {
+    const isIn = (names: ReadonlySet<string>) => (each: Action) =>
+      namesOf(each).length > 0 && namesOf(each).every((name) => names.has(name))
+    return this.#shrinker.omit(
+      (run) => groupsOf(run, namesOf),
+      (run, names) => tidy(removing(run, isIn(names))),
+      Math.max(1 / 8, this.#smallestShare),
+    )
+  }
+
+  /** Shortens the time between actions, from the last to the first. */
+  async #closeGaps(): Promise<void> {
+    for (const { action: later } of this.#shrinker.best.actions.toReversed()) {
+      const closeTo = (gapMs: number) => (run: SimulationRun) => {
+        const at = run.actions.findIndex((each) => each.action === later)
+        const [fromMs = 0, atMs = 0] = [run.actions[at - 1]?.atMs, run.actions[at]?.atMs]
+        const byMs = Math.floor((atMs - fromMs - gapMs) / 100) * 100
+        return at < 0 || byMs < gapMs ? undefined : moved(run, atMs, -byMs)
+      }
+      await this.#shrinker.applyFirst([500, 3_000].map(closeTo))
+    }
+  }
+}
+
+/** Clients cause most events, and many defects need none of them, or only writes. */
+const clientActions: ReadonlyArray<(of: Action) => boolean> = [
+  (of) => isRequest(of) || of.form === 'eager-client',
+  (of) => (isRequest(of) && !isWrite(of)) || of.form === 'eager-client',
+]
+
+const actionsOf = ({ actions }: SimulationRun) =>
+  actions.map((each) => each.action).filter((each) => !createsTable(each) && !isFinish(each))
+const tidy = (run: SimulationRun | undefined) => run && withoutIdleRepairs(run)
+const withoutActions = (run: SimulationRun, omitted: ReadonlySet<Action>) =>
+  tidy(removing(run, (each) => omitted.has(each)))

@@ -1,0 +1,156 @@
+import { SeededRandom, RealClock } from '../../../base/env'
+import { program } from '../../../database/cluster/program'
+import type { Action } from './actions'
+import { tablesNeededBy } from './actions'
+import type { ClusterViolation } from './checks/cluster-watch'
+import { ActionSource } from './draw/draw-actions'
+import { drawSettings } from './draw/draw-settings'
+import type { Focus } from './draw/draw-focus'
+import { Weights } from './draw/draw-focus'
+import type { PlantedBug, PlantedBugName } from './planted-bugs'
+import { plantedBugs } from './planted-bugs'
+import type { ReplayOptions } from './replay'
+import { Replay } from './replay'
+import type { Position, SimulationRun, RunAction } from './run-file'
+import { formatAction } from './run-file'
+
+export interface ClusterReport {
+  /** With its end, and the violation if there is one. {@link replayRun} gives the same course. */
+  readonly run: SimulationRun
+  readonly violation: ClusterViolation | undefined
+  readonly events: number
+  readonly virtualMs: number
+  readonly traceHash: string
+  /** See {@link Replay.done}. */
+  readonly done: Readonly<Record<string, number>>
+}
+
+export interface ReplayReport extends ClusterReport {
+  /** This version behaves differently from an event between these two on. Undefined if all recorded hashes are equal. */
+  readonly differsBetween: readonly [event: number, event: number] | undefined
+  /** A sentence for each action that was not recorded, and that had no effect because it names an unknown table. */
+  readonly ignored: readonly string[]
+}
+
+export type RunOptions = ReplayOptions & {
+  /** A deliberate defect of the stores. */
+  readonly bug?: PlantedBugName | undefined
+  /** Of a run that is drawn. Default: seeds rotate through all. */
+  readonly focus?: Focus | undefined
+  /** The end of a run that has none, in ms since its start. */
+  readonly untilMs?: number
+  /** Called with the event that a simulation has reached. */
+  readonly onProgress?: (event: number) => void
+  /** Called right before each action of a recorded run. */
+  readonly onAction?: (action: Action, replay: Replay) => void
+}
+
+const FINISH: Action = { form: 'finish', values: [] }
+/** A run may grow by this factor to finish a rest, whose events would otherwise be wasted. */
+const REST_OVERRUN = 1.25
+
+/** Written into runs: another version may behave differently. */
+export const programVersion = program.version
+
+/**
+ * Simulates clients and faults for `events` events, then repairs everything and runs the final checks.
+ *
+ * @throws SandboxError CANCELLED, CLUSTER_NOT_READY
+ */
+export async function simulateCluster(seed: string, events: number, options: RunOptions = {}): Promise<ClusterReport> {
+  const random = new SeededRandom(seed).fork('actions')
+  const bug: PlantedBug | undefined = options.bug && plantedBugs[options.bug]
+  const weights = new Weights(random, options.focus ?? bug?.focus)
+  const settings = {
+    ...drawSettings(seed, random, weights),
+    // An old leader needs leases, several replicas, and an election that ends while clients still wait.
+    ...(bug?.needsOldLeader === true && { overrides: undefined }),
+    ...{ bug: options.bug, program: programVersion },
+  }
+  const replay = await Replay.start(settings, options)
+  function* drawnActions(): Iterable<RunAction> {
+    const source = new ActionSource(settings, random, replay.atMs, weights)
+    if (bug?.needsOldLeader === true) source.beginWithOldLeader(replay.atMs)
+    while (replay.event < events * (source.isResting(replay.atMs) ? REST_OVERRUN : 1)) {
+      yield { event: 0, ...source.next(replay) }
+      options.onProgress?.(replay.event)
+    }
+    yield { event: 0, action: FINISH }
+  }
+  const { actions } = await execute(replay, drawnActions())
+  return reportOf(replay, { settings, actions, notes: [], branches: [] })
+}
+
+/** Executes a recorded run, without its branches. @throws SandboxError CANCELLED, CLUSTER_NOT_READY */
+export async function replayRun(run: SimulationRun, options: RunOptions = {}): Promise<ReplayReport> {
+  const { settings, notes, branches, end = { event: 0, atMs: options.untilMs ?? 0 } } = run
+  const replay = await Replay.start(settings, options)
+  const { actions, ...findings } = await execute(replay, run.actions, end, options.onAction)
+  return { ...reportOf(replay, { settings, actions, notes, branches }), ...findings }
+}
+
+interface Execution extends Pick<ReplayReport, 'differsBetween' | 'ignored'> {
+  /** With the positions and hashes at which they happened. */
+  readonly actions: readonly RunAction[]
+}
+
+async function execute(
+  replay: Replay,
+  planned: Iterable<RunAction>,
+  end: Position & Pick<RunAction, 'traceHash'> = { event: 0 },
+  onAction?: RunOptions['onAction'],
+): Promise<Execution> {
+  const actions: RunAction[] = []
+  const ignored: string[] = []
+  let sameUntil = 0
+  let differsBetween: ReplayReport['differsBetween']
+  const compare = (recorded: string | undefined): void => {
+    if (recorded === replay.traceHash) sameUntil = replay.event
+    else if (recorded !== undefined) differsBetween ??= [sameUntil, replay.event]
+  }
+  await collectingErrors(replay, async () => {
+    for (const each of planned) {
+      const { action, traceHash: recorded } = each
+      await replay.runTo(each)
+      if (replay.violation !== undefined) break
+      compare(recorded)
+      const missing = tablesNeededBy(action).find((table) => !replay.workload.hasTable(table))
+      if (missing !== undefined && recorded === undefined) {
+        ignored.push(`"${formatAction(each)}" had no effect: there is no table ${missing}.`)
+      }
+      actions.push({ event: replay.event, atMs: replay.atMs, action, traceHash: replay.traceHash })
+      onAction?.(action, replay)
+      if (action.form === 'finish') await replay.finish()
+      else replay.act(action)
+    }
+    await replay.runTo(end)
+    compare(end.traceHash)
+  })
+  return { actions, differsBetween, ignored }
+}
+
+/** Errors that no code of a node has handled belong to the run. No other may run in this thread meanwhile. */
+export async function collectingErrors(replay: Replay, work: () => Promise<void>): Promise<void> {
+  process.on('unhandledRejection', replay.threw)
+  try {
+    await work()
+    // Node reports them only when the event loop turns.
+    await new RealClock().sleep(0)
+  } finally {
+    process.off('unhandledRejection', replay.threw)
+  }
+}
+
+function reportOf(replay: Replay, run: SimulationRun): ClusterReport {
+  const { event, atMs, traceHash, violation } = replay
+  const position = { event, atMs }
+  const found = violation && { violation: { ...position, check: violation.check, message: violation.message } }
+  return {
+    run: { ...run, end: { ...position, traceHash }, ...found },
+    violation,
+    events: event,
+    virtualMs: atMs,
+    traceHash,
+    done: replay.done,
+  }
+}

@@ -1,0 +1,158 @@
+import type { Env, Random } from '../../../base/env'
+import { oncePerKey } from '../../../base/collections'
+import type { CrashOptions, Simulation, SimulatedNode } from '../../../base/env/simulated'
+import type { NodeId } from '../../../database/raft/core/model/node-id'
+import { methodName } from '../../../database/rpc/errors/call-errors'
+import { PeerService } from '../../../database/rpc/generated/sandbox/peer_pb'
+import { LocalNetwork } from '../../../database/rpc/local/local-network'
+import type { RpcChannels } from '../../../database/rpc/rpc-channel'
+import { ClusterHost } from '../../../database/cluster/cluster-host'
+import type { ClusterOptions } from '../../../database/cluster/cluster-options'
+import type { ClusterParts } from '../../../database/cluster/cluster-parts'
+import { InlineNodeHandle } from '../../../database/cluster/node/containers/inline-node-handle'
+import { REORDER_FACTOR } from './disturbed-transport'
+import type { Inspection, InspectionQuery } from './inspect'
+import { inspect } from './inspect'
+import type { SimulatedNodeOptions } from './simulated-node-process'
+import { machineOf, simulatedNode } from './simulated-node-process'
+
+/** The machine of the cluster's host and of its clients. */
+const HOST = 'host'
+/** Its messages arrive in order, so a late one would delay all others. */
+const ORDERED = methodName(PeerService.method.exchange)
+
+export interface SimulatedClusterOptions
+  extends
+    Partial<Pick<ClusterOptions, 'topology' | 'settings'>>,
+    Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine'> {
+  /** In ms, for each message. Default 0.2 to 0.6. */
+  readonly travelMs?: readonly [least: number, most: number]
+  /** How likely a request or an answer arrives much later. Default 0. */
+  readonly reorder?: number
+}
+
+interface Travel {
+  ms: readonly [least: number, most: number]
+  reorder: number
+  randomOf: ReturnType<typeof forksOf>
+}
+
+/** One fork for each link and method. Joining the three names for each message would be slow. */
+const forksOf = (random: Random) =>
+  oncePerKey((from: string) =>
+    oncePerKey((to: string) => oncePerKey((method: string) => random.fork(`${from} ${to} ${method}`))),
+  )
+
+/**
+ * The nodes of {@link ClusterHost} on simulated machines: time passes only in {@link run}, and the same seed and calls
+ * give the same run.
+ */
+export class SimulatedCluster {
+  readonly simulation: Simulation
+  readonly network: LocalNetwork
+  readonly host: ClusterHost
+  readonly #travel: Travel
+
+  private constructor(simulation: Simulation, network: LocalNetwork, host: ClusterHost, travel: Travel) {
+    this.simulation = simulation
+    this.network = network
+    this.host = host
+    this.#travel = travel
+  }
+
+  /** Chooses ports; starts nothing. */
+  static async open(simulation: Simulation, options: SimulatedClusterOptions = {}): Promise<SimulatedCluster> {
+    const { travelMs = [0.2, 0.6], reorder = 0, topology, settings, hooks, onEnd, engine } = options
+    const travel: Travel = { ms: travelMs, reorder, randomOf: forksOf(simulation.random.fork('network')) }
+    const network = new LocalNetwork(simulation.clock, {
+      travelMs: ({ from, to, method }) => {
+        const [least, most] = travel.ms
+        const random = travel.randomOf(from)(to)(method)
+        const isLate = travel.reorder > 0 && method !== ORDERED && random.chance(travel.reorder)
+        return least + random.fraction() * (isLate ? most * REORDER_FACTOR : most - least)
+      },
+    })
+    const { env } = simulation.addNode(HOST)
+    const createNode = simulatedNode({ simulation, network, engine, hooks, onEnd })
+    const parts: ClusterParts = {
+      createHandle: (_kind, _place, listener) => new InlineNodeHandle(createNode, listener),
+      createChannels: () => network.channels(HOST),
+      nodeDisk: (name) => machineOf(simulation, name).disk,
+      clearAway: () => Promise.resolve(),
+    }
+    const opening = ClusterHost.open(
+      { env, directory: '/cluster', engine: 'memory', isolation: 'inline', topology, settings },
+      parts,
+    )
+    const host = await simulation.clock.finish(opening)
+    for (const { name } of host.nodes()) machineOf(simulation, name)
+    return new SimulatedCluster(simulation, network, host, travel)
+  }
+
+  /** The environment in which clients run. */
+  get env(): Env {
+    return this.simulation.node(HOST).env
+  }
+
+  /** @param caller a client with links of its own */
+  createChannels(caller = HOST): RpcChannels {
+    return this.network.channels(caller)
+  }
+
+  /**
+   * Sends RPCs while the run's clock is stopped; see docs/simulation.md. After side effects, the run must not continue.
+   *
+   * @throws the errors of the query
+   */
+  inspect<T>(query: InspectionQuery<T>): Promise<Inspection<T>> {
+    return inspect(this.simulation, this.network, query)
+  }
+
+  /** Lets time pass until the work is done. */
+  run<T>(work: Promise<T>): Promise<T> {
+    return this.simulation.clock.finish(work)
+  }
+
+  /** Sets how long the messages take that are sent from now on. */
+  setTravelMs(travelMs: readonly [least: number, most: number], reorder = 0): void {
+    this.#travel.ms = travelMs
+    this.#travel.reorder = reorder
+  }
+
+  /** Messages travel for other times from here on. */
+  reseed(seed: string): void {
+    this.#travel.randomOf = forksOf(this.simulation.random.fork(`network ${seed}`))
+  }
+
+  machine(nodeId: NodeId): SimulatedNode {
+    return this.simulation.node(this.host.nodes().find((node) => node.nodeId === nodeId)?.name ?? '')
+  }
+
+  /** Loses unsynced data, see {@link CrashOptions}. */
+  async losePower(nodeId: NodeId, options?: CrashOptions): Promise<void> {
+    this.machine(nodeId).crash(options)
+    await this.host.killNode(nodeId)
+  }
+
+  /**
+   * As {@link losePower}, right before the node's disk makes data durable. Some of it survives, mostly torn.
+   *
+   * @param changes of the disk that come first, at least
+   * @param onLost must kill the node, too
+   */
+  losePowerIn(nodeId: NodeId, changes: number, onLost: () => void): void {
+    const machine = this.machine(nodeId)
+    const onCrash = () => {
+      machine.kill()
+      onLost()
+    }
+    const mutation = machine.disk.mutationCount + changes
+    const options = { writes: 'subset', tearProbability: 0.8 } as const
+    machine.disk.crashAt({ mutation, operation: 'sync', moment: 'before', options, onCrash })
+  }
+
+  async loseDisk(nodeId: NodeId): Promise<void> {
+    this.machine(nodeId).replaceDisk()
+    await this.host.killNode(nodeId)
+  }
+}

@@ -1,0 +1,84 @@
+import { formatHostPort } from '../../../base/strings/host-port'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { SimulatedNode, Simulation } from '../../../base/env/simulated'
+import type { NodeId } from '../../../database/raft/core/model/node-id'
+import type { LocalNetwork } from '../../../database/rpc/local/local-network'
+import { openLoggedMemoryEngine, openMemoryEngine } from '../../../database/cluster/engines/open-memory-engine'
+import { createNode } from '../../../database/cluster/node/node-runtime'
+import type { NodeHooks } from '../../../database/cluster/node/node-surroundings'
+import type { CreateNode } from '../../../database/cluster/node/runnable-node'
+import { forwardTo } from '../../../database/cluster/node/runnable-node'
+import type { RunEngine } from './run-settings'
+
+export interface SimulatedNodeOptions {
+  readonly simulation: Simulation
+  readonly network: LocalNetwork
+  /** Default `memory`. */
+  readonly engine?: RunEngine | undefined
+  /** For one run of a node. */
+  readonly hooks?: ((nodeId: NodeId, isCurrent: () => boolean) => NodeHooks) | undefined
+  readonly onEnd?: ((nodeId: NodeId) => void) | undefined
+}
+
+/** The machine of a node. Stores can be added later. */
+export function machineOf(simulation: Simulation, name: string): SimulatedNode {
+  const known = simulation.nodes.find((node) => node.name === name)
+  if (known !== undefined) return known
+  const machine = simulation.addNode(name)
+  machine.kill()
+  return machine
+}
+
+/** Each node runs on the machine of its name. */
+export function simulatedNode({ simulation, network, engine, hooks, onEnd }: SimulatedNodeOptions): CreateNode {
+  return (config, links, listener) => {
+    const { nodeId } = config
+    const machine = machineOf(simulation, config.name)
+    const env = machine.restart()
+    const { clock } = machine
+    const isCurrent = () => !clock.stopped
+    const node = createNode({
+      env,
+      rpc: network.transport(formatHostPort(config.server)),
+      openRawEngine: engine === 'durable' ? openLoggedMemoryEngine : openMemoryEngine,
+      ...(hooks !== undefined && { hooks: hooks(nodeId, isCurrent) }),
+    })(config, links, listener)
+    // The clock of a killed machine has stopped, so a start or stop could wait forever.
+    let killed = (): void => undefined
+    const end = new Promise<never>((_, reject) => {
+      killed = () => {
+        reject(new SandboxError('CANCELLED', text('clusterErrors.stoppedAtStart', { node: config.name })))
+      }
+    })
+    const gone = end.catch(() => undefined)
+    let hasEnded = false
+    /** Only once: later, the machine may run the next process. */
+    const endProcess = () => {
+      if (hasEnded) return
+      hasEnded = true
+      machine.kill()
+      onEnd?.(nodeId)
+    }
+    return {
+      ...forwardTo(node),
+      start: () => Promise.race([node.start(), end]),
+      stop: (options) => Promise.race([node.stop(options), gone]).finally(endProcess),
+      kill() {
+        endProcess()
+        killed()
+        // The node may still be working, but that has no effect.
+        void node.kill()
+        return Promise.resolve()
+      },
+      pause() {
+        clock.pause()
+        node.pause()
+      },
+      resume() {
+        clock.resume()
+        node.resume()
+      },
+    }
+  }
+}

@@ -1,0 +1,139 @@
+import { nodeNameOf, parseNodeName } from '../../../database/model/node-number'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import { visibleText } from '../../../base/strings/visible-text'
+
+// The language of lessons and run files: each line is a statement that has a form such as `put KEY VALUE`.
+
+/**
+ * In a form, words in capitals are arguments, `?` marks optional ones at the end, and `|` separates alternatives. `NODE`
+ * also takes the three words `leader of KEY`.
+ */
+export interface Statement<Form extends string> {
+  readonly form: Form
+  /** Of the arguments and alternatives, in their order. */
+  readonly values: readonly string[]
+}
+
+export interface ArgumentRule {
+  /** Examples, in the syntax of the statement: they are the same in every language. */
+  readonly possible: string
+  isValid(value: string): boolean
+}
+
+/**
+ * @param rules by the name of the argument; others take any word
+ * @param split finds the words of the line; by default as in a run file
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function parseStatement<Form extends string>(
+  forms: readonly Form[],
+  rules: Readonly<Record<string, ArgumentRule>>,
+  line: string,
+  split = splitWords,
+): Statement<Form> {
+  const words = withoutSynonyms(split(line))
+  for (const form of forms) {
+    const values = matchForm(form, words)
+    if (values === undefined) continue
+    for (const [position, name] of argumentNames(form).entries()) {
+      const value = values[position]
+      const rule = rules[name]
+      if (value !== undefined && rule?.isValid(value) === false) throw invalidText(value, rule.possible)
+    }
+    return { form, values }
+  }
+  const similar = forms.filter((form) => form.split(' ')[0] === words[0])
+  const verbs = new Set(forms.map((form) => form.split(' ')[0]))
+  throw invalidText(line, (similar.length > 0 ? similar : [...verbs]).join(', '))
+}
+
+/** {@link parseStatement} returns the same statement for this line. */
+export function formatStatement({ form, values }: Statement<string>): string {
+  const rest = values.values()
+  const words = form.split(' ').flatMap((part) => {
+    if (!isArgument(part)) return [part]
+    const { value } = rest.next()
+    if (value === undefined) return []
+    const isLeader = part === 'NODE' && value.startsWith(LEADER_OF)
+    return isLeader ? [LEADER_OF + quoteWord(value.slice(LEADER_OF.length))] : [quoteWord(value)]
+  })
+  return words.join(' ')
+}
+
+/** The values of all arguments with this name. */
+export function valuesOf({ form, values }: Statement<string>, name: string): readonly string[] {
+  const names = argumentNames(form)
+  return values.filter((_, position) => names[position] === name)
+}
+
+/** The error INVALID_ARGUMENT for a text that is not one of the `possible` ones. @param possible as in {@link ArgumentRule} */
+export function invalidText(given: string, possible: string): SandboxError {
+  const beginning = given.length > 80 ? `${given.slice(0, 80)}…` : given
+  return new SandboxError('INVALID_ARGUMENT', text('labErrors.notValid', { text: visibleText(beginning), possible }))
+}
+
+export const LEADER_OF = 'leader of '
+
+const isPlaceholder = (part: string) => /^[A-Z]+\??$/.test(part)
+const isArgument = (part: string) => isPlaceholder(part) || part.includes('|')
+
+/** The names of the arguments of a form, in their order and without `?`. */
+export const argumentNames = (form: string): readonly string[] =>
+  form
+    .split(' ')
+    .filter(isArgument)
+    .map((part) => part.replace('?', ''))
+
+/** Undefined if the words do not have this form. */
+function matchForm(form: string, words: readonly string[]): readonly string[] | undefined {
+  const values: string[] = []
+  let next = 0
+  for (const part of form.split(' ')) {
+    if (next >= words.length && part.endsWith('?')) break
+    const isLeader = part === 'NODE' && words[next] === 'leader' && words[next + 1] === 'of'
+    const end = next + (isLeader ? 3 : 1)
+    if (end > words.length) return undefined
+    const value = words.slice(next, end).join(' ')
+    if (!isPlaceholder(part) && !part.split('|').includes(value)) return undefined
+    if (isArgument(part)) values.push(part === 'NODE' ? savedNodeName(value) : value)
+    next = end
+  }
+  return next === words.length ? values : undefined
+}
+
+/** Users may write `S1` or `20001`. Runs keep `store-1`, so that their files and hashes stay the same. */
+function savedNodeName(word: string): string {
+  const name = nodeNameOf(parseNodeName(word) ?? 0)
+  return name.startsWith('node ') ? word : name
+}
+
+function withoutSynonyms(words: readonly string[]): readonly string[] {
+  if (words[0] === 'isolate') return ['disconnect', ...words.slice(1)]
+  if (words[0] === 'heal' && words[1] === 'links') return ['reconnect', ...words.slice(2)]
+  return words
+}
+
+/** Reads a line of a run or a lesson. In these files, a quoted word is a string of JSON. @throws SandboxError INVALID_ARGUMENT */
+export function splitWords(line: string): readonly string[] {
+  // A quotation ends after an even number of backslashes. A group for each character would overflow the stack.
+  return Array.from(line.matchAll(/".*?(?<!\\)(?:\\\\)*"\S*|\S+/gs), ([word]) => {
+    if (!word.startsWith('"')) return word
+    try {
+      return JSON.parse(word) as string
+    } catch {
+      throw invalidText(word, '"two words", "a \\"quoted\\" word"')
+    }
+  })
+}
+
+/** Quotes words as in JSON if they contain spaces or invisible characters, which are easily lost when text is copied. */
+export function quoteWord(word: string): string {
+  if (/^[^"#\p{C}\p{Z}][^\p{C}\p{Z}]*$/u.test(word)) return word
+  return JSON.stringify(word).replace(/(?! )[\p{C}\p{Z}]/gu, (character) =>
+    character
+      .split('')
+      .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+      .join(''),
+  )
+}

@@ -1,0 +1,78 @@
+import type { ConfState } from '../../database/raft/core/model/conf-state'
+import { NO_MEMBERS } from '../../database/raft/core/model/conf-state'
+import type { EntryId } from '../../database/raft/core/model/entry'
+import type { NodeId } from '../../database/raft/core/model/node-id'
+import { CommittedHistory } from './committed-history'
+import { NodeRecord } from './node-record'
+import type { Violation } from './violation'
+import type { CheckName } from '../lab/common/lab-rules'
+import { english } from '../../words/text'
+import type { TextValue } from '../../words/text'
+
+/** The record of one Raft group in a run. All checkers share it. */
+export class GroupRecord {
+  readonly history: CommittedHistory
+  readonly #nodes = new Map<NodeId, NodeRecord>()
+  readonly #onViolation: ((violation: Violation) => void) | undefined
+  readonly #ignoredChecks: readonly string[]
+  #violation: Violation | undefined
+
+  constructor(start: EntryId, onViolation?: (violation: Violation) => void, ignoredChecks: readonly string[] = []) {
+    this.#ignoredChecks = ignoredChecks
+    this.history = new CommittedHistory(start)
+    this.#onViolation = onViolation
+  }
+
+  get nodes(): Iterable<NodeRecord> {
+    return this.#nodes.values()
+  }
+
+  /** At the node that has applied most entries. */
+  get confState(): ConfState {
+    return this.#foremost?.confState ?? NO_MEMBERS
+  }
+
+  /** In any log, committed or not. */
+  mayHaveChangeAfter(index: number): boolean {
+    return [...this.nodes].some(({ log }) => {
+      if (log === undefined || log.lastIndex <= index) return false
+      const entries =
+        log.firstIndex <= index + 1 ? log.cachedEntries(index + 1, log.lastIndex + 1, Infinity) : undefined
+      return entries?.every(({ type }) => type === 'EntryNormal') !== true
+    })
+  }
+
+  has(id: NodeId): boolean {
+    return this.#nodes.has(id)
+  }
+
+  node(id: NodeId): NodeRecord {
+    let node = this.#nodes.get(id)
+    if (node === undefined) {
+      node = new NodeRecord(id)
+      this.#nodes.set(id, node)
+    }
+    return node
+  }
+
+  /** The first violation only, because later ones may be its consequences. */
+  get violation(): Violation | undefined {
+    return this.#violation
+  }
+
+  get #foremost(): NodeRecord | undefined {
+    return [...this.nodes].reduce<NodeRecord | undefined>(
+      (foremost, node) => (foremost === undefined || node.applied > foremost.applied ? node : foremost),
+      undefined,
+    )
+  }
+
+  /** @returns false if the check is ignored */
+  report(check: CheckName, nodeId: NodeId, said: TextValue): boolean {
+    if (this.#ignoredChecks.includes(check)) return false
+    if (this.#violation !== undefined) return true
+    this.#violation = { check, nodeId, message: english(said), text: said }
+    this.#onViolation?.(this.#violation)
+    return true
+  }
+}

@@ -1,0 +1,227 @@
+import type { ConfState } from '../../database/raft/core/model/conf-state'
+import type { Entry, EntryId } from '../../database/raft/core/model/entry'
+import type { Message } from '../../database/raft/core/model/message'
+import type { NodeId } from '../../database/raft/core/model/node-id'
+import type { Role } from '../../database/raft/core/ready'
+import type { LogUpdate, RaftLogStore } from '../../database/raft/log/raft-log-store'
+import type { AppliedState } from '../../database/raft/node/state-machine'
+import type { RaftNodeObserver } from '../../database/raft/node/raft-node-options'
+import type { AnsweredCommand, GroupChecker } from './checkers/group-checker'
+import { groupCheckers } from './checkers/group-checkers'
+import { GroupRecord } from './group-record'
+import type { NodeRecord } from './node-record'
+import { ObservedLog } from './observed-log'
+import type { RunTrace } from './run-trace'
+import type { Violation } from './violation'
+
+/** Each event costs only the checkers that need it. */
+type Listeners = { readonly [Kind in keyof GroupChecker]-?: ReadonlyArray<NonNullable<GroupChecker[Kind]>> }
+
+export interface GroupWatchOptions {
+  readonly start: EntryId
+  readonly ignoredChecks?: readonly string[] | undefined
+  /** More than those of each Raft group. */
+  readonly checkers?: (group: GroupRecord) => readonly GroupChecker[]
+  /** Returns the same text for equal results only. */
+  readonly describeResult: (result: unknown) => string
+  readonly trace: Pick<RunTrace, 'event'>
+  readonly onViolation?: (violation: Violation) => void
+}
+
+/** Observes log stores, network, clients and nodes. Calls every checker for an event, then updates the record. */
+export class GroupWatch {
+  readonly group: GroupRecord
+  readonly #trace: Pick<RunTrace, 'event'>
+  readonly #listeners: Listeners
+
+  constructor(options: GroupWatchOptions) {
+    this.group = new GroupRecord(options.start, options.onViolation, options.ignoredChecks)
+    this.#trace = options.trace
+    const checkers = groupCheckers(this.group, options.describeResult)
+    this.#listeners = listenersOf([...checkers, ...(options.checkers?.(this.group) ?? [])])
+  }
+
+  get violation(): Violation | undefined {
+    return this.group.violation
+  }
+
+  /** @returns the log to pass to the node */
+  watchLog(nodeId: NodeId, log: RaftLogStore): RaftLogStore {
+    const node = this.group.node(nodeId)
+    node.log = log
+    for (const recovers of this.#listeners.nodeRecovers) recovers(node)
+    node.durableHardState = log.hardState
+    node.durableLastIndex = log.lastIndex
+    node.unsyncedFrom = Number.POSITIVE_INFINITY
+    node.commit = log.hardState.commit
+    const touched = new UnsyncedChanges(node)
+    return new ObservedLog(log, {
+      appends: (update) => {
+        for (const appends of this.#listeners.logAppends) appends(node, update)
+        touched.touch(update.reset?.index ?? update.entries?.[0]?.index)
+      },
+      appended: (update) => {
+        for (const appended of this.#listeners.logAppended) appended(node, update)
+        this.#traceAppend(node, update)
+        if (log.hardState.commit > node.commit) this.#committed(node, log.hardState.commit)
+      },
+      cutsSuffix: (lastIndexToKeep) => {
+        touched.touch(lastIndexToKeep + 1)
+      },
+      syncs: () => touched.syncs(),
+    })
+  }
+
+  nodeEnded(nodeId: NodeId): void {
+    this.group.node(nodeId).isRunning = false
+    this.#trace.event('ended', nodeId, 0)
+  }
+
+  /** Notes that a node has lost its disk. The node must be stopped. */
+  diskLost(nodeId: NodeId): void {
+    const node = this.group.node(nodeId)
+    for (const lost of this.#listeners.diskLost) lost(node)
+    node.diskLost()
+    this.#trace.event('disk-lost', nodeId, 0)
+  }
+
+  /** Called for each message that leaves a node. */
+  messageSent(from: NodeId, to: NodeId, message: Message): void {
+    const node = this.group.node(from)
+    for (const sent of this.#listeners.messageSent) sent(node, to, message)
+  }
+
+  answered(nodeId: NodeId, answer: AnsweredCommand): void {
+    const node = this.group.node(nodeId)
+    for (const answered of this.#listeners.answered) answered(node, answer)
+  }
+
+  /** @param isCurrent whether that run is still active */
+  observer(nodeId: NodeId, isCurrent: () => boolean): RaftNodeObserver {
+    const node = this.group.node(nodeId)
+    const whileCurrent =
+      <Parameters extends readonly unknown[]>(report: (...parameters: Parameters) => void) =>
+      (...parameters: Parameters): void => {
+        if (isCurrent()) report(...parameters)
+      }
+    return {
+      started: whileCurrent((applied) => {
+        this.#nodeStarted(node, applied)
+      }),
+      roleChanged: whileCurrent(({ role }, term) => {
+        this.#roleChanged(node, role, term)
+      }),
+      membershipChanged: whileCurrent((confState) => {
+        this.#membershipChanged(node, confState)
+      }),
+      applied: whileCurrent((entries, results) => {
+        this.#applied(node, entries, results)
+      }),
+      snapshotInstalled: whileCurrent((last) => {
+        this.#snapshotInstalled(node, last)
+      }),
+    }
+  }
+
+  #nodeStarted(node: NodeRecord, applied: AppliedState): void {
+    node.isRunning = true
+    node.role = 'StateFollower'
+    node.applied = applied.last.index
+    node.commit = Math.max(node.commit, applied.last.index)
+    node.confState = applied.confState
+    this.#trace.event('started', node.id, applied.last.index)
+  }
+
+  #roleChanged(node: NodeRecord, role: Role, term: number): void {
+    for (const changes of this.#listeners.roleChanges) changes(node, role, term)
+    node.role = role
+    node.term = Math.max(node.term, term)
+    if (role === 'StateLeader') node.lastLedTerm = term
+    this.#trace.event(role, node.id, term)
+  }
+
+  #membershipChanged(node: NodeRecord, confState: ConfState): void {
+    for (const changes of this.#listeners.membershipChanges) changes(node, confState)
+    node.confState = confState
+    this.#trace.event('membership', node.id, confState.voters.length)
+  }
+
+  #committed(node: NodeRecord, index: number): void {
+    for (const commits of this.#listeners.commits) commits(node, index)
+    node.commit = index
+    this.#trace.event('committed', node.id, index)
+  }
+
+  #applied(node: NodeRecord, entries: readonly Entry[], results: readonly unknown[]): void {
+    for (const applies of this.#listeners.applies) applies(node, entries, results)
+    node.applied = entries.at(-1)?.index ?? node.applied
+    this.#trace.event('applied', node.id, node.applied)
+  }
+
+  #snapshotInstalled(node: NodeRecord, { index, term }: EntryId): void {
+    for (const installed of this.#listeners.snapshotInstalled) installed(node, index, term)
+    node.applied = index
+    node.commit = Math.max(node.commit, index)
+    this.#trace.event('installed', node.id, index)
+  }
+
+  #traceAppend(node: NodeRecord, { hardState, reset, entries }: LogUpdate): void {
+    this.#trace.event('appended', node.id, entries?.at(-1)?.index ?? reset?.index ?? 0, hardState?.term)
+  }
+}
+
+/** Since the start of the last completed sync. */
+class UnsyncedChanges {
+  readonly #node: NodeRecord
+  #sequence = 0
+  /** Oldest first. */
+  #touched: Array<{ readonly sequence: number; readonly from: number }> = []
+
+  constructor(node: NodeRecord) {
+    this.#node = node
+  }
+
+  touch(from: number | undefined): void {
+    if (from === undefined) return
+    this.#sequence += 1
+    this.#touched.push({ sequence: this.#sequence, from })
+    this.#node.unsyncedFrom = Math.min(this.#node.unsyncedFrom, from)
+  }
+
+  syncs(): () => void {
+    const node = this.#node
+    const sequence = this.#sequence
+    const { log } = node
+    const hardState = log?.hardState
+    return () => {
+      // The record now describes the next run.
+      if (log === undefined || node.log !== log) return
+      if (hardState !== undefined && hardState.term >= node.durableHardState.term) node.durableHardState = hardState
+      this.#touched = this.#touched.filter((change) => change.sequence > sequence)
+      node.unsyncedFrom = this.#touched.reduce((lowest, { from }) => Math.min(lowest, from), Number.POSITIVE_INFINITY)
+      node.durableLastIndex = log.savedIndex
+    }
+  }
+}
+
+function listenersOf(checkers: readonly GroupChecker[]): Listeners {
+  const of = <Kind extends keyof GroupChecker>(kind: Kind): Array<NonNullable<GroupChecker[Kind]>> =>
+    checkers.flatMap((checker) => {
+      const listener = checker[kind]
+      return listener === undefined ? [] : [listener]
+    })
+  return {
+    name: of('name'),
+    nodeRecovers: of('nodeRecovers'),
+    diskLost: of('diskLost'),
+    logAppends: of('logAppends'),
+    logAppended: of('logAppended'),
+    messageSent: of('messageSent'),
+    roleChanges: of('roleChanges'),
+    membershipChanges: of('membershipChanges'),
+    commits: of('commits'),
+    applies: of('applies'),
+    snapshotInstalled: of('snapshotInstalled'),
+    answered: of('answered'),
+  }
+}

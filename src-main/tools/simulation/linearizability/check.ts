@@ -1,0 +1,148 @@
+import { groupBy } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { SequentialModel } from './model'
+import type { ClientOperation } from './operation'
+import { searchPartition } from './search'
+import type { LimitCheck, SearchLimit } from './search'
+
+/** `unknown`: a limit ended the search. */
+export type LinearizabilityVerdict = 'linearizable' | 'not-linearizable' | 'unknown'
+
+/** Without limits, the search runs until it has an answer. */
+export interface CheckLimits {
+  /**
+   * Divided between partitions. The clock is read every 1,024 steps. The search does not yield, so a simulated clock
+   * never ends it: use `memoryBytes` there.
+   */
+  readonly time?: { readonly limitMs: number; readonly monotonicMs: () => number }
+  /**
+   * For the visited configurations of a partition, without model states. Calculated, so results are reproducible.
+   * Default 256 MiB.
+   */
+  readonly memoryBytes?: number
+  /** The limit of all partitions together, which several checks can share. Default: four times `memoryBytes`. */
+  readonly reserve?: SearchReserve
+}
+
+/**
+ * Limits the work of many searches together, measured as the memory that they fill one after the other. A search draws on it
+ * only beyond a small amount for each operation, so easy histories are still judged after hard ones have used it up.
+ */
+export class SearchReserve {
+  #leftBytes: number
+
+  constructor(bytes: number) {
+    this.#leftBytes = bytes
+  }
+
+  get leftBytes(): number {
+    return this.#leftBytes
+  }
+
+  /** Takes as many of these bytes as are left. */
+  take(bytes: number): void {
+    this.#leftBytes = Math.max(0, this.#leftBytes - bytes)
+  }
+}
+
+interface PartitionResultBase<Input, Output> {
+  /** Empty if the model has only one. */
+  readonly partition: string
+  readonly operations: ReadonlyArray<ClientOperation<Input, Output>>
+  /** An order that respects real time and explains the answers; otherwise the longest linearizable prefix found. */
+  readonly linearization: ReadonlyArray<ClientOperation<Input, Output>>
+}
+
+export type PartitionResult<Input, Output> = PartitionResultBase<Input, Output> &
+  (
+    | { readonly verdict: 'linearizable' }
+    | {
+        readonly verdict: 'not-linearizable'
+        /** The first one whose answer no order explains. */
+        readonly blocked: ClientOperation<Input, Output>
+      }
+    | { readonly verdict: 'unknown'; readonly limit: SearchLimit }
+  )
+
+export interface LinearizabilityResult<Input, Output> {
+  /** `not-linearizable` if any partition is, otherwise `unknown` if any is. */
+  readonly verdict: LinearizabilityVerdict
+  readonly partitions: ReadonlyArray<PartitionResult<Input, Output>>
+}
+
+const DEFAULT_MEMORY_BYTES = 256 * 1024 * 1024
+const PARTITIONS_IN_RESERVE = 4
+/** About five configurations. */
+const FREE_BYTES_PER_OPERATION = 400
+
+/**
+ * Whether each operation can take effect at one moment between call and return, such that the model gives the recorded
+ * answers. Operations with an unknown outcome may take effect at any time after their call, or never.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if an operation returns before its call, or a position is not finite
+ */
+export function checkHistory<State, Input, Output>(
+  model: SequentialModel<State, Input, Output>,
+  operations: ReadonlyArray<ClientOperation<Input, Output>>,
+  limits: CheckLimits = {},
+): LinearizabilityResult<Input, Output> {
+  operations.forEach(validate)
+  const partitions = [...partitionsOf(model, operations)]
+  const deadlineMs = limits.time === undefined ? Infinity : limits.time.monotonicMs() + limits.time.limitMs
+  const { memoryBytes = DEFAULT_MEMORY_BYTES, reserve = new SearchReserve(PARTITIONS_IN_RESERVE * memoryBytes) } =
+    limits
+  const results = partitions.map(([partition, members], index) => {
+    const freeBytes = FREE_BYTES_PER_OPERATION * members.length
+    const mostBytes = Math.min(memoryBytes, freeBytes + reserve.leftBytes)
+    const limitMet = limitCheck(limits, mostBytes, deadlineMs, partitions.length - index)
+    let usedBytes = freeBytes
+    const { order, ...found } = searchPartition(model, members, (bytes) => {
+      usedBytes = Math.max(usedBytes, bytes)
+      return limitMet(bytes)
+    })
+    reserve.take(usedBytes - freeBytes)
+    return { partition, operations: members, linearization: order, ...found }
+  })
+  return { verdict: verdictOf(results), partitions: results }
+}
+
+function validate(operation: ClientOperation<unknown, unknown>): void {
+  const { client, calledAt } = operation
+  const returnedAt = operation.outcome === 'known' ? operation.returnedAt : calledAt
+  if (Number.isFinite(calledAt) && Number.isFinite(returnedAt) && calledAt <= returnedAt) return
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    `An operation of client ${client} is called at ${String(calledAt)} and returns at ${String(returnedAt)}. ` +
+      'Both must be finite and in order. An operation without a return needs the outcome "unknown".',
+    { details: { client, calledAt, returnedAt } },
+  )
+}
+
+function partitionsOf<Input, Output>(
+  model: Pick<SequentialModel<never, Input, Output>, 'partitionOf'>,
+  operations: ReadonlyArray<ClientOperation<Input, Output>>,
+): Map<string, Array<ClientOperation<Input, Output>>> {
+  const inOrder = [...operations].sort((left, right) => left.calledAt - right.calledAt)
+  return groupBy(inOrder, ({ input }) => model.partitionOf?.(input) ?? '')
+}
+
+/** An equal share of the remaining time. */
+function limitCheck(
+  limits: CheckLimits,
+  memoryLimitBytes: number,
+  deadlineMs: number,
+  partitionsLeft: number,
+): LimitCheck {
+  const monotonicMs = limits.time?.monotonicMs ?? (() => 0)
+  const nowMs = monotonicMs()
+  const untilMs = nowMs + Math.max(0, deadlineMs - nowMs) / partitionsLeft
+  return (memoryBytes) => {
+    if (memoryBytes > memoryLimitBytes) return 'memory'
+    return monotonicMs() >= untilMs ? 'time' : undefined
+  }
+}
+
+function verdictOf(results: ReadonlyArray<{ readonly verdict: LinearizabilityVerdict }>): LinearizabilityVerdict {
+  if (results.some(({ verdict }) => verdict === 'not-linearizable')) return 'not-linearizable'
+  return results.some(({ verdict }) => verdict === 'unknown') ? 'unknown' : 'linearizable'
+}

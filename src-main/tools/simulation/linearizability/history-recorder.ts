@@ -1,0 +1,58 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ClientOperation } from './operation'
+
+/**
+ * Positions are event numbers, not times: simulated events often share a timestamp, and their operations would count as
+ * concurrent.
+ */
+export class HistoryRecorder<Input, Output> {
+  private events = 0
+  /** Undefined if discarded. */
+  private readonly operations: Array<ClientOperation<Input, Output> | undefined> = []
+
+  /** The next position, for operations that are not recorded here. */
+  nextPosition(): number {
+    this.events += 1
+    return this.events
+  }
+
+  /** @returns the number of the operation */
+  call(client: string, input: Input): number {
+    this.events += 1
+    this.operations.push({ outcome: 'unknown', client, input, calledAt: this.events })
+    return this.operations.length - 1
+  }
+
+  /** @returns `returnedAt` @throws SandboxError INVALID_ARGUMENT if the operation has already ended */
+  return(operation: number, output: Output): number {
+    const { client, input, calledAt } = this.pending(operation)
+    this.events += 1
+    this.operations[operation] = { outcome: 'known', client, input, calledAt, output, returnedAt: this.events }
+    return this.events
+  }
+
+  /**
+   * For operations that certainly had no effect and read nothing.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if the operation has already ended
+   */
+  discard(operation: number): void {
+    this.pending(operation)
+    this.operations[operation] = undefined
+  }
+
+  /** In the order of calls. */
+  history(): Array<ClientOperation<Input, Output>> {
+    return this.operations.filter((operation) => operation !== undefined)
+  }
+
+  private pending(number: number): ClientOperation<Input, Output> {
+    const operation = this.operations[number]
+    if (operation?.outcome === 'unknown') return operation
+    throw new SandboxError(
+      'INVALID_ARGUMENT',
+      `Operation ${String(number)} has already ended or was never called. End each operation once.`,
+      { details: { operation: number } },
+    )
+  }
+}

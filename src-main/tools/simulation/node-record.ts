@@ -1,0 +1,85 @@
+import { maxOf } from '../../base/collections'
+import type { ConfState } from '../../database/raft/core/model/conf-state'
+import { NO_MEMBERS } from '../../database/raft/core/model/conf-state'
+import type { HardState } from '../../database/raft/core/log/storage'
+import { EMPTY_HARD_STATE } from '../../database/raft/core/log/storage'
+import type { NodeId } from '../../database/raft/core/model/node-id'
+import type { Role } from '../../database/raft/core/ready'
+import type { CheckedLog } from './checked-log'
+
+/** The observed state of a node over all its runs. */
+export class NodeRecord {
+  readonly id: NodeId
+  /** Of the last run if the node is down: its durable part still counts. */
+  log: CheckedLog | undefined
+  isRunning = false
+  role: Role = 'StateFollower'
+  /** The node's term, which outlasts its restarts. */
+  term = 0
+  /** Over all runs; 0 if none. */
+  lastLedTerm = 0
+  /** The commit index since the node last started. */
+  commit = 0
+  /** The applied index since the node last started. */
+  applied = 0
+  confState: ConfState = NO_MEMBERS
+  /** Covered by the last completed sync. */
+  durableHardState: HardState = EMPTY_HARD_STATE
+  /** Covered by the last completed sync. */
+  durableLastIndex = 0
+  /** Lost with their disks. Their durable entries may have been acknowledged, so they still count. */
+  readonly #lostLogs: CheckedLog[] = []
+  /** Since the last completed sync; infinite if none. */
+  unsyncedFrom = Number.POSITIVE_INFINITY
+
+  constructor(id: NodeId) {
+    this.id = id
+  }
+
+  get isLeader(): boolean {
+    return this.isRunning && this.role === 'StateLeader'
+  }
+
+  /** 0 after the end of the log, undefined before its start. */
+  termAt(index: number): number | undefined {
+    const { log } = this
+    if (log === undefined || index > log.lastIndex) return 0
+    return index < log.mark.index ? undefined : log.term(index)
+  }
+
+  /** Also true if it was durable before the disk was lost. */
+  holdsDurably(index: number, term: number): boolean {
+    return holdsDurably(this.log, index, term) || this.#lostLogs.some((log) => holdsDurably(log, index, term))
+  }
+
+  /** Also on disks that were lost; 0 if there was none. */
+  get greatestDurableIndex(): number {
+    return maxOf(
+      this.#lostLogs.map(({ savedIndex }) => savedIndex),
+      this.durableLastIndex,
+    )
+  }
+
+  /** 0 if there is none. */
+  get durableLastTerm(): number {
+    const { log } = this
+    const index = Math.min(this.durableLastIndex, this.unsyncedFrom - 1)
+    return log === undefined || index < log.mark.index ? 0 : log.term(index)
+  }
+
+  diskLost(): void {
+    if (this.log !== undefined) this.#lostLogs.push(this.log)
+    this.log = undefined
+    this.durableHardState = EMPTY_HARD_STATE
+    this.durableLastIndex = 0
+    this.unsyncedFrom = Number.POSITIVE_INFINITY
+    this.commit = 0
+    this.applied = 0
+    this.confState = NO_MEMBERS
+  }
+}
+
+function holdsDurably(log: CheckedLog | undefined, index: number, term: number): boolean {
+  if (log === undefined || index > log.savedIndex) return false
+  return index < log.mark.index || log.term(index) === term
+}

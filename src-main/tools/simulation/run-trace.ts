@@ -1,0 +1,116 @@
+import { counted } from '../../base/strings/counted'
+import type { DiskEvent, SimulatedClock } from '../../base/env/simulated'
+import type { NodeId } from '../../database/raft/core/model/node-id'
+import type { PeerMessage } from '../../database/raft/transport/peer-message'
+import type { LocalMessage } from '../../database/rpc/local/local-message'
+import { TraceHash } from './trace-hash'
+
+export interface TransportEvent {
+  readonly kind: 'sent' | 'delivered' | 'lost'
+  readonly from: NodeId
+  readonly to: NodeId
+  readonly message: PeerMessage
+}
+
+/** Always hashed, and printed if requested. */
+export class RunTrace {
+  readonly #clock: SimulatedClock
+  readonly #print: ((line: string) => void) | undefined
+  readonly #hash = new TraceHash()
+
+  constructor(clock: SimulatedClock, print: ((line: string) => void) | undefined) {
+    this.#clock = clock
+    this.#print = print
+  }
+
+  get digest(): string {
+    return this.#hash.digest()
+  }
+
+  /** @param nodeId 0 for the whole group */
+  event(kind: string, nodeId: NodeId, value: number, detail = 0): void {
+    this.#begin()
+    this.#hash.text(kind)
+    this.#hash.number(nodeId)
+    this.#hash.number(value)
+    this.#hash.number(detail)
+    this.#print?.(this.#line(nodeId, `${kind} ${String(value)}${detail === 0 ? '' : ` (${String(detail)})`}`))
+  }
+
+  message({ kind, from, to, message }: TransportEvent): void {
+    this.#begin()
+    this.#hash.text(kind)
+    this.#hash.number(from)
+    this.#hash.number(to)
+    this.#hashMessage(message)
+    this.#print?.(this.#line(kind === 'sent' ? from : to, `${kind} ${String(from)}>${String(to)} ${describe(message)}`))
+  }
+
+  /** @param node its name or number */
+  disk(node: string, { operation, path, error }: DiskEvent): void {
+    this.#begin()
+    this.#hash.text(operation)
+    this.#hash.text(node)
+    this.#hash.text(path)
+    if (error !== undefined) this.#hash.text(error)
+    this.#print?.(this.#line(node, `disk ${operation} ${path}${error === undefined ? '' : ` ${error}`}`))
+  }
+
+  /** An input to the run. */
+  action(statement: string): void {
+    this.#begin()
+    this.#hash.text(statement)
+    this.#print?.(this.#line(0, statement))
+  }
+
+  /** Only hashed: {@link message} prints those of Raft groups, and the others would hide them. */
+  bytes({ from, to, method, bytes }: LocalMessage): void {
+    this.#begin()
+    this.#hash.text(from)
+    this.#hash.text(to)
+    this.#hash.text(method)
+    this.#hash.bytes(bytes)
+  }
+
+  #begin(): void {
+    this.#hash.number(this.#clock.nowUs)
+  }
+
+  #hashMessage(message: PeerMessage): void {
+    if (message.kind === 'raft') {
+      const { type, term, index, logTerm, commit, entries, reject } = message.message
+      this.#hash.text(type)
+      this.#hash.number(term)
+      this.#hash.number(index)
+      this.#hash.number(logTerm)
+      this.#hash.number(commit)
+      this.#hash.number(entries.length)
+      this.#hash.number(reject ? 1 : 0)
+    } else if (message.kind === 'heartbeats') {
+      this.#hash.text(message.areAnswers ? 'heartbeat-answers' : 'heartbeats')
+      for (const number of message.beats) this.#hash.number(number)
+    } else {
+      this.#hash.text(message.kind)
+      this.#hash.number(message.transfer.checksum)
+      this.#hash.number(message.kind === 'snapshot-chunk' ? message.offset : message.receivedBytes)
+    }
+  }
+
+  #line(node: NodeId | string, what: string): string {
+    const time = this.#clock.monotonicMs().toFixed(3).padStart(12)
+    return `${time} ms  ${node === 0 ? 'all' : `node ${String(node)}`}  ${what}`
+  }
+}
+
+function describe(peerMessage: PeerMessage): string {
+  if (peerMessage.kind === 'snapshot-chunk') return `snapshot bytes from ${String(peerMessage.offset)}`
+  if (peerMessage.kind === 'snapshot-progress') return `has ${String(peerMessage.receivedBytes)} snapshot bytes`
+  if (peerMessage.kind === 'heartbeats') {
+    return `${peerMessage.areAnswers ? 'heartbeat answers' : 'heartbeats'} ${peerMessage.beats.join(' ')}`
+  }
+  const { type, term, index, logTerm, commit, entries, reject } = peerMessage.message
+  const numbers = [`term ${String(term)}`, `index ${String(index)}/${String(logTerm)}`, `commit ${String(commit)}`]
+  if (entries.length > 0) numbers.push(counted(entries.length, 'entry', 'entries'))
+  if (reject) numbers.push('rejected')
+  return `${type} ${numbers.join(', ')}`
+}

@@ -1,0 +1,21 @@
+import type { Entry } from '../../database/raft/core/model/entry'
+
+/** Nodes of one process share entries, so most are the same object. */
+export function isSameEntry(left: Entry, right: Entry): boolean {
+  if (left === right) return true
+  return (
+    left.index === right.index &&
+    left.term === right.term &&
+    left.type === right.type &&
+    (left.data === right.data || areSameBytes(left.data, right.data))
+  )
+}
+
+/** Called often, therefore a plain loop. */
+export function areSameBytes(left: Uint8Array, right: Uint8Array): boolean {
+  if (left.length !== right.length) return false
+  for (let position = 0; position < left.length; position += 1) {
+    if (left[position] !== right[position]) return false
+  }
+  return true
+}

@@ -1,0 +1,52 @@
+import { oncePerKey } from '../../base/collections'
+
+/** To compare runs (FNV-1a and a multiplicative hash). Not for secrets. */
+export class TraceHash {
+  #first = 0x811c9dc5 | 0
+  #second = 0x9e3779b9 | 0
+  /** Cached, because the same few texts recur. */
+  readonly #hashOf = oncePerKey(hashText)
+
+  /** Adds a whole number up to 2^53 to the hash. */
+  number(value: number): void {
+    this.#word(value | 0)
+    if (value > 0x7fffffff) this.#word(Math.floor(value / 0x100000000))
+  }
+
+  text(value: string): void {
+    this.#word(this.#hashOf(value))
+  }
+
+  bytes(value: Uint8Array): void {
+    const { length } = value
+    this.#word(length)
+    const byte = (position: number) => value[position] as number
+    let at = 0
+    for (; at + 4 <= length; at += 4)
+      this.#word((byte(at) << 24) | (byte(at + 1) << 16) | (byte(at + 2) << 8) | byte(at + 3))
+    for (; at < length; at += 1) this.#word(byte(at))
+  }
+
+  /** 16 hexadecimal digits. */
+  digest(): string {
+    return hexadecimal(this.#first) + hexadecimal(this.#second)
+  }
+
+  #word(word: number): void {
+    this.#first = Math.imul(this.#first ^ word, 0x01000193)
+    const mixed = Math.imul(this.#second ^ word, 0x85ebca6b)
+    this.#second = mixed ^ (mixed >>> 15)
+  }
+}
+
+function hashText(text: string): number {
+  let hash = 0x811c9dc5
+  for (let position = 0; position < text.length; position += 1) {
+    hash = Math.imul(hash ^ text.charCodeAt(position), 0x01000193)
+  }
+  return hash
+}
+
+function hexadecimal(word: number): string {
+  return (word >>> 0).toString(16).padStart(8, '0')
+}

@@ -1,0 +1,262 @@
+import { create } from '@bufbuild/protobuf'
+import type { VectorRow } from '../../database/model/vector-row'
+import type { RequestTimes } from '../../database/tracing/common/request-times'
+import type { OperationName } from '../../database/tracing/common/stages'
+import { textOfBytes } from '../../base/strings/visible-text'
+import type { ClusterClientOptions, VectorTable } from '../../database/client/cluster-client'
+import { withScreenReads } from '../../database/rpc/screen-reads'
+import { ClusterClient } from '../../database/client/cluster-client'
+import type { RegionRoute } from '../../database/client/regions/region-route'
+import { Stopwatch } from '../../database/client/calls/stopwatch'
+import { keyOfVector } from '../../database/client/vectors/vector-table'
+import type { Clock, Random } from '../../base/env'
+import { FreezableClock } from '../../base/env/time/freezable-clock'
+import { TraceController } from '../../database/tracing/controller/trace-controller'
+import type { TraceControllerOptions } from '../../database/tracing/controller/trace-controller'
+import type { ComposedRequest } from '../../database/tracing/tracing-views'
+import { withClock } from '../../database/rpc/clocked-channels'
+import { VectorAddResponseSchema } from '../../database/rpc/generated/dingodb/index_pb'
+import type { RpcChannels } from '../../database/rpc/rpc-channel'
+import type { ComposedOperation } from './composed-operation'
+import { runComposed } from './composed-operation'
+import { readComposedOperation } from './read-composed-operation'
+import type { TraceableNodes } from '../../database/cluster/traceable-nodes'
+import { RegionLocations } from './region-locations'
+import {
+  engineOfWord,
+  MAX_PARTITIONS,
+  MAX_REPLICAS,
+  storageEngineWords,
+} from '../../database/model/rows/table-description'
+import type { RequestTrace } from '../../database/tracing/trace-probe'
+import type { AskedTable } from '../../database/tracing/common/table-stages'
+import { traceTableRequest } from '../../database/tracing/table-request'
+import { compareBytes } from '../../base/bytes/bytes'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { isTransactionalKey } from '../../database/model/keys/store-key'
+import { text } from '../../words/text'
+import type { Transfer } from './transfers'
+import { tracedTransfer } from './transfers'
+import { PlainData } from '../../database/cluster/plain-data'
+
+type OnRouted = Parameters<TraceControllerOptions['execute']>[2]
+
+export interface ClusterSteppingOptions {
+  readonly clock: Clock
+  readonly random: Random
+  readonly nodes: TraceableNodes
+  /** `host:port` of the coordinators' server ports. */
+  readonly coordinators: readonly string[]
+  /** Called for each client, which closes them. */
+  readonly createChannels: () => RpcChannels
+  /** Returns a key as users read it, with the name of its table. */
+  readonly describeKey: (key: Uint8Array) => Promise<string>
+}
+
+/** No deadline of its clients passes while the user reads. */
+export class ClusterStepping {
+  readonly controller: TraceController
+  /** For requests of the user. Its clock stops while anything is paused. Closed by {@link close}. */
+  readonly client: ClusterClient
+  readonly #openClient: (options: Pick<ClusterClientOptions, 'clock' | 'retryUnknown'>) => ClusterClient
+  /** Stops with the clocks of the nodes. */
+  readonly nodeClock: FreezableClock
+  readonly #describeKey: ClusterSteppingOptions['describeKey']
+  readonly #places: RegionLocations
+  readonly #stops: ReadonlyArray<() => void>
+  #closing: Promise<void> | undefined
+
+  constructor(options: ClusterSteppingOptions) {
+    const { clock, random, nodes, coordinators, createChannels } = options
+    const clientClock = new FreezableClock(clock)
+    this.nodeClock = new FreezableClock(clock)
+    this.#openClient = (its) =>
+      new ClusterClient({ ...its, coordinators, channels: withClock(createChannels(), its.clock), random })
+    const channels = withScreenReads(withClock(createChannels(), clientClock))
+    this.client = new ClusterClient({ clock: clientClock, coordinators, channels, random })
+    this.#describeKey = options.describeKey
+    const nodeAt = (address: string) => nodes.nodes().find(({ serverAddress }) => serverAddress === address)?.nodeId
+    this.#places = new RegionLocations(this.client, clock, nodeAt)
+    this.controller = new TraceController({
+      clock,
+      random,
+      clientClock,
+      execute: (request, trace, onRouted) => this.#execute(request, trace, onRouted),
+      followersOf: (regionId, leaderId) =>
+        this.#places.of(regionId)?.voterIds.filter((nodeId) => nodeId !== leaderId) ?? [],
+      leaderOf: (regionId) => this.#places.of(regionId)?.leaderId,
+    })
+    this.#stops = [
+      nodes.followTraces(this.controller),
+      this.controller.onState(({ pauses, isFrozen }) => {
+        // In non-stop mode the nodes' clocks continue, but requests of the user still wait for the user.
+        if (pauses.length > 0) clientClock.freeze()
+        else clientClock.thaw()
+        if (isFrozen) this.nodeClock.freeze()
+        else this.nodeClock.thaw()
+      }),
+      // A closed controller does not report that everything was resumed.
+      () => {
+        clientClock.thaw()
+        this.nodeClock.thaw()
+      },
+    ]
+  }
+
+  /** @throws SandboxError INVALID_ARGUMENT */
+  async run(
+    request: ComposedRequest,
+    options: { readonly step: boolean | 'each' },
+  ): Promise<{ readonly traceId: string }> {
+    if (readTableOperation(request) === undefined) readComposedOperation(request)
+    return this.controller.run(request, options)
+  }
+
+  /** Starts a traced transfer between two rows, which pauses at each stage. @throws SandboxError INVALID_ARGUMENT */
+  async transfer(wanted: Transfer): Promise<{ readonly traceId: string }> {
+    const { from, to } = wanted
+    if (!isTransactionalKey(from) || !isTransactionalKey(to) || compareBytes(from, to) === 0) {
+      throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.noTransfer'))
+    }
+    return this.#stepThrough('Transaction', tracedTransfer(wanted))
+  }
+
+  /** Starts a traced write of a vector, which pauses at each stage. @throws SandboxError INVALID_ARGUMENT */
+  async putVector(table: VectorTable, row: VectorRow): Promise<{ readonly traceId: string }> {
+    this.client.vectors.check(table, row)
+    return this.#stepThrough('VectorAdd', {
+      firstKey: keyOfVector(table, row.id),
+      answer: VectorAddResponseSchema,
+      async run(client, observer) {
+        await client.vectors.put(table, [row], { observer })
+        return create(VectorAddResponseSchema)
+      },
+    })
+  }
+
+  /**
+   * Starts to create or delete a table, in a trace of its own.
+   *
+   * @param step as in {@link run}
+   * @param work sends the request with this trace id, and resolves when the table is usable or counts as deleted
+   */
+  traceTable(
+    operation: 'CreateTable' | 'DropTable',
+    table: AskedTable,
+    step: boolean | 'each',
+    work: (traceId: string) => Promise<void>,
+  ): Promise<{ readonly traceId: string }> {
+    const tracedWork = (trace: RequestTrace) => traceTableRequest(trace, table, () => work(trace.traceId))
+    return this.controller.runWork(operation, undefined, tracedWork, { step, key: table.name })
+  }
+
+  #stepThrough(name: OperationName, operation: ComposedOperation): Promise<{ readonly traceId: string }> {
+    return this.controller.runWork(name, undefined, (trace, onRouted) => this.#send(operation, trace, onRouted), {
+      step: 'each',
+    })
+  }
+
+  /**
+   * For requests of the program. Its clock stops with those of the nodes. It repeats writes with an unknown outcome, so
+   * only this client may write its keys. The caller closes it.
+   */
+  openRetryingClient(): ClusterClient {
+    return this.#openClient({ clock: this.nodeClock, retryUnknown: true })
+  }
+
+  /** Requests in flight end with CLIENT_CLOSED or CLIENT_OUTCOME_UNKNOWN. May be called twice. */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close())
+  }
+
+  async #close(): Promise<void> {
+    await this.controller.close()
+    for (const stop of this.#stops) stop()
+    await this.client.close()
+  }
+
+  async #execute(request: ComposedRequest, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
+    const table = readTableOperation(request)
+    if (table !== undefined) {
+      onRouted({ regionId: undefined, key: table.name })
+      await traceTableRequest(trace, { name: table.name, keys: [] }, () => table.run(this.client, trace))
+      return
+    }
+    await this.#send(readComposedOperation(request), trace, onRouted)
+  }
+
+  async #send(composed: ComposedOperation, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
+    let regionId: number | undefined
+    let key = textOfBytes(composed.firstKey)
+    const ended: { times?: RequestTimes } = {}
+    const reportRoute = () => {
+      onRouted({ regionId, key, ...ended })
+    }
+    reportRoute()
+    void this.#nameOf(composed.firstKey).then((name) => {
+      key = name ?? key
+      reportRoute()
+    })
+    const onRoute = (route: RegionRoute) => {
+      regionId = route.id
+      this.#places.learn(route)
+      reportRoute()
+    }
+    const stopwatch = new Stopwatch(this.client.clock)
+    await runComposed(this.client, composed, trace, onRoute, stopwatch)
+    ended.times = stopwatch.times
+    reportRoute()
+  }
+
+  async #nameOf(key: Uint8Array): Promise<string | undefined> {
+    try {
+      return await this.#describeKey(key)
+    } catch {
+      // The key is shown without its table.
+      return undefined
+    }
+  }
+}
+
+/** Every new region must elect a leader. */
+const TIMEOUT_MS = 600_000
+
+export interface TableOperation {
+  readonly name: string
+  /** Resolves when the table is usable, or dropped. @throws the error of TableClient */
+  run(client: ClusterClient, trace: RequestTrace): Promise<void>
+}
+
+/**
+ * Parses `CreateTable` (`{"name", "schema"?, "partitions"?, "replicas"?, "engine"?}`) and `DropTable` (`{"name",
+ * "schema"?}`).
+ * @returns undefined for other operations
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function readTableOperation({ operation, json }: ComposedRequest): TableOperation | undefined {
+  if (operation !== 'CreateTable' && operation !== 'DropTable') return undefined
+  const data = PlainData.parse(json, operation)
+  const name = data.field('name').text()
+  const schemaField = data.field('schema')
+  const schema = schemaField.exists ? schemaField.text() : undefined
+  if (operation === 'DropTable') {
+    return {
+      name,
+      run: (client, { traceId }) => client.tables.drop(name, { schema, traceId, wait: true, timeoutMs: TIMEOUT_MS }),
+    }
+  }
+  const partitions = optionalNumber(data.field('partitions'), MAX_PARTITIONS)
+  const replicas = optionalNumber(data.field('replicas'), MAX_REPLICAS)
+  const engineField = data.field('engine')
+  const engine = engineField.exists ? engineOfWord(engineField.oneOf(storageEngineWords)) : undefined
+  return {
+    name,
+    async run(client, { traceId }) {
+      await client.tables.create({ name, schema, replicas, partitions, engine }, { traceId, timeoutMs: TIMEOUT_MS })
+    },
+  }
+}
+
+function optionalNumber(field: PlainData, greatest: number): number | undefined {
+  return field.exists ? field.wholeNumber(1, greatest) : undefined
+}

@@ -1,0 +1,73 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import type { OperationName } from '../../../database/tracing/common/stages'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
+
+export interface RequestParts {
+  readonly key: Uint8Array
+  readonly value: Uint8Array
+  /** For compare-and-set; empty if the key must not exist. */
+  readonly expected?: Uint8Array | undefined
+  /** Undefined: never expires. */
+  readonly timeToLiveMs?: number | undefined
+}
+
+/** Encodes bytes as the JSON of Protocol Buffers has them. */
+export function toBase64(bytes: Uint8Array): string {
+  let binary = ''
+  for (const byte of bytes) binary += String.fromCharCode(byte)
+  return btoa(binary)
+}
+
+/** Writes one row, in a transaction if its table needs that. */
+export function putRequest(parts: Omit<RequestParts, 'expected'>) {
+  const operation = isTransactionalKey(parts.key) ? 'Transaction' : 'KvPut'
+  return { operation, json: requestJson(operation, parts) } as const
+}
+
+/** Writes one row if its value is still `expected`; undefined: if there is none. */
+export function replaceRequest(parts: RequestParts) {
+  const { key, value, expected } = parts
+  if (isTransactionalKey(key)) return putRequest(parts)
+  // In DingoDB's protocol, an empty value means none, so it cannot be compared.
+  const isComparable = expected !== undefined && expected.length > 0 && value.length > 0
+  const operation = expected === undefined ? 'KvPutIfAbsent' : isComparable ? 'KvCompareAndSet' : 'KvPut'
+  return { operation, json: requestJson(operation, parts) } as const
+}
+
+/** Reads one row. */
+export function getRequest(key: Uint8Array) {
+  const operation = isTransactionalKey(key) ? 'TxnGet' : 'KvGet'
+  return { operation, json: requestJson(operation, { key, value: noBytes }) } as const
+}
+
+/** Deletes one row, in a transaction if its table needs that. */
+export function deleteRequest(key: Uint8Array) {
+  return isTransactionalKey(key)
+    ? ({
+        operation: 'Transaction',
+        json: JSON.stringify({ mutations: [{ op: 'Delete', key: toBase64(key) }] }),
+      } as const)
+    : ({ operation: 'KvBatchDelete', json: JSON.stringify({ keys: [toBase64(key)] }) } as const)
+}
+
+/** Protocol Buffers JSON; the server adds the context. */
+export function requestJson(operation: OperationName, parts: RequestParts): string {
+  return JSON.stringify(requestOf(operation, parts), undefined, 2)
+}
+
+function requestOf(operation: OperationName, { key, value, expected, timeToLiveMs }: RequestParts): object {
+  const kv = { key: toBase64(key), value: toBase64(value) }
+  const expectedValue = toBase64(expected ?? noBytes)
+  const ttl = timeToLiveMs === undefined ? {} : { ttl: String(timeToLiveMs) }
+  switch (operation) {
+    case 'KvPut':
+    case 'KvPutIfAbsent':
+      return { kv, ...ttl }
+    case 'KvCompareAndSet':
+      return { kv, expectValue: expectedValue, ...ttl }
+    case 'Transaction':
+      return { mutations: [{ op: 'Put', ...kv }] }
+    default:
+      return { key: kv.key }
+  }
+}

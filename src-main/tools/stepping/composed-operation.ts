@@ -1,0 +1,79 @@
+import { toBinary } from '@bufbuild/protobuf'
+import type { DescMessage, Message } from '@bufbuild/protobuf'
+import type { CallObserver, RoutedCall } from '../../database/client/calls/call-observer'
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { RegionRoute } from '../../database/client/regions/region-route'
+import type { RequestTrace } from '../../database/tracing/trace-probe'
+import { stage } from '../../database/tracing/stage'
+import { bytesDatum, jsonDatum } from '../../database/tracing/stage-data'
+import { epochText } from '../../database/model/epoch'
+import { Stopwatch } from '../../database/client/calls/stopwatch'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Text } from '../../words/text'
+
+/** A request for rows that a user has composed. */
+export interface ComposedOperation {
+  readonly firstKey: Uint8Array
+  readonly answer: DescMessage
+  /** @throws the error of the client */
+  run(client: ClusterClient, observer: CallObserver): Promise<Message>
+}
+
+/** Adds the client's own stages to the trace: each attempt, and the result. @throws the error of the client */
+export async function runComposed(
+  client: ClusterClient,
+  operation: ComposedOperation,
+  trace: RequestTrace,
+  onRouted: (route: RegionRoute) => void,
+  stopwatch = new Stopwatch(client.clock),
+): Promise<void> {
+  let tellAnswer = (): void => undefined
+  const answered = new Promise<void>((resolve) => (tellAnswer = resolve))
+  const observer: CallObserver = {
+    traceId: trace.traceId,
+    routed: async (routed) => {
+      // Otherwise users would see it before their answer, which does not wait for it.
+      if (routed.stage === 'client.commitSecondaries') await answered
+      const { method, request, route, address, foundBy } = routed
+      onRouted(route)
+      // Saved traces have these fields, and database/tracing/common/request-calls.ts reads them.
+      const { id: regionId, range, epoch, leader, voters } = route
+      const shown = { regionId, ...range, ...epoch, leader, voters, asked: address, foundBy }
+      const describe = () => ({
+        before: [bytesDatum('request', method.input.typeName, toBinary(method.input, request))],
+        after: [jsonDatum('route', 'route', shown)],
+        cause: routedCause(routed),
+      })
+      await stage(trace, routed.stage, describe, () => undefined)
+    },
+  }
+  const [outcome] = await Promise.allSettled([stopwatch.run(() => operation.run(client.timed(stopwatch), observer))])
+  const { answer } = operation
+  const describe = () => ({
+    before:
+      outcome.status === 'rejected' ? [] : [bytesDatum('response', answer.typeName, toBinary(answer, outcome.value))],
+    cause: resultCause(outcome.status === 'rejected' ? outcome.reason : undefined),
+  })
+  try {
+    await stage(trace, 'client.result', describe, () => {
+      if (outcome.status === 'rejected') throw outcome.reason
+    })
+  } finally {
+    tellAnswer()
+  }
+}
+
+function routedCause({ route, address, foundBy, attempt, lastFailure }: RoutedCall): Text {
+  const place = { region: route.id, epoch: epochText(route.epoch), address }
+  return attempt > 1
+    ? text('causes.client.routed.again', { ...place, attempt, reason: SandboxError.from(lastFailure).words })
+    : text(`causes.client.routed.${foundBy}`, place)
+}
+
+/** @param error undefined after a success */
+function resultCause(error: unknown): Text {
+  if (error === undefined) return text('causes.client.answered')
+  const isUnknown = SandboxError.is(error, 'CLIENT_OUTCOME_UNKNOWN')
+  return text(isUnknown ? 'causes.client.unknown' : 'causes.client.failed', { reason: SandboxError.from(error).words })
+}

@@ -1,0 +1,71 @@
+import { create } from '@bufbuild/protobuf'
+import type { Transaction } from '../../database/client/transactions/transaction'
+import { parseRequest } from '../../database/client/composed-call'
+import type { Mutation } from '../../database/rpc/generated/dingodb/store_pb'
+import {
+  Op,
+  TxnCommitResponseSchema,
+  TxnGetRequestSchema,
+  TxnGetResponseSchema,
+  TxnPrewriteRequestSchema,
+} from '../../database/rpc/generated/dingodb/store_pb'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { ComposedRequest } from '../../database/tracing/tracing-views'
+import type { ComposedOperation } from './composed-operation'
+
+/**
+ * Parses `TxnGet` (its `key`) and `Transaction` (the `mutations` of a TxnPrewriteRequest). The client completes them. It commits
+ * in two phases, so that users see both.
+ *
+ * @returns undefined for other operations
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function readComposedTransaction({ operation, json }: ComposedRequest): ComposedOperation | undefined {
+  if (operation === 'TxnGet') {
+    const { key } = parseRequest(TxnGetRequestSchema, json)
+    return {
+      firstKey: checkedKey(key),
+      answer: TxnGetResponseSchema,
+      run: async (client, observer) => {
+        const value = await client.transactions.run((transaction) => transaction.get(key), { observer })
+        return create(TxnGetResponseSchema, value && { value })
+      },
+    }
+  }
+  if (operation !== 'Transaction') return undefined
+  const { mutations } = parseRequest(TxnPrewriteRequestSchema, json)
+  for (const { key } of mutations) checkedKey(key)
+  return {
+    firstKey: checkedKey(mutations[0]?.key),
+    answer: TxnCommitResponseSchema,
+    run: async (client, observer) => {
+      const write = async (transaction: Transaction) => {
+        for (const mutation of mutations) await applyTo(transaction, mutation)
+      }
+      await client.transactions.run(write, { observer, mayCommitEarly: false })
+      return create(TxnCommitResponseSchema)
+    },
+  }
+}
+
+function applyTo(transaction: Transaction, { op, key, value }: Mutation): Promise<void> {
+  switch (op) {
+    case Op.Put:
+      return transaction.put(key, value)
+    case Op.PutIfAbsent:
+      return transaction.insert(key, value)
+    case Op.Delete:
+      return transaction.delete(key)
+    default:
+      throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.notInTransactions', { operation: Op[op] }), {
+        advice: text('advice.oneOf', { names: 'Put, PutIfAbsent, Delete' }),
+        details: { field: 'json' },
+      })
+  }
+}
+
+function checkedKey(key: Uint8Array | undefined): Uint8Array {
+  if (key !== undefined && key.length > 0) return key
+  throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.needsKey'), { details: { field: 'json' } })
+}

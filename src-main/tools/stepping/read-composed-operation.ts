@@ -1,0 +1,17 @@
+import { parseComposedCall } from '../../database/client/composed-call'
+import { noBytes } from '../../base/bytes/bytes'
+import type { ComposedRequest } from '../../database/tracing/tracing-views'
+import type { ComposedOperation } from './composed-operation'
+import { readComposedTransaction } from './composed-transaction'
+
+/** @throws SandboxError INVALID_ARGUMENT */
+export function readComposedOperation(request: ComposedRequest): ComposedOperation {
+  const transaction = readComposedTransaction(request)
+  if (transaction !== undefined) return transaction
+  const call = parseComposedCall(request.operation, request.json)
+  return {
+    firstKey: call.keys[0] ?? noBytes,
+    answer: call.method.output,
+    run: (client, observer) => client.composed.run(call, { observer, expiresAtMs: request.expiresAtMs }),
+  }
+}

@@ -1,0 +1,239 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/text'
+import type { Env } from '../../base/env'
+import { StepService, ControlRequestSchema, ControlResponseSchema } from '../../database/rpc/generated/sandbox/step_pb'
+import { ClientChannels } from '../../database/client/client-channels'
+import { AddressMap } from '../../database/rpc/address-map'
+import type { ByteStream } from '../../database/rpc/byte-stream'
+import type { RpcTransport } from '../../database/rpc/rpc-transport'
+import { ClusterStepping } from './cluster-stepping'
+import type { ClusterNodeInfo } from '../../database/cluster/cluster-events'
+import type { TraceableNodes, TraceableNodesListener } from '../../database/cluster/traceable-nodes'
+import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
+import { shortNodeName } from '../../database/model/node-number'
+import type { AgentCommand, AgentConnection, AgentReport } from '../../database/tracing/agent-messages'
+import { fromStepJson, toStepJson } from '../../database/cluster/node/step/step-json'
+import { STEP_PROTOCOL } from '../../database/cluster/node/step/step-service'
+
+/** For 256 stages with all their data. */
+const MOST_MESSAGE_BYTES = 64 * 1024 * 1024
+
+/** Each one needs a connection of its own, and the cluster decides how many it announces. */
+const MOST_NODES = 64
+
+/** Nodes that another program runs. */
+export class RemoteTraceableNodes implements TraceableNodes {
+  readonly #listeners = new Set<TraceableNodesListener>()
+  readonly #nodes = new Map<number, RemoteNode>()
+  readonly #addresses: readonly RemoteNodeAddress[]
+  readonly #openStream: (node: RemoteNodeAddress) => Promise<ByteStream>
+
+  constructor(addresses: readonly RemoteNodeAddress[], openStream: (node: RemoteNodeAddress) => Promise<ByteStream>) {
+    this.#addresses = addresses
+    this.#openStream = openStream
+  }
+
+  /** Including those that do not answer. */
+  nodes(): readonly RemoteNodeAddress[] {
+    return this.#addresses
+  }
+
+  /** Skips nodes that do not answer. @throws SandboxError TRACING_BUSY, RPC_UNAVAILABLE, RPC_UNAUTHENTICATED, INVALID_ARGUMENT */
+  async open(): Promise<void> {
+    if (this.#addresses.length > MOST_NODES) {
+      const message = `The cluster has ${String(this.#addresses.length)} nodes. Requests can be traced on at most ${String(MOST_NODES)}.`
+      throw new SandboxError('INVALID_ARGUMENT', message)
+    }
+    const outcomes = await Promise.allSettled(this.#addresses.map((address) => this.#openNode(address)))
+    const failures = outcomes.flatMap((outcome) =>
+      outcome.status === 'rejected' ? [SandboxError.from(outcome.reason)] : [],
+    )
+    const refusal = failures.find(({ code }) => code !== 'RPC_UNAVAILABLE')
+    const failure = refusal ?? (this.#nodes.size === 0 ? failures[0] : undefined)
+    if (failure === undefined) return
+    this.close()
+    throw failure
+  }
+
+  followTraces(listener: TraceableNodesListener): () => void {
+    this.#listeners.add(listener)
+    for (const node of this.#nodes.values()) listener.attach(node)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Closes the streams, at which the nodes resume their paused requests. */
+  close(): void {
+    for (const node of [...this.#nodes.values()]) node.close()
+  }
+
+  async #openNode(address: RemoteNodeAddress): Promise<void> {
+    const node = new RemoteNode(address, await this.#openStream(address), {
+      report: (nodeId, report) => {
+        for (const listener of this.#listeners) listener.report(nodeId, report)
+      },
+      ended: (nodeId) => {
+        if (!this.#nodes.delete(nodeId)) return
+        for (const listener of this.#listeners) listener.detach(nodeId)
+      },
+    })
+    await node.open()
+    this.#nodes.set(address.nodeId, node)
+    for (const listener of this.#listeners) listener.attach(node)
+  }
+}
+
+export interface RemoteSteppingOptions {
+  /** `host:port` of the coordinators' server ports. */
+  readonly coordinators: readonly string[]
+  readonly nodes: readonly RemoteNodeAddress[]
+  readonly addressMap?: AddressMap
+  readonly describeKey: (key: Uint8Array) => Promise<string>
+}
+
+export interface RemoteStepping {
+  readonly stepping: ClusterStepping
+  close(): Promise<void>
+}
+
+/** @throws SandboxError TRACING_BUSY, RPC_UNAVAILABLE, RPC_UNAUTHENTICATED */
+export async function openRemoteStepping(
+  env: Pick<Env, 'clock' | 'random' | 'secrets'>,
+  rpc: Pick<RpcTransport, 'createChannels' | 'openStream'>,
+  { coordinators, nodes: addresses, addressMap = new AddressMap(), describeKey }: RemoteSteppingOptions,
+): Promise<RemoteStepping> {
+  const nodes = new RemoteTraceableNodes(addresses, async ({ serverAddress, secret }) => {
+    const address = await addressMap.resolve(serverAddress)
+    // Not for the announced address: a remote node can announce any address.
+    const known = secret ?? (await env.secrets?.find(address))
+    return rpc.openStream(address, StepService.method.control, MOST_MESSAGE_BYTES, known)
+  })
+  await nodes.open()
+  const stepping = new ClusterStepping({
+    ...env,
+    nodes,
+    coordinators,
+    createChannels: () => new ClientChannels(rpc.createChannels({ env }), addressMap, false),
+    describeKey,
+  })
+  return {
+    stepping,
+    async close() {
+      try {
+        await stepping.close()
+      } finally {
+        nodes.close()
+      }
+    },
+  }
+}
+
+/** A node that another program runs. */
+export interface RemoteNodeAddress extends Pick<ClusterNodeInfo, 'nodeId' | 'name' | 'serverAddress'> {
+  /** If another account runs the node. */
+  readonly secret?: string | undefined
+}
+
+export interface RemoteNodeListener {
+  report(nodeId: number, report: AgentReport): void
+  ended(nodeId: number, error: SandboxError | undefined): void
+}
+
+/** Traces one node through StepService. */
+export class RemoteNode implements AgentConnection {
+  readonly nodeId: number
+  readonly name: string
+  readonly #stream: ByteStream
+  readonly #listener: RemoteNodeListener
+  /** Resolves each command, by its number, when the node has taken it. */
+  readonly #pending = new Map<bigint, () => void>()
+  #settleOpen: (error?: SandboxError) => void = () => undefined
+  #last = 0n
+  #isOver = false
+
+  constructor({ nodeId, name }: RemoteNodeAddress, stream: ByteStream, listener: RemoteNodeListener) {
+    this.nodeId = nodeId
+    this.name = name
+    this.#stream = stream
+    this.#listener = listener
+  }
+
+  /** Takes control of the node's tracing. @throws SandboxError TRACING_BUSY, RPC_UNAVAILABLE, INVALID_ARGUMENT */
+  open(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#settleOpen = (error) => {
+        if (error === undefined) resolve()
+        else reject(error)
+      }
+      this.#stream.listen({
+        frame: (bytes) => {
+          this.#handle(bytes)
+        },
+        ended: (error) => {
+          this.#end(error)
+        },
+      })
+      this.#write({ case: 'hello', value: STEP_PROTOCOL })
+    })
+  }
+
+  send(command: AgentCommand): Promise<void> {
+    if (this.#isOver) return Promise.resolve()
+    this.#last += 1n
+    const number = this.#last
+    return new Promise((resolve) => {
+      this.#pending.set(number, resolve)
+      this.#write({ case: 'command', value: { number, json: toStepJson(command) } })
+    })
+  }
+
+  /** The node resumes paused requests. May be called twice. */
+  close(): void {
+    this.#stream.close()
+    this.#end(undefined)
+  }
+
+  #handle(bytes: Uint8Array): void {
+    const { frame } = fromBinary(ControlResponseSchema, bytes)
+    switch (frame.case) {
+      case 'hello':
+        this.#settleOpen()
+        break
+      case 'taken':
+        this.#pending.get(frame.value)?.()
+        this.#pending.delete(frame.value)
+        break
+      case 'report':
+        // Both ends have the same version.
+        this.#listener.report(this.nodeId, fromStepJson(frame.value) as AgentReport)
+        break
+      case 'refusal':
+        this.#end(SandboxError.deserialize(fromStepJson(frame.value) as SerializedSandboxError))
+        break
+      case undefined:
+    }
+  }
+
+  #end(error: SandboxError | undefined): void {
+    if (this.#isOver) return
+    this.#isOver = true
+    const gone = new SandboxError(
+      'RPC_UNAVAILABLE',
+      text('clusterErrors.endedUnexpectedly', { node: shortNodeName(this.name) }),
+      {
+        advice: text('advice.startNode'),
+      },
+    )
+    this.#settleOpen(error ?? gone)
+    for (const resolve of this.#pending.values()) resolve()
+    this.#pending.clear()
+    this.#listener.ended(this.nodeId, error)
+  }
+
+  #write(frame: MessageInitShape<typeof ControlRequestSchema>['frame']): void {
+    this.#stream.write(
+      toBinary(ControlRequestSchema, create(ControlRequestSchema, frame === undefined ? {} : { frame })),
+    )
+  }
+}

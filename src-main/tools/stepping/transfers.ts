@@ -1,0 +1,60 @@
+import { create } from '@bufbuild/protobuf'
+import type { ClusterClient } from '../../database/client/cluster-client'
+import type { TransactionOptions } from '../../database/client/transactions/transaction'
+import { TxnCommitResponseSchema } from '../../database/rpc/generated/dingodb/store_pb'
+import { amountIn } from './common/amount'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { USER_KEY_AT } from '../../database/model/keys/store-key'
+import { textOfBytes } from '../../base/strings/visible-text'
+import { text } from '../../words/text'
+import type { ComposedOperation } from './composed-operation'
+
+/** Short, because lessons stop programs that have locked rows. */
+const options: TransactionOptions = { lockLifeMs: 3_000, mayCommitEarly: false }
+
+/** An amount that moves from one row to another, in one transaction. */
+export interface Transfer {
+  readonly amount: number
+  readonly from: Uint8Array
+  readonly to: Uint8Array
+}
+
+/**
+ * @returns the values that it has written
+ * @throws SandboxError INVALID_ARGUMENT if a row is missing or holds no whole number; as `TransactionClient.run`
+ */
+export function transfer(
+  client: ClusterClient,
+  { amount, from, to }: Transfer,
+  more: TransactionOptions = {},
+): Promise<readonly [from: number, to: number]> {
+  return client.transactions.run(
+    async (transaction) => {
+      const [left, right] = [amountOf(from, await transaction.get(from)), amountOf(to, await transaction.get(to))]
+      await transaction.put(from, bytesOf(left - amount))
+      await transaction.put(to, bytesOf(right + amount))
+      return [left - amount, right + amount] as const
+    },
+    { ...options, ...more },
+  )
+}
+
+export const tracedTransfer = (wanted: Transfer): ComposedOperation => ({
+  firstKey: wanted.from,
+  answer: TxnCommitResponseSchema,
+  run: async (client, observer) => {
+    await transfer(client, wanted, { observer })
+    return create(TxnCommitResponseSchema)
+  },
+})
+
+function amountOf(key: Uint8Array, value: Uint8Array | undefined): number {
+  const amount = amountIn(value)
+  if (amount !== undefined) return amount
+  throw new SandboxError(
+    'INVALID_ARGUMENT',
+    text('requestErrors.noAmount', { key: textOfBytes(key.subarray(USER_KEY_AT)) }),
+  )
+}
+
+const bytesOf = (amount: number): Uint8Array => new TextEncoder().encode(String(amount))

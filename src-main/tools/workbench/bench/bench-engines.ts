@@ -1,0 +1,85 @@
+import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
+import { isSameRawEngine, rawEngineTitle } from '../../../database/cluster/engines/user-engine'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { EngineRunner } from '../process/run-engine-work'
+import type { Finding, Measurement } from '../run-events'
+import { Turns } from './turns'
+import type { BenchWorkload } from './workload'
+import type { TextValue } from '../../../words/text'
+
+/** The engine, and those that it is compared with. @param others default: RocksDB and LevelDB */
+export const benchedWith = (engine: RawEngineSpec, others: readonly RawEngineSpec[]): readonly RawEngineSpec[] => [
+  engine,
+  ...(others.length > 0 ? others : (['rocksdb', 'level'] as const).filter((other) => !isSameRawEngine(other, engine))),
+]
+
+/** Versions of an engine can have the same file name: then their whole paths. */
+export function benchTitles(engines: readonly RawEngineSpec[]): readonly string[] {
+  const titles = engines.map(rawEngineTitle)
+  return engines.map((engine, index) => {
+    const title = titles[index] ?? ''
+    const isUnique = titles.filter((each) => each === title).length === 1
+    return isUnique || typeof engine === 'string' || !('module' in engine) ? title : engine.module
+  })
+}
+
+export interface BenchListener {
+  /** @param engine its index */
+  onProgress(engine: number, doing: TextValue): void
+  /** @param engine its index */
+  onMeasured(engine: number, measurement: Measurement): void | Promise<void>
+  /** Ends the benchmark. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/**
+ * Each engine runs in a process of its own. They take turns, so that a busy machine slows all of them.
+ *
+ * @returns crashes
+ * @throws SandboxError of an engine that does not load; CANCELLED
+ */
+export async function benchEngines(
+  runner: Pick<EngineRunner, 'runEngine'>,
+  engines: readonly RawEngineSpec[],
+  workloads: readonly BenchWorkload[],
+  { onProgress, onMeasured, signal }: BenchListener,
+): Promise<readonly Finding[]> {
+  const turns = new Turns(engines.length)
+  const stop = new AbortController()
+  const onAbort = () => {
+    stop.abort()
+  }
+  signal?.addEventListener('abort', onAbort)
+  if (signal?.aborted === true) onAbort()
+  const runs = engines.map(async (engine, index) => {
+    let shown = Promise.resolve()
+    try {
+      const { findings } = await runner.runEngine({
+        engine,
+        run: { kind: 'bench', workloads },
+        onEvent: (event) => {
+          if (event.kind === 'progress') onProgress(index, event.doing)
+          if (event.kind === 'measured') shown = Promise.resolve(onMeasured(index, event.measurement))
+        },
+        onPause: () => turns.next(index),
+        signal: stop.signal,
+      })
+      await shown
+      // Without one engine, there is nothing to compare.
+      if (findings.length > 0) stop.abort()
+      return findings
+    } catch (thrown) {
+      stop.abort()
+      throw thrown
+    } finally {
+      turns.leave()
+    }
+  })
+  const results = await Promise.allSettled(runs)
+  signal?.removeEventListener('abort', onAbort)
+  const findings = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
+  const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []))
+  const first = errors.find((error) => !SandboxError.is(error, 'CANCELLED')) ?? errors[0]
+  if (first !== undefined && findings.length === 0) throw first
+  return findings
+}

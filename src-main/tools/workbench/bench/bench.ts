@@ -1,0 +1,106 @@
+import { RealClock, SeededRandom } from '../../../base/env'
+import type { RawEngine } from '../../../database/raw-engines/raw-engine'
+import { text } from '../../../words/text'
+import type { ProcessUsage } from '../../../base/env/real'
+import type { Measurement } from '../run-events'
+import type { Task, TaskContext } from '../task'
+import { quantile } from './figures'
+import type { BenchWorkload } from './workload'
+import type { WrittenData } from './workload-client'
+import { bytesPerRecord, WorkloadClient } from './workload-client'
+
+/** After one that only warms up. */
+const ROUNDS = 10
+/** Slow engines do fewer operations. Loading always ends. */
+const LONGEST_ROUND_MS = 2_000
+
+/** Measures workloads. Each load begins with an empty engine. Pauses before each round, so that engines can take turns. */
+export const bench =
+  (workloads: readonly BenchWorkload[]): Task =>
+  async (context) => {
+    let place: string | undefined
+    let opened: RawEngine | undefined
+    let data: WrittenData & { readonly writtenBefore: number } = { records: 0, givenBytes: 0, writtenBefore: 0 }
+    const close = async () => {
+      await opened?.close()
+      if (place !== undefined) await context.env.disk.remove(place)
+    }
+    for (const workload of workloads) {
+      if (workload.isLoad || opened === undefined) {
+        await close()
+        place = await context.directory()
+        opened = await context.engine.open({ directory: place })
+        data = { records: 0, givenBytes: 0, writtenBefore: (await context.usage?.())?.writtenBytes ?? 0 }
+      }
+      const { writtenBytes, ...speed } = await measure(workload, opened, data, context)
+      const { diskBytes = 0 } = await opened.properties()
+      const files = {
+        storedPerByte: diskBytes / (data.records * bytesPerRecord(workload)),
+        writtenPerByte: writtenBytes && (writtenBytes - data.writtenBefore) / data.givenBytes,
+      }
+      context.post({ kind: 'measured', measurement: { workload: workload.name, ...speed, ...files } })
+    }
+    await close()
+    return { checks: workloads.length }
+  }
+
+/** Measures one workload on an engine, including a flush. */
+async function measure(
+  workload: BenchWorkload,
+  engine: RawEngine,
+  data: WrittenData,
+  { stopwatch, doing, usage, pause }: TaskContext,
+): Promise<Omit<Measurement, 'workload' | 'storedPerByte' | 'writtenPerByte'> & Pick<ProcessUsage, 'writtenBytes'>> {
+  const { name, operations, clients, sync, isLoad } = workload
+  const client = new WorkloadClient(engine, workload, data, new SeededRandom(name))
+  // The stopwatch does not count its waits for a processor. But it cannot see the waits of an engine's threads.
+  const clock = new RealClock()
+  const operationsPerSecond: number[] = []
+  const latencies: number[] = []
+  let [tookMs, ranMs] = [0, 0]
+  let before: ProcessUsage | undefined
+  const isPossible = !sync || engine.supports.syncWrites
+  for (let round = isLoad ? 1 : 0; round <= ROUNDS; round += 1) {
+    // Also without operations, so that the other engines still take turns.
+    await pause()
+    if (!isPossible) continue
+    if (round === 1) before = await usage?.()
+    const beganMs = clock.monotonicMs()
+    const ranBeforeMs = stopwatch.monotonicMs()
+    const counted = latencies.length
+    let begun = Math.floor((operations * Math.max(0, round - 1)) / ROUNDS)
+    const last = Math.floor((operations * Math.max(1, round)) / ROUNDS)
+    let nowMs = beganMs
+    const work = async () => {
+      while (begun < last && (isLoad || nowMs - beganMs < LONGEST_ROUND_MS)) {
+        begun += 1
+        doing(() => text('engines.round', { name, round, all: ROUNDS }))
+        const calledMs = clock.monotonicMs()
+        await client.act()
+        nowMs = clock.monotonicMs()
+        latencies.push(1000 * (nowMs - calledMs))
+      }
+    }
+    await Promise.all(Array.from({ length: clients }, work))
+    if (round === 0) latencies.length = 0
+    else if (latencies.length > counted) {
+      operationsPerSecond.push((1000 * (latencies.length - counted)) / (nowMs - beganMs))
+      tookMs += nowMs - beganMs
+      ranMs += stopwatch.monotonicMs() - ranBeforeMs
+    }
+  }
+  await engine.flush()
+  const after = await usage?.()
+  const writtenBytes = after?.writtenBytes
+  if (latencies.length === 0) {
+    return { operationsPerSecond, latencyUs: undefined, processorUs: undefined, waitedShare: 0, writtenBytes }
+  }
+  const sorted = Float64Array.from(latencies).sort()
+  return {
+    operationsPerSecond,
+    latencyUs: { p50: quantile(sorted, 0.5), p99: quantile(sorted, 0.99), p999: quantile(sorted, 0.999) },
+    waitedShare: Math.max(0, 1 - ranMs / tookMs),
+    processorUs: before && after && (1000 * (after.processorMs - before.processorMs)) / latencies.length,
+    writtenBytes,
+  }
+}

@@ -1,0 +1,111 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+
+export const workloadActions = ['read', 'update', 'insert', 'scan', 'readmodifywrite'] as const
+export type WorkloadAction = (typeof workloadActions)[number]
+const distributions = ['zipfian', 'uniform', 'latest'] as const
+
+/** A workload of YCSB (Cooper et al., "Benchmarking cloud serving systems with YCSB", 2010). */
+export interface BenchWorkload {
+  readonly name: string
+  readonly records: number
+  readonly recordBytes: number
+  /** The number of operations in all rounds together. */
+  readonly operations: number
+  /** Their sum is 1. */
+  readonly shares: Readonly<Record<WorkloadAction, number>>
+  /** Which records are chosen. */
+  readonly distribution: (typeof distributions)[number]
+  readonly longestScan: number
+  /** Each has one operation in flight. */
+  readonly clients: number
+  /** Each write survives a power loss. Not a property of YCSB. */
+  readonly sync: boolean
+  /** Writes all records of the next workloads to an empty engine. */
+  readonly isLoad: boolean
+}
+
+/** The settings that need no file. */
+export interface WorkloadSize {
+  /** Of all records, without their keys. There are also more operations. */
+  readonly dataBytes?: number | undefined
+  readonly clients?: number | undefined
+}
+
+/** Records that are written at once to load them. */
+export const LOADED_AT_ONCE = 100
+
+const size = 'recordcount=10000\noperationcount=10000\nrequestdistribution=zipfian\nupdateproportion=0'
+
+/** Those of YCSB, with more records, and one for synced writes. */
+export const coreWorkloads: ReadonlyMap<string, string> = new Map([
+  ['A', `${size}\nreadproportion=0.5\nupdateproportion=0.5`],
+  ['B', `${size}\nreadproportion=0.95\nupdateproportion=0.05`],
+  ['C', `${size}\nreadproportion=1`],
+  ['D', `${size}\nreadproportion=0.95\ninsertproportion=0.05\nrequestdistribution=latest`],
+  ['E', `${size}\nreadproportion=0\nscanproportion=0.95\ninsertproportion=0.05\nmaxscanlength=100`],
+  ['F', `${size}\nreadproportion=0.5\nreadmodifywriteproportion=0.5`],
+  ['SYNC', `${size}\noperationcount=1000\nreadproportion=0\nupdateproportion=1\nsync=true`],
+])
+
+/**
+ * @param text a property file of YCSB. Properties of its clients and databases are ignored.
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function parseWorkload(name: string, text: string, { dataBytes, clients }: WorkloadSize = {}): BenchWorkload {
+  const properties = new Map<string, string>()
+  for (const line of text.split(/\r?\n/)) {
+    const [, key, value = ''] = /^\s*([^#!=:\s][^=:\s]*)\s*[=:\s]\s*(.*?)\s*$/.exec(line) ?? []
+    if (key !== undefined) properties.set(key, value)
+  }
+  const refuse = (what: string) => new SandboxError('INVALID_ARGUMENT', `The workload ${name} cannot be used: ${what}.`)
+  const number = (key: string, otherwise: number) => {
+    const given = Number(properties.get(key) ?? otherwise)
+    if (!Number.isFinite(given) || given < 0) throw refuse(`${key} must be a number`)
+    return given
+  }
+  const count = (key: string, otherwise: number) => {
+    const given = number(key, otherwise)
+    if (!Number.isSafeInteger(given) || given < 1 || given > MOST) {
+      throw refuse(`${key} must be a whole number from 1 to ${MOST.toLocaleString('en')}`)
+    }
+    return given
+  }
+  const given = properties.get('requestdistribution') ?? 'uniform'
+  const distribution = distributions.find((each) => each === given)
+  if (distribution === undefined) throw refuse(`requestdistribution must be ${distributions.join(', ')}, not ${given}`)
+  const parts = workloadActions.map((action) => number(`${action}proportion`, defaultShares[action] ?? 0))
+  const sum = parts.reduce((total, part) => total + part, 0)
+  if (sum === 0) throw refuse('it has no operations')
+  const recordBytes = count('fieldcount', 10) * count('fieldlength', 100)
+  const usualRecords = count('recordcount', 1_000)
+  const records = dataBytes === undefined ? usualRecords : Math.max(1, Math.round(dataBytes / recordBytes))
+  return {
+    ...{ name, records, recordBytes, distribution, isLoad: false },
+    operations: Math.ceil(count('operationcount', 1_000) * Math.max(1, records / usualRecords)),
+    shares: Object.fromEntries(
+      workloadActions.map((action, index) => [action, (parts[index] ?? 0) / sum]),
+    ) as BenchWorkload['shares'],
+    longestScan: count('maxscanlength', 1_000),
+    clients: clients ?? count('threadcount', 1),
+    sync: properties.get('sync') === 'true',
+  }
+}
+
+const MOST = 100_000_000
+const defaultShares: Readonly<Partial<Record<WorkloadAction, number>>> = { read: 0.95, update: 0.05 }
+
+/** Adds the writes of the records. Workloads with records of the same number and size use the same data, as YCSB advises. */
+export function withLoads(workloads: readonly BenchWorkload[]): readonly BenchWorkload[] {
+  return workloads.flatMap((workload, index) => {
+    const before = workloads[index - 1]
+    if (before?.records === workload.records && before.recordBytes === workload.recordBytes) return [workload]
+    const load: BenchWorkload = {
+      ...workload,
+      name: index === 0 ? 'load' : `load ${workload.name}`,
+      operations: Math.ceil(workload.records / LOADED_AT_ONCE),
+      shares: { read: 0, update: 0, insert: 1, scan: 0, readmodifywrite: 0 },
+      ...{ sync: false, isLoad: true },
+    }
+    return [load, workload]
+  })
+}

@@ -1,0 +1,64 @@
+import { keysOfGroups } from './finding-file'
+import type { Finding, RunName } from './run-events'
+import { english, text } from '../../words/text'
+
+/** Expected where the engine reported one. */
+export const NO_ERROR_TEXT = text('engines.noError')
+const MOST_NAMED = 5
+
+/** Sorts the findings of a run, the shortest one first. One defect breaks many rules of `conformance`: similar ones are joined. */
+export function clearestFindings(run: RunName, findings: readonly Finding[]): readonly Finding[] {
+  const kinds = new Map<string, Finding[]>()
+  // Several experiments of a run can find the same.
+  const different = new Map(
+    findings.map((finding) => [JSON.stringify({ ...finding, output: undefined, allOutput: undefined }), finding]),
+  ).values()
+  for (const [index, finding] of [...different].entries()) {
+    const kind = run === 'conformance' && finding.crash === undefined ? kindOf(finding) : String(index)
+    kinds.set(kind, [...(kinds.get(kind) ?? []), finding])
+  }
+  // The simplest rule is tested first.
+  return [...kinds.values()]
+    .flatMap(([first, ...others]) => (first === undefined ? [] : [{ first, others }]))
+    .sort((left, right) => sizeOf(left.first) - sizeOf(right.first))
+    .map(({ first, others }) => joined(first, others))
+}
+
+/** What readers must imagine beside the operations, such as a power loss or other orders. Counted as operations. */
+const besideOperations: Readonly<Record<RunName, number>> = {
+  ...{ differential: 0, conformance: 0, volume: 5, 'power-loss': 3, 'disk-faults': 5, corruption: 5 },
+  ...{ concurrency: 20, resources: 20 },
+}
+/** A broken rule is one sentence, but not a list of operations that the user can change. */
+const WITHOUT_OPERATIONS = 5
+
+/** For a comparison: the defect with the least effort is the simplest example of what is wrong. */
+export const effortToRead = (run: RunName, finding: Finding): number =>
+  besideOperations[run] + (finding.operations === undefined ? WITHOUT_OPERATIONS : sizeOf(finding))
+
+/** For a comparison: how much there is to read, and then how many keys are written. */
+export function sizeOf({ operations, title, expected, actual, details = [] }: Finding): number {
+  if (operations === undefined) {
+    return 1_000 + [title, expected ?? '', actual ?? '', ...details].map(english).join('').length
+  }
+  const lines = operations.split('\n').filter((line) => line !== '' && !/^(?:#|column-families )/.test(line))
+  const changes = lines.flatMap((line) => line.split(/; (?!sync)/))
+  return changes.length + keysOfGroups(operations) / 1e9
+}
+
+/** Errors are similar if only their keys and numbers differ. */
+const kindOf = ({ expected = '', actual = '' }: Finding): string =>
+  english(expected) === english(NO_ERROR_TEXT) ? english(actual).replace(/'[^']*'|0x[0-9a-f]+|\d+/g, '') : 'wrong data'
+
+function joined(first: Finding, others: readonly Finding[]): Finding {
+  if (others.length === 0) return first
+  const named = others.slice(0, MOST_NAMED).map(({ rule, title }) => `  ${rule ?? english(title)}`)
+  const rest = others.length - named.length
+  const details = [
+    ...(first.details ?? []),
+    text('engines.similar', { count: others.length }),
+    ...named,
+    ...(rest > 0 ? [text('engines.andMore', { count: rest })] : []),
+  ]
+  return { ...first, details }
+}

@@ -1,0 +1,115 @@
+import { outputExcerpt } from '../../../base/strings/output-excerpt'
+import { english } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+
+/** Text that an engine has printed. */
+export interface EngineOutput {
+  readonly printed: string
+  /** The operation. Undefined for native code of a module, whose output arrives apart from the operations. */
+  readonly during?: TextValue | undefined
+  /** How many operations came before it in the same attempt. */
+  readonly at?: number | undefined
+}
+
+/** An engine can print in an endless loop. */
+const MOST_CHARACTERS = 64 * 1024 * 1024
+const MOST_EXCERPTS = 40
+/** Limits output that belongs to no listed operation, such as that of many recoveries. The last shows the failure. */
+const MOST_OTHERS = 2
+
+/** Whether two pieces of output belong to the same operation. */
+export const isSameOperation = (left: EngineOutput, right: EngineOutput): boolean =>
+  left.at === right.at && english(left.during ?? '') === english(right.during ?? '')
+
+/** Collects the output of an engine by operation. Beyond 64 MiB, it drops the older half. */
+export class OutputLog {
+  #parts: EngineOutput[] = []
+  #length = 0
+  #isCut = false
+
+  add(output: EngineOutput): void {
+    const last = this.#parts.at(-1)
+    if (last === undefined || !isSameOperation(last, output)) this.#parts.push(output)
+    else this.#parts[this.#parts.length - 1] = { ...last, printed: last.printed + output.printed }
+    this.#length += output.printed.length
+    if (this.#length > MOST_CHARACTERS) this.#dropOlderHalf()
+  }
+
+  /** The full output, as the engine printed it. */
+  get printed(): string {
+    return this.#parts.map(({ printed }) => printed).join('')
+  }
+
+  /** The important lines of the last 40 operations that have printed something. */
+  get excerpts(): readonly EngineOutput[] {
+    return this.#parts
+      .slice(-MOST_EXCERPTS)
+      .map((part) => ({ ...part, printed: outputExcerpt(part.printed) }))
+      .filter(({ printed }) => printed !== '')
+  }
+
+  /** The full output for a file, with a line before the output of each operation. */
+  get fileText(): string {
+    const parts = this.#parts.map(({ during, printed }) => {
+      const heading = during === undefined ? '' : `--- during: ${english(during)}\n`
+      return `${heading}${printed}${printed.endsWith('\n') ? '' : '\n'}`
+    })
+    return `${this.#isCut ? '--- Earlier output is missing: there was more than 64 MiB.\n' : ''}${parts.join('')}`
+  }
+
+  #dropOlderHalf(): void {
+    let dropping = this.#length - MOST_CHARACTERS / 2
+    this.#parts = this.#parts.flatMap((part) => {
+      const printed = part.printed.slice(Math.max(0, dropping))
+      dropping -= part.printed.length
+      return printed === '' ? [] : [{ ...part, printed }]
+    })
+    this.#length = MOST_CHARACTERS / 2
+    this.#isCut = true
+  }
+}
+
+/** The output of a finding, sorted for display. */
+export interface PlacedOutput {
+  /** By the index of the operation. */
+  readonly beside: ReadonlyMap<number, string>
+  /** The last output that belongs to none of the operations. */
+  readonly others: readonly EngineOutput[]
+}
+
+/** Finds the operation that has caused each output. @param lines the operations of a finding, without comments between them */
+export function placeOutput(lines: readonly string[], output: readonly EngineOutput[] = []): PlacedOutput {
+  const beside = new Map<number, string>()
+  const others: EngineOutput[] = []
+  for (const part of output) {
+    const { at, during, printed } = part
+    const equal = [...lines.keys()].filter((index) => typeof during === 'string' && lines[index]?.startsWith(during))
+    // Some runs also count other work, or repeat the operations.
+    const index = equal.length === 1 ? equal[0] : equal.find((each) => each === at)
+    if (index === undefined) others.push(part)
+    else beside.set(index, printed)
+  }
+  return { beside, others: others.slice(-MOST_OTHERS) }
+}
+
+/** Removes the engine's last messages from the errors of a finding, for a place that shows its output beside them. */
+export function withOutputOnce<Shown extends ShownWithOutput>(finding: Shown): Shown {
+  const { title, actual, output } = finding
+  if (output === undefined) return finding
+  return { ...finding, title: withoutLastMessages(title), actual: actual && withoutLastMessages(actual) }
+}
+
+interface ShownWithOutput {
+  readonly title: TextValue
+  readonly actual?: TextValue | undefined
+  readonly output?: readonly EngineOutput[] | undefined
+}
+
+/** Removes the engine's last messages from an error. */
+export function withoutLastMessages(said: TextValue): TextValue {
+  if (typeof said !== 'object') return said
+  if (!('id' in said)) return said.map(withoutLastMessages)
+  if (said.id === 'engines.lastMessages') return said.parameters['what'] ?? said
+  const parameters = Object.entries(said.parameters).map(([name, value]) => [name, withoutLastMessages(value)] as const)
+  return { ...said, parameters: Object.fromEntries(parameters) }
+}

@@ -1,0 +1,108 @@
+import { text } from '../../../words/text'
+import type { Text, TextId, TextValue } from '../../../words/text'
+
+/** One thing that happened to a raw engine in a test. */
+export interface FindingStep {
+  /** A string is a line of docs/engine-operations.md. */
+  readonly operation: TextValue
+  /** The answer of a read, or an error that the test had provoked. */
+  readonly answer?: TextValue | undefined
+  /** Whether it is a power loss, a disk error or a flipped bit. */
+  readonly isFault?: boolean | undefined
+}
+
+interface ReportedFinding {
+  readonly title: TextValue
+  readonly operations?: string | undefined
+  readonly steps?: readonly FindingStep[] | undefined
+  readonly expected?: TextValue | undefined
+  readonly actual?: TextValue | undefined
+  readonly details?: readonly TextValue[] | undefined
+  readonly lostNames?: readonly string[] | undefined
+  readonly crash?: { readonly end: string | undefined } | undefined
+}
+
+/** A finding in the order in which the window and the terminal show it. */
+export interface ExplainedFinding {
+  /** They follow the finding's operations, if it has any. `expected` and `actual` belong to the last step. */
+  readonly steps: readonly FindingStep[]
+  readonly expected: TextValue | undefined
+  readonly actual: TextValue | undefined
+  /** The details that are not steps. */
+  readonly notes: readonly TextValue[]
+}
+
+const FIRST_STEPS = 4
+const LAST_STEPS = 9
+
+/** Replaces the middle of a list of more than 14 steps by one step that counts them. */
+export function withoutMiddleSteps(steps: readonly FindingStep[]): readonly FindingStep[] {
+  const count = steps.length - FIRST_STEPS - LAST_STEPS
+  if (count < 2) return steps
+  const omitted = { operation: text('engines.step.omitted', { count }) }
+  return [...steps.slice(0, FIRST_STEPS), omitted, ...steps.slice(-LAST_STEPS)]
+}
+
+const powerLosses: ReadonlySet<TextId> = new Set<TextId>([
+  'engines.powerLost',
+  'engines.killed',
+  'engines.recoveryInterrupted',
+  'engines.laterPowerLoss',
+  'engines.lostUnsynced',
+])
+const otherFaults: ReadonlySet<TextId> = new Set<TextId>([
+  'engines.flipped',
+  'engines.failedDiskOperation',
+  'engines.failedCall',
+  'engines.failedCalls',
+  'engines.failedAppend',
+])
+
+const textIn = (said: TextValue): Text | undefined => (typeof said === 'object' && 'id' in said ? said : undefined)
+
+function isOneOf(ids: ReadonlySet<TextId>, said: TextValue): boolean {
+  const id = textIn(said)?.id
+  return id !== undefined && ids.has(id)
+}
+
+/** Puts the faults of a finding into one list with its other steps, and says what was expected of the last one. */
+export function explainFinding(finding: ReportedFinding): ExplainedFinding {
+  const { operations, details = [] } = finding
+  const { steps, notes } =
+    operations === undefined ? { steps: finding.steps ?? [], notes: details } : stepsAfterOperations(finding)
+  const isAnswered = finding.expected !== undefined || (operations === undefined && steps.length === 0)
+  const { expected, actual } = isAnswered ? finding : failureOf(finding)
+  return { steps, expected, actual, notes }
+}
+
+function failureOf({ title, crash }: ReportedFinding): Pick<ExplainedFinding, 'expected' | 'actual'> {
+  if (crash === undefined) {
+    return { expected: text('engines.noError'), actual: textIn(title)?.parameters['reason'] ?? title }
+  }
+  const actual = crash.end === undefined ? text('engines.step.silence') : text('engines.step.crash', { end: crash.end })
+  return { expected: text('engines.step.anAnswer'), actual }
+}
+
+function stepsAfterOperations(finding: ReportedFinding): Pick<ExplainedFinding, 'steps' | 'notes'> {
+  const { title, lostNames, details = [] } = finding
+  const steps: FindingStep[] = []
+  const notes: TextValue[] = []
+  for (const line of details) {
+    const id = textIn(line)?.id
+    if (isOneOf(powerLosses, line) || isOneOf(otherFaults, line)) steps.push({ operation: line, isFault: true })
+    else if (id === 'engines.openedAgain') steps.push({ operation: text('engines.open') })
+    else if (id === 'engines.thenUsed') steps.push({ operation: line })
+    // The writes between two power losses are indented.
+    else if (steps.length > 0 && typeof line === 'string' && line.startsWith('  '))
+      steps.push({ operation: line.trim() })
+    else notes.push(line)
+  }
+  if (lostNames !== undefined && !details.some((line) => isOneOf(powerLosses, line))) {
+    steps.push({ operation: text('engines.step.powerLoss'), isFault: true })
+  }
+  if (steps.length === 0) return { steps, notes }
+  const said = textIn(title)
+  const duringUse = said?.id === 'engines.diskError' ? text('engines.step.continue') : said?.parameters['operation']
+  const last = (lostNames === undefined ? duringUse : undefined) ?? text('engines.step.readAll')
+  return { steps: [...steps, { operation: last }], notes }
+}

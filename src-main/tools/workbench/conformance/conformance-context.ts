@@ -1,0 +1,128 @@
+import type { ExpectStatic } from 'vitest'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import { RealClock } from '../../../base/env'
+import type { IterateOptions, RawEngine, RawReader } from '../../../database/raw-engines/raw-engine'
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+
+export interface RawEngineFixture {
+  /** Also called while another one is open, which must fail. */
+  open(options?: { readonly columnFamilies?: readonly string[] }): Promise<RawEngine>
+  dispose(): Promise<void>
+}
+
+export const conformanceFamilies = ['alpha', 'beta'] as const
+
+/** Names the number in an assertion, for the report of a defect: "expected 100" alone is not clear. */
+export const counts = {
+  keys: 'engines.keysInAll',
+  keysAfterOpening: 'engines.keysAfterOpening',
+  iterators: 'engines.openIterators',
+  valueBytes: 'engines.bytesInValue',
+  diskBytes: 'engines.bytesOnDisk',
+  rangeBytes: 'engines.bytesOfRange',
+  pieceBytes: 'engines.bytesAtOnce',
+} as const
+
+/** Of vitest, or of the program, which runs the tests without vitest. */
+export interface TestFunctions {
+  describe(title: string, body: () => void): void
+  it(title: string, body: () => Promise<void>): void
+  readonly expect: ExpectStatic
+}
+
+export interface ConformanceContext extends Pick<TestFunctions, 'describe' | 'expect'> {
+  /** Another engine in the directory of the test. */
+  open(columnFamilies?: readonly string[]): Promise<RawEngine>
+  /** Tests of an ability that the engine lacks return at once. */
+  test(title: string, body: (engine: RawEngine) => Promise<void>): void
+}
+
+export function conformanceContext(
+  { describe, it, expect }: TestFunctions,
+  createFixture: () => Promise<RawEngineFixture>,
+): ConformanceContext {
+  let openInTest: ConformanceContext['open'] | undefined
+  const open: ConformanceContext['open'] = (columnFamilies) => {
+    if (openInTest === undefined) throw new Error('Open engines only inside a test.')
+    return openInTest(columnFamilies)
+  }
+  const test: ConformanceContext['test'] = (title, body) =>
+    it(title, async () => {
+      const fixture = await createFixture()
+      const opened: RawEngine[] = []
+      openInTest = async (columnFamilies = conformanceFamilies) => {
+        const engine = await fixture.open({ columnFamilies })
+        opened.push(engine)
+        return engine
+      }
+      try {
+        await body(await open())
+      } finally {
+        for (const engine of opened) await engine.close({ flush: false })
+        await fixture.dispose()
+      }
+    })
+  return { describe, expect, open, test }
+}
+
+/** Returns a promise for a call that may throw at once, or reject later. */
+export const outcomeOfCall = async (call: () => unknown): Promise<unknown> => call()
+
+/** Lets the event loop run: reads from memory alone never do, and a write to a disk needs it. */
+export function nextTurn(): Promise<void> {
+  return endOfTurn(new RealClock())
+}
+
+export function bytes(text: string): Uint8Array {
+  return new TextEncoder().encode(text)
+}
+
+export function text(value: Uint8Array | undefined): string | undefined {
+  return value === undefined ? undefined : new TextDecoder().decode(value)
+}
+
+export async function putAll(
+  engine: RawEngine,
+  pairs: Readonly<Record<string, string>>,
+  columnFamily?: string,
+): Promise<void> {
+  const batch = new RawWriteBatch()
+  for (const [key, value] of Object.entries(pairs)) batch.put(bytes(key), bytes(value), columnFamily)
+  await engine.write(batch)
+}
+
+export async function getText(reader: RawReader, key: string, columnFamily?: string): Promise<string | undefined> {
+  return text(await reader.get(bytes(key), { columnFamily }))
+}
+
+export async function keysOf(reader: RawReader, options: IterateOptions = {}): Promise<string[]> {
+  const keys: string[] = []
+  for await (const { key } of reader.iterate(options)) keys.push(text(key) as string)
+  return keys
+}
+
+export async function pairsOf(reader: RawReader, options: IterateOptions = {}): Promise<string[]> {
+  const pairs: string[] = []
+  for await (const { key, value } of reader.iterate(options)) pairs.push(`${text(key)}=${text(value)}`)
+  return pairs
+}
+
+/** Eight digits, so that keys sort like numbers. */
+export function numberKey(number: number): Uint8Array {
+  return bytes(String(number).padStart(8, '0'))
+}
+
+export async function fillEngine(
+  engine: RawEngine,
+  count: number,
+  valueBytes: number,
+  columnFamily?: string,
+): Promise<void> {
+  for (let from = 0; from < count; from += 500) {
+    const batch = new RawWriteBatch()
+    for (let number = from; number < Math.min(count, from + 500); number++) {
+      batch.put(numberKey(number), new Uint8Array(valueBytes).fill(number), columnFamily)
+    }
+    await engine.write(batch)
+  }
+}

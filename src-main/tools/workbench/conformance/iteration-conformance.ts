@@ -1,0 +1,264 @@
+import { prefixRange } from '../../../database/model/key-range'
+import { compareBytes, keyAfter } from '../../../base/bytes/bytes'
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+import type { RawEngine, RawIterator } from '../../../database/raw-engines/raw-engine'
+import { bytes, counts, fillEngine, keysOf, numberKey, pairsOf, putAll, text } from './conformance-context'
+import type { ConformanceContext, TestFunctions } from './conformance-context'
+
+const letters = { a: '1', b: '2', c: '3', d: '4', e: '5' }
+
+export function describeIteration({ describe, open, test, expect }: ConformanceContext): void {
+  const reopen = async (engine: RawEngine): Promise<RawEngine> => {
+    await engine.close()
+    return open()
+  }
+
+  describe('iteration', () => {
+    test('iterates in order of unsigned bytes, with prefixes first', async (engine) => {
+      const order = ['00', '0000', '0001', '01', '7f', '7fff', '80', 'c3a4', 'ff', 'ff00', 'ffff']
+      const keys = order.map((hex) => new Uint8Array(Buffer.from(hex, 'hex')))
+      const batch = new RawWriteBatch()
+      for (const key of [...keys].reverse()) batch.put(key, bytes('x'))
+      await engine.write(batch)
+      const walked: Uint8Array[] = []
+      for await (const { key } of engine.iterate()) walked.push(key)
+      expect(walked).toEqual(keys)
+      expect([...keys].sort(compareBytes)).toEqual(keys)
+    })
+
+    test('returns no entries when it iterates over an empty engine', async (engine) => {
+      expect(await keysOf(engine)).toEqual([])
+      expect(await keysOf(engine, { reverse: true })).toEqual([])
+      expect(await engine.iterate().next()).toBeUndefined()
+    })
+
+    test('iterates only over the keys of a range, in both directions', async (engine) => {
+      await putAll(engine, letters)
+      const cases: Array<[start: string | undefined, end: string | undefined, expected: string]> = [
+        ['b', 'd', 'bc'],
+        [undefined, 'c', 'ab'],
+        ['c', undefined, 'cde'],
+        ['aa', 'cc', 'bc'],
+        ['b', 'b', ''],
+        ['x', 'z', ''],
+        [undefined, 'a', ''],
+      ]
+      for (const [start, end, expected] of cases) {
+        const bound = (key: string | undefined): Uint8Array | undefined => (key === undefined ? undefined : bytes(key))
+        const options = { range: { start: bound(start), end: bound(end) } }
+        expect(await keysOf(engine, options)).toEqual([...expected])
+        expect(await keysOf(engine, { ...options, reverse: true })).toEqual([...expected].reverse())
+      }
+    })
+
+    test('iterates over all keys with a prefix, including 0xff', async (engine) => {
+      const batch = new RawWriteBatch()
+      for (const key of [[1], [1, 0xff], [1, 0xff, 7], [2], [0xff], [0xff, 0xff], [0xff, 0xff, 1]]) {
+        batch.put(Uint8Array.from(key), bytes('x'))
+      }
+      await engine.write(batch)
+      const count = async (...prefix: number[]): Promise<number> =>
+        (await keysOf(engine, { range: prefixRange(Uint8Array.from(prefix)) })).length
+      expect(await count(1), counts.keys).toBe(3)
+      expect(await count(1, 0xff), counts.keys).toBe(2)
+      expect(await count(0xff), counts.keys).toBe(3)
+      expect(await count(0xff, 0xff), counts.keys).toBe(2)
+      expect(await count(), counts.keys).toBe(7)
+      expect(await keysOf(engine, { range: { start: keyAfter(Uint8Array.from([0xff, 0xff])) } })).toHaveLength(1)
+    })
+
+    test('stops an iteration at its limit, in both directions', async (engine) => {
+      await putAll(engine, letters)
+      expect(await keysOf(engine, { limit: 0 })).toEqual([])
+      expect(await keysOf(engine, { limit: 2 })).toEqual(['a', 'b'])
+      expect(await keysOf(engine, { limit: 2, reverse: true })).toEqual(['e', 'd'])
+      expect(await keysOf(engine, { limit: 5 })).toHaveLength(5)
+      expect(await keysOf(engine, { limit: 50, range: { start: bytes('d') } })).toEqual(['d', 'e'])
+    })
+
+    test('iterates with empty values if only keys are requested', async (engine) => {
+      await putAll(engine, letters)
+      expect(await pairsOf(engine, { keysOnly: true, limit: 2 })).toEqual(['a=', 'b='])
+    })
+
+    for (const reverse of [false, true]) {
+      for (const [count, valueBytes] of [
+        [5000, 10],
+        [200, 40_000],
+      ] as const) {
+        const way = reverse ? 'backwards' : 'forwards'
+        test(`iterates ${way} over ${count} entries of ${valueBytes} bytes without gaps or duplicates`, async (engine) => {
+          await fillEngine(engine, count, valueBytes)
+          const expected = Array.from({ length: count }, (_, index) =>
+            text(numberKey(reverse ? count - 1 - index : index)),
+          )
+          const walked: Array<string | undefined> = []
+          for await (const { key, value } of engine.iterate({ reverse })) {
+            walked.push(text(key))
+            const right = new Uint8Array(valueBytes).fill(Number(text(key)))
+            if (Buffer.compare(value, right) !== 0) expect(value).toEqual(right)
+          }
+          expect(walked).toEqual(expected)
+          const limited = await keysOf(engine, { reverse, limit: count - 7 })
+          expect(limited).toHaveLength(count - 7)
+        })
+      }
+    }
+
+    test('iterates over small entries that are followed by large ones', async (engine) => {
+      await fillEngine(engine, 1000, 10)
+      const batch = new RawWriteBatch()
+      for (let number = 1000; number < 1020; number++) batch.put(numberKey(number), new Uint8Array(512 * 1024))
+      await engine.write(batch)
+      expect(await keysOf(engine)).toHaveLength(1020)
+      expect(await keysOf(engine, { reverse: true })).toHaveLength(1020)
+    })
+
+    test('returns pages of at most 4 MiB or one entry, for any mix of sizes', async (engine) => {
+      const sizes = await fillWithMixedSizes(engine)
+      await expectBoundedPages(expect, engine, sizes)
+      const reopened = engine.supports.persistent ? await reopen(engine) : engine
+      await expectBoundedPages(expect, reopened, sizes)
+    })
+
+    test('limits pages correctly after large values were deleted or replaced by small ones', async (engine) => {
+      const sizes = await fillWithMixedSizes(engine)
+      const batch = new RawWriteBatch().put(numberKey(300), bytes('small')).delete(numberKey(301))
+      await engine.write(batch.deleteRange({ start: numberKey(303), end: numberKey(400) }))
+      sizes.set(300, 5).delete(301)
+      for (let number = 303; number < 400; number += 1) sizes.delete(number)
+      await expectBoundedPages(expect, engine, sizes)
+    })
+
+    test('omits only large values if an iteration skips them', async (engine) => {
+      const sizes = await fillWithMixedSizes(engine)
+      for (const reverse of [false, true]) {
+        const walked: KeySize[] = []
+        for await (const { key, value } of engine.iterate({ reverse, skipLargeValues: true })) {
+          walked.push({ key: text(key), bytes: value.length || (sizes.get(Number(text(key))) ?? 0) })
+        }
+        expect(reverse ? walked.reverse() : walked).toEqual(keySizes(sizes))
+      }
+    })
+
+    test('seeks an iterator forward in both directions, within its range and snapshot', async (engine) => {
+      await fillEngine(engine, 1000, 10)
+      const range = { start: numberKey(100), end: numberKey(900) }
+      const forward = engine.iterate({ range })
+      const backward = engine.iterate({ range, reverse: true })
+      const next = async (iterator: RawIterator) => text((await iterator.next())?.key)
+      expect(await next(forward)).toBe('00000100')
+      expect(await next(backward)).toBe('00000899')
+      await engine.write(new RawWriteBatch().deleteRange({}))
+      forward.seek(numberKey(500))
+      backward.seek(numberKey(500))
+      expect([await next(forward), await next(forward)]).toEqual(['00000500', '00000501'])
+      expect([await next(backward), await next(backward)]).toEqual(['00000500', '00000499'])
+      forward.seek(bytes('00000600x'))
+      backward.seek(bytes('00000400x'))
+      expect(await next(forward)).toBe('00000601')
+      expect(await next(backward)).toBe('00000400')
+      forward.seek(numberKey(950))
+      backward.seek(numberKey(50))
+      expect(await next(forward)).toBeUndefined()
+      expect(await next(backward)).toBeUndefined()
+      await forward.close()
+      await backward.close()
+    })
+
+    test('returns each entry once when an iterator reads single entries and pages', async (engine) => {
+      await fillEngine(engine, 1000, 10)
+      const iterator = engine.iterate()
+      const keys: string[] = []
+      const add = (...entries: ReadonlyArray<{ key: Uint8Array }>): void => {
+        for (const { key } of entries) keys.push(Buffer.from(key).toString())
+      }
+      for (let page = await iterator.nextPage(); page.length > 0; page = await iterator.nextPage()) {
+        for (const entry of page) add(entry)
+        const single = await iterator.next()
+        if (single !== undefined) add(single)
+      }
+      expect(keys).toEqual(Array.from({ length: 1000 }, (_, number) => Buffer.from(numberKey(number)).toString()))
+      expect(await iterator.next()).toBeUndefined()
+      expect(await iterator.nextPage()).toEqual([])
+    })
+
+    test('iterates over the state at its creation, despite later writes', async (engine) => {
+      await fillEngine(engine, 2000, 10)
+      const iterator = engine.iterate()
+      const first = await iterator.next()
+      await engine.write(new RawWriteBatch().deleteRange({}).put(bytes('0000new'), bytes('x')))
+      let count = first === undefined ? 0 : 1
+      for await (const { value } of iterator) count += value.length / 10
+      expect(count, counts.keys).toBe(2000)
+      expect(await keysOf(engine)).toEqual(['0000new'])
+    })
+
+    test('copies the bounds of an iterator', async (engine) => {
+      await putAll(engine, letters)
+      for (const form of [bytes, (from: string) => Buffer.from(from)]) {
+        const start = form('b')
+        const end = form('d')
+        const iterator = engine.iterate({ range: { start, end } })
+        start.fill(0)
+        end.fill(0xff)
+        const keys: string[] = []
+        for await (const { key } of iterator) keys.push(Buffer.from(key).toString())
+        expect(keys).toEqual(['b', 'c'])
+      }
+    })
+
+    test('releases an iterator when the loop is left', async (engine) => {
+      await fillEngine(engine, 500, 10)
+      for await (const { key } of engine.iterate()) if (key.length > 0) break
+      expect((await engine.properties()).openIterators, counts.iterators).toBe(0)
+      await keysOf(engine)
+      expect((await engine.properties()).openIterators, counts.iterators).toBe(0)
+    })
+
+    test('refuses a second concurrent call of an iterator', async (engine) => {
+      await fillEngine(engine, 500, 10)
+      const iterator = engine.iterate()
+      await Promise.all([iterator.next(), expect(iterator.next()).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })])
+      expect(await iterator.next()).toBeDefined()
+      await iterator.close()
+    })
+  })
+}
+
+/** @returns the sizes by the number of the key */
+interface KeySize {
+  readonly key: string | undefined
+  readonly bytes: number
+}
+
+const keySizes = (sizes: ReadonlyMap<number, number>): readonly KeySize[] =>
+  [...sizes].map(([number, bytes]) => ({ key: text(numberKey(number)), bytes }))
+
+async function fillWithMixedSizes(engine: RawEngine): Promise<Map<number, number>> {
+  await fillEngine(engine, 600, 10)
+  const sizes = new Map(Array.from({ length: 600 }, (_, number) => [number, 10]))
+  for (const number of [0, 300, 301, 302, 303, 304, 450, 599]) {
+    const size = (number % 2 === 0 ? 1.5 : 4.5) * 1024 * 1024
+    await engine.write(new RawWriteBatch().put(numberKey(number), new Uint8Array(size)))
+    sizes.set(number, size)
+  }
+  return sizes
+}
+
+async function expectBoundedPages(
+  expect: TestFunctions['expect'],
+  engine: RawEngine,
+  sizes: ReadonlyMap<number, number>,
+): Promise<void> {
+  for (const reverse of [false, true]) {
+    const walked: KeySize[] = []
+    const iterator = engine.iterate({ reverse })
+    for (let page = await iterator.nextPage(); page.length > 0; page = await iterator.nextPage()) {
+      const pageBytes = page.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
+      if (page.length > 1) expect(pageBytes, counts.pieceBytes).toBeLessThanOrEqual(4 * 1024 * 1024)
+      for (const { key, value } of page) walked.push({ key: text(key), bytes: value.length })
+    }
+    expect(reverse ? walked.reverse() : walked).toEqual(keySizes(sizes))
+  }
+}

@@ -1,0 +1,141 @@
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+import type { RawEngine } from '../../../database/raw-engines/raw-engine'
+import { bytes, counts, fillEngine, keysOf, outcomeOfCall, pairsOf, putAll } from './conformance-context'
+import type { ConformanceContext } from './conformance-context'
+
+const closed = { code: 'ENGINE_CLOSED' }
+
+export function describeLifecycle({ describe, test, open, expect }: ConformanceContext): void {
+  describe('closing and reopening', () => {
+    test('keeps all data after it was closed and reopened', async (engine) => {
+      if (!engine.supports.persistent) return
+      await fillEngine(engine, 1000, 100)
+      await putAll(engine, { a: '1' }, 'alpha')
+      await engine.write(new RawWriteBatch().deleteRange({ start: bytes('00000100') }))
+      await engine.close()
+      const again = await open()
+      expect(await keysOf(again), counts.keysAfterOpening).toHaveLength(100)
+      expect(await pairsOf(again, { columnFamily: 'alpha' })).toEqual(['a=1'])
+    })
+
+    test('keeps flushed data after a close without flush', async (engine) => {
+      if (!engine.supports.persistent) return
+      await putAll(engine, { a: 'flushed' })
+      await engine.flush()
+      await putAll(engine, { b: 'not flushed' })
+      await engine.close({ flush: false })
+      const again = await open()
+      const keys = await keysOf(again)
+      // Without the ability, an engine may keep more than it must.
+      expect(keys).toEqual(again.supports.survivesProcessDeath || keys.length > 1 ? ['a', 'b'] : ['a'])
+    })
+
+    test('starts empty after a restart if the engine is not persistent', async (engine) => {
+      if (engine.supports.persistent) return
+      await putAll(engine, { a: '1' })
+      await engine.close()
+      expect(await keysOf(await open())).toEqual([])
+    })
+
+    test('refuses a second engine on the same directory until the first is closed', async (engine) => {
+      if (!engine.supports.persistent) return
+      await putAll(engine, { a: '1' })
+      await expect(open()).rejects.toMatchObject({ code: 'ENGINE_LOCKED' })
+      expect(await pairsOf(engine)).toEqual(['a=1'])
+      await engine.close()
+      expect(await pairsOf(await open())).toEqual(['a=1'])
+    })
+
+    test('refuses every call after the engine was closed', async (engine) => {
+      const iterator = engine.iterate()
+      const snapshot = engine.snapshot()
+      const stream = engine.exportRange()[Symbol.asyncIterator]()
+      await engine.close()
+      const calls: Array<() => unknown> = [
+        () => engine.get(bytes('a')),
+        () => engine.getMany([bytes('a')]),
+        () => engine.write(new RawWriteBatch()),
+        () => engine.sync(),
+        () => engine.flush(),
+        () => engine.compact(),
+        () => engine.approximateSize({}),
+        () => engine.properties(),
+        () => engine.inspect(),
+        () => engine.findPlace(bytes('a')),
+        () => engine.incompleteIngests(),
+        () => engine.discardIncompleteIngest({ id: '1', range: {}, columnFamilies: [] }),
+        () => engine.ingestRange(() => engine.exportRange()),
+        () => engine.iterate(),
+        () => engine.snapshot(),
+        () => engine.exportRange(),
+        () => stream.next(),
+        () => iterator.next(),
+        () => iterator.nextPage(),
+        () => snapshot.get(bytes('a')),
+        () => snapshot.getMany([bytes('a')]),
+        () => snapshot.iterate(),
+      ]
+      for (const call of calls) await expect(outcomeOfCall(call)).rejects.toMatchObject(closed)
+      await iterator.close()
+      await snapshot.close()
+    })
+
+    test('closes only once when close is called several times', async (engine) => {
+      await Promise.all([engine.close(), engine.close()])
+      await engine.close()
+    })
+
+    test('closes the engine while iterators and snapshots are open, even during reads', async (engine) => {
+      await fillEngine(engine, 2000, 100)
+      const iterators = [engine.iterate(), engine.iterate({ reverse: true }), engine.snapshot().iterate()]
+      await iterators[0]?.next()
+      const reads = iterators.map((iterator) => iterator.nextPage())
+      const unused = engine.iterate()
+      const outcomes = Promise.allSettled(reads)
+      await engine.close()
+      for (const outcome of await outcomes) {
+        if (outcome.status === 'rejected') expect(outcome.reason).toMatchObject(closed)
+        else expect(outcome.value.length).toBeGreaterThan(0)
+      }
+      await expect(unused.next()).rejects.toMatchObject(closed)
+    })
+
+    test('completes running calls before the engine closes', async (engine) => {
+      const calls = callsOfEveryKind(engine)
+      const closing = engine.close()
+      const outcomes = await Promise.allSettled(calls)
+      for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+      await closing
+      if (!engine.supports.persistent) return
+      expect(await keysOf(await open()), counts.keysAfterOpening).toHaveLength(100)
+    })
+
+    test('refuses new calls when the engine is closed under continuous load', async (engine) => {
+      await fillEngine(engine, 500, 50)
+      const ends = Array.from({ length: 8 }, async (_, worker) => {
+        for (let round = 0; ; round++) {
+          await Promise.all([...callsOfEveryKind(engine, worker), keysOf(engine), keysOf(engine, { reverse: true })])
+        }
+      })
+      const outcomes = Promise.allSettled(ends)
+      await engine.iterate().nextPage()
+      await engine.close()
+      await outcomes
+      for (const end of ends) await expect(end).rejects.toMatchObject(closed)
+    })
+  })
+}
+
+function callsOfEveryKind(engine: RawEngine, worker = 0): Array<Promise<unknown>> {
+  const calls: Array<Promise<unknown>> = []
+  for (let number = 0; number < 100; number++) {
+    const key = bytes(`${worker} ${number}`)
+    calls.push(
+      engine.write(new RawWriteBatch().put(key, new Uint8Array(1000))),
+      engine.get(key),
+      engine.getMany([key, key]),
+    )
+  }
+  calls.push(engine.sync(), engine.flush(), engine.compact(), engine.approximateSize({}), engine.properties())
+  return calls
+}

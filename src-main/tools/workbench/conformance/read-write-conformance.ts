@@ -1,0 +1,280 @@
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+import {
+  bytes,
+  conformanceFamilies,
+  counts,
+  getText,
+  keysOf,
+  nextTurn,
+  pairsOf,
+  putAll,
+  text,
+} from './conformance-context'
+import type { ConformanceContext } from './conformance-context'
+
+export function describeReadsAndWrites({ describe, test, open, expect }: ConformanceContext): void {
+  describe('reads and writes', () => {
+    test('returns the value of a written key, and undefined for other keys', async (engine) => {
+      await putAll(engine, { a: '1', b: '2' })
+      expect(await getText(engine, 'a')).toBe('1')
+      expect(await engine.get(bytes('c'))).toBeUndefined()
+    })
+
+    test('replaces and deletes stored values', async (engine) => {
+      await putAll(engine, { a: '1', b: '2' })
+      await engine.write(new RawWriteBatch().put(bytes('a'), bytes('3')).delete(bytes('b')).delete(bytes('never was')))
+      expect(await pairsOf(engine)).toEqual(['a=3'])
+    })
+
+    test('returns the value of the last write, however often a key was read before', async (engine) => {
+      const readings: Array<[string, RawWriteBatch]> = [
+        ['1', new RawWriteBatch().put(bytes('a'), bytes('1')).put(bytes('a'), bytes('other'), 'alpha')],
+        ['2', new RawWriteBatch().put(bytes('a'), bytes('2'))],
+        ['', new RawWriteBatch().delete(bytes('a'))],
+        ['3', new RawWriteBatch().put(bytes('a'), bytes('3'))],
+        ['', new RawWriteBatch().deleteRange({ start: bytes('a'), end: bytes('b') })],
+        ['4', new RawWriteBatch().put(bytes('a'), bytes('4'))],
+        ['', new RawWriteBatch().deleteRange({})],
+      ]
+      for (const [left, batch] of readings) {
+        await engine.write(batch)
+        const expected = left === '' ? undefined : left
+        for (let reading = 0; reading < 2; reading++) {
+          expect(await getText(engine, 'a')).toBe(expected)
+          expect((await engine.getMany([bytes('a')])).map(text)).toEqual([expected])
+          expect(await getText(engine, 'a', 'alpha')).toBe('other')
+        }
+      }
+    })
+
+    test('reads several keys in the requested order, including missing and repeated ones', async (engine) => {
+      await putAll(engine, { a: '1', c: '' })
+      const values = await engine.getMany([bytes('c'), bytes('b'), bytes('a'), bytes('c')])
+      expect(values).toEqual([new Uint8Array(0), undefined, bytes('1'), new Uint8Array(0)])
+      expect(await engine.getMany([])).toEqual([])
+    })
+
+    test('distinguishes an empty value from a missing one', async (engine) => {
+      await engine.write(new RawWriteBatch().put(bytes('empty'), new Uint8Array(0)))
+      expect(await engine.get(bytes('empty'))).toEqual(new Uint8Array(0))
+      expect(await pairsOf(engine)).toEqual(['empty='])
+    })
+
+    test('stores a value of 1 MiB', async (engine) => {
+      const value = new Uint8Array(1024 * 1024).map((_, index) => index * 31)
+      await engine.write(new RawWriteBatch().put(bytes('large'), value))
+      const stored = await engine.get(bytes('large'))
+      expect(stored?.length, counts.valueBytes).toBe(value.length)
+      if (Buffer.compare(stored ?? bytes(''), value) !== 0) expect(stored).toEqual(value)
+    })
+
+    test('distinguishes the longest keys by their last byte', async (engine) => {
+      const long = new Uint8Array(engine.supports.limits.maxKeyBytes).fill(0xff)
+      const almost = long.slice()
+      almost[almost.length - 1] = 0xfe
+      await engine.write(new RawWriteBatch().put(long, bytes('long')).put(almost, bytes('almost')))
+      expect(await engine.get(long)).toEqual(bytes('long'))
+      expect(await pairsOf(engine, { range: { start: long } })).toHaveLength(1)
+      await engine.write(new RawWriteBatch().deleteRange({ start: almost }))
+      expect(await pairsOf(engine)).toEqual([])
+    })
+
+    test('returns plain arrays that belong to the caller', async (engine) => {
+      await putAll(engine, { a: '123' })
+      const first = await engine.get(bytes('a'))
+      expect(first?.constructor.name).toBe('Uint8Array')
+      first?.fill(0)
+      const [entry] = await engine.iterate().nextPage()
+      entry?.key.fill(0)
+      entry?.value.fill(0)
+      expect(await pairsOf(engine)).toEqual(['a=123'])
+    })
+
+    test('copies keys and values of a write, including Buffers', async (engine) => {
+      for (const form of [bytes, (from: string) => Buffer.from(from)]) {
+        const key = form('key')
+        const value = form('value')
+        await engine.write(new RawWriteBatch().put(key, value))
+        key.fill(0)
+        value.fill(0)
+        expect(await pairsOf(engine)).toEqual(['key=value'])
+      }
+    })
+
+    test('accepts keys and values that are parts of larger arrays', async (engine) => {
+      const around = bytes('..key..value..')
+      await engine.write(new RawWriteBatch().put(around.subarray(2, 5), around.subarray(7, 12)))
+      expect(await getText(engine, 'key')).toBe('value')
+    })
+  })
+
+  describe('column families', () => {
+    test('lists the default family first, then the others by name', async (engine) => {
+      expect(engine.columnFamilies).toEqual(['default', ...conformanceFamilies])
+    })
+
+    test('stores the same key separately in each column family', async (engine) => {
+      await putAll(engine, { a: 'default' })
+      await putAll(engine, { a: 'alpha', b: 'alpha' }, 'alpha')
+      await putAll(engine, { a: 'beta' }, 'beta')
+      await engine.write(new RawWriteBatch().deleteRange({}, 'alpha'))
+      expect(await pairsOf(engine)).toEqual(['a=default'])
+      expect(await pairsOf(engine, { columnFamily: 'alpha' })).toEqual([])
+      expect(await pairsOf(engine, { columnFamily: 'beta', reverse: true })).toEqual(['a=beta'])
+      expect(await engine.getMany([bytes('a')], { columnFamily: 'beta' })).toEqual([bytes('beta')])
+    })
+
+    test('separates column families at their smallest and greatest keys', async (engine) => {
+      const first = new Uint8Array([0])
+      const last = new Uint8Array(300).fill(0xff)
+      const batch = new RawWriteBatch()
+      for (const family of engine.columnFamilies)
+        batch.put(first, bytes(family), family).put(last, bytes(family), family)
+      await engine.write(batch)
+      for (const columnFamily of engine.columnFamilies) {
+        for (const reverse of [false, true]) {
+          const values = []
+          for await (const { value } of engine.iterate({ columnFamily, reverse })) values.push(value)
+          expect(values).toEqual([bytes(columnFamily), bytes(columnFamily)])
+        }
+      }
+    })
+
+    test('opens existing column families that were not requested, and creates new ones', async (engine) => {
+      if (!engine.supports.persistent) return
+      await putAll(engine, { a: 'alpha' }, 'alpha')
+      await engine.close()
+      const fewer = await open(['beta', 'gamma'])
+      expect(fewer.columnFamilies).toEqual(['default', 'alpha', 'beta', 'gamma'])
+      expect(await getText(fewer, 'a', 'alpha')).toBe('alpha')
+      await putAll(fewer, { g: 'gamma' }, 'gamma')
+      await fewer.close()
+      const none = await open([])
+      expect(await getText(none, 'g', 'gamma')).toBe('gamma')
+    })
+  })
+
+  describe('batches', () => {
+    test('applies operations on one key in order', async (engine) => {
+      await putAll(engine, { a: 'before', b: 'before' })
+      const batch = new RawWriteBatch()
+      batch.put(bytes('a'), bytes('1')).delete(bytes('a')).put(bytes('a'), bytes('2'))
+      batch.put(bytes('b'), bytes('1')).delete(bytes('b'))
+      await engine.write(batch)
+      expect(await pairsOf(engine)).toEqual(['a=2'])
+    })
+
+    test('applies a delete range to earlier operations of a batch, not to later ones', async (engine) => {
+      await putAll(engine, { b: 'stored', c: 'stored' })
+      const batch = new RawWriteBatch()
+      batch.put(bytes('a'), bytes('early')).put(bytes('b'), bytes('early')).put(bytes('b'), bytes('early'), 'alpha')
+      batch.deleteRange({ start: bytes('a'), end: bytes('d') })
+      batch.put(bytes('c'), bytes('late'))
+      await engine.write(batch)
+      expect(await pairsOf(engine)).toEqual(['c=late'])
+      expect(await pairsOf(engine, { columnFamily: 'alpha' })).toEqual(['b=early'])
+    })
+
+    test('writes a batch with several column families atomically', async (engine) => {
+      await putAll(engine, { a: 'old' })
+      const batch = new RawWriteBatch().put(bytes('a'), bytes('new')).put(bytes('a'), bytes('new'), 'no such family')
+      await expect(engine.write(batch)).rejects.toMatchObject({ code: 'ENGINE_UNKNOWN_COLUMN_FAMILY' })
+      expect(await pairsOf(engine)).toEqual(['a=old'])
+      const good = new RawWriteBatch().put(bytes('a'), bytes('new')).put(bytes('a'), bytes('new'), 'alpha')
+      await engine.write(good.delete(bytes('a'), 'beta'))
+      expect(await getText(engine, 'a')).toBe('new')
+      expect(await getText(engine, 'a', 'alpha')).toBe('new')
+    })
+
+    test('shows concurrent readers all of a batch or nothing', async (engine) => {
+      let writing = true
+      const writer = (async () => {
+        for (let round = 0; round < 100 && writing; round++) {
+          const value = bytes(String(round))
+          const batch = new RawWriteBatch().put(bytes('a'), value).put(bytes('b'), value, 'alpha')
+          await engine.write(batch)
+        }
+      })().finally(() => {
+        writing = false
+      })
+      const reader = (async () => {
+        while (writing) {
+          const snapshot = engine.snapshot()
+          const one = await getText(snapshot, 'a')
+          expect(await getText(snapshot, 'b', 'alpha')).toBe(one)
+          await snapshot.close()
+          await nextTurn()
+        }
+      })().finally(() => {
+        writing = false
+      })
+      await Promise.all([writer, reader])
+    })
+
+    test('writes an empty batch, and the same batch twice', async (engine) => {
+      await engine.write(new RawWriteBatch())
+      const batch = new RawWriteBatch().put(bytes('a'), bytes('1'))
+      await engine.write(batch)
+      await engine.write(new RawWriteBatch().delete(bytes('a')))
+      await engine.write(batch)
+      expect(await pairsOf(engine)).toEqual(['a=1'])
+    })
+
+    test('applies many concurrent writes', async (engine) => {
+      const writes = Array.from({ length: 200 }, (_, number) => putAll(engine, { [`key ${number}`]: String(number) }))
+      await Promise.all(writes)
+      expect(await keysOf(engine)).toHaveLength(200)
+    })
+
+    test('supports synchronous writes, or refuses them with ENGINE_NOT_SUPPORTED', async (engine) => {
+      const write = engine.write(new RawWriteBatch().put(bytes('a'), bytes('1')), { sync: true })
+      if (engine.supports.syncWrites) await write
+      else await expect(write).rejects.toMatchObject({ code: 'ENGINE_NOT_SUPPORTED' })
+      expect(await keysOf(engine)).toEqual(engine.supports.syncWrites ? ['a'] : [])
+    })
+  })
+
+  describe('delete range', () => {
+    const letters = { a: '1', b: '2', c: '3', d: '4' }
+
+    test('deletes the start of a delete range, but not its end', async (engine) => {
+      await putAll(engine, letters)
+      await engine.write(new RawWriteBatch().deleteRange({ start: bytes('b'), end: bytes('d') }))
+      expect(await keysOf(engine)).toEqual(['a', 'd'])
+    })
+
+    test('deletes all keys on the open side of a delete range without start or end', async (engine) => {
+      await putAll(engine, letters)
+      await engine.write(new RawWriteBatch().deleteRange({ end: bytes('b') }))
+      expect(await keysOf(engine)).toEqual(['b', 'c', 'd'])
+      await engine.write(new RawWriteBatch().deleteRange({ start: bytes('c') }))
+      expect(await keysOf(engine)).toEqual(['b'])
+      await engine.write(new RawWriteBatch().deleteRange({}))
+      expect(await keysOf(engine)).toEqual([])
+    })
+
+    test('deletes nothing in an empty delete range', async (engine) => {
+      await putAll(engine, letters)
+      await engine.write(new RawWriteBatch().deleteRange({ start: bytes('b'), end: bytes('b') }))
+      expect(await keysOf(engine)).toHaveLength(4)
+    })
+
+    test('deletes all or nothing of a batch written at the same time as a delete range', async (engine) => {
+      const range = { start: bytes('b'), end: bytes('c') }
+      for (let round = 0; round < 20; round++) {
+        const seen = new RawWriteBatch()
+        for (let number = 0; number < 500; number++) seen.put(bytes(`b${number}`), bytes('old'))
+        await engine.write(seen)
+        const deleting = engine.write(new RawWriteBatch().deleteRange(range))
+        // Hits every phase of the delete range.
+        for (let turn = 0; turn < round; turn++) await engine.get(bytes('b'))
+        const beside = engine.write(
+          new RawWriteBatch().put(bytes('b1'), bytes('new')).put(bytes('b new'), bytes('new')),
+        )
+        await Promise.all([deleting, beside])
+        const left = await pairsOf(engine, { range })
+        expect(left).toEqual(left.length === 0 ? [] : ['b new=new', 'b1=new'])
+      }
+    })
+  })
+}

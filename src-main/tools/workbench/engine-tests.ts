@@ -1,0 +1,283 @@
+import type { RawEngineSpec } from '../../database/cluster/engines/user-engine'
+import { untilAborted } from '../../base/env/until-aborted'
+import { explainsFailure } from '../user-code/common/defect-signature'
+import type { FileSystem } from '../../base/env/common/file-systems'
+import { clearestFindings, sizeOf } from './clearest-findings'
+import { keysOfGroups, repeatTask } from './finding-file'
+import { signatureOfFinding } from './finding-signature'
+import { runPastCrashes } from './past-crashes'
+import type { EngineRunner, EngineWork } from './process/run-engine-work'
+import type { Finding, ProcessEvent, RunName, RunResult, TestedEngineView } from './run-events'
+import { runNames } from './run-events'
+import { canBeCause, explainsRule } from './same-defect'
+
+export interface TestResult<Kept extends Finding> extends RunResult {
+  readonly findings: readonly Kept[]
+}
+
+/** Runs before `volume` write hardly more. */
+const MOST_KEYS_OF_OTHERS = 100
+
+type Progress = Extract<ProcessEvent, { kind: 'progress' }>
+
+export type TestEvent<Kept extends Finding> =
+  | { readonly kind: 'observed'; readonly engine: TestedEngineView }
+  | { readonly kind: 'begun'; readonly run: RunName | 'capabilities' }
+  | { readonly kind: 'progress'; readonly run: RunName | 'capabilities'; readonly progress: Progress }
+  /** The defect that this run found the last time is gone. */
+  | { readonly kind: 'fixed'; readonly finding: Kept }
+  | { readonly kind: 'ended'; readonly run: RunName; readonly result: TestResult<Kept> }
+  /** A finding of a run that has ended now has fewer operations. */
+  | { readonly kind: 'shortened'; readonly run: RunName; readonly result: TestResult<Kept>; readonly finding: Kept }
+
+export interface EngineTestsOptions<Kept extends Finding> {
+  readonly engine: RawEngineSpec
+  readonly runs: readonly RunName[]
+  /** Of random operations. Default: 1, 2, … until the time is up. */
+  readonly seed?: number | undefined
+  /** For each run. Default: 10 s for random operations (15 s for `volume`), and no limit for the rules of `conformance`. */
+  readonly timeMs?: number | undefined
+  /** Decides what a power loss can take. Default: `ext4`. */
+  readonly fileSystem?: FileSystem | undefined
+  /** Whether each run continues after a defect, and reports all different ones. */
+  readonly keepsGoing?: boolean | undefined
+  /** Whether findings have all output of the engine, to save it. */
+  readonly keepsAllOutput?: boolean | undefined
+  /** Called for each defect, such as to save it, and again when its output or its files have changed. */
+  keep(run: RunName, finding: Finding): Kept | Promise<Kept>
+  onEvent(event: TestEvent<Kept>): void | Promise<void>
+}
+
+/** Tests an engine again and again, while its author changes it. */
+export class EngineTests<Kept extends Finding> {
+  readonly #runner: EngineRunner
+  readonly #options: EngineTestsOptions<Kept>
+  #observed: TestedEngineView | undefined
+  /** The result of the last test of each run. */
+  readonly #results = new Map<RunName, TestResult<Kept>>()
+
+  constructor(runner: EngineRunner, options: EngineTestsOptions<Kept>) {
+    this.#runner = runner
+    this.#options = options
+  }
+
+  /**
+   * Starts with the runs that failed the last time.
+   *
+   * @param chosen only these
+   * @returns the results in the order of the runs
+   * @throws SandboxError of an engine that does not load; CANCELLED
+   */
+  async run(
+    signal: AbortSignal | undefined,
+    chosen: ReadonlySet<RunName> = new Set(this.#options.runs),
+  ): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
+    const { onEvent } = this.#options
+    const runs = this.#options.runs.filter((run) => chosen.has(run))
+    const hasFailed = (run: RunName) => (this.#results.get(run)?.findings.length ?? 0) > 0
+    // The last defects are repeated first, because that takes only milliseconds.
+    let isObserved = false
+    const observeOnce = async () => {
+      if (!isObserved) await this.#observe(signal)
+      isObserved = true
+    }
+    if (this.#observed === undefined) await observeOnce()
+    for (const run of [...runs.filter(hasFailed), ...runs.filter((each) => !hasFailed(each))]) {
+      await onEvent({ kind: 'begun', run })
+      // Withdrawing a promise is one way to correct a defect of the other runs.
+      if (run !== 'differential') await observeOnce()
+      let result = await this.#repeat(run, signal)
+      if (result === undefined) {
+        // The code may have changed what the engine can do.
+        await observeOnce()
+        result = await this.#test(run, signal)
+      }
+      this.#results.set(run, result)
+      await onEvent({ kind: 'ended', run, result })
+    }
+    return this.#inOrder()
+  }
+
+  /**
+   * Looks for fewer operations with the same failures, while the user reads the results. Ends when it finds none.
+   *
+   * @param isThorough whether to continue even after 10 seconds without progress, as `engine shrink` does
+   * @returns the results in the order of the runs
+   * @throws SandboxError CANCELLED
+   */
+  async shorten(signal: AbortSignal | undefined, isThorough = false): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
+    for (const run of this.#options.runs) {
+      for (const index of this.#results.get(run)?.findings.keys() ?? []) {
+        while (await this.#shortenOnce(run, index, signal, isThorough));
+      }
+    }
+    return this.#inOrder()
+  }
+
+  /** @returns whether another attempt may be worthwhile */
+  async #shortenOnce(
+    run: RunName,
+    index: number,
+    signal: AbortSignal | undefined,
+    isThorough: boolean,
+  ): Promise<boolean> {
+    const before = this.#results.get(run)
+    const last = before?.findings[index]
+    if (before === undefined || last?.shortened?.isUnfinished !== true || last.sameAs !== undefined) return false
+    const task = { kind: 'repeat', run, rule: undefined, operations: last.operations, isShortening: true } as const
+    const isShorter = (finding: Finding) => finding.shortened !== undefined && sizeOf(finding) < sizeOf(last)
+    let { findings } = await this.#work(run, task, signal, last.seed)
+    if (isThorough && !findings.some(isShorter) && findings[0]?.shortened?.isUnfinished === true) {
+      findings = (await this.#work(run, { ...task, isThorough }, signal, last.seed)).findings
+    }
+    const shorter = findings.findLast(isShorter)
+    const { all } = last.shortened
+    const finding: Kept =
+      shorter?.shortened === undefined
+        ? { ...last, shortened: { ...last.shortened, isUnfinished: false } }
+        : await this.#options.keep(run, { ...shorter, shortened: { ...shorter.shortened, all } })
+    const result = { ...before, findings: before.findings.with(index, finding) }
+    this.#results.set(run, result)
+    if (shorter !== undefined) await this.#options.onEvent({ kind: 'shortened', run, result, finding })
+    return shorter !== undefined
+  }
+
+  #inOrder(): ReadonlyMap<RunName, TestResult<Kept>> {
+    return new Map(this.#options.runs.flatMap((run) => [[run, this.#results.get(run)] as const]).filter(isPresent))
+  }
+
+  async #observe(signal: AbortSignal | undefined): Promise<void> {
+    const { engine, onEvent } = this.#options
+    await onEvent({ kind: 'begun', run: 'capabilities' })
+    const observed = await this.#runner.observeEngine({ engine, signal, onEvent: this.#progressOf('capabilities') })
+    const isNew = JSON.stringify(observed) !== JSON.stringify(this.#observed)
+    this.#observed = observed
+    if (isNew) await onEvent({ kind: 'observed', engine: observed })
+  }
+
+  /**
+   * Repeats only the operations of the run's last finding, which takes milliseconds.
+   *
+   * @returns undefined if the last defect is gone, or if there was none
+   */
+  async #repeat(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept> | undefined> {
+    const last = this.#results
+      .get(run)
+      ?.findings.find(({ operations, sameAs }) => operations !== undefined && sameAs === undefined)
+    if (last === undefined) return undefined
+    const result = await this.#work(run, repeatTask(run, undefined, last.operations), signal, last.seed)
+    const [finding] = result.findings
+    // An engine that crashes or hangs may never have come to the last defect.
+    if (finding?.crash !== undefined && last.crash === undefined)
+      return { ...result, findings: [await this.#options.keep(run, finding)] }
+    if (finding !== undefined) {
+      const { output, remains } = finding
+      const again = { ...last, ...finding, operations: last.operations, output, remains }
+      // The saved output and files are those of the earlier code.
+      const isOutdated = [last, finding].some((each) => each.output !== undefined || each.remains !== undefined)
+      return { ...result, findings: [isOutdated ? await this.#options.keep(run, again) : again] }
+    }
+    await this.#options.onEvent({ kind: 'fixed', finding: last })
+    return undefined
+  }
+
+  async #test(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept>> {
+    const { keepsGoing = false, seed } = this.#options
+    const work = (keepGoing?: EngineWork['keepGoing']) => this.#work(run, run, signal, seed, keepGoing)
+    const result = await (keepsGoing ? runPastCrashes(run, work) : work())
+    const findings: Kept[] = []
+    for (const finding of keepsGoing ? result.findings : clearestFindings(run, result.findings)) {
+      const sameAs = await this.#simplerRun(run, finding, signal)
+      findings.push(await this.#options.keep(run, sameAs === undefined ? finding : { ...finding, sameAs }))
+    }
+    return { ...result, findings }
+  }
+
+  /** @returns an earlier run that has failed, and fails in the same way with the operations of this finding */
+  async #simplerRun(run: RunName, later: Finding, signal: AbortSignal | undefined): Promise<RunName | undefined> {
+    const { operations, crash, seed } = later
+    for (const earlier of runNames.slice(0, runNames.indexOf(run)).filter((each) => canBeCause(each, later))) {
+      const own = this.#results.get(earlier)?.findings.filter(({ sameAs }) => sameAs === undefined) ?? []
+      if (crash !== undefined) {
+        if (own.some((finding) => finding.crash !== undefined && finding.crash.end === crash.end)) return earlier
+      } else if (run === 'conformance') {
+        if (own.some((finding) => explainsRule(finding, later))) return earlier
+      } else if (run === 'volume' && keysOfGroups(operations ?? '') > MOST_KEYS_OF_OTHERS) {
+        // No earlier run writes as many keys.
+        return undefined
+      } else if (operations !== undefined && own.some((finding) => finding.operations !== undefined)) {
+        const result = await this.#work(run, repeatTask(earlier, undefined, operations), signal, seed)
+        const known = own.map((each) => signatureOfFinding(earlier, each))
+        const isSame = (again: Finding) => {
+          const { symptom, needs } = signatureOfFinding(earlier, { ...again, operations })
+          // Runs with faults read without such operations. But a baseline accepts what is blamed on a known defect.
+          const reads = this.#options.keepsGoing === true ? [] : ['get', 'scan']
+          return known.some((each) => explainsFailure(each, { symptom, needs: [...needs, ...reads] }))
+        }
+        if (result.findings.some(isSame)) return earlier
+      }
+    }
+    return undefined
+  }
+
+  async #work(
+    name: RunName,
+    run: EngineWork['run'],
+    signal: AbortSignal | undefined,
+    seed = this.#options.seed,
+    keepGoing?: EngineWork['keepGoing'],
+  ): Promise<RunResult> {
+    const { engine, timeMs, keepsAllOutput, fileSystem } = this.#options
+    const onEvent = this.#progressOf(name)
+    const observed = this.#observed
+    const result = await this.#runner.runEngine({
+      engine,
+      run,
+      seed,
+      timeMs,
+      keepsAllOutput,
+      fileSystem,
+      observed,
+      keepGoing,
+      onEvent,
+      signal,
+    })
+    // A crash has no list of operations in which to record the file system.
+    if (fileSystem !== 'strict') return result
+    return { ...result, findings: result.findings.map((finding) => ({ ...finding, fileSystem })) }
+  }
+
+  #progressOf(run: RunName | 'capabilities') {
+    return (event: ProcessEvent) => {
+      if (event.kind === 'progress') void this.#options.onEvent({ kind: 'progress', run, progress: event })
+    }
+  }
+}
+
+const isPresent = <Key, Value>(entry: readonly [Key, Value | undefined]): entry is readonly [Key, Value] =>
+  entry[1] !== undefined
+
+/**
+ * Does some work now, and again after each change of the code, which interrupts it.
+ *
+ * @param watch calls back at a change. @returns stops watching
+ * @param work gets a signal that aborts at a change
+ */
+export async function atEachChange(
+  watch: (onChange: () => void) => () => void,
+  signal: AbortSignal,
+  work: (change: AbortSignal) => Promise<void>,
+): Promise<void> {
+  while (!signal.aborted) {
+    const change = new AbortController()
+    const stopWatching = watch(() => {
+      change.abort()
+    })
+    try {
+      await work(change.signal)
+      await Promise.race([untilAborted(change.signal), untilAborted(signal)])
+    } finally {
+      stopWatching()
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import type { EngineOperation, OperationList } from '../../database/raw-engines/operations/operation'
+import type { DefectSignature } from '../user-code/common/defect-signature'
+import { withoutParticulars } from '../user-code/common/defect-signature'
+import { english } from '../../words/text'
+import type { TextValue } from '../../words/text'
+import { conformanceRuleOf } from './finding-file'
+import type { Failure, Finding, RunName } from './run-events'
+
+/** Any of these can be left out of a list, but `put` cannot. */
+const optionalKinds = ['delete', 'get', 'scan', 'snapshot', 'flush', 'compact', 'reopen', 'kill']
+
+/** @param operations in the format of docs/engine-operations.md */
+const kindsInText = (operations: string): readonly string[] =>
+  optionalKinds.filter((kind) => new RegExp(`^(?:[a-z].*; )?${kind}\\b`, 'm').test(operations))
+
+/** The optional kinds of operations that a list uses. */
+export const kindsOfOperations = ({ operations }: OperationList): readonly string[] =>
+  optionalKinds.filter((kind) => operations.some((operation) => without(operation, kind)[0] !== operation))
+
+/** Reads of omitted snapshots remain. */
+export const withoutOperationKind = (list: OperationList, kind: string): OperationList => ({
+  ...list,
+  operations: list.operations.flatMap((operation) => without(operation, kind)),
+})
+
+function without(operation: EngineOperation, kind: string): readonly EngineOperation[] {
+  if (operation.kind !== 'write') return operation.kind.startsWith(kind) ? [] : [operation]
+  const changes = operation.changes.filter((change) => !change.kind.startsWith(kind))
+  if (changes.length === operation.changes.length) return [operation]
+  return changes.length === 0 ? [] : [{ ...operation, changes }]
+}
+
+function withoutOperation(said: TextValue): TextValue {
+  if (typeof said !== 'object') return said
+  if (!('id' in said)) return said.map(withoutOperation)
+  const parameters = Object.entries(said.parameters).map(([name, value]): readonly [string, TextValue] => [
+    name,
+    name === 'operation' ? '…' : withoutOperation(value),
+  ])
+  return { ...said, parameters: Object.fromEntries(parameters) }
+}
+
+/** All wrong answers are alike, but errors differ by their message. */
+export function symptomOfFailure({ title, actual }: Pick<Failure, 'title' | 'actual'>): string {
+  const isAnswer = typeof title === 'object' && 'id' in title && title.id === 'engines.wrongAnswer'
+  const parts = isAnswer && typeof actual === 'object' ? [title, actual] : [title]
+  return parts.map((part) => withoutParticulars(english(withoutOperation(part)))).join(' ')
+}
+
+/** Two findings of a run with the same signature count as one defect. */
+export function signatureOfFinding(run: RunName, finding: Finding): DefectSignature {
+  const { crash, operations = '' } = finding
+  const rule = conformanceRuleOf(run, finding)
+  if (crash === undefined) return { symptom: rule ?? symptomOfFailure(finding), needs: kindsInText(operations) }
+  const end = crash.end ?? 'no answer'
+  if (rule !== undefined) return { symptom: `${end}: ${rule}`, needs: [] }
+  if (typeof crash.doing === 'string') return { symptom: end, needs: kindsInText(crash.doing) }
+  return { symptom: `${end}: ${withoutParticulars(english(crash.doing))}`, needs: [] }
+}

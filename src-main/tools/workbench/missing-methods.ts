@@ -1,0 +1,29 @@
+import type { Finding, TestedEngineView } from './run-events'
+import { english, text } from '../../words/text'
+import type { Text } from '../../words/text'
+
+/** The replacement for each method that an engine lacks. The texts complete "the program …". */
+const replacements = {
+  flush: text('engines.callsInstead', { call: 'write([], { sync: true })' }),
+  compact: text('engines.nothingInstead'),
+  snapshot: text('engines.keepsValues'),
+} as const
+
+/** Explains operations of a finding for which the engine has no method. */
+export function explainMissingMethods(
+  finding: Finding,
+  { missingMethods, supports, declared }: Pick<TestedEngineView, 'missingMethods' | 'supports' | 'declared'>,
+): Finding {
+  const { steps = [], details = [] } = finding
+  const operations = finding.operations ?? steps.map(({ operation }) => english(operation)).join('\n')
+  const lines: Text[] = missingMethods
+    .filter((method) => new RegExp(`^${method}\\b`, 'm').test(operations))
+    .map((method) => text('engines.missingMethod', { method, instead: replacements[method] }))
+  if (!supports.nativeDeleteRange && /^(?:[^#\n]*; )?delete-range /m.test(operations)) {
+    lines.push(text('engines.deleteRange'))
+  }
+  if (supports.survivesProcessDeath && declared.survivesProcessDeath === undefined && /^kill\b/m.test(operations)) {
+    lines.push(text('engines.survivalObserved'))
+  }
+  return lines.length === 0 ? finding : { ...finding, details: [...details, ...lines] }
+}

@@ -1,0 +1,61 @@
+import { ModuleRawEngine } from '../../database/raw-engines/module/open-module-engine'
+import type { EngineCapabilities } from '../../database/raw-engines/module/storage-engine'
+import type { RawEngine } from '../../database/raw-engines/raw-engine'
+import { RawWriteBatch } from '../../database/raw-engines/raw-write-batch'
+import type { Disk } from '../../base/env'
+import { SeededRandom } from '../../base/env/seeded-random'
+import { SimulatedDisk } from '../../base/env/simulated'
+import type { TestedEngine } from './runs/run'
+
+export type OpenObserved = (options: {
+  readonly directory: string
+  readonly columnFamilies?: readonly string[] | undefined
+  readonly disk?: Disk | undefined
+  /** Results for capabilities that the engine does not declare. */
+  readonly observed?: Partial<EngineCapabilities>
+}) => Promise<RawEngine>
+
+export const probe = new TextEncoder().encode('probe')
+export const probeBatch = new RawWriteBatch().put(probe, probe)
+
+/**
+ * Finds out whether an engine accesses its files through `disk`, and then whether it obeys `sync`. Ignores errors after the
+ * first opening: the runs report them.
+ *
+ * @param directory for an engine that does not use `disk`: `data` must exist there, and be empty
+ * @throws the error of an engine that does not open
+ */
+export async function observeEngine(open: OpenObserved, directory: string): Promise<TestedEngine> {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1), fileSystem: 'ext4' })
+  const place = { directory, disk, observed: { syncWrites: true } }
+  const engine = await open(place)
+  const { name, supports } = engine
+  const isModule = engine instanceof ModuleRawEngine
+  const declared = isModule ? engine.declared : supports
+  const missingMethods = isModule ? engine.missingMethods : []
+  const ignoredCapabilities = isModule ? engine.ignoredCapabilities : []
+  await engine.write(probeBatch, { sync: supports.syncWrites }).catch(() => undefined)
+  // A user's engine has its files in `data`; the rest belongs to this program.
+  const usesDisk = () =>
+    [...disk.visibleFiles().keys()].some((path) => path.startsWith(`${directory}/data/`) || path.endsWith('/image'))
+  if (!usesDisk() || !supports.syncWrites) {
+    await engine.close().catch(() => undefined)
+    const known = declared.syncWrites ?? false
+    return {
+      ...{ name, declared, missingMethods, observed: {}, usesDisk: usesDisk(), open },
+      ignoredCapabilities,
+      supports: { ...supports, syncWrites: known },
+    }
+  }
+  disk.crash({ writes: 'none', names: 'none' })
+  const syncWrites = await open(place)
+    .then(async (again) => (await again.get(probe)) !== undefined)
+    // Not a missing ability, but a defect.
+    .catch(() => undefined)
+  return {
+    ...{ name, declared, missingMethods, usesDisk: true, open },
+    ignoredCapabilities,
+    observed: syncWrites === undefined ? {} : { syncWrites },
+    supports: { ...supports, syncWrites: declared.syncWrites ?? syncWrites ?? false },
+  }
+}

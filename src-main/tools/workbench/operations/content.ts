@@ -1,0 +1,45 @@
+import type { RawEngine } from '../../../database/raw-engines/raw-engine'
+import { entriesOf } from '../../../database/raw-engines/memory/sorted-tree'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { ModelState } from './model'
+import { formatAnswer } from '../../../database/raw-engines/operations/operation-text'
+
+/** All entries of each column family. */
+export type Content = ReadonlyMap<string, readonly KeyValue[]>
+
+export async function readContent(engine: RawEngine): Promise<Content> {
+  const content = new Map<string, readonly KeyValue[]>()
+  for (const columnFamily of engine.columnFamilies) {
+    const entries: KeyValue[] = []
+    for await (const entry of engine.iterate({ columnFamily })) entries.push(entry)
+    content.set(columnFamily, entries)
+  }
+  return content
+}
+
+export const contentOf = (state: ModelState): Content =>
+  new Map([...state].map(([name, tree]) => [name, [...entriesOf(tree, {}, false)]]))
+
+/** The same for equal contents. */
+export function contentKey(content: Content): string {
+  const parts: Uint8Array[] = []
+  for (const name of [...content.keys()].sort()) {
+    const entries = content.get(name) ?? []
+    if (entries.length === 0) continue
+    parts.push(Buffer.from(`${name} ${String(entries.length)} `))
+    for (const { key, value } of entries) {
+      parts.push(new Uint8Array(Uint32Array.of(key.length, value.length).buffer), key, value)
+    }
+  }
+  return Buffer.concat(parts).toString('latin1')
+}
+
+/** Only the column families that differ. */
+export function formatDifference(expected: Content, actual: Content): { expected: string; actual: string } {
+  const names = [...new Set([...expected.keys(), ...actual.keys()])].sort()
+  const both = names
+    .map((name) => [name, formatAnswer(expected.get(name) ?? []), formatAnswer(actual.get(name) ?? [])] as const)
+    .filter(([, left, right]) => left !== right)
+  const format = (side: 1 | 2) => both.map((each) => `${each[0]}: ${each[side]}`).join('; ')
+  return { expected: format(1), actual: format(2) }
+}

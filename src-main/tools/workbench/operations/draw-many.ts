@@ -1,0 +1,155 @@
+import { pushAll } from '../../../base/collections'
+import type { Random } from '../../../base/env'
+import { keyOfNumber } from '../../../database/raw-engines/operations/many-keys'
+import type { ReadPoint, EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+import type { DrawnSupport } from './draw-large-data'
+import { scansOfAll } from './draw-operations'
+
+const families = ['default', 'a'] as const
+/** The keys come in one part, or in several with other operations between them. */
+const partCounts = [1, 4, 6] as const
+/** Limits of the length of a value. Most are short, so that many keys need little time. */
+const lengths = [
+  [0, 0],
+  [0, 30],
+  [0, 30],
+  [10, 200],
+  [100, 1_000],
+] as const
+const MOST_BYTES_OF_PART = 8 * 1024 * 1024
+/** The average size of the data that is written for a key. */
+const BYTES_PER_KEY = 200
+/** Lengths that an engine may store in 16 or 24 bits, and how many of these values there are. */
+const longValues = [
+  { border: 2 ** 16, count: 20 },
+  { border: 2 ** 24, count: 1 },
+] as const
+/** Fewer keys are for a quick first result. */
+const MANY_KEYS = 10_000
+const batches = [1, 10, 100, 1_000, Infinity] as const
+const GETS = 60
+const SCANS = 6
+
+/**
+ * Writes many keys in a few operations, and reads samples between them.
+ *
+ * @param keys how many different ones
+ */
+export function drawMany(
+  random: Random,
+  keys: number,
+  { limits, persistent, survivesProcessDeath }: DrawnSupport,
+): OperationList {
+  const family = () => (random.chance(0.85) ? 'default' : 'a')
+  const operations: EngineOperation[] = []
+  let [written, seeds, snapshots] = [0, 0, 0]
+  const open: number[] = []
+  const bytesOfPart = Math.min(MOST_BYTES_OF_PART, BYTES_PER_KEY * keys)
+  const long = longValues.slice(0, keys < MANY_KEYS ? 1 : 2)
+
+  const put = (from: number, to: number, step: number, columnFamily: string) => {
+    seeds += 1
+    const [leastBytes, most] = random.pick(lengths)
+    const count = Math.ceil((to - from) / step)
+    const mostBytes = Math.min(most, limits.maxValueBytes, Math.floor(bytesOfPart / count))
+    // Without `batch`, small engines would need most of the time for their log.
+    const batch = Math.min(count, count > MANY_KEYS ? random.pick(batches.slice(2)) : random.pick(batches))
+    const values = { leastBytes: Math.min(leastBytes, mostBytes), mostBytes, seed: seeds }
+    operations.push({ kind: 'put-many', columnFamily, from, to, step, batch, ...values })
+  }
+  /** Some of the keys written so far. A large part leaves whole files that are mostly garbage, beside others with old values. */
+  const some = () => {
+    const step = random.pick([1, 2, 3, 7])
+    if (random.chance(0.3)) return { from: 0, to: written, step }
+    const from = random.integer(0, written - 1)
+    return { from, to: Math.min(written, from + step * random.integer(1, Math.ceil(keys / 10))), step }
+  }
+  const key = () => {
+    const known = keyOfNumber(random.integer(0, Math.ceil(written * 1.05)))
+    // Just after it, and usually missing.
+    return random.chance(0.1) ? Uint8Array.from([...known, 0]) : known
+  }
+  const putLong = () => {
+    const chosen = random.pick(longValues)
+    // Once is enough.
+    const [next] = long.splice(long.indexOf(chosen), long.includes(chosen) ? 1 : 0)
+    if (next === undefined || next.border + 100 > limits.maxValueBytes) return
+    const { border, count } = next
+    seeds += 1
+    const from = random.integer(0, written - 1)
+    const values = { leastBytes: border - 10, mostBytes: border + 100, seed: seeds }
+    operations.push({ kind: 'put-many', columnFamily: 'default', from, to: from + count, step: 1, batch: 1, ...values })
+    operations.push({ kind: 'get', at: 'now', columnFamily: 'default', keys: [keyOfNumber(from)] })
+  }
+  const reopen = () => {
+    if (!persistent) return
+    open.length = 0
+    if (random.chance(0.5)) operations.push({ kind: 'reopen' })
+    else if (survivesProcessDeath) operations.push({ kind: 'kill' })
+    else operations.push({ kind: 'flush' }, { kind: 'kill' })
+  }
+  const change = () => {
+    const columnFamily = family()
+    random.pick([
+      () => operations.push({ kind: 'flush' }),
+      () => operations.push({ kind: 'compact' }),
+      reopen,
+      () => {
+        const { from, to, step } = some()
+        put(from, to, step, columnFamily)
+      },
+      () => operations.push({ kind: 'delete-many', columnFamily, ...some(), batch: random.pick([1, 100]) }),
+      () => {
+        const [start, end] = [key(), key()].sort(Buffer.compare)
+        // Half of all keys can be between them.
+        const nearEnd = random.chance(0.8) && start !== undefined ? Uint8Array.from([...start, 0x35]) : end
+        const range = { start, end: nearEnd }
+        operations.push({ kind: 'write', changes: [{ kind: 'delete-range', columnFamily, range }], sync: false })
+      },
+      () => {
+        snapshots += 1
+        open.push(snapshots)
+        operations.push({ kind: 'snapshot', snapshot: snapshots })
+      },
+      () => {
+        const snapshot = open.shift()
+        if (snapshot !== undefined) operations.push({ kind: 'release', snapshot })
+      },
+      putLong,
+    ])()
+  }
+  const read = () => {
+    const moment = (): ReadPoint => (open.length > 0 && random.chance(0.3) ? random.pick(open) : 'now')
+    for (let get = 0; get < GETS; get += 1) {
+      const count = random.chance(0.1) ? 20 : 1
+      const keysRead = Array.from({ length: count }, key)
+      operations.push({ kind: 'get', at: moment(), columnFamily: family(), keys: keysRead })
+    }
+    for (let scan = 0; scan < SCANS; scan += 1) {
+      const limit = random.pick([1, 10, 300, 3_000])
+      const range = random.chance(0.5) ? { start: key(), end: undefined } : { start: undefined, end: key() }
+      const [columnFamily, reverse] = [family(), random.chance(0.5)]
+      operations.push({ kind: 'scan', at: moment(), columnFamily, range, reverse, limit })
+    }
+  }
+
+  const parts = random.pick(partCounts)
+  for (let part = 1; part <= parts; part += 1) {
+    const to = Math.round((keys * part) / parts)
+    put(written, to, 1, 'default')
+    if (random.chance(0.3)) put(written, to, 5, 'a')
+    written = to
+    for (let changes = random.integer(6, 18) / parts; changes > 0; changes -= 1) {
+      change()
+      if (random.chance(0.5)) read()
+    }
+    read()
+  }
+  const list = { columnFamilies: families.slice(1), operations }
+  pushAll(operations, scansOfAll(list))
+  open.length = 0
+  if (persistent) operations.push({ kind: 'reopen' })
+  read()
+  pushAll(operations, scansOfAll(list))
+  return list
+}

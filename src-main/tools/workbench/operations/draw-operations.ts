@@ -1,0 +1,223 @@
+import type { Random } from '../../../base/env'
+import type { RawEngineLimits } from '../../../database/raw-engines/limits'
+import type { RawEngineSupport } from '../../../database/raw-engines/raw-engine'
+import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { pushAll } from '../../../base/collections'
+import type { KeyBounds } from '../../../database/model/key-range'
+import type { ReadPoint, EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+
+/** The keys of a family `a` collide with those of `aa` in an engine that only joins the two. */
+const families = ['default', 'a', 'aa'] as const
+/** Both ends of the byte order, and the borders of signed bytes. */
+const keyBytes = [0x00, 0x01, 0x61, 0x62, 0x7f, 0x80, 0xff]
+/** Lengths that an engine may store in too few bits. */
+const longLengths = [4_096, 65_535, 65_536, 70_000]
+/** Together 4.8 MB: most engines flush them by themselves, beside all that the other operations have left. */
+const largeValues = { count: 16, length: 300_000 }
+/** Values longer than a sector can be torn by a power loss. */
+const valueLengths = [0, 1, 5, 5, 20, 20, 20, 20, 600, 600, 600, 5_000]
+/** Of blocks, pages and buffers. A value that ends just before one leaves no room for the record around it. */
+const borders = [512, 4_096, 32_768] as const
+const MOST_BYTES_BEFORE_BORDER = 100
+const BORDER_PROBABILITY = 0.03
+/** Each value repeats one of them. The last two are not text, and can end one. */
+const valueBytes = [...new TextEncoder().encode('abcdefghijklmnopqrstuvwxyz'), 0xff, 0x00]
+/** More entries than most engines return at once. */
+const MANY = 320
+const MOST_SNAPSHOTS = 4
+/** Of a write with many or large entries. They take time, so runs that repeat a list often set low limits. */
+const RARE_PROBABILITY = 0.01
+const LARGE_BYTES = 5_000
+
+/** `sync`: a write, and then an empty batch that makes it durable. */
+type DrawnKind = Exclude<EngineOperation['kind'], 'put-many' | 'delete-many'> | 'sync'
+
+export interface DrawOptions {
+  readonly count: number
+  readonly limits: RawEngineLimits
+  /** How often each kind occurs, relative to the others. */
+  readonly mix: Readonly<Partial<Record<DrawnKind, number>>>
+  /** The probability that a write is synced, from 0 to 1. */
+  readonly syncProbability: number
+}
+
+/** Few keys, so that operations meet. */
+export function drawOperations(random: Random, { count, limits, mix, syncProbability }: DrawOptions): OperationList {
+  const keys = Array.from({ length: 24 }, () =>
+    Uint8Array.from({ length: random.integer(1, 3) }, () => random.pick(keyBytes)),
+  )
+  const oftenUsed = keys.slice(0, 3)
+  const isLarge = limits.maxValueBytes > LARGE_BYTES
+  const key = () => random.pick(random.chance(0.5) ? oftenUsed : keys)
+  const family = () => (random.chance(0.6) ? 'default' : random.pick(families))
+  let written = 0
+  const drawLength = () =>
+    random.chance(BORDER_PROBABILITY)
+      ? random.pick(borders) - random.integer(0, MOST_BYTES_BEFORE_BORDER)
+      : random.pick(valueLengths)
+  const value = (length = drawLength()) => {
+    written += 1
+    return new Uint8Array(Math.min(length, limits.maxValueBytes)).fill(
+      valueBytes[written % valueBytes.length] as number,
+    )
+  }
+  const range = (): KeyBounds => {
+    const [start, end] = [key(), key()].sort(compareBytes)
+    return { start: random.chance(0.2) ? undefined : start, end: random.chance(0.2) ? undefined : end }
+  }
+  const change = (): RawWriteOperation => {
+    const columnFamily = family()
+    const chance = random.fraction()
+    if (chance < 0.7) return { kind: 'put', columnFamily, key: key(), value: value() }
+    return chance < 0.9
+      ? { kind: 'delete', columnFamily, key: key() }
+      : { kind: 'delete-range', columnFamily, range: range() }
+  }
+  const manyPuts = (): RawWriteOperation[] => {
+    const columnFamily = family()
+    const first = random.pick(keyBytes)
+    return Array.from({ length: MANY }, (_, index) => {
+      return { kind: 'put', columnFamily, key: Uint8Array.of(first, index >> 8, index & 0xff), value: value(index % 6) }
+    })
+  }
+  /** Reads large entries after the engine has stored them. Usually deletes them at once, because they take time. */
+  const largeEntries = (): EngineOperation[] => {
+    const columnFamily = family()
+    const length = random.pick(longLengths)
+    const long = new Uint8Array(Math.min(length, limits.maxKeyBytes)).fill(random.pick(keyBytes))
+    const entries = random.chance(0.5)
+      ? Array.from({ length: largeValues.count }, (_, index) => {
+          return { key: Uint8Array.of(0x62, index), value: value(largeValues.length) }
+        })
+      : random.pick([
+          // An engine may compare only the first bytes.
+          [long, long.subarray(1)].map((each) => ({ key: each, value: value(1) })),
+          [{ key: key(), value: value(length) }],
+        ])
+    const keys = entries.map((entry) => entry.key)
+    const deletion: RawWriteOperation[] = keys.map((each) => ({ kind: 'delete', columnFamily, key: each }))
+    return [
+      { kind: 'write', changes: entries.map((entry) => ({ kind: 'put', columnFamily, ...entry })), sync: false },
+      ...(random.chance(0.7) ? draw((mix.kill ?? 0) > 0 && random.chance(0.5) ? 'kill' : 'flush') : []),
+      random.pick([{ kind: 'get', at: 'now', columnFamily, keys }, scanOf(columnFamily, random.chance(0.5))]),
+      ...(random.chance(0.2) ? [] : [{ kind: 'write', changes: deletion, sync: false } as const]),
+    ]
+  }
+
+  /** Reading the same key again finds out-of-date caches. */
+  let lastRead = { columnFamily: 'default', keys: [key()] }
+  const snapshots: number[] = []
+  let snapshotsTaken = 0
+  const moment = (): ReadPoint => (snapshots.length > 0 && random.chance(0.4) ? random.pick(snapshots) : 'now')
+  const draw = (kind: DrawnKind): EngineOperation[] => {
+    switch (kind) {
+      case 'write': {
+        if (isLarge && random.chance(RARE_PROBABILITY)) return largeEntries()
+        const isMany = isLarge && random.chance(RARE_PROBABILITY)
+        const changes = isMany ? manyPuts() : Array.from({ length: random.integer(1, 4) }, change)
+        return [{ kind, changes, sync: random.chance(syncProbability) }]
+      }
+      case 'sync':
+        return [
+          {
+            kind: 'write',
+            changes: [{ kind: 'put', columnFamily: family(), key: key(), value: value() }],
+            sync: false,
+          },
+          { kind: 'write', changes: [], sync: true },
+        ]
+      case 'get': {
+        if (random.chance(0.6)) {
+          lastRead = { columnFamily: family(), keys: Array.from({ length: random.pick([1, 1, 3]) }, key) }
+        }
+        return [{ kind, at: moment(), ...lastRead }]
+      }
+      case 'scan': {
+        const limit = random.chance(0.2) ? random.integer(1, 5) : Infinity
+        const [columnFamily, reverse] = [family(), random.chance(0.3)]
+        return [{ kind, at: moment(), columnFamily, range: random.chance(0.5) ? {} : range(), reverse, limit }]
+      }
+      case 'snapshot':
+        if (snapshots.length === MOST_SNAPSHOTS) return []
+        snapshotsTaken += 1
+        snapshots.push(snapshotsTaken)
+        return [{ kind, snapshot: snapshotsTaken }]
+      case 'release': {
+        const snapshot = snapshots.shift()
+        return snapshot === undefined ? [] : [{ kind, snapshot }]
+      }
+      case 'flush':
+      case 'compact':
+        return [{ kind }]
+      case 'reopen':
+      case 'kill':
+        snapshots.length = 0
+        // The second recovery reads what the first one wrote.
+        return random.chance(0.3) ? [{ kind }, { kind }] : [{ kind }]
+    }
+  }
+  const kinds = Object.entries(mix) as Array<[DrawnKind, number]>
+  const total = kinds.reduce((sum, [, share]) => sum + share, 0)
+  const drawKind = () => {
+    let rest = random.fraction() * total
+    return (kinds.find(([, share]) => (rest -= share) < 0) ?? kinds[0])?.[0] ?? 'write'
+  }
+  const operations: EngineOperation[] = []
+  while (operations.length < count) pushAll(operations, draw(drawKind()))
+  return { columnFamilies: families.slice(1), operations }
+}
+
+const OPERATIONS = 400
+/**
+ * On the machine's own disk, an opening, flush or synchronous write takes as long as hundreds of other operations. Lists are
+ * longer there, so that these are rarer. One of four lists has many, which leave many small files.
+ */
+const ownDisk = { operations: 4 * OPERATIONS, shares: [0.005, 0.005, 0.005, 0.08] } as const
+
+/**
+ * All kinds of operations that the engine supports, and then reads of everything.
+ *
+ * `usesDisk`: the engine runs on a simulated disk.
+ */
+export function drawAllKinds(
+  random: Random,
+  {
+    limits,
+    persistent,
+    survivesProcessDeath,
+    usesDisk,
+  }: Pick<RawEngineSupport, 'limits' | 'persistent' | 'survivesProcessDeath'> & { readonly usesDisk: boolean },
+): OperationList {
+  const count = usesDisk ? OPERATIONS : ownDisk.operations
+  const share = usesDisk ? 1 : random.pick(ownDisk.shares)
+  const openings = { reopen: persistent ? 3 * share : 0, kill: persistent && survivesProcessDeath ? 2 * share : 0 }
+  const mix = {
+    write: 42,
+    get: 28,
+    scan: 14,
+    snapshot: 5,
+    release: 3,
+    flush: 3 * share,
+    compact: 2 * share,
+    ...openings,
+  }
+  const drawn = drawOperations(random, { count, limits, mix, syncProbability: 0.1 * share })
+  return { ...drawn, operations: [...drawn.operations, ...scansOfAll(drawn)] }
+}
+
+/** A batch that puts neighbouring keys. */
+export function putNeighbours(count: number, value: Uint8Array, sync: boolean): EngineOperation {
+  const changes = Array.from({ length: count }, (_, index) => {
+    return { kind: 'put', columnFamily: 'default', key: Uint8Array.of(0x61, index >> 8, index & 0xff), value } as const
+  })
+  return { kind: 'write', changes, sync }
+}
+
+/** Reads everything. */
+export const scansOfAll = ({ columnFamilies }: Pick<OperationList, 'columnFamilies'>): readonly EngineOperation[] =>
+  ['default', ...columnFamilies].map((columnFamily) => scanOf(columnFamily, false))
+
+const scanOf = (columnFamily: string, reverse: boolean): EngineOperation => {
+  return { kind: 'scan', at: 'now', columnFamily, range: {}, reverse, limit: Infinity }
+}

@@ -1,0 +1,118 @@
+import type { Random } from '../../../base/env'
+import type { RawEngineLimits } from '../../../database/raw-engines/limits'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import type { ReadPoint, EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+import { formatOperation } from '../../../database/raw-engines/operations/operation-text'
+
+// Each write changes all keys of a group, in two column families, to the same new value. So a read of several keys shows
+// whether it saw a part of a batch, and each group behaves like a single register.
+
+const columnFamilies = ['default', 'a'] as const
+/** The first ones are used all the time, the other two only for old files. */
+const BUSY_GROUPS = 3
+const [RESTING_GROUP, FILLING_GROUP] = [BUSY_GROUPS, BUSY_GROUPS + 1]
+const GROUPS = BUSY_GROUPS + 2
+const KEYS = 3
+const FIRST_GROUP = 0x61
+const FIRST_KEY = 0x30
+/** With these, a list writes about 30 MB, so that most engines flush and merge their files during other operations. */
+const LONG_BYTES = 250_000
+const LONG_PROBABILITY = 0.25
+/** Of a list that begins with old files. The rest has short values, so that it has time for many merges. */
+const OLD_FILES_PROBABILITY = 0.3
+/** Of long values. Together 4.5 MB, after which most engines begin a new file. */
+const FILLING_WRITES = 3
+/** Added to some values, so that they are longer than a sector of the disk. */
+const MORE_BYTES = 600
+
+const keyOf = (group: number, key: number): Uint8Array => Uint8Array.of(FIRST_GROUP + group, FIRST_KEY + key)
+const keysOf = (group: number): Uint8Array[] => Array.from({ length: KEYS }, (_, key) => keyOf(group, key))
+export const groupOf = (key: Uint8Array): number => (key[0] ?? 0) - FIRST_GROUP
+
+/** The groups that a read returns, each with its number of keys. */
+export function groupsRead(operation: EngineOperation): ReadonlyMap<number, number> {
+  if (operation.kind === 'get') return new Map([[groupOf(operation.keys[0] as Uint8Array), operation.keys.length]])
+  if (operation.kind !== 'scan') return new Map()
+  const { start, end } = operation.range
+  const first = start === undefined ? 0 : groupOf(start)
+  const last = end === undefined ? GROUPS : groupOf(end)
+  return new Map(Array.from({ length: last - first }, (_, index) => [first + index, KEYS]))
+}
+
+/** @param value of a put */
+function changesOf(group: number, kind: RawWriteOperation['kind'], value: Uint8Array): readonly RawWriteOperation[] {
+  const range = { start: keyOf(group, 0), end: keyOf(group + 1, 0) }
+  return columnFamilies.flatMap((columnFamily): RawWriteOperation[] =>
+    kind === 'delete-range'
+      ? [{ kind, columnFamily, range }]
+      : keysOf(group).map((key) => (kind === 'put' ? { kind, columnFamily, key, value } : { kind, columnFamily, key })),
+  )
+}
+
+/** Whether a write changes a whole group to the same value. Others, such as one with simpler keys, cannot be judged. */
+export function isWholeGroup(operation: EngineOperation): boolean {
+  if (operation.kind !== 'write') return true
+  const [first] = operation.changes
+  if (first === undefined) return false
+  const key = first.kind === 'delete-range' ? first.range.start : first.key
+  const value = first.kind === 'put' ? first.value : noBytes
+  if (first.kind === 'put' && value.length === 0) return false
+  const changes = changesOf(groupOf(key ?? noBytes), first.kind, value)
+  return formatOperation({ ...operation, changes }) === formatOperation(operation)
+}
+
+export function drawParallel(random: Random, count: number, { maxValueBytes }: RawEngineLimits): OperationList {
+  const mostBytes = Math.max(0, maxValueBytes - count - MORE_BYTES)
+  const longBytes = Math.min(LONG_BYTES, mostBytes)
+  const style = random.fraction()
+  const hasOldFiles = style >= 1 - OLD_FILES_PROBABILITY
+  let written = style < LONG_PROBABILITY ? longBytes : 0
+  const write = (): EngineOperation => {
+    written += 1
+    const group = random.integer(0, BUSY_GROUPS - 1)
+    // Told apart by their lengths.
+    const value = new Uint8Array(written + random.pick([0, 0, MORE_BYTES])).fill(0x76)
+    const kind = random.pick(['put', 'put', 'put', 'delete', 'delete-range'] as const)
+    // A sync would hide that a merge has relied on writes that were not durable.
+    return { kind: 'write', changes: changesOf(group, kind, value), sync: random.chance(hasOldFiles ? 0.05 : 0.3) }
+  }
+  const early = (group: number, kind: 'put' | 'delete', bytes = 0): EngineOperation => {
+    written += 1
+    return { kind: 'write', changes: changesOf(group, kind, new Uint8Array(written + bytes).fill(0x76)), sync: true }
+  }
+  const first = hasOldFiles
+    ? [
+        ...Array.from({ length: RESTING_GROUP + 1 }, (_, group) => early(group, 'put')),
+        ...Array.from({ length: FILLING_WRITES }, () => early(FILLING_GROUP, 'put', longBytes)),
+        early(FILLING_GROUP, 'delete'),
+      ]
+    : []
+  const snapshots: number[] = []
+  let snapshotsTaken = 0
+  const moment = (): ReadPoint => (snapshots.length > 0 && random.chance(0.4) ? random.pick(snapshots) : 'now')
+  const draw = (): EngineOperation => {
+    const chance = random.fraction()
+    const group = random.integer(0, BUSY_GROUPS - 1)
+    const columnFamily = random.pick(columnFamilies)
+    if (chance < 0.4) return write()
+    if (chance < 0.55) {
+      const keys = random.chance(0.3) ? [keyOf(group, random.integer(0, KEYS - 1))] : keysOf(group)
+      return { kind: 'get', at: moment(), columnFamily, keys }
+    }
+    if (chance < 0.7) {
+      const range = random.chance(0.5) ? {} : { start: keyOf(group, 0), end: keyOf(group + 1, 0) }
+      return { kind: 'scan', at: moment(), columnFamily, range, reverse: random.chance(0.3), limit: Infinity }
+    }
+    if (chance < 0.78) {
+      const oldest = snapshots.length > 1 ? snapshots.shift() : undefined
+      if (oldest !== undefined) return { kind: 'release', snapshot: oldest }
+      snapshotsTaken += 1
+      snapshots.push(snapshotsTaken)
+      return { kind: 'snapshot', snapshot: snapshotsTaken }
+    }
+    return { kind: chance < 0.85 ? 'flush' : 'compact' }
+  }
+  const operations = [...first, ...Array.from({ length: count - first.length }, draw)]
+  return { columnFamilies: columnFamilies.slice(1), operations }
+}

@@ -1,0 +1,129 @@
+import { copyBytes } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { copyRange } from '../../../database/raw-engines/limits'
+import { ModuleRawEngine } from '../../../database/raw-engines/module/open-module-engine'
+import { batchesOf } from '../../../database/raw-engines/operations/many-keys'
+import type { RawEngine, RawReader, RawSnapshot } from '../../../database/raw-engines/raw-engine'
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import type { EnginePlace } from './engine-place'
+import { scanDuringCompaction } from './scan-during-compaction'
+import type { Answer, ReadPoint, EngineOperation } from '../../../database/raw-engines/operations/operation'
+import { text } from '../../../words/text'
+
+/** Runs operations on an engine, across reopenings. */
+export class EngineSession {
+  readonly #place: EnginePlace
+  readonly #snapshots = new Map<number, RawSnapshot>()
+  #engine: RawEngine
+
+  private constructor(place: EnginePlace, engine: RawEngine) {
+    this.#place = place
+    this.#engine = engine
+  }
+
+  static async start(place: EnginePlace): Promise<EngineSession> {
+    return new EngineSession(place, await place.open())
+  }
+
+  get engine(): RawEngine {
+    return this.#engine
+  }
+
+  async run(operation: EngineOperation): Promise<Answer> {
+    const engine = this.#engine
+    switch (operation.kind) {
+      case 'write':
+        await this.#write(operation.changes, operation.sync && engine.supports.syncWrites)
+        // Without synchronous writes, only a flush makes a write durable.
+        if (operation.sync && !engine.supports.syncWrites) await engine.flush()
+        return undefined
+      case 'put-many':
+      case 'delete-many':
+        for (const changes of batchesOf(operation)) await this.#write(changes, false)
+        return undefined
+      case 'get': {
+        const { columnFamily, keys, at } = operation
+        const [first, ...others] = keys
+        if (first === undefined) return []
+        const reader = this.#at(at)
+        // One key as most callers read it, several in one call.
+        return others.length === 0
+          ? [await reader.get(first, { columnFamily })]
+          : reader.getMany(keys, { columnFamily })
+      }
+      case 'scan': {
+        const { at, columnFamily, range, reverse, limit } = operation
+        if (operation.compacting)
+          return scanDuringCompaction(engine, this.#at(at), { columnFamily, range, reverse, limit })
+        const entries = []
+        for await (const entry of this.#at(at).iterate({ columnFamily, range, reverse, limit })) entries.push(entry)
+        return entries
+      }
+      case 'snapshot':
+        this.#snapshots.set(operation.snapshot, engine.snapshot())
+        return undefined
+      case 'release':
+        await this.#snapshots.get(operation.snapshot)?.close()
+        this.#snapshots.delete(operation.snapshot)
+        return undefined
+      case 'flush':
+        await engine.flush()
+        return undefined
+      case 'compact':
+        await engine.compact()
+        return undefined
+      case 'reopen':
+        await this.close()
+        await this.open()
+        return undefined
+      case 'kill':
+        this.#snapshots.clear()
+        if (this.#place.kill !== undefined) this.#place.kill()
+        else if (engine instanceof ModuleRawEngine) await engine.kill()
+        else await this.close({ flush: false })
+        await this.open()
+        return undefined
+    }
+  }
+
+  /** Opens the engine again after {@link close}. */
+  async open(): Promise<void> {
+    this.#engine = await this.#place.open()
+  }
+
+  async close(options: { readonly flush?: boolean } = {}): Promise<void> {
+    this.#snapshots.clear()
+    await this.#engine.close(options)
+  }
+
+  async #write(changes: readonly RawWriteOperation[], sync: boolean): Promise<void> {
+    const batch = ownBatchOf(changes)
+    await this.#engine.write(batch, { sync })
+    // As callers may do: an engine must copy what it keeps.
+    for (const change of batch.operations) overwrite(change)
+  }
+
+  #at(moment: ReadPoint): RawReader {
+    if (moment === 'now') return this.#engine
+    const snapshot = this.#snapshots.get(moment)
+    if (snapshot !== undefined) return snapshot
+    throw new SandboxError('INVALID_ARGUMENT', text('engines.noSnapshot', { number: moment }))
+  }
+}
+
+/** A batch with copies of all keys and values, so that an engine cannot change the originals. */
+function ownBatchOf(changes: readonly RawWriteOperation[]): RawWriteBatch {
+  const batch = new RawWriteBatch()
+  for (const { columnFamily, ...change } of changes) {
+    if (change.kind === 'put') batch.put(copyBytes(change.key), copyBytes(change.value), columnFamily)
+    else if (change.kind === 'delete') batch.delete(copyBytes(change.key), columnFamily)
+    else batch.deleteRange(copyRange(change.range), columnFamily)
+  }
+  return batch
+}
+
+function overwrite(change: RawWriteOperation): void {
+  const arrays = change.kind === 'delete-range' ? [change.range.start, change.range.end] : [change.key]
+  for (const array of [...arrays, ...(change.kind === 'put' ? [change.value] : [])]) array?.fill(0xee)
+}

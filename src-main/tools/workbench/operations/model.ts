@@ -1,0 +1,87 @@
+import { entriesOf, SortedTree } from '../../../database/raw-engines/memory/sorted-tree'
+import type { FrozenTree } from '../../../database/raw-engines/memory/sorted-tree'
+import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import { getFrom } from '../../../database/raw-engines/memory/sorted-tree'
+import { batchesOf } from '../../../database/raw-engines/operations/many-keys'
+import type {
+  Answer,
+  ReadPoint,
+  EngineOperation,
+  ReadOperation,
+} from '../../../database/raw-engines/operations/operation'
+
+export type ModelState = ReadonlyMap<string, FrozenTree>
+
+/** Gives the answers of a correct engine. */
+export class ModelEngine {
+  readonly #families: Map<string, SortedTree>
+  readonly #snapshots = new Map<number, ModelState>()
+
+  constructor(state: ModelState = new Map()) {
+    this.#families = new Map([...state].map(([name, tree]) => [name, new SortedTree(tree)]))
+  }
+
+  /** The present contents. Nothing is copied, and later writes do not change the result. */
+  state(): ModelState {
+    return new Map([...this.#families].map(([name, tree]) => [name, tree.freeze()]))
+  }
+
+  run(operation: EngineOperation): Answer {
+    switch (operation.kind) {
+      case 'write':
+        this.apply(operation.changes)
+        return undefined
+      case 'put-many':
+      case 'delete-many':
+        for (const changes of batchesOf(operation)) this.apply(changes)
+        return undefined
+      case 'get':
+      case 'scan':
+        return answerFrom(this.#at(operation.at, operation.columnFamily), operation)
+      case 'snapshot':
+        this.#snapshots.set(operation.snapshot, this.state())
+        return undefined
+      case 'release':
+        this.#snapshots.delete(operation.snapshot)
+        return undefined
+      case 'reopen':
+      case 'kill':
+        this.#snapshots.clear()
+        return undefined
+      case 'flush':
+      case 'compact':
+        return undefined
+    }
+  }
+
+  apply(changes: readonly RawWriteOperation[]): void {
+    for (const change of changes) {
+      const tree = this.#family(change.columnFamily)
+      if (change.kind === 'put') tree.put(change.key, change.value)
+      else if (change.kind === 'delete') tree.delete(change.key)
+      else tree.deleteRange(change.range)
+    }
+  }
+
+  #at(moment: ReadPoint, columnFamily: string): FrozenTree {
+    if (moment === 'now') return this.#family(columnFamily).freeze()
+    return this.#snapshots.get(moment)?.get(columnFamily)
+  }
+
+  #family(name: string): SortedTree {
+    let tree = this.#families.get(name)
+    if (tree === undefined) this.#families.set(name, (tree = new SortedTree()))
+    return tree
+  }
+}
+
+export function answerFrom(tree: FrozenTree, operation: ReadOperation): Answer {
+  if (operation.kind === 'get') return operation.keys.map((key) => getFrom(tree, key))
+  const { range, reverse, limit } = operation
+  const entries = []
+  for (const entry of entriesOf(tree, range, reverse)) {
+    if (entries.length >= limit) break
+    entries.push(entry)
+  }
+  return entries
+}

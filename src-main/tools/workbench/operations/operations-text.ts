@@ -1,0 +1,17 @@
+import { formatOperations, parseOperations } from '../../../database/raw-engines/operations/operation-text'
+import { readSettings, withSettingsLine } from '../finding-file'
+import { scansOfEverything } from './outcome'
+
+/** Returns how many operations a file for `engine replay` has. @throws SandboxError if a line is no operation */
+export const countOperations = (text: string): number => parseOperations(text).operations.length
+
+/** Adds the reads of all data with which `engine replay` ends. */
+export function withFinalScans(text: string): string {
+  const { columnFamilies, operations } = parseOperations(text)
+  const scanned = formatOperations({
+    columnFamilies,
+    operations: [...operations, ...scansOfEverything(columnFamilies)],
+  })
+  const settings = readSettings(text)
+  return settings === undefined ? scanned : withSettingsLine(scanned, settings)
+}

@@ -1,0 +1,68 @@
+import type { Answer, EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+import { formatAnswer, formatOperation } from '../../../database/raw-engines/operations/operation-text'
+import type { Failure } from '../run-events'
+import { formatAnswers, formatBeginning } from './differing-answers'
+import { sentenceOf } from './engine-error'
+import { isSameAnswer } from './same-answer'
+import { text } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+
+/** An engine, or the model of a correct one. */
+export interface OperationRunner {
+  run(operation: EngineOperation): Answer | Promise<Answer>
+}
+
+export type Outcome = { readonly answer: Answer } | { readonly error: TextValue }
+
+export async function outcomeOf(runner: OperationRunner, operation: EngineOperation): Promise<Outcome> {
+  try {
+    return { answer: await runner.run(operation) }
+  } catch (thrown) {
+    return { error: sentenceOf(thrown) }
+  }
+}
+
+/** The texts of errors may differ. */
+export const isSameOutcome = (left: Outcome, right: Outcome): boolean =>
+  'error' in left || 'error' in right ? 'error' in left && 'error' in right : isSameAnswer(left.answer, right.answer)
+
+/** Both outcomes as texts. Long answers are cut to the part where they differ. */
+export function formatOutcomes(expected: Outcome, actual: Outcome): readonly [expected: TextValue, actual: TextValue] {
+  if ('error' in expected || 'error' in actual) return [formatBeginningOf(expected), formatBeginningOf(actual)]
+  const formatted = formatAnswers(expected.answer, actual.answer)
+  const noError = text('engines.noError')
+  return [formatted.expected || noError, formatted.actual || noError]
+}
+
+const formatBeginningOf = (outcome: Outcome): TextValue =>
+  'error' in outcome ? outcome.error : formatBeginning(outcome.answer) || text('engines.noError')
+
+export const formatOutcome = (outcome: Outcome): TextValue =>
+  'error' in outcome ? outcome.error : formatAnswer(outcome.answer) || text('engines.noError')
+
+/** Reads all entries, to find differences that no operation has shown. */
+export const scansOfEverything = (columnFamilies: readonly string[]): readonly EngineOperation[] =>
+  [...new Set(['default', ...columnFamilies])].map((columnFamily) => {
+    return { kind: 'scan', at: 'now', columnFamily, range: {}, reverse: false, limit: Infinity }
+  })
+
+/** Runs operations on an engine and on a reference until their answers differ. */
+export async function firstDifference(
+  { columnFamilies, operations }: OperationList,
+  engine: OperationRunner,
+  reference: OperationRunner,
+  doing: (operation: () => string) => void,
+): Promise<Failure | undefined> {
+  for (const [index, operation] of [...operations, ...scansOfEverything(columnFamilies)].entries()) {
+    doing(() => formatOperation(operation))
+    const [actual, expected] = await Promise.all([outcomeOf(engine, operation), outcomeOf(reference, operation)])
+    if (isSameOutcome(actual, expected)) continue
+    return {
+      title: formatOperation(operation),
+      at: Math.min(index, operations.length),
+      expected: formatOutcome(expected),
+      actual: formatOutcome(actual),
+    }
+  }
+  return undefined
+}

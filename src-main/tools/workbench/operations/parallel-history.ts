@@ -1,0 +1,229 @@
+import { checkHistory } from '../../simulation/linearizability/check'
+import { keyValueModel } from '../../simulation/linearizability/models/key-value'
+import type { KeyValueInput, KeyValueOutput } from '../../simulation/linearizability/models/key-value'
+import type { CompletedOperation, ClientOperation } from '../../simulation/linearizability/operation'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { Failure } from '../run-events'
+import type { Content } from './content'
+import { groupOf, groupsRead } from './draw-parallel'
+import type { Answer, EngineOperation } from '../../../database/raw-engines/operations/operation'
+import { formatAnswer, bytesLiteral, formatOperation } from '../../../database/raw-engines/operations/operation-text'
+import { pushAll } from '../../../base/collections'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+/** An operation of {@link import('./draw-parallel').drawParallel}. Positions are numbers of events. */
+export interface Call {
+  readonly operation: EngineOperation
+  readonly calledAt: number
+  /** Infinity while it runs. */
+  returnedAt: number
+  answer: Answer
+}
+
+/** The length of a value, or null if there is none. Undefined if the keys of a group have different ones. */
+type GroupValue = string | null | undefined
+
+const MEMORY_BYTES = 16 * 1024 * 1024
+
+export interface Race extends Failure {
+  /** Index of the call that got the wrong answer. */
+  readonly wrongCall: number
+}
+
+/** @returns an answer that no order of the operations explains */
+export function findRace(calls: readonly Call[]): Race | undefined {
+  const history: Array<CompletedOperation<KeyValueInput, KeyValueOutput>> = []
+  const snapshots = new Map<number, Call>()
+  const seen = new Map<string, GroupValue>()
+  for (const [index, call] of calls.entries()) {
+    const { operation, returnedAt, answer } = call
+    const add = (calledAt: number, input: KeyValueInput, output: KeyValueOutput) =>
+      history.push({ outcome: 'known', client: String(index), input, output, calledAt, returnedAt })
+    const wrong = (title: 'partOfBatchRead' | 'snapshotChanges', expected: Text): Race => {
+      const name = text(`engines.${title}`, { operation: formatOperation(operation) })
+      return { title: name, expected, actual: formatAnswer(answer), wrongCall: index }
+    }
+    if (operation.kind === 'write') add(call.calledAt, inputOf(operation), true)
+    if (operation.kind === 'snapshot') snapshots.set(operation.snapshot, call)
+    if (operation.kind !== 'get' && operation.kind !== 'scan') continue
+    for (const [group, value] of valuesOf(operation, answer)) {
+      if (value === undefined) return wrong('partOfBatchRead', text('engines.sameValue'))
+      const key = String(group)
+      if (operation.at === 'now') {
+        add(call.calledAt, { kind: 'get', key }, value)
+        continue
+      }
+      const place = `${String(operation.at)} ${key}`
+      if (!seen.has(place)) add(snapshots.get(operation.at)?.calledAt ?? call.calledAt, { kind: 'get', key }, value)
+      else if (seen.get(place) !== value) return wrong('snapshotChanges', text('engines.sameAnswer'))
+      seen.set(place, value)
+    }
+  }
+  const { partitions } = checkHistory(keyValueModel, history, { memoryBytes: MEMORY_BYTES })
+  const failed = partitions.find((partition) => partition.verdict === 'not-linearizable')
+  if (failed?.verdict !== 'not-linearizable') return undefined
+  const wrongCall = Number(failed.blocked.client)
+  const { operation, answer } = calls[wrongCall] as Call
+  return {
+    title: text('engines.noOrder', { operation: formatOperation(operation) }),
+    ...possibleAnswers(calls, failed.operations, failed.blocked),
+    actual: formatAnswer(answer),
+    wrongCall,
+  }
+}
+
+type GroupCall = ClientOperation<KeyValueInput, KeyValueOutput>
+
+/** @param history of the group that was read. @param read its answer is wrong */
+function possibleAnswers(
+  calls: readonly Call[],
+  history: readonly GroupCall[],
+  read: GroupCall,
+): Pick<Failure, 'expected' | 'details'> {
+  const { operation, answer, calledAt, returnedAt } = calls[Number(read.client)] as Call
+  const group = Number(read.input.key)
+  const writes = calls.filter(
+    (call) => call.operation.kind === 'write' && inputOf(call.operation).key === String(group),
+  )
+  const writeOf = (value: KeyValueOutput) => writes.find((write) => valueOf(inputOf(write.operation)) === value)
+  // Later answers may be wrong, too.
+  const before = history.filter(
+    (other) =>
+      other.calledAt < returnedAt &&
+      (other.input.kind !== 'get' || (other.outcome === 'known' && other.returnedAt < returnedAt)),
+  )
+  const values = new Set([...writes.map((write) => valueOf(inputOf(write.operation)) ?? null).reverse(), null])
+  const possible = [...values].filter((output) => {
+    const explained: GroupCall = { ...read, outcome: 'known', output, returnedAt }
+    return checkHistory(keyValueModel, [...before, explained], { memoryBytes: MEMORY_BYTES }).verdict === 'linearizable'
+  })
+  const [expected = '', ...others] = possible.map((value) =>
+    formatAnswer(answerWith(operation, answer, group, writeOf(value)?.operation)),
+  )
+  const keys = (value: KeyValueOutput) =>
+    (operation.kind === 'get' ? operation.keys : entriesOf(operation, writeOf(value)?.operation).map(({ key }) => key))
+      .map(bytesLiteral)
+      .join(' ')
+  const given = valuesOf(operation, answer).get(group) ?? null
+  const written = writeOf(given)
+  const isOlder = writes.some(
+    (write) => write.returnedAt < calledAt && written !== undefined && written.returnedAt < write.calledAt,
+  )
+  const [right = null] = possible
+  const difference =
+    given === null
+      ? [text('engines.missingRows', { keys: keys(right) })]
+      : right === null
+        ? [text('engines.surplusRows', { keys: keys(given) })]
+        : isOlder
+          ? [text('engines.olderRows', { keys: keys(given) })]
+          : []
+  return {
+    expected,
+    details: [...difference, ...others.map((other) => text('engines.alsoPossible', { answer: other }))],
+  }
+}
+
+/** The answer to a read if it had seen this write of a group. */
+function answerWith(
+  operation: EngineOperation,
+  answer: Answer,
+  group: number,
+  write: EngineOperation | undefined,
+): Answer {
+  const entries = entriesOf(operation, write)
+  if (operation.kind === 'get') {
+    return operation.keys.map((key) => entries.find((entry) => compareBytes(entry.key, key) === 0)?.value)
+  }
+  const others = (answer as readonly KeyValue[]).filter(({ key }) => groupOf(key) !== group)
+  const sorted = [...others, ...entries].sort((left, right) => compareBytes(left.key, right.key))
+  return operation.kind === 'scan' && operation.reverse ? sorted.reverse() : sorted
+}
+
+/** The puts of a write in the column family of a read. */
+const entriesOf = (read: EngineOperation, write: EngineOperation | undefined): readonly KeyValue[] =>
+  write?.kind === 'write' && 'columnFamily' in read
+    ? write.changes.flatMap((change) =>
+        change.kind === 'put' && change.columnFamily === read.columnFamily ? [change] : [],
+      )
+    : []
+
+/**
+ * Judges what a power loss has left. Writes beside each other can have any order. Lost writes must not be followed by ones
+ * that are durable or still there.
+ *
+ * @param lostAt number of the event
+ */
+export function findLostWrite(calls: readonly Call[], lostAt: number, content: Content): Failure | undefined {
+  const writes = calls.filter(({ operation, calledAt }) => operation.kind === 'write' && calledAt < lostAt)
+  /** All that returned before one of them was called must be there. */
+  const anchors = calls.filter(({ operation, returnedAt }) => returnedAt < lostAt && isDurable(operation))
+  const found = new Map<number, readonly Call[]>()
+  for (const [columnFamily, entries] of content) {
+    for (const [group, value] of valuesOf(scanOf(columnFamily), entries)) {
+      const candidates = writes.filter(({ operation }) => {
+        const input = inputOf(operation)
+        return input.key === String(group) && valueOf(input) === value
+      })
+      if (value === undefined || (value !== null && candidates.length === 0)) {
+        return {
+          title: text('engines.partOfBatch'),
+          expected: text('engines.sameValue'),
+          actual: formatAnswer(entries),
+        }
+      }
+      found.set(group, candidates)
+      if (value !== null) pushAll(anchors, candidates)
+    }
+  }
+  for (const [group, candidates] of found) {
+    const isRequired = (write: Call) =>
+      anchors.some((anchor) => write.returnedAt < anchor.calledAt || (write === anchor && write.returnedAt < lostAt))
+    const required = writes.filter((write) => inputOf(write.operation).key === String(group) && isRequired(write))
+    const isOlder = (one: Call | undefined) => required.some((write) => (one?.returnedAt ?? 0) < write.calledAt)
+    const [lost] = required
+    // Without a value, the group may never have been written.
+    const isEmpty = candidates.every(({ operation }) => valueOf(inputOf(operation)) === null)
+    const possible = isEmpty ? [undefined, ...candidates] : candidates
+    if (lost === undefined || !possible.every(isOlder)) continue
+    return {
+      title: text('engines.lostParallelWrite', { operation: formatOperation(lost.operation) }),
+      expected: text('engines.thatWrite'),
+      actual: formatAnswer(content.get('default')),
+    }
+  }
+  return undefined
+}
+
+const isDurable = (operation: EngineOperation): boolean =>
+  operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)
+
+export const scanOf = (columnFamily: string): EngineOperation => {
+  return { kind: 'scan', at: 'now', columnFamily, range: {}, reverse: false, limit: Infinity }
+}
+
+function inputOf(operation: EngineOperation): KeyValueInput & { readonly kind: 'put' | 'delete' } {
+  const change = operation.kind === 'write' ? operation.changes[0] : undefined
+  if (change?.kind === 'put')
+    return { kind: 'put', key: String(groupOf(change.key)), value: String(change.value.length) }
+  const key = change?.kind === 'delete' ? change.key : change?.range.start
+  return { kind: 'delete', key: String(groupOf(key ?? new Uint8Array(0))) }
+}
+
+const valueOf = (input: ReturnType<typeof inputOf>): GroupValue => (input.kind === 'put' ? input.value : null)
+
+function valuesOf(operation: EngineOperation, answer: Answer): ReadonlyMap<number, GroupValue> {
+  const values = new Map<number, GroupValue>()
+  for (const [group, keys] of groupsRead(operation)) {
+    const found =
+      operation.kind === 'get'
+        ? (answer as ReadonlyArray<Uint8Array | undefined>)
+        : (answer as readonly KeyValue[]).filter(({ key }) => groupOf(key) === group).map(({ value }) => value)
+    const lengths = new Set(found.map((value) => (value === undefined ? null : String(value.length))))
+    if (found.length < keys) lengths.add(null)
+    values.set(group, lengths.size === 1 ? [...lengths][0] : undefined)
+  }
+  return values
+}

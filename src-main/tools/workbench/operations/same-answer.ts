@@ -1,0 +1,15 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import type { Answer } from '../../../database/raw-engines/operations/operation'
+
+export function isSameAnswer(left: Answer, right: Answer): boolean {
+  if (left === undefined || right === undefined) return left === right
+  return left.length === right.length && left.every((each, index) => isSame(each, right[index]))
+}
+
+function isSame(left: Uint8Array | KeyValue | undefined, right: Uint8Array | KeyValue | undefined): boolean {
+  if (left === undefined || right === undefined) return left === right
+  if ('key' in left) return 'key' in right && isSameBytes(left.key, right.key) && isSameBytes(left.value, right.value)
+  return !('key' in right) && isSameBytes(left, right)
+}
+
+const isSameBytes = (left: Uint8Array, right: Uint8Array): boolean => Buffer.compare(left, right) === 0

@@ -1,0 +1,59 @@
+import { RealClock } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import type { RawEngine, RawReader } from '../../../database/raw-engines/raw-engine'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { isSameAnswer } from './same-answer'
+
+/** Scans are limited, because an engine may put off its compaction until the reads stop. */
+const MOST_SCANS = 12
+/** Later scans pause after each page, for a compaction that waits for timers. */
+const SCANS_WITHOUT_PAUSE = 6
+
+const clock = new RealClock()
+
+/**
+ * Starts a compaction and repeats a scan, so that the compaction ends in the middle of one.
+ *
+ * @returns the answer of the scans; if they differ, a wrong one
+ * @throws the first error of a scan, or that of the compaction
+ */
+export async function scanDuringCompaction(
+  engine: RawEngine,
+  reader: RawReader,
+  options: Parameters<RawReader['iterate']>[0],
+): Promise<readonly KeyValue[]> {
+  const scan = async (pauses = false) => {
+    const entries: KeyValue[] = []
+    const iterator = reader.iterate(options)
+    try {
+      for (let page = await iterator.nextPage(); page.length > 0; page = await iterator.nextPage()) {
+        for (const entry of page) entries.push(entry)
+        if (pauses) await endOfTurn(clock)
+      }
+    } finally {
+      await iterator.close()
+    }
+    return entries
+  }
+  const compaction = engine.compact()
+  let scansLeft = MOST_SCANS - 1
+  const stop = () => {
+    scansLeft = 0
+  }
+  const ended = compaction.then(stop, stop)
+  let first: readonly KeyValue[]
+  let other: readonly KeyValue[] | undefined
+  try {
+    first = await scan()
+    while (scansLeft > 0 && other === undefined) {
+      scansLeft -= 1
+      const again = await scan(MOST_SCANS - scansLeft > SCANS_WITHOUT_PAUSE)
+      if (!isSameAnswer(first, again)) other = again
+    }
+  } finally {
+    await ended
+  }
+  await compaction
+  // A scan that nothing disturbs decides which of the two is wrong.
+  return other !== undefined && isSameAnswer(first, await scan()) ? other : first
+}

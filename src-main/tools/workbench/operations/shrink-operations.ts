@@ -1,0 +1,210 @@
+import { noBytes } from '../../../base/bytes/bytes'
+import { Shrinker } from '../../simulation/common/shrinker'
+import { batchesOf, keyOfNumber, keysIn, numberOfKey } from '../../../database/raw-engines/operations/many-keys'
+import type { DeleteMany, PutMany } from '../../../database/raw-engines/operations/many-keys'
+import type { KeyBounds } from '../../../database/model/key-range'
+import type { ReadPoint, EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+
+/**
+ * Finds fewer and simpler operations that still fail.
+ *
+ * @param fails called one at a time
+ * @param hasTime asked after each attempt; ends the search when it returns false
+ */
+export async function shrinkOperations(
+  list: OperationList,
+  fails: (list: OperationList) => Promise<boolean>,
+  hasTime: () => boolean,
+): Promise<{ readonly list: OperationList; readonly attempts: number }> {
+  let isOver = false
+  const shrinker = new Shrinker<Operations>(list.operations, {
+    attempt: async (operations) => ((await fails({ ...list, operations })) ? operations : undefined),
+    isOver: () => isOver,
+    onProgress: () => {
+      isOver = !hasTime()
+    },
+  })
+  const attempt = (edit: (best: Operations) => Operations) => shrinker.apply([(best) => runnableOperations(edit(best))])
+
+  // A slow engine leaves time for few attempts, and many operations fail without others.
+  await attempt((best) => best.slice(-1))
+  // Most reads change nothing.
+  await attempt((best) => best.filter((each, at) => at === best.length - 1 || !('at' in each)))
+  // Later attempts then take less time.
+  const hasManyKeys = () => shrinker.best.some((each) => isMany(each) && keysIn(each) > 1)
+  while (hasManyKeys() && (await attempt((best) => best.map(halved))));
+  await shrinker.omit(
+    (best) => best,
+    (best, omitted) => runnableOperations(best.filter((each) => !omitted.has(each))),
+  )
+  await attempt(withOnePut)
+  for (let index = shrinker.best.length - 1; index >= 0 && !shrinker.isOver; index -= 1) await simplify(shrinker, index)
+  await attempt((best) => best.map((operation) => renamed(operation, (key) => key, 'default')))
+  if (!shrinker.best.some(isMany)) await attempt(withPlainKeys)
+  return { list: { ...list, operations: shrinker.best }, attempts: shrinker.attempts }
+}
+
+type Operations = readonly EngineOperation[]
+
+/** Makes one operation as simple as possible. */
+async function simplify(shrinker: Shrinker<Operations>, index: number): Promise<void> {
+  const current = () => shrinker.best[index] as EngineOperation
+  const replace = (alternatives: Operations) =>
+    shrinker.applyFirst(alternatives.map((each) => (best) => best.with(index, each)))
+
+  for (const withKeys of [firstKeys, lastKeys]) {
+    const operation = current()
+    if (!isMany(operation)) break
+    // A binary search, which assumes that more keys make no difference.
+    for (let [few, enough] = [0, keysIn(operation)]; enough - few > 1;) {
+      const middle = (few + enough) >> 1
+      if (await replace([withKeys(operation, middle)])) enough = middle
+      else few = middle
+    }
+  }
+  const write = current()
+  if (write.kind === 'write') {
+    const changesOf = (best: Operations) => (best[index] as WriteOperation).changes
+    await shrinker.omit(changesOf, (best, omitted) => {
+      const changes = changesOf(best).filter((each) => !omitted.has(each))
+      return changes.length === 0 ? undefined : best.with(index, { ...write, changes })
+    })
+  }
+  for (const simpler of simplerForms) while (await replace(simpler(current())));
+}
+
+const firstKeys = (operation: PutMany | DeleteMany, keys: number): EngineOperation => {
+  return { ...operation, to: operation.from + (keys - 1) * operation.step + 1 }
+}
+const lastKeys = (operation: PutMany | DeleteMany, keys: number): EngineOperation => {
+  return { ...operation, from: operation.from + (keysIn(operation) - keys) * operation.step }
+}
+
+type WriteOperation = Extract<EngineOperation, { readonly kind: 'write' }>
+
+const MOST_PLAIN_KEYS = 26
+/** More are shorter as a single operation. */
+const MOST_SINGLE_KEYS = 4
+const MOST_SINGLE_BYTES = 40
+
+/** Replaces the keys by `a`, `b`, … in the same order. */
+function withPlainKeys(operations: readonly EngineOperation[]): readonly EngineOperation[] {
+  const keys = new Map<string, Uint8Array>()
+  const collect = (key: Uint8Array) => {
+    keys.set(Buffer.from(key).toString('hex'), key)
+    return key
+  }
+  for (const operation of operations) renamed(operation, collect)
+  if (keys.size > MOST_PLAIN_KEYS) return []
+  const sorted = [...keys].sort(([, left], [, right]) => Buffer.compare(left, right)).map(([hex]) => hex)
+  const plainKey = (key: Uint8Array) => Uint8Array.of(0x61 + sorted.indexOf(Buffer.from(key).toString('hex')))
+  return operations.map((operation) => renamed(operation, plainKey))
+}
+
+/** @param family default: the same */
+function renamed(operation: EngineOperation, key: (key: Uint8Array) => Uint8Array, family?: string): EngineOperation {
+  const range = ({ start, end }: KeyBounds): KeyBounds => ({ start: start && key(start), end: end && key(end) })
+  const inFamily = family === undefined ? {} : { columnFamily: family }
+  switch (operation.kind) {
+    case 'write': {
+      const changes = operation.changes.map((change) =>
+        change.kind === 'delete-range'
+          ? { ...change, ...inFamily, range: range(change.range) }
+          : { ...change, ...inFamily, key: key(change.key) },
+      )
+      return { ...operation, changes }
+    }
+    case 'get':
+      return { ...operation, ...inFamily, keys: operation.keys.map(key) }
+    case 'scan':
+      return { ...operation, ...inFamily, range: range(operation.range) }
+    default:
+      return operation
+  }
+}
+
+/** Omits reads from snapshots that are not taken. Undefined if nothing is left. */
+export function runnableOperations(operations: Operations): Operations | undefined {
+  const open = new Set<ReadPoint>(['now'])
+  const left = operations.filter((operation) => {
+    if (operation.kind === 'snapshot') open.add(operation.snapshot)
+    if (operation.kind === 'release') return open.delete(operation.snapshot)
+    return !('at' in operation) || open.has(operation.at)
+  })
+  return left.length === 0 ? undefined : left
+}
+
+const isMany = (operation: EngineOperation | undefined): operation is PutMany | DeleteMany =>
+  operation?.kind === 'put-many' || operation?.kind === 'delete-many'
+
+/** As many keys, all written by the last `put-many`. Nothing if there is only one. */
+function withOnePut(operations: readonly EngineOperation[]): readonly EngineOperation[] {
+  const puts = operations.filter((operation) => operation.kind === 'put-many')
+  const last = puts.at(-1)
+  if (puts.length < 2 || last === undefined) return []
+  const to = puts.reduce((sum, put) => sum + keysIn(put), 0)
+  return operations.flatMap((operation): readonly EngineOperation[] => {
+    if (operation === last) return [{ ...last, from: 0, to, step: 1 }]
+    return operation.kind === 'put-many' ? [] : [operation]
+  })
+}
+
+/** Half of the keys. Also those that are read, so that most of them are still there. */
+function halved(operation: EngineOperation): EngineOperation {
+  const half = (key: Uint8Array) => {
+    const number = numberOfKey(key)
+    return number === undefined ? key : keyOfNumber(number >> 1)
+  }
+  if (!isMany(operation)) return renamed(operation, half)
+  const { from, to } = operation
+  return { ...operation, from: from >> 1, to: (to + 1) >> 1 }
+}
+
+/** Each returns simpler operations to try; it is called again while one of them still fails. */
+const simplerForms: ReadonlyArray<(operation: EngineOperation) => readonly EngineOperation[]> = [
+  (operation) => {
+    if (!isMany(operation) || keysIn(operation) > MOST_SINGLE_KEYS) return []
+    if (operation.kind === 'put-many' && operation.mostBytes > MOST_SINGLE_BYTES) return []
+    return [{ kind: 'write', changes: [...batchesOf(operation)].flat(), sync: false }]
+  },
+  (operation) => {
+    if (!isMany(operation)) return []
+    const { from, step, batch } = operation
+    const plain = { ...operation, from: 0, to: keysIn(operation), step: 1 }
+    return [...(from > 0 || step > 1 ? [plain] : []), ...(batch > 1 ? [{ ...operation, batch: 1 }] : [])]
+  },
+  (operation) => {
+    if (operation.kind !== 'put-many' || operation.mostBytes === 0) return []
+    const { leastBytes, mostBytes } = operation
+    return [0, mostBytes >> 1].map((bytes) => ({
+      ...operation,
+      leastBytes: Math.min(leastBytes, bytes),
+      mostBytes: bytes,
+    }))
+  },
+  (operation) =>
+    operation.kind === 'get' && operation.keys.length > 1
+      ? operation.keys.map((_, index) => ({ ...operation, keys: operation.keys.toSpliced(index, 1) }))
+      : [],
+  (operation) => (operation.kind === 'write' && operation.sync ? [{ ...operation, sync: false }] : []),
+  (operation) => {
+    if (operation.kind !== 'write') return []
+    const isLong = operation.changes.some((change) => change.kind === 'put' && change.value.length > 0)
+    const changes = operation.changes.map((change) => (change.kind === 'put' ? { ...change, value: noBytes } : change))
+    return isLong ? [{ ...operation, changes }] : []
+  },
+  (operation) => {
+    if (operation.kind !== 'write') return []
+    return operation.changes.flatMap((change, index) => {
+      if (change.kind !== 'put' || change.value.length === 0) return []
+      const shorter = [0, change.value.length >> 1].map((length) => ({
+        ...change,
+        value: change.value.slice(0, length),
+      }))
+      return shorter.map((each) => ({ ...operation, changes: operation.changes.with(index, each) }))
+    })
+  },
+  (operation) => (operation.kind === 'scan' && operation.compacting ? [{ ...operation, compacting: false }] : []),
+  (operation) => (operation.kind === 'scan' && operation.reverse ? [{ ...operation, reverse: false }] : []),
+  (operation) => (operation.kind === 'scan' && operation.limit !== Infinity ? [{ ...operation, limit: Infinity }] : []),
+]

@@ -1,0 +1,27 @@
+import type { EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+import type { RawEngineSupport } from '../../../database/raw-engines/raw-engine'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+type Support = Pick<RawEngineSupport, 'survivesProcessDeath'>
+
+const sync: EngineOperation = { kind: 'write', changes: [], sync: true }
+
+/** Adds a sync before each `kill`, if the engine may otherwise lose writes. */
+export function withSyncedKills(list: OperationList, { survivesProcessDeath }: Support): OperationList {
+  if (survivesProcessDeath) return list
+  return { ...list, operations: list.operations.flatMap((each) => (each.kind === 'kill' ? [sync, each] : [each])) }
+}
+
+/** Returns why the answers of a correct engine are unknown, if the list kills it after writes that it may lose. */
+export function unsyncedKillIn({ operations }: OperationList, { survivesProcessDeath }: Support): Text | undefined {
+  if (survivesProcessDeath) return undefined
+  let isSynced = true
+  for (const operation of operations) {
+    if (operation.kind === 'kill' && !isSynced) return text('engines.unsyncedKill')
+    if (operation.kind === 'write') isSynced = operation.sync
+    else if (operation.kind === 'put-many' || operation.kind === 'delete-many') isSynced = false
+    else if (operation.kind === 'flush' || operation.kind === 'reopen') isSynced = true
+  }
+  return undefined
+}

@@ -1,0 +1,124 @@
+import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import type { Content } from './content'
+import { contentKey, contentOf, formatDifference } from './content'
+import { answerFrom, ModelEngine } from './model'
+import type { ModelState } from './model'
+import type { Answer, ReadOperation } from '../../../database/raw-engines/operations/operation'
+import { isSameAnswer } from './same-answer'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+interface PossibleState {
+  readonly state: ModelState
+  /** The failed writes that took effect, one bit for each. */
+  readonly taken: number
+  key?: string
+}
+
+/**
+ * Batches that were written one after another, and what an engine may contain of them. After a power loss, that is a
+ * prefix of whole batches. A write that failed has taken effect or not.
+ */
+export class WriteHistory {
+  /** After 0, 1, 2, … writes. */
+  readonly #states: PossibleState[][]
+  #failures = 0
+
+  constructor(states: ReadonlyArray<readonly PossibleState[]> = [[{ state: new Map(), taken: 0 }]]) {
+    this.#states = states.map((each) => [...each])
+  }
+
+  /** Number of writes. */
+  get length(): number {
+    return this.#states.length - 1
+  }
+
+  get failures(): number {
+    return this.#failures
+  }
+
+  /** Call it before the engine gets the batch. */
+  write(changes: readonly RawWriteOperation[]): void {
+    this.#states.push(this.#now().map(({ state, taken }) => ({ state: changed(state, changes), taken })))
+  }
+
+  /** The engine reported an error for the last write. */
+  lastFailed(): void {
+    const bit = 1 << this.#failures
+    this.#failures += 1
+    const applied = this.#states.pop() ?? []
+    this.#states.push([...this.#now(), ...applied.map(({ state, taken }) => ({ state, taken: taken | bit }))])
+  }
+
+  /** The history of an engine that has lost all but the first writes. */
+  first(writes: number): WriteHistory {
+    const history = new WriteHistory(this.#states.slice(0, writes + 1))
+    history.#failures = this.#failures
+    return history
+  }
+
+  /**
+   * @param least number of writes that must be there
+   * @param most default: all
+   * @returns how many writes the content shows, at most; undefined if it is none of the possible ones
+   */
+  writesIn(content: Content, least: number, most = this.length): number | undefined {
+    const key = contentKey(content)
+    for (let writes = most; writes >= least; writes -= 1) {
+      if (this.#states[writes]?.some((each) => keyOf(each) === key) === true) return writes
+    }
+    return undefined
+  }
+
+  /** @param writes only the first ones; default: all */
+  content(writes = this.length): Content {
+    return contentOf(this.#states[writes]?.[0]?.state ?? new Map())
+  }
+
+  /** Whether the engine had to hold any key during its first writes. Empty batches and deletes need not reach its files. */
+  hadData(writes: number): boolean {
+    const hasKeys = (content: Content) => [...content.values()].some((entries) => entries.length > 0)
+    return this.#states.slice(0, writes + 1).some((_, index) => hasKeys(this.content(index)))
+  }
+
+  /** Describes a content for which {@link writesIn} returned nothing. */
+  explain(content: Content, least: number): { title: Text; expected: string; actual: string } {
+    const lost = this.writesIn(content, 0, least - 1)
+    const nearest = this.content(lost === undefined ? this.length : least)
+    const title = lost === undefined ? text('engines.neverExisted') : text('engines.lostDurable')
+    return { title, ...formatDifference(nearest, content) }
+  }
+
+  /**
+   * Whether an answer about the current state is possible. Later answers must agree with it: a failed write can still take
+   * effect, but not disappear.
+   */
+  accepts(operation: ReadOperation, answer: Answer): boolean {
+    const now = this.#now()
+    const agreeing = now.filter((each) => isSameAnswer(answerOf(each, operation), answer))
+    const isLeft = ({ taken }: PossibleState) => agreeing.some((each) => (taken & each.taken) === each.taken)
+    if (agreeing.length > 0) this.#states[this.length] = now.filter(isLeft)
+    return agreeing.length > 0
+  }
+
+  /** If the failed writes have not taken effect. */
+  answer(operation: ReadOperation): Answer {
+    const [first] = this.#now()
+    return first && answerOf(first, operation)
+  }
+
+  #now(): readonly PossibleState[] {
+    return this.#states.at(-1) ?? []
+  }
+}
+
+function changed(state: ModelState, changes: readonly RawWriteOperation[]): ModelState {
+  const model = new ModelEngine(state)
+  model.apply(changes)
+  return model.state()
+}
+
+const answerOf = ({ state }: PossibleState, operation: ReadOperation): Answer =>
+  answerFrom(state.get(operation.columnFamily), operation)
+
+const keyOf = (each: PossibleState): string => (each.key ??= contentKey(contentOf(each.state)))

@@ -1,0 +1,35 @@
+import { explainsFailure, MOST_DEFECTS } from '../user-code/common/defect-signature'
+import { conformanceRuleOf } from './finding-file'
+import { signatureOfFinding } from './finding-signature'
+import type { KeepGoing } from './process/engine-job'
+import type { Finding, RunName, RunResult } from './run-events'
+
+/** Executes a run, and after each crash retries it without the rule or kind of operation that crashed. */
+export async function runPastCrashes(
+  run: RunName,
+  work: (keepGoing: KeepGoing) => Promise<RunResult>,
+): Promise<RunResult> {
+  const findings: Finding[] = []
+  const avoided: string[] = []
+  let [checks, tookMs] = [0, 0]
+  for (;;) {
+    const result = await work({ avoided: [...avoided] })
+    checks += result.checks
+    tookMs += result.tookMs
+    for (const finding of result.findings) {
+      const signature = signatureOfFinding(run, finding)
+      if (!findings.some((each) => explainsFailure(signatureOfFinding(run, each), signature))) findings.push(finding)
+    }
+    const crashed = result.findings.find(({ crash }) => crash !== undefined)
+    const cause = crashed && (conformanceRuleOf(run, crashed) ?? signatureOfFinding(run, crashed).needs[0])
+    if (cause === undefined || avoided.includes(cause) || avoided.length >= MOST_DEFECTS) {
+      const isFull = run !== 'conformance' && result.findings.length >= MOST_DEFECTS
+      // This run has no seeds to continue with.
+      const hasStopped = run === 'resources' && findings.length > 0
+      const endedEarly = result.endedEarly === true || crashed !== undefined || isFull || hasStopped
+      // Skipping a rule does not hide the defects of other rules.
+      return { ...result, findings, checks, tookMs, endedEarly, leftOut: run === 'conformance' ? [] : avoided }
+    }
+    avoided.push(cause)
+  }
+}

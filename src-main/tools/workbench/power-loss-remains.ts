@@ -1,0 +1,90 @@
+import type { ChangeFate, Fate } from '../../base/env/simulated'
+import { toBase64 } from '../stepping/common/composed-request'
+import { compress, expand } from '../../base/bytes/compression'
+import { english, text } from '../../words/text'
+import type { FileTree } from './recording/file-tree'
+
+/** A system call that was not yet synced when the power was lost. */
+export interface UnsyncedCall {
+  /** Such as `pwrite64("000003.log", length=48, offset=0)`. */
+  readonly call: string
+  readonly fate: Fate
+  /** The bytes of the file that a torn write has not reached, such as `512..1024, 2048..2100`. */
+  readonly missing?: string | undefined
+}
+
+/** The state of an engine's directory after a power loss, before the engine opened it again. */
+export interface PowerLossRemains {
+  /** In their order. */
+  readonly calls: readonly UnsyncedCall[]
+  /** The paths are relative to the directory. `bytes` is the length of a file; a folder has none. */
+  readonly files: ReadonlyArray<{ readonly path: string; readonly bytes?: number | undefined }>
+  /** The content of each file, as gzip in Base64. It is dropped once the files are saved. */
+  readonly contents?: readonly string[] | undefined
+  /** The folder in which they are saved. */
+  readonly savedIn?: string | undefined
+}
+
+/** The names in {@link PowerLossRemains.savedIn}. */
+export const remainsNames = { directory: 'directory', calls: 'system-calls.txt' } as const
+
+/** The program keeps a record of its own beside the folder that the engine gets. */
+const OWN_FOLDER = 'data/'
+
+/**
+ * Serializes a crashed disk for another process.
+ *
+ * @param tree the files below `root` after the power loss
+ * @param callNames by the number of a change; without a name, that of the operation of `disk` is shown
+ */
+export async function packRemains(
+  root: string,
+  tree: FileTree,
+  fates: readonly ChangeFate[],
+  callNames?: ReadonlyMap<number, string>,
+): Promise<PowerLossRemains> {
+  const prefix = `${root}/${OWN_FOLDER}`
+  const nameOf = (path: string) => JSON.stringify(path.slice(prefix.length))
+  const calls = fates
+    .filter(({ cause }) => cause.path.startsWith(prefix))
+    .map(({ cause, written, size, fate, missing }) => {
+      const words = [nameOf(cause.path)]
+      if (cause.otherPath !== undefined) words.push(nameOf(cause.otherPath))
+      if (written !== undefined) words.push(`length=${String(written.length)}`, `offset=${String(written.position)}`)
+      if (size !== undefined) words.push(`length=${String(size)}`)
+      return {
+        call: `${callNames?.get(cause.number) ?? cause.operation}(${words.join(', ')})`,
+        fate,
+        missing: missing?.map((range) => range.join('..')).join(', '),
+      }
+    })
+  const own = [...tree].filter(([path]) => path.startsWith(OWN_FOLDER))
+  return {
+    calls,
+    files: own.map(([path, content]) => ({ path: path.slice(OWN_FOLDER.length), bytes: content?.length })),
+    contents: await Promise.all(
+      own.map(async ([, content]) => (content ? toBase64(await compress(content, 'gzip')) : '')),
+    ),
+  }
+}
+
+/** One line for each call, with its fate first. */
+export function callLines(calls: readonly UnsyncedCall[]): readonly string[] {
+  return calls.map(({ call, fate, missing }) => {
+    const line = `${english(text(`engines.fate.${fate}`)).padEnd(10)} ${call}`
+    return missing === undefined ? line : `${line} ${english(text('engines.missingBytes', { ranges: missing }))}`
+  })
+}
+
+/** The folder in which remains are saved: the engine's directory, and the list of calls. */
+export async function remainsFolder({ calls, files, contents = [] }: PowerLossRemains): Promise<FileTree> {
+  const tree = new Map<string, Uint8Array | undefined>([[remainsNames.directory, undefined]])
+  for (const [index, { path, bytes }] of files.entries()) {
+    // The list comes from the process of the engine, so it must not lead out of the folder.
+    if (path.split(/[/\\]/).includes('..')) continue
+    const packed = Uint8Array.from(atob(contents[index] ?? ''), (each) => each.charCodeAt(0))
+    tree.set(`${remainsNames.directory}/${path}`, bytes === undefined ? undefined : await expand(packed, 'gzip', bytes))
+  }
+  const lines = [`# ${english(text('engines.unsyncedCalls'))}`, ...callLines(calls)]
+  return tree.set(remainsNames.calls, new TextEncoder().encode(`${lines.join('\n')}\n`))
+}

@@ -1,0 +1,258 @@
+import type { Clock } from '../../../base/env'
+import { SilenceWatchdog } from '../../../base/env/time/silence'
+import { untilAborted } from '../../../base/env/until-aborted'
+import { outputExcerpt } from '../../../base/strings/output-excerpt'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ErrorDetail } from '../../../base/errors/sandbox-error'
+import { withoutMiddleSteps } from '../common/finding-steps'
+import type { FindingStep } from '../common/finding-steps'
+import { english, text } from '../../../words/text'
+import type { Text, TextValue } from '../../../words/text'
+import type { EngineOutput } from '../common/engine-output'
+import { OutputLog } from '../common/engine-output'
+import { withoutDirectory } from '../operations/engine-error'
+import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent, RunResult, TestedEngineView } from '../run-events'
+
+/** An engine that does not answer for so long is stuck. Without the time in which it waited for a processor. */
+const SILENT_MS = 10_000
+/** For the start of the process, before it loads the engine. It is long because the disk can be busy. */
+const START_MS = 60_000
+
+/** Runs a job with the engine's code: a process, or a worker of a browser. */
+export interface JobProcess {
+  /** The events of the process, until it ends. */
+  readonly events: AsyncIterable<ProcessEvent>
+  /** Ends a pause. */
+  proceed(): void
+  /** Also what the engine has started. May be called again. */
+  kill(): void
+  /** How long it has waited for a processor since the last call, if the system says so. */
+  readonly waitedMs?: () => Promise<number>
+  /** Its signal or status, after its last output. */
+  readonly ended: Promise<string>
+}
+
+export interface AttemptOptions {
+  readonly clock: Clock
+  readonly onEvent: (event: ProcessEvent) => void
+  /** The engine's process continues when it resolves. Default: at once. */
+  readonly onPause?: (() => Promise<void>) | undefined
+  /** Receives the output of the engine. */
+  readonly onOutput?: ((output: EngineOutput) => void) | undefined
+  /** Whether findings have all output of the engine, which can be many megabytes. */
+  readonly keepsAllOutput?: boolean | undefined
+  /** Whether the engine may be silent for any time, because it can be at a breakpoint. */
+  readonly isUnlimited?: boolean | undefined
+  readonly signal: AbortSignal
+}
+
+export interface JobAttempt {
+  readonly observed: TestedEngineView | undefined
+  readonly findings: readonly Finding[]
+  readonly checks: number
+  readonly notes: readonly TextValue[]
+  readonly skipped: TextValue | undefined
+  /** Set if the engine crashed or hung where it has not promised to survive. */
+  readonly endedEarly?: true
+  /** If the process ended before its run did. Without a status, it was killed because it did not answer. */
+  readonly end: { readonly status: string | undefined } | undefined
+  readonly lastOperation: TextValue
+  /** The operations of its last attempt, if the job reports all of them. */
+  readonly calls: readonly TextValue[]
+  /** The varied settings of its last operation. */
+  readonly settings?: ChosenSettings | undefined
+  /** The important lines of what it printed last. */
+  readonly output: string
+  /** The full output, if `keepsAllOutput` is set. */
+  readonly allOutput: string | undefined
+}
+
+/** @throws SandboxError of an engine that does not load or open; CANCELLED */
+export async function attemptJob(
+  start: (onOutput: (text: string) => void) => Promise<JobProcess>,
+  { clock, onEvent, onPause, onOutput, keepsAllOutput = false, isUnlimited = false, signal }: AttemptOptions,
+): Promise<JobAttempt> {
+  if (signal.aborted) throw interrupted()
+  let log = new OutputLog()
+  let failedLog: OutputLog | undefined
+  const addOutput = (output: EngineOutput) => {
+    log.add(output)
+    onOutput?.(output)
+  }
+  const allOutputOf = (of: OutputLog) => (keepsAllOutput ? of.fileText || undefined : undefined)
+  const withOutput = (finding: Finding, of: OutputLog): Finding => {
+    const output = of.excerpts
+    return output.length === 0 ? finding : { ...finding, output, allOutput: allOutputOf(of) }
+  }
+  const engine = await start((printed) => {
+    addOutput({ printed })
+  })
+  const stop = () => {
+    engine.kill()
+  }
+  signal.addEventListener('abort', stop)
+  if (signal.aborted) stop()
+  const aborted = untilAborted(signal)
+  let isSilent = false
+  const silence = new SilenceWatchdog(clock, engine.waitedMs ?? (() => Promise.resolve(0)), () => {
+    if (isUnlimited) return
+    isSilent = true
+    stop()
+  })
+  silence.begin(START_MS)
+  const findings: Finding[] = []
+  const heldLogs: OutputLog[] = []
+  const notes: TextValue[] = []
+  let excuse: CrashExcuse | undefined
+  let settings: ChosenSettings | undefined
+  let observed: TestedEngineView | undefined
+  let last: ProcessEvent | undefined
+  let lastOperation: TextValue = text('engines.itsStart')
+  let calls: TextValue[] = []
+  let status: string
+  try {
+    for await (const event of engine.events) {
+      // An endless loop can print, too.
+      if (event.kind === 'printed') {
+        addOutput(event.output)
+        continue
+      }
+      if (event.kind === 'calling') {
+        calls.push(event.operation)
+        continue
+      }
+      if (event.kind === 'attempt') calls = []
+      silence.end()
+      last = event
+      if (event.kind === 'refused') break
+      if (event.kind === 'paused') {
+        await Promise.race([onPause?.(), aborted])
+        engine.proceed()
+      }
+      silence.begin(SILENT_MS)
+      if (event.kind === 'opened') observed = event.engine
+      if (event.kind === 'attempt') log = new OutputLog()
+      if (event.kind === 'attempt-failed') failedLog = log
+      if (event.kind === 'finding-held') {
+        heldLogs.push(failedLog ?? log)
+        failedLog = undefined
+      }
+      if (event.kind === 'finding') {
+        const finding = withOutput(event.finding, heldLogs.shift() ?? failedLog ?? log)
+        findings.push(finding)
+        // A thorough search reports the same attempt again at its end.
+        failedLog = finding.shortened === undefined ? undefined : failedLog
+      }
+      if (event.kind === 'note') notes.push(event.note)
+      if (event.kind === 'progress') {
+        lastOperation = event.doing
+        excuse = event.excuse
+        // A recorded process does not report its settings.
+        settings = event.settings ?? settings
+      }
+      onEvent(event.kind === 'finding' ? { ...event, finding: findings.at(-1) ?? event.finding } : event)
+    }
+  } finally {
+    silence.end()
+    signal.removeEventListener('abort', stop)
+    // After a crash, processes that the engine has started still run.
+    stop()
+    // The host removes its files.
+    status = await engine.ended
+  }
+  if (signal.aborted) throw interrupted()
+  if (last?.kind === 'refused') {
+    const { code, text: said, message, details, advice } = SandboxError.deserialize(last.error)
+    throw new SandboxError(code, said === undefined ? message : withoutDirectory(said), { details, advice })
+  }
+  const output = outputExcerpt(log.printed)
+  const isDone = last?.kind === 'ended' || last?.kind === 'skipped'
+  const end = isDone ? undefined : { status: isSilent ? undefined : status }
+  if (end !== undefined && excuse !== undefined) {
+    notes.push(text('engines.excusedCrash', { crash: endText(end, lastOperation), excuse: excuse.note }))
+    return {
+      observed,
+      findings,
+      checks: excuse.checks,
+      notes,
+      skipped: undefined,
+      endedEarly: true,
+      end: undefined,
+      lastOperation,
+      calls,
+      output,
+      allOutput: undefined,
+    }
+  }
+  return {
+    observed,
+    findings,
+    checks: last?.kind === 'ended' ? last.checks : 0,
+    notes: last?.kind === 'ended' ? [...(last.notes ?? []), ...notes] : notes,
+    skipped: last?.kind === 'skipped' ? last.reason : undefined,
+    end,
+    lastOperation,
+    calls,
+    settings,
+    output,
+    allOutput: allOutputOf(log),
+  }
+}
+
+/**
+ * The result of an attempt to observe an engine.
+ *
+ * @throws SandboxError ENGINE_OPEN_FAILED if the engine ended its process before that, with `end`, `doing` and `output` in the
+ * details
+ */
+export function observedBy({ observed, end, lastOperation, output }: JobAttempt): TestedEngineView | undefined {
+  if (end === undefined || observed !== undefined) return observed
+  const [what, printed] = [endText(end, lastOperation), output.trim()]
+  const words = printed === '' ? what : text('engines.lastMessages', { what, output: printed })
+  const details = { end: end.status ?? null, doing: lastOperation as ErrorDetail, output: printed }
+  throw new SandboxError('ENGINE_OPEN_FAILED', words, { details })
+}
+
+/**
+ * A crash or an endless loop is a finding, too.
+ *
+ * @param again repeats the attempt with a report of each operation, to name the one that did it
+ */
+export async function resultOf(
+  attempt: JobAttempt,
+  again: (() => Promise<JobAttempt>) | undefined,
+): Promise<Omit<RunResult, 'tookMs'>> {
+  let shown = attempt
+  if (attempt.end !== undefined && again !== undefined) {
+    const repeated = await again()
+    // A crash may not happen again, and still counts. But an engine can seem silent because the disk is busy.
+    if (repeated.end !== undefined || attempt.end.status === undefined) shown = repeated
+  }
+  const { findings, checks, notes, skipped, end, lastOperation, output, allOutput } = shown
+  if (end === undefined)
+    return { findings, checks, notes, skipped, ...(shown.endedEarly === true && { endedEarly: true }) }
+  const crash: Finding = {
+    title: endText(end, lastOperation),
+    steps: stepsToCrash(shown),
+    details: output.trim() === '' ? [] : output.trim().split('\n'),
+    crash: { end: end.status, doing: lastOperation },
+    allOutput,
+    settings: shown.settings,
+  }
+  return { findings: [...findings, crash], checks, notes, skipped }
+}
+
+function stepsToCrash({ calls, lastOperation }: JobAttempt): readonly FindingStep[] {
+  // The title of a rule comes before its calls.
+  const isRule = calls[0] === lastOperation && calls.at(-1) !== lastOperation
+  const operations = calls.length === 0 ? [lastOperation] : calls.slice(isRule ? 1 : 0)
+  const different = operations.filter((operation, at) => english(operation) !== english(operations[at + 1] ?? ''))
+  return withoutMiddleSteps(different.map((operation) => ({ operation })))
+}
+
+const interrupted = (): SandboxError => new SandboxError('CANCELLED', text('engines.interrupted'))
+
+function endText({ status }: { readonly status: string | undefined }, doing: TextValue): Text {
+  const did = status === undefined ? text('engines.silent') : text('engines.ended', { end: status })
+  return text('engines.during', { did, doing })
+}

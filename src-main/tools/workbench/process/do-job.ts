@@ -1,0 +1,260 @@
+import type { openRawEngine } from '../../../database/cluster/engines/open-raw-engine'
+import type { RawEngineSpec, UserEngine } from '../../../database/cluster/engines/user-engine'
+import type { EngineWatcher } from '../../../database/raw-engines/module/engine-watcher'
+import type { EngineModule } from '../../../database/raw-engines/module/storage-engine'
+import { formatOperations, parseOperations } from '../../../database/raw-engines/operations/operation-text'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { english, text } from '../../../words/text'
+import type { Text, TextValue } from '../../../words/text'
+import { explainMissingMethods } from '../missing-methods'
+import { observeCapabilities, writeBeforeKill } from '../observe-capabilities'
+import type { OpenObserved } from '../observe-engine'
+import { observeEngine } from '../observe-engine'
+import type { EnginePlace } from '../operations/engine-place'
+import { runRecorded } from '../recording/recorded-run'
+import type { CrashExcuse, Finding, ProcessEvent } from '../run-events'
+import type { TracedEngine } from '../recording/traced-engine'
+import type { Runs, TestedEngine } from '../runs/run'
+import type { EngineJob } from './engine-job'
+import type { TaskContext } from '../task'
+import { VariedSettings } from '../varied-settings'
+import { JobStops } from './job-stops'
+import type { JobStopsParts } from './job-stops'
+import { prepareTask } from './prepare-task'
+
+const REPORT_EVERY_MS = 100
+/** For random operations, if the user sets no limit. */
+const RANDOM_MS = 10_000
+/** Each list of `volume` takes seconds, and the first four all differ in kind. */
+const VOLUME_MS = 15_000
+/** A comparison uses two at the same time. */
+const KEPT_DIRECTORIES = 2
+
+/** Where the engine's code runs: a process of its own, or a worker of a browser. */
+export interface JobSurroundings {
+  readonly env: TaskContext['env']
+  readonly stopwatch: TaskContext['stopwatch']
+  readonly runs: Runs
+  readonly openRawEngine: typeof openRawEngine
+  loadUserEngine(engine: UserEngine): Promise<EngineModule>
+  /** Does the job in a process that strace observes. */
+  recordEngine(job: EngineJob): Promise<void>
+  /** Starts a process for a job with `traced`, under strace with these options. */
+  traceEngine(job: EngineJob, options: readonly string[], watcher: EngineWatcher): TracedEngine
+  /** Does the job in that process. */
+  answerTracedRequests(place: EnginePlace): Promise<void>
+  post(event: ProcessEvent): void
+  readonly usage?: TaskContext['usage']
+  /** Undefined in a browser, where no debugger can attach. */
+  readonly findProcess?: JobStopsParts['findProcess']
+  /** Lets the listener receive what a module prints with `console`. */
+  readonly captureConsole?: ((listener: (printed: string) => void) => void) | undefined
+  /** Resolves when the host ends a pause. */
+  untilProceed(): Promise<unknown>
+}
+
+/** Never rejects. The engine can still run afterwards: end its process. */
+export async function doJob(job: EngineJob, surroundings: JobSurroundings): Promise<void> {
+  try {
+    await run(job, surroundings)
+  } catch (thrown) {
+    surroundings.post({ kind: 'refused', error: SandboxError.from(thrown).serialize() })
+  }
+}
+
+async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void> {
+  const { env, stopwatch, runs, openRawEngine, loadUserEngine, recordEngine, post, usage, untilProceed } = surroundings
+  const { clock, disk } = env
+  const pause = async () => {
+    post({ kind: 'paused' })
+    await untilProceed()
+  }
+  const { findProcess } = surroundings
+  const stops = job.debugging && findProcess && new JobStops(job.debugging, { clock, findProcess, post, pause })
+  let current: () => TextValue = () => text('engines.itsStart')
+  /** The index of the current operation in its attempt. */
+  let at = -1
+  const currentWords = () => {
+    const now = current()
+    return typeof now === 'string' ? now.slice(0, 200) : now
+  }
+  const onOutput = (printed: string) => {
+    post({ kind: 'printed', output: { printed, during: currentWords(), at } })
+  }
+  surroundings.captureConsole?.(onOutput)
+  const beginAttempt = () => {
+    current = () => text('engines.itsStart')
+    at = -1
+    post({ kind: 'attempt' })
+  }
+  // A run would mistake the error for a wrong answer, or for detected damage. The host ends the job.
+  const onBrokenProtocol = (error: SandboxError) => {
+    post({ kind: 'refused', error: error.serialize() })
+  }
+  let directories = 0
+  const directory = async () => {
+    directories += 1
+    const pathOf = (number: number) => `${job.directory}/${String(number)}`
+    // A run can need thousands.
+    if (directories > KEPT_DIRECTORIES) await disk.remove(pathOf(directories - KEPT_DIRECTORIES)).catch(() => undefined)
+    await disk.makeDirectory(pathOf(directories))
+    return pathOf(directories)
+  }
+  // Only an open engine says what can be varied.
+  let varied = new VariedSettings(job)
+  const openOf =
+    (spec: RawEngineSpec): OpenObserved =>
+    ({ disk: place = disk, columnFamilies = [], ...options }) =>
+      openRawEngine(spec === job.engine ? varied.engine : spec, {
+        ...{ disk: place, columnFamilies, observed: job.observed?.observed, ...options },
+        watcher: { onOutput, onBrokenProtocol, stops },
+        // A rule of `conformance` can need thousands of calls.
+        onAnswer: () => {
+          reportProgress(false)
+        },
+      })
+  const load = async (spec: RawEngineSpec): Promise<TestedEngine> => {
+    const open = openOf(spec)
+    const known = spec === job.engine && job.observed !== undefined ? { ...job.observed, open } : undefined
+    // `stops` needs a first opening to learn which program the command starts.
+    if (known !== undefined && stops === undefined) return known
+    const place = await directory()
+    await disk.makeDirectory(`${place}/data`)
+    const observed = await observeEngine(open, place)
+    return known ?? observed
+  }
+  let reportedMs = -Infinity
+  let length = { done: 0, total: undefined as number | undefined }
+  let excuse: CrashExcuse | undefined
+  const reportProgress = (isAlways: boolean) => {
+    const nowMs = stopwatch.monotonicMs()
+    if (!isAlways && nowMs - reportedMs < REPORT_EVERY_MS) return
+    reportedMs = nowMs
+    post({ kind: 'progress', ...length, doing: currentWords(), excuse, settings: varied.chosen })
+  }
+  const calling = (operation: TextValue) => {
+    if (job.everyOperation) post({ kind: 'calling', operation })
+  }
+  const doing = (operation: () => TextValue, itsExcuse?: CrashExcuse) => {
+    // The host must never excuse the wrong operation.
+    const isAlways = job.everyOperation || excuse !== undefined || itsExcuse !== undefined
+    current = operation
+    at += 1
+    stops?.reach(english(currentWords()))
+    excuse = itsExcuse
+    reportProgress(isAlways)
+    if (job.everyOperation) calling(currentWords())
+  }
+  reportProgress(true)
+  if (job.recorded !== undefined) {
+    await runRecorded(parseOperations(job.recorded), job.directory, { open: openOf(job.engine), disk, doing })
+    return
+  }
+  if (job.traced !== undefined) {
+    const { columnFamilies } = job.traced
+    const open = () => openOf(job.engine)({ directory: job.directory, columnFamilies })
+    await surroundings.answerTracedRequests({ open })
+    return
+  }
+  if (job.run === 'write-and-die' || job.run === 'observe') {
+    const observation = {
+      ...{ engine: job.engine, env, open: openOf(job.engine), loadUserEngine, directory: job.directory },
+      doing: (experiment: Text) => {
+        doing(() => experiment)
+      },
+    }
+    if (job.run === 'observe') {
+      for await (const view of observeCapabilities(observation)) post({ kind: 'opened', engine: view })
+    } else {
+      await writeBeforeKill(observation)
+      post({ kind: 'ended', checks: 0 })
+    }
+    return
+  }
+  const engine = await load(job.engine)
+  varied = new VariedSettings(job, engine.declared.vary)
+  if (varied.chosen !== undefined) reportProgress(true)
+  const task = await prepareTask(job.run, runs, load)
+  if (task === undefined) {
+    post({ kind: 'skipped', reason: text('engines.noRun') })
+    return
+  }
+  const startedMs = clock.monotonicMs()
+  let timeMs = job.timeMs ?? (job.run === 'volume' ? VOLUME_MS : RANDOM_MS)
+  const remainingMs = () => (job.seed === undefined ? startedMs + timeMs - clock.monotonicMs() : Infinity)
+  const seeds = function* () {
+    if (job.seed !== undefined) yield job.seed
+    else {
+      for (let seed = 1; remainingMs() > 0; seed += 1) {
+        varied.choose(seed)
+        // The host names the settings if the engine crashes.
+        if (varied.chosen !== undefined) reportProgress(true)
+        yield seed
+      }
+    }
+  }
+  const report = (finding: Finding) => {
+    post({ kind: 'finding', finding: varied.addTo(explainMissingMethods(finding, engine)) })
+  }
+  for (const note of varied.notes) post({ kind: 'note', note })
+  /** For another process, which must open the engine with the same settings. */
+  const jobIn = (place: string): EngineJob => ({
+    ...job,
+    engine: varied.engine,
+    directory: place,
+    debugging: undefined,
+  })
+  const noted = new Set<string>()
+  beginAttempt()
+  stops?.begin()
+  const outcome = await task({
+    engine,
+    isExecutable: typeof job.engine === 'object' && 'command' in job.engine,
+    env: stops === undefined ? env : { ...env, clock: stops.clock },
+    fileSystem: job.fileSystem ?? 'ext4',
+    stopwatch,
+    seeds,
+    remainingMs,
+    limitMs: job.timeMs,
+    keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeMs += ms) },
+    directory,
+    record: (list, place) => recordEngine({ ...jobIn(place), recorded: formatOperations(list) }),
+    trace: (place, columnFamilies, options, onPrinted) =>
+      surroundings.traceEngine({ ...jobIn(place), traced: { columnFamilies } }, options, {
+        onOutput: onPrinted,
+        onBrokenProtocol,
+        // No debugger can attach to a process that strace traces.
+        stops: undefined,
+      }),
+    reportOutput: (output) => {
+      post({ kind: 'printed', output })
+    },
+    doing,
+    calling,
+    beginAttempt,
+    keepAttempt: () => {
+      post({ kind: 'attempt-failed' })
+    },
+    holdFinding: () => {
+      post({ kind: 'finding-held' })
+    },
+    progress: (done, total) => {
+      length = { done, total }
+    },
+    report,
+    note: (note) => {
+      if (!noted.has(note.id)) post({ kind: 'note', note })
+      noted.add(note.id)
+    },
+    post,
+    usage,
+    pause,
+    isDebugged: stops !== undefined,
+  }).catch((thrown: unknown) => {
+    if (!SandboxError.is(thrown) || !thrown.code.startsWith('ENGINE_')) throw thrown
+    // The engine loads: the other runs can explain more.
+    report({ title: thrown.words, steps: [{ operation: currentWords() }] })
+    return { checks: 0 }
+  })
+  post('skipped' in outcome ? { kind: 'skipped', reason: outcome.skipped } : { kind: 'ended', ...outcome })
+}

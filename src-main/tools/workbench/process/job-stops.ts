@@ -1,0 +1,103 @@
+import type { Clock } from '../../../base/env'
+import type { InputReader } from '../../../base/env/real'
+import type { DebuggerStops } from '../../../database/raw-engines/module/engine-watcher'
+import type { ProcessEvent } from '../run-events'
+import type { Debugging } from './engine-job'
+
+const LOOK_EVERY_MS = 50
+/** For `go run` or `cargo run`, which may compile first. */
+const MOST_LOOKS = 600
+
+export interface JobStopsParts {
+  readonly clock: Clock
+  /** Finds the process behind a command. Default: the process of the job, which runs modules. */
+  findProcess(command?: number): Promise<InputReader>
+  post(event: ProcessEvent): void
+  /** Resolves when the user continues. */
+  pause(): Promise<void>
+}
+
+/** Names the engine's process, and pauses before the operation that the user wants to debug. */
+export class JobStops implements DebuggerStops {
+  readonly isUnlimited: boolean
+  /** For the limits of a run. It stops at the first pause: from then on, the engine can be at a breakpoint. */
+  readonly clock: Clock
+  readonly #stop: Debugging['stop']
+  readonly #parts: JobStopsParts
+  readonly #counts = new Map<string, number>()
+  #hasBegun = false
+  #isAtStop = false
+  #mustPause = false
+  #paused = Promise.resolve()
+  #stoppedMs: number | undefined
+  /** The process that was started last. */
+  #command: number | undefined
+  /** The name of the program that has answered `open`. */
+  #engineName: string | undefined
+
+  constructor({ isUnlimited, stop }: Debugging, parts: JobStopsParts) {
+    this.isUnlimited = isUnlimited
+    this.#stop = stop
+    this.#parts = parts
+    const { clock } = parts
+    this.clock = {
+      wallTimeMs: () => clock.wallTimeMs(),
+      monotonicMs: () => this.#stoppedMs ?? clock.monotonicMs(),
+      setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
+      setRepeatingTimer: (periodMs, callback) => clock.setRepeatingTimer(periodMs, callback),
+      atEndOfTurn: (callback) => clock.atEndOfTurn(callback),
+      sleep: (delayMs, signal) => clock.sleep(delayMs, signal),
+    }
+  }
+
+  /** Earlier openings only show which program the command starts. */
+  begin(): void {
+    this.#hasBegun = true
+  }
+
+  /** Call it before each operation. */
+  reach(doing: string): void {
+    const count = (this.#counts.get(doing) ?? 0) + 1
+    this.#counts.set(doing, count)
+    this.#parts.post({ kind: 'reached', place: { doing, count } })
+    const stop = this.#stop
+    this.#isAtStop = typeof stop === 'object' && stop.doing === doing && stop.count === count
+    this.#mustPause = this.#isAtStop
+  }
+
+  async beforeOpen(pid?: number): Promise<void> {
+    this.#command = pid
+    if (!this.#hasBegun) return
+    // A module stays in the process to which the debugger is attached.
+    const isNew = pid !== undefined || this.#stoppedMs === undefined
+    if (isNew && (this.#isAtStop || this.#stop === 'each-process')) this.#mustPause = true
+    await this.beforeCall()
+    if (pid === undefined) await this.afterOpen()
+  }
+
+  async afterOpen(): Promise<void> {
+    const { pid, name } = await this.#parts.findProcess(this.#command)
+    this.#engineName = name
+    if (this.#hasBegun) this.#parts.post({ kind: 'process', pid })
+  }
+
+  beforeCall(): Promise<void> {
+    if (this.#mustPause) this.#paused = this.#pause()
+    this.#mustPause = false
+    return this.#paused
+  }
+
+  async #pause(): Promise<void> {
+    const { clock, findProcess, post, pause } = this.#parts
+    this.#stoppedMs ??= clock.monotonicMs()
+    let found = await findProcess(this.#command)
+    // The command may not have started the engine yet.
+    const isOther = () => found.name !== undefined && this.#engineName !== undefined && found.name !== this.#engineName
+    for (let looks = 0; looks < MOST_LOOKS && isOther(); looks += 1) {
+      await clock.sleep(LOOK_EVERY_MS)
+      found = await findProcess(this.#command)
+    }
+    post({ kind: 'waiting', pid: found.pid })
+    await pause()
+  }
+}

@@ -1,0 +1,46 @@
+import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
+import { parseOperations } from '../../../database/raw-engines/operations/operation-text'
+import { bench } from '../bench/bench'
+import { replay } from '../replay/replay'
+import type { RunName } from '../run-events'
+import { compareWith, upgradeFrom } from '../runs/compare'
+import type { Runs, TestedEngine } from '../runs/run'
+import { explainingStrict } from '../runs/strict-findings'
+import type { Task } from '../task'
+import type { EngineTask } from './engine-job'
+
+/**
+ * @returns undefined if the run does not exist
+ * @throws SandboxError of an engine that does not load; RUN_FILE_INVALID
+ */
+export async function prepareTask(
+  task: RunName | EngineTask,
+  runs: Runs,
+  load: (engine: RawEngineSpec) => Promise<TestedEngine>,
+): Promise<Task | undefined> {
+  if (typeof task === 'string') return task in runs ? explainingStrict(runs[task]) : undefined
+  switch (task.kind) {
+    case 'compare':
+      return compareWith(await load(task.other))
+    case 'upgrade':
+      return upgradeFrom(await load(task.other))
+    case 'replay':
+      return replay(parseOperations(task.operations), task.stepping)
+    case 'repeat': {
+      const operations = task.operations === undefined ? undefined : parseOperations(task.operations)
+      const { rule, isShortening, isThorough } = task
+      const run = explainingStrict(runs[task.run])
+      return (context) =>
+        run({
+          ...context,
+          operations,
+          rule,
+          isShortening,
+          isThorough,
+          fileSystem: task.fileSystem ?? context.fileSystem,
+        })
+    }
+    case 'bench':
+      return bench(task.workloads)
+  }
+}

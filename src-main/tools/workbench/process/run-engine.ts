@@ -1,0 +1,137 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+import { childEnvironment, closeSoonAfterExit, processorWait } from '../../../base/env/real'
+import { isDenied } from '../../../base/env/real/processes/confining-options'
+import { endOfChild, hasProcessGroups, killProcessGroup } from '../../../base/env/real/processes/process-group'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { ProcessEvent, RunResult, TestedEngineView } from '../run-events'
+import type { JobAttempt, AttemptOptions, JobProcess } from './attempt-job'
+import { attemptJob, observedBy, resultOf } from './attempt-job'
+import { confinementOf } from './confinement'
+import type { EngineJob, Observation, ProcessJob } from './engine-job'
+import { text } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+
+export interface RunEngineOptions extends AttemptOptions {
+  /** Absolute path of `engine-process.cjs`. */
+  readonly program: string
+  readonly job: Omit<EngineJob, 'everyOperation'>
+}
+
+export interface ObserveEngineOptions extends Omit<RunEngineOptions, 'job'> {
+  readonly job: Pick<EngineJob, 'engine' | 'directory'>
+}
+
+/**
+ * Finds out what an engine can do, in processes of its own.
+ *
+ * @throws SandboxError the error of an engine that does not load or open, or ends its process (`end`, `doing` and `output` in
+ * the details); CANCELLED
+ */
+export async function observeInProcesses({ job, ...options }: ObserveEngineOptions): Promise<TestedEngineView> {
+  const observe = async (directory: string, nodeOptions: readonly string[]): Promise<TestedEngineView> => {
+    const attempt = async (run: Observation) =>
+      observedBy(await runOnce({ ...options, job: { ...job, directory, run }, nodeOptions }, true))
+    if (typeof job.engine !== 'string') await attempt('write-and-die')
+    return (await attempt('observe')) as TestedEngineView
+  }
+  const confinement = confinementOf(job.engine, options.program, job.directory)
+  let unconfined: TextValue | undefined = 'unconfined' in confinement ? confinement.unconfined : undefined
+  if ('options' in confinement) {
+    try {
+      return await observe(`${job.directory}/confined`, confinement.options)
+    } catch (thrown) {
+      if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
+      // It may have native code.
+      unconfined = SandboxError.from(thrown).words
+    }
+  }
+  return { ...(await observe(job.directory, [])), unconfined }
+}
+
+/**
+ * Runs the engine in a process of its own, and again if it crashes or does not answer ({@link resultOf}).
+ *
+ * @throws SandboxError the error of an engine that does not load or open; CANCELLED
+ */
+export async function runEngine(options: RunEngineOptions): Promise<RunResult> {
+  const { clock, job, program } = options
+  const startedMs = clock.monotonicMs()
+  const confinement = confinementOf(job.engine, program, job.directory)
+  const task = typeof job.run === 'string' ? { kind: 'repeat', run: job.run } : job.run
+  // Other tasks use other engines, or measure the time.
+  const isAlone = task.kind === 'repeat' || task.kind === 'replay'
+  const isConfined = isAlone && job.observed !== undefined && job.observed.unconfined === undefined
+  // Node would not let it start strace.
+  const isRecorded =
+    task.kind === 'repeat' &&
+    (task.run === 'power-loss' || task.run === 'disk-faults') &&
+    job.observed?.usesDisk === false
+  // A confined Node process would not start its inspector.
+  const isAwaited = job.debugging?.stop !== undefined
+  let nodeOptions = isConfined && !isRecorded && !isAwaited && 'options' in confinement ? confinement.options : []
+  // With pauses, it is not repeated.
+  const isStepping = options.onPause !== undefined
+  let attempt = await runOnce({ ...options, nodeOptions }, isStepping)
+  if (nodeOptions.length > 0 && isDenied(attempt.output + JSON.stringify(attempt.findings))) {
+    // The engine is not to blame.
+    nodeOptions = []
+    const directory = `${job.directory}/unconfined`
+    attempt = await runOnce({ ...options, job: { ...job, directory }, nodeOptions }, false)
+  }
+  const again = () => runOnce({ ...options, job: { ...job, directory: `${job.directory}/again` }, nodeOptions }, true)
+  return { ...(await resultOf(attempt, isStepping ? undefined : again)), tookMs: clock.monotonicMs() - startedMs }
+}
+
+const runOnce = (
+  { program, job, nodeOptions, ...options }: RunEngineOptions & { readonly nodeOptions: readonly string[] },
+  everyOperation: boolean,
+): Promise<JobAttempt> =>
+  attemptJob((onOutput) => start([...nodeOptions, program], { ...job, everyOperation }, onOutput), {
+    ...options,
+    isUnlimited: job.debugging?.isUnlimited,
+  })
+
+async function start(
+  programArguments: readonly string[],
+  job: EngineJob,
+  onOutput: (text: string) => void,
+): Promise<JobProcess> {
+  const child = spawn(process.execPath, programArguments, {
+    env: childEnvironment(),
+    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+    detached: hasProcessGroups,
+  })
+  closeSoonAfterExit(child)
+  try {
+    await once(child, 'spawn')
+  } catch (cause) {
+    const notStarted = text('engines.noProcess', { reason: SandboxError.from(cause).message })
+    throw new SandboxError('ENGINE_NOT_AVAILABLE', notStarted, { cause })
+  }
+  const ended = new Promise<string>((resolve) => {
+    child.once('close', () => {
+      resolve(endOfChild(child))
+    })
+  })
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', onOutput)
+  // It may end before it reads.
+  child.stdin.on('error', () => undefined)
+  const send = (line: ProcessJob | null) => child.stdin.write(`${JSON.stringify(line)}\n`)
+  send({ ...job, hostProcessId: process.pid })
+  return {
+    events: eventsOf(child.stdio[3] as Readable),
+    proceed: () => send(null),
+    kill: () => {
+      if (child.pid !== undefined) killProcessGroup(child.pid)
+    },
+    waitedMs: processorWait(child.pid ?? 0),
+    ended,
+  }
+}
+
+async function* eventsOf(pipe: Readable): AsyncGenerator<ProcessEvent> {
+  for await (const line of createInterface({ input: pipe })) yield JSON.parse(line) as ProcessEvent
+}

@@ -1,0 +1,62 @@
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import type { EngineWatcher } from '../../../database/raw-engines/module/engine-watcher'
+import { openModuleEngine } from '../../../database/raw-engines/module/open-module-engine'
+import type { OpenModuleEngineOptions } from '../../../database/raw-engines/module/open-module-engine'
+import { EngineProcess } from '../../../database/raw-engines/process/engine-process'
+import { processEngineModule } from '../../../database/raw-engines/process/process-engine-module'
+import type { RawEngine } from '../../../database/raw-engines/raw-engine'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Outcome } from '../operations/outcome'
+import { TracedSession } from '../recording/traced-session'
+import type { TracedEngine, TracedRequest } from '../recording/traced-engine'
+
+/** A write beyond the limit of `limitFiles` then fails. Otherwise, a signal would end the process. */
+const withoutSizeSignal = ['sh', '-c', 'trap "" XFSZ; exec "$@"', 'sh']
+
+/** Runs only the executable under strace. That starts several times as fast as another process of this program. */
+export class TracedExecutable implements TracedEngine {
+  readonly #session: TracedSession
+  #process: EngineProcess | undefined
+  #engine: RawEngine | undefined
+  #asked: Promise<Outcome> | undefined
+
+  /** @param options of strace */
+  constructor(
+    command: readonly string[],
+    opening: OpenModuleEngineOptions,
+    options: readonly string[],
+    watcher: EngineWatcher,
+  ) {
+    const module = processEngineModule(command, watcher, (name) => {
+      // With -D, the child is the engine itself, not strace.
+      const traced = [...withoutSizeSignal, 'strace', '-D', ...options, '--', ...command]
+      this.#process = new EngineProcess(name, traced, watcher)
+      return this.#process
+    })
+    this.#session = new TracedSession({ open: async () => (this.#engine = await openModuleEngine(module, opening)) })
+  }
+
+  ask(request: TracedRequest): Promise<Outcome> {
+    this.#asked = this.#session.ask(request)
+    return this.#asked
+  }
+
+  async limitFiles(bytes: number | 'unlimited'): Promise<void> {
+    const limit = ['--pid', String(this.#process?.pid), `--fsize=${String(bytes)}:`]
+    // The engine may have ended, or the system has no prlimit. No call fails then, so the fault counts as not tried.
+    await promisify(execFile)('prlimit', limit).catch(() => undefined)
+  }
+
+  async kill(): Promise<void> {
+    await this.#process?.crash().catch(ignoreEnd)
+    await this.#asked
+    // It unlocks the directory.
+    await this.#engine?.close({ flush: false }).catch(ignoreEnd)
+  }
+}
+
+/** Calls fail once the process has ended, which is what the caller wants. */
+function ignoreEnd(thrown: unknown): void {
+  if (!SandboxError.is(thrown) || !/^(?:ENGINE|DISK)_/.test(thrown.code)) throw thrown
+}

@@ -1,0 +1,74 @@
+import type { ChildProcess } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { on } from 'node:events'
+import { endOfChild, endWithParent, killProcessGroup } from '../../../base/env/real/processes/process-group'
+import { text } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+import type { EnginePlace } from '../operations/engine-place'
+import type { Outcome } from '../operations/outcome'
+import { TracedSession } from '../recording/traced-session'
+import type { TracedEngine, TracedRequest } from '../recording/traced-engine'
+import type { EngineJob } from './engine-job'
+
+/** Runs a module in another process like this one, under strace. */
+export class TracedProcess implements TracedEngine {
+  readonly #child: ChildProcess
+  readonly #ended: Promise<Outcome>
+
+  /** @param options of strace */
+  constructor(job: EngineJob, options: readonly string[], onOutput: (printed: string) => void) {
+    // With -DD, strace leaves the process group, and ends only when all processes of the engine have ended.
+    const command = ['-DD', ...options, process.execPath, ...process.execArgv, process.argv[1] ?? '']
+    const child = spawn('strace', command, {
+      // Strace does not see what libuv does with io_uring, and counts the calls of each thread separately.
+      env: { ...process.env, UV_USE_IO_URING: '0', UV_THREADPOOL_SIZE: '1' },
+      stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
+      serialization: 'advanced',
+      detached: true,
+    })
+    this.#child = child
+    endWithParent(child)
+    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', onOutput)
+    // The exit of the process is reported instead, and explains more.
+    child.stdin?.on('error', () => undefined)
+    child.stdin?.write(`${JSON.stringify(job)}\n`)
+    this.#ended = new Promise((resolve) => {
+      const end = (error: TextValue) => {
+        resolve({ error })
+      }
+      child.on('error', ({ message }) => {
+        end(text('engines.noProcess', { reason: message }))
+      })
+      child.once('exit', () => {
+        this.#killAll()
+      })
+      child.once('close', () => {
+        end(text('engines.tracedEnded', { end: endOfChild(child) }))
+      })
+    })
+  }
+
+  ask(request: TracedRequest): Promise<Outcome> {
+    const answered = new Promise<Outcome>((resolve) => this.#child.once('message', resolve))
+    // Sending fails only if the process ends, which is the outcome then.
+    this.#child.send(request, () => undefined)
+    return Promise.race([answered, this.#ended])
+  }
+
+  async kill(): Promise<void> {
+    if (this.#child.exitCode === null && this.#child.signalCode === null) this.#killAll()
+    await this.#ended
+  }
+
+  #killAll(): void {
+    if (this.#child.pid !== undefined) killProcessGroup(this.#child.pid)
+  }
+}
+
+/** Answers the requests of a {@link TracedProcess} until this process is killed. */
+export async function answerTracedRequests(place: EnginePlace): Promise<void> {
+  const session = new TracedSession(place)
+  for await (const [request] of on(process, 'message') as AsyncIterable<readonly [TracedRequest]>) {
+    process.send?.(await session.ask(request))
+  }
+}

@@ -1,0 +1,205 @@
+import { parentPath } from '../../../base/env/disk-path'
+import type { SimulatedDisk } from '../../../base/env/simulated'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { bytesIn, descriptorIn, mappedFileIn, numbersIn, pathsIn } from './system-calls'
+import type { SystemCall } from './system-calls'
+
+/** An open file. */
+interface Handle {
+  position: number
+  readonly appends: boolean
+  /** Each write is synced. */
+  readonly syncs: boolean
+}
+
+/** Repeats the file operations of another process on a simulated disk. */
+export class FileReplay {
+  readonly #disk: SimulatedDisk
+  readonly #pathOnDisk: (path: string) => string | undefined
+  /** By descriptor and path: several processes can use the same descriptor. */
+  readonly #handles = new Map<string, Handle>()
+  /** Files that were written through shared memory, which the calls do not show. */
+  readonly mapped = new Set<string>()
+
+  /** @param pathOnDisk undefined if the file does not matter */
+  constructor(disk: SimulatedDisk, pathOnDisk: (path: string) => string | undefined) {
+    this.#disk = disk
+    this.#pathOnDisk = pathOnDisk
+  }
+
+  /** Skips what a simulated disk cannot do, such as links. */
+  async repeat(call: SystemCall): Promise<void> {
+    try {
+      await this.#repeat(call)
+    } catch (thrown) {
+      if (!(thrown instanceof SandboxError)) throw thrown
+    }
+  }
+
+  async #repeat({ name, args, result, resultPath }: SystemCall): Promise<void> {
+    const disk = this.#disk
+    const descriptor = descriptorIn(args)
+    const path = descriptor && this.#pathOnDisk(descriptor.path)
+    const handle = descriptor && path && this.#handle(descriptor.number, path)
+    const opened = resultPath === undefined ? undefined : this.#pathOnDisk(resultPath)
+    switch (name) {
+      case 'open':
+      case 'openat':
+      case 'openat2':
+      case 'creat':
+        if (opened !== undefined) await this.#open(result, opened, name === 'creat' ? 'O_CREAT|O_TRUNC' : args)
+        return
+      case 'dup':
+      case 'dup2':
+      case 'dup3':
+      case 'fcntl':
+        if (handle && opened !== undefined) this.#handles.set(keyOf(result, opened), handle)
+        return
+      case 'read':
+      case 'readv':
+        if (handle) handle.position += result
+        return
+      case 'lseek':
+        if (handle) handle.position = result
+        return
+      case 'write':
+      case 'writev':
+      case 'pwrite64':
+      case 'pwritev':
+      case 'pwritev2': {
+        if (path === undefined || !handle) return
+        // After the length.
+        const given = name.startsWith('p') ? numbersIn(args)[1] : undefined
+        const isGiven = given !== undefined && given >= 0
+        const position = handle.appends ? await this.#size(path) : isGiven ? given : handle.position
+        if (!isGiven) handle.position = position + result
+        await disk.open(path, { mode: 'open' }).then(async (file) => {
+          await file.write(position, bytesIn(args).subarray(0, result))
+          if (handle.syncs || /RWF_D?SYNC/.test(args)) await file.sync()
+          await file.close()
+        })
+        return
+      }
+      case 'ftruncate':
+        if (path !== undefined) await this.#truncate(path, numbersIn(args)[0] ?? 0)
+        return
+      case 'truncate': {
+        const [named] = this.#pathsIn(args)
+        if (named !== undefined) await this.#truncate(named, numbersIn(args)[0] ?? 0)
+        return
+      }
+      case 'fallocate': {
+        const [position = 0, length = 0] = numbersIn(args).slice(-2)
+        if (path === undefined) return
+        const size = await this.#size(path)
+        const isErased = /PUNCH_HOLE|ZERO_RANGE/.test(args)
+        const end = args.includes('KEEP_SIZE') ? Math.min(size, position + length) : position + length
+        if (end > size) await this.#truncate(path, end)
+        if (!isErased || end <= position) return
+        const file = await disk.open(path, { mode: 'open' })
+        await file.write(position, new Uint8Array(end - position))
+        await file.close()
+        return
+      }
+      case 'fsync':
+        if (path !== undefined) await this.#syncWithMetadata(path)
+        return
+      case 'fdatasync':
+        if (path !== undefined) await this.#sync(path)
+        return
+      case 'sync':
+      case 'syncfs':
+        for (const { path: unsynced } of disk.unsyncedFiles()) {
+          await this.#sync(unsynced)
+          await disk.syncDirectory(parentPath(unsynced))
+        }
+        return
+      case 'rename':
+      case 'renameat':
+      case 'renameat2': {
+        const [from, to] = this.#pathsIn(args)
+        if (from === undefined) return
+        if (to === undefined) {
+          await disk.remove(from)
+          return
+        }
+        await disk.rename(from, to)
+        for (const [key, open] of this.#handles) {
+          const number = parseInt(key)
+          if (key === keyOf(number, from)) this.#handles.set(keyOf(number, to), open)
+        }
+        return
+      }
+      case 'unlink':
+      case 'unlinkat':
+      case 'rmdir': {
+        const [named] = this.#pathsIn(args)
+        if (named === undefined) return
+        await (name === 'rmdir' || args.includes('AT_REMOVEDIR')
+          ? disk.removeEmptyDirectory(named)
+          : disk.remove(named))
+        return
+      }
+      case 'mkdir':
+      case 'mkdirat': {
+        const [named] = this.#pathsIn(args)
+        if (named !== undefined) await disk.makeDirectory(named)
+        return
+      }
+      case 'mmap': {
+        const file = this.#pathOnDisk(mappedFileIn(args) ?? '')
+        if (file !== undefined) this.mapped.add(file)
+      }
+    }
+  }
+
+  async #open(descriptor: number, path: string, flags: string): Promise<void> {
+    const appends = flags.includes('O_APPEND')
+    this.#handles.set(keyOf(descriptor, path), { position: 0, appends, syncs: /O_D?SYNC/.test(flags) })
+    if (!/O_CREAT|O_TRUNC/.test(flags)) return
+    const file = await this.#disk.open(path, { mode: flags.includes('O_CREAT') ? 'open-or-create' : 'open' })
+    if (flags.includes('O_TRUNC') && (await file.size()) > 0) await file.truncate(0)
+    await file.close()
+  }
+
+  /** One that was open before the recording is assumed to append. */
+  #handle(descriptor: number, path: string): Handle {
+    const key = keyOf(descriptor, path)
+    let handle = this.#handles.get(key)
+    if (handle === undefined) this.#handles.set(key, (handle = { position: 0, appends: true, syncs: false }))
+    return handle
+  }
+
+  #pathsIn(args: string): ReadonlyArray<string | undefined> {
+    return pathsIn(args).map(this.#pathOnDisk)
+  }
+
+  async #size(path: string): Promise<number> {
+    return (await this.#disk.status(path))?.size ?? 0
+  }
+
+  async #truncate(path: string, size: number): Promise<void> {
+    const file = await this.#disk.open(path, { mode: 'open' })
+    await file.truncate(size)
+    await file.close()
+  }
+
+  /** Unlike `fdatasync`, `fsync` also stores when the file was written or renamed. For that, ext4 commits its journal. */
+  async #syncWithMetadata(path: string): Promise<void> {
+    const disk = this.#disk
+    const commits = disk.fileSystem === 'ext4' && disk.unsyncedFiles().some((file) => file.path === path)
+    await this.#sync(path)
+    if (commits) await disk.syncDirectory(parentPath(path))
+  }
+
+  async #sync(path: string): Promise<void> {
+    const status = await this.#disk.status(path)
+    if (status?.kind === 'directory') await this.#disk.syncDirectory(path)
+    if (status?.kind !== 'file') return
+    const file = await this.#disk.open(path, { mode: 'open' })
+    await file.sync()
+    await file.close()
+  }
+}
+
+const keyOf = (descriptor: number, path: string): string => `${String(descriptor)} ${path}`

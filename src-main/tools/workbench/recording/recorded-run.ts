@@ -1,0 +1,55 @@
+import type { Disk } from '../../../base/env'
+import { reasonOf } from '../operations/engine-error'
+import { EngineSession } from '../operations/engine-session'
+import type { OperationList } from '../../../database/raw-engines/operations/operation'
+import { formatOperation } from '../../../database/raw-engines/operations/operation-text'
+import type { RunContext, TestedEngine } from '../runs/run'
+import { text } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+
+/** In the directory of a recording. */
+export const recordedFiles = {
+  /** The engine's directory. */
+  engine: 'engine',
+  /** Gets one write after the first opening and after each operation, so that the trace shows when they ended. */
+  marks: 'marks',
+  /** What strace has printed. */
+  trace: 'trace',
+} as const
+
+const DONE = '"done"'
+
+export interface RecordedRunOptions extends Pick<TestedEngine, 'open'>, Pick<RunContext, 'doing'> {
+  readonly disk: Disk
+}
+
+/** In the process that strace observes. The last mark is the reason if an operation fails. */
+export async function runRecorded(
+  { columnFamilies, operations }: OperationList,
+  directory: string,
+  { open, disk, doing }: RecordedRunOptions,
+): Promise<void> {
+  const marks = await disk.open(`${directory}/${recordedFiles.marks}`, { mode: 'open-or-create' })
+  const mark = (json: string) => marks.write(0, new TextEncoder().encode(json))
+  try {
+    const session = await EngineSession.start({
+      open: () => open({ directory: `${directory}/${recordedFiles.engine}`, columnFamilies }),
+    })
+    await mark(DONE)
+    for (const operation of operations) {
+      doing(() => formatOperation(operation))
+      await session.run(operation)
+      await mark(DONE)
+    }
+    doing(() => text('engines.itsClosing'))
+    await session.close()
+  } catch (thrown) {
+    await mark(JSON.stringify(reasonOf(thrown)))
+  }
+}
+
+/** @returns why an operation failed, if it did */
+export function failureIn(mark: Uint8Array): TextValue | undefined {
+  const json = new TextDecoder().decode(mark)
+  return json === DONE ? undefined : (JSON.parse(json) as TextValue)
+}

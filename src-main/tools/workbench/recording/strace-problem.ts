@@ -1,0 +1,22 @@
+import { execFile } from 'node:child_process'
+import { straceOptions } from './system-calls'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+/** Why this machine cannot record the file operations of a process, and what to do. Undefined if it can. */
+export function straceProblem(): Promise<Text | undefined> {
+  if (process.platform !== 'linux') {
+    return Promise.resolve(text('engines.onlyLinux'))
+  }
+  return new Promise((resolve) => {
+    execFile('strace', [...straceOptions, '-o', '/dev/null', 'true'], (error, _, printed) => {
+      if (error === null) resolve(undefined)
+      else if (error.code === 'ENOENT') {
+        resolve(text('engines.needsStrace', { command: 'sudo apt-get install strace' }))
+      } else {
+        const reason = printed.split('\n')[0] || error.message
+        resolve(text('engines.straceFails', { reason }))
+      }
+    })
+  })
+}

@@ -1,0 +1,48 @@
+import { SeededRandom } from '../../../base/env/seeded-random'
+import { SimulatedDisk } from '../../../base/env/simulated'
+import type { FileSystem } from '../../../base/env/common/file-systems'
+import { processEnd } from '../runs/faults/power-loss-moment'
+import { FileReplay } from './file-replay'
+import { differentFiles, readTree, writeTree } from './file-tree'
+import type { FileTree } from './file-tree'
+import { REPLAYED_DIRECTORY } from './recorded-moments'
+import { parseTrace } from './system-calls'
+
+/** A run in which strace has seen only the calls on one file. */
+export interface FileRecording {
+  /** The files before the run. */
+  readonly before: FileTree
+  /** The files after the run. */
+  readonly after: FileTree
+  /** All names that the file had, as in the trees. */
+  readonly names: readonly string[]
+  readonly fileSystem: FileSystem
+  /** Returns the name in the trees for a path of the trace, or undefined if it is outside. */
+  nameOf(path: string): string | undefined
+}
+
+/**
+ * Returns the files after a power loss that takes the unsynced bytes of the recorded file, and nothing else.
+ *
+ * @returns undefined if the trace does not explain the content of the file, as with `mmap`
+ */
+export async function withoutUnsyncedBytes(
+  { before, after, names, nameOf, fileSystem }: FileRecording,
+  trace: string,
+): Promise<FileTree | undefined> {
+  const recordedIn = (tree: FileTree): FileTree =>
+    new Map([...tree].filter(([name, bytes]) => bytes !== undefined && names.includes(name)))
+  const directories = [...before, ...after].filter(([, bytes]) => bytes === undefined)
+  const disk = new SimulatedDisk({ random: new SeededRandom(1), fileSystem })
+  await writeTree(disk, REPLAYED_DIRECTORY, new Map([...directories, ...recordedIn(before)]))
+  disk.crash(processEnd)
+  const replay = new FileReplay(disk, (path) => {
+    const name = nameOf(path)
+    return name === undefined ? undefined : `${REPLAYED_DIRECTORY}/${name}`
+  })
+  for (const call of parseTrace(trace, '')) await replay.repeat(call)
+  const replayed = recordedIn(await readTree(disk, REPLAYED_DIRECTORY))
+  if (replay.mapped.size > 0 || differentFiles(replayed, recordedIn(after)).length > 0) return undefined
+  disk.crash({ writes: 'none', names: 'all' })
+  return new Map([...after, ...recordedIn(await readTree(disk, REPLAYED_DIRECTORY))])
+}

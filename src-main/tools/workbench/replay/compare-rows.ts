@@ -1,0 +1,44 @@
+import { bytesLiteral } from '../../../database/raw-engines/operations/operation-text'
+import { compareBytes } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { Content } from '../operations/content'
+import type { ComparedRow, ComparedRows } from '../run-events'
+
+const MOST_SHOWN = 6
+
+/**
+ * Puts actual and expected rows side by side. If not all can be shown, it prefers those that differ.
+ *
+ * @param actual undefined if the engine reported an error
+ */
+export function compareRows(actual: Content | undefined, expected: Content): ComparedRows {
+  const rows = [...new Set([...expected.keys(), ...(actual?.keys() ?? [])])].sort().flatMap((family) => {
+    const entries = new Map<string, { readonly key: Uint8Array; actual?: string; expected?: string }>()
+    for (const [side, content] of [['actual', actual] as const, ['expected', expected] as const]) {
+      for (const { key, value } of content?.get(family) ?? []) {
+        const hex = bytesToHex(key)
+        entries.set(hex, { key, ...entries.get(hex), [side]: bytesLiteral(value) })
+      }
+    }
+    return [...entries.values()]
+      .sort((left, right) => compareBytes(left.key, right.key))
+      .map((row): ComparedRow => ({
+        actual: undefined,
+        expected: undefined,
+        ...row,
+        family,
+        key: bytesLiteral(row.key),
+      }))
+  })
+  const different = rows.filter(differs).slice(0, MOST_SHOWN)
+  const equal = rows.filter((row) => !differs(row)).slice(0, MOST_SHOWN - different.length)
+  const shown = rows.filter((row) => different.includes(row) || equal.includes(row))
+  return {
+    isReadable: actual !== undefined,
+    shown,
+    more: rows.length - shown.length,
+    isMoreEqual: different.length < MOST_SHOWN,
+  }
+}
+
+const differs = ({ actual, expected }: ComparedRow): boolean => actual !== expected

@@ -1,0 +1,66 @@
+import type { Disk } from '../../../base/env'
+import { crc32c } from '../../../base/bytes/crc32c'
+import { counted } from '../../../base/strings/counted'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { FileContent } from '../run-events'
+
+interface FileState extends Omit<FileContent, 'path'> {
+  readonly checksum: number
+}
+
+const SHOWN_BYTES = 512
+
+/** Shows what an engine does to its files. */
+export class FileChanges {
+  readonly #disk: Disk
+  readonly #directory: string
+  #files: ReadonlyMap<string, FileState> = new Map()
+
+  constructor(disk: Disk, directory: string) {
+    this.#disk = disk
+    this.#directory = directory
+  }
+
+  /** The contents of the files at the last call of {@link next}. */
+  get contents(): readonly FileContent[] {
+    return [...this.#files].map(([path, { bytes, start }]) => ({ path, bytes, start }))
+  }
+
+  /** @returns a line for each file that changed since the last call */
+  async next(): Promise<readonly string[]> {
+    const before = this.#files
+    const files = new Map<string, FileState>()
+    await this.#read('', files)
+    this.#files = files
+    const lines: string[] = []
+    for (const [path, { bytes, checksum }] of files) {
+      const old = before.get(path)
+      if (old === undefined) lines.push(`${path}: new, ${counted(bytes, 'byte')}`)
+      else if (old.bytes !== bytes)
+        lines.push(`${path}: ${old.bytes.toLocaleString('en')} -> ${counted(bytes, 'byte')}`)
+      else if (old.checksum !== checksum) lines.push(`${path}: changed, ${counted(bytes, 'byte')}`)
+    }
+    for (const path of before.keys()) if (!files.has(path)) lines.push(`${path}: removed`)
+    return lines
+  }
+
+  async #read(folder: string, files: Map<string, FileState>): Promise<void> {
+    for (const { name, kind } of await this.#disk.list(`${this.#directory}${folder}`)) {
+      // The lock of this program.
+      if (name.startsWith('.')) continue
+      const path = `${folder}/${name}`
+      if (kind === 'directory') await this.#read(path, files)
+      else {
+        try {
+          const content = await this.#disk.readFile(`${this.#directory}${path}`)
+          const start = bytesToHex(content.subarray(0, SHOWN_BYTES))
+          files.set(path.slice(1), { bytes: content.length, checksum: crc32c(content), start })
+        } catch (thrown) {
+          // The engine may remove it meanwhile.
+          if (!SandboxError.is(thrown, 'DISK_NOT_FOUND')) throw thrown
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,135 @@
+import { SeededRandom } from '../../../base/env/seeded-random'
+import { SimulatedDisk } from '../../../base/env/simulated'
+import type {
+  Answer,
+  EngineOperation,
+  OperationList,
+  ReadOperation,
+} from '../../../database/raw-engines/operations/operation'
+import { formatOperation, formatOperations } from '../../../database/raw-engines/operations/operation-text'
+import type { Content } from '../operations/content'
+import { contentOf, readContent } from '../operations/content'
+import { formatBeginning } from '../operations/differing-answers'
+import { placeOn, SIMULATED_DIRECTORY } from '../operations/engine-place'
+import { EngineSession } from '../operations/engine-session'
+import { ModelEngine } from '../operations/model'
+import { formatOutcome, formatOutcomes, isSameOutcome, outcomeOf, scansOfEverything } from '../operations/outcome'
+import type { TestedEngineView } from '../run-events'
+import type { Task } from '../task'
+import { compareRows } from './compare-rows'
+import { FileChanges } from './file-changes'
+import { english, text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+/** A longer list, such as a recording, is not quoted in a finding. */
+const MOST_SHOWN = 20
+/** Reading all rows after each operation would take too long. */
+const MOST_COMPARED = 1_000
+
+/**
+ * Runs operations on an empty engine. Compares its answers with those that the file expects, and all others with a model.
+ *
+ * @param stepping pauses after each operation; otherwise, the first wrong answer ends the run
+ */
+export const replay =
+  ({ columnFamilies, operations, expected }: OperationList, stepping: boolean): Task =>
+  async ({ engine, isExecutable, env, directory, doing, progress, report, post, pause, isDebugged }) => {
+    // A module can be killed only on a simulated disk. Closing it instead would let it save what a kill loses.
+    const disk =
+      engine.usesDisk && operations.some(({ kind }) => kind === 'kill')
+        ? new SimulatedDisk({ random: new SeededRandom(0), silentAfterEnd: true })
+        : undefined
+    const place = disk === undefined ? await directory() : SIMULATED_DIRECTORY
+    await disk?.makeDirectory(place)
+    const session = await EngineSession.start(
+      disk === undefined
+        ? { open: () => engine.open({ directory: place, columnFamilies }) }
+        : placeOn(disk, engine, columnFamilies),
+    )
+    const model = new ModelEngine()
+    const files = new FileChanges(disk ?? env.disk, place)
+    if (stepping) await files.next()
+    const steps = [
+      ...operations
+        .map((operation, index) => ({ operation, demanded: expected?.get(index) }))
+        .filter(snapshotsAreKnown()),
+      ...scansOfEverything(columnFamilies).map((operation) => ({ operation, demanded: undefined })),
+    ]
+    let hasFailed = false
+    const notes = new Map<string, Text>()
+    for (const [index, { operation, demanded }] of steps.entries()) {
+      progress(index, steps.length)
+      doing(() => formatOperation(operation))
+      const correct = { answer: model.run(operation) }
+      const actual = await outcomeOf(session, operation)
+      const note = notDone(operation, engine, isExecutable)
+      if (note !== undefined) notes.set(english(note), note)
+      const isRight =
+        demanded === undefined ? isSameOutcome(actual, correct) : english(formatOutcome(actual)) === demanded
+      const [right, given] =
+        demanded === undefined ? formatOutcomes(correct, actual) : [demanded, formatOutcome(actual)]
+      const expectedText = isRight ? undefined : right
+      if (!isRight && !hasFailed) {
+        hasFailed = true
+        const title = text('engines.wrongAnswer', { operation: formatOperation(operation) })
+        const shown =
+          operations.length > MOST_SHOWN ? undefined : formatOperations({ columnFamilies, operations, expected })
+        report({ title, operations: shown, expected: expectedText, actual: given })
+      }
+      if (stepping && (index < operations.length || !isRight)) {
+        const answer = 'error' in actual ? actual.error : isRight ? formatBeginning(actual.answer) : given
+        const compare = () =>
+          operation.kind === 'get' || operation.kind === 'scan'
+            ? compareRows(
+                'error' in actual ? undefined : rowsOf(operation, actual.answer),
+                rowsOf(operation, correct.answer),
+              )
+            : readContent(session.engine).then(
+                (content) => compareRows(content, contentOf(model.state())),
+                () => compareRows(undefined, contentOf(model.state())),
+              )
+        const step = {
+          operation: formatOperation(operation),
+          answer: answer === '' ? (note ?? '') : answer,
+          expected: expectedText,
+          files: await files.next(),
+          // More reads would reach the user's breakpoints.
+          rows: isDebugged || operations.length > MOST_COMPARED ? undefined : await compare(),
+        }
+        post({ kind: 'step', step: { ...step, contents: files.contents } })
+        await pause()
+      } else if (hasFailed && !stepping) break
+    }
+    doing(() => text('engines.itsClosing'))
+    await session.close({ flush: false }).catch(() => undefined)
+    return { checks: operations.length, notes: [...notes.values()] }
+  }
+
+/** Says which part of an operation does not reach the engine. */
+function notDone(operation: EngineOperation, engine: TestedEngineView, isExecutable: boolean): Text | undefined {
+  if (operation.kind === 'kill' && !isExecutable && !engine.usesDisk) return text('engines.notKilled')
+  const compacts = operation.kind === 'compact' || (operation.kind === 'scan' && operation.compacting === true)
+  if (!compacts || !engine.missingMethods.includes('compact')) return undefined
+  return text(isExecutable ? 'engines.compactNotDeclared' : 'engines.compactMissing')
+}
+
+function rowsOf(operation: ReadOperation, answer: Answer = []): Content {
+  const keys = operation.kind === 'get' ? operation.keys : []
+  const rows = answer.flatMap((each, at) => {
+    const key = keys[at]
+    if (each === undefined) return []
+    return 'key' in each ? [each] : key === undefined ? [] : [{ key, value: each }]
+  })
+  return new Map([[operation.columnFamily, rows]])
+}
+
+/** For a filter: the later files of a recording can contain reads of snapshots from the first one. */
+function snapshotsAreKnown(): (step: { readonly operation: EngineOperation }) => boolean {
+  const snapshots = new Set<number>()
+  return ({ operation }) => {
+    if (operation.kind === 'reopen' || operation.kind === 'kill') snapshots.clear()
+    if (operation.kind === 'snapshot') snapshots.add(operation.snapshot)
+    if (operation.kind === 'release') return snapshots.delete(operation.snapshot)
+    return !('at' in operation) || operation.at === 'now' || snapshots.has(operation.at)
+  }
+}

@@ -1,0 +1,19 @@
+import { injectedFaults } from './faults/injected-faults'
+import { recordedPowerLoss } from './faults/recorded-power-loss'
+import { resourcesRun } from './resources'
+import type { Runs } from './run'
+import { simulatedRuns } from './simulated-runs'
+import { thisMachine } from './this-machine'
+
+export const runs: Runs = {
+  ...simulatedRuns,
+  'power-loss': (context) => {
+    const { usesDisk, supports } = context.engine
+    return (!usesDisk && supports.persistent ? recordedPowerLoss : simulatedRuns['power-loss'])(context)
+  },
+  'disk-faults': (context) => {
+    const { usesDisk, supports } = context.engine
+    return (!usesDisk && supports.persistent ? injectedFaults : simulatedRuns['disk-faults'])(context)
+  },
+  resources: resourcesRun(thisMachine),
+}

@@ -1,0 +1,251 @@
+import type { Clock } from '../../../base/env'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import { SeededRandom } from '../../../base/env/seeded-random'
+import { SimulatedClock, SimulatedDisk } from '../../../base/env/simulated'
+import type { ActiveDiskFault, CrashOptions, DiskFault } from '../../../base/env/simulated'
+import { readContent } from '../operations/content'
+import { drawParallel, isWholeGroup } from '../operations/draw-parallel'
+import { reasonOf } from '../operations/engine-error'
+import { ANSWER_MS, NoAnswerError, placeOn, waitLimit } from '../operations/engine-place'
+import type { EnginePlace } from '../operations/engine-place'
+import { EngineSession } from '../operations/engine-session'
+import type { EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+import { formatOperation } from '../../../database/raw-engines/operations/operation-text'
+import { findLostWrite, findRace, scanOf } from '../operations/parallel-history'
+import type { Call, Race } from '../operations/parallel-history'
+import type { Failure } from '../run-events'
+import { emptyPlace } from './differential'
+import { NOT_PERSISTENT } from './run'
+import type { WorkbenchRun, RunContext } from './run'
+import { unlessEmpty } from './faults/power-loss-moment'
+import { search } from './search'
+import { text } from '../../../words/text'
+
+const OPERATIONS = 50
+const MOST_AT_ONCE = 6
+/** Each list is repeated with other delays, a short one more often. */
+const OPERATIONS_IN_ALL = 4 * OPERATIONS
+/** For a defect that is repeated or shortened. It must begin with the same attempts. */
+const PATIENCE = 5
+/** At any moment. */
+const POWER_LOSSES = 3
+/** Directly after a flush or compaction, before a later sync hides what it has left undone. */
+const AIMED_POWER_LOSSES = 5
+/** Limits of the delays of a disk operation in ms. Each kind has its own, so that work in the background can end during a slow read. */
+const mostDelays = [3, 3, 30] as const
+/** So long that writes, a flush and a whole compaction can pass a single read or sync. */
+const stall: DiskFault = { kind: 'delay', delayMs: 1_000 }
+/** Each attempt draws one. */
+const stalledKinds = [undefined, 'read', 'sync', 'read'] as const
+const SYNC_STALL_PROBABILITY = 0.15
+
+/** Runs operations at the same time; if the engine uses `disk`, on one with random delays and power losses. */
+export const concurrency: WorkbenchRun = async (context) => {
+  if (!context.engine.supports.persistent) return { skipped: NOT_PERSISTENT }
+  const inAll = OPERATIONS_IN_ALL * (context.operations === undefined ? 1 : PATIENCE)
+  return search(context, {
+    name: 'concurrency',
+    isChance: true,
+    draw: (random) => drawParallel(random, OPERATIONS, context.engine.supports.limits),
+    refuses: ({ operations }) => (operations.every(isWholeGroup) ? undefined : text('engines.needsGroups')),
+    attempt: async (given, seed) => {
+      const list = { ...given, operations: withoutFinalReads(given.operations) }
+      let checks = 0
+      while (checks < inAll) {
+        const failure = await new ParallelTest(context, list, `${String(seed)} ${String(checks)}`).run()
+        checks += list.operations.length
+        if (failure === undefined) continue
+        const details = [...(failure.details ?? []), text('engines.atOnce', { count: MOST_AT_ONCE })]
+        return { checks, failure: { ...failure, details } }
+      }
+      return { checks, failure: undefined }
+    },
+  })
+}
+
+/** The test ends with them anyway. A saved defect lists the one that got a wrong answer. */
+function withoutFinalReads(operations: readonly EngineOperation[]): readonly EngineOperation[] {
+  const last = operations.findLastIndex((operation) => !/^(?:reopen|scan [\w.-]+)$/.test(formatOperation(operation)))
+  return operations.slice(0, Math.max(last, 0) + 1)
+}
+
+class ParallelTest {
+  readonly #context: RunContext
+  readonly #list: OperationList
+  readonly #random: SeededRandom
+  readonly #calls: Call[] = []
+  readonly #powerLosses: Array<{ readonly disk: SimulatedDisk; readonly at: number; readonly loss: CrashOptions }> = []
+  readonly #stalled: (typeof stalledKinds)[number]
+  /** Delays the first disk read of a running call. */
+  #slowRead: ActiveDiskFault | undefined
+  #events = 0
+
+  constructor(context: RunContext, list: OperationList, seed: string) {
+    this.#context = context
+    this.#list = list
+    this.#random = new SeededRandom(seed)
+    this.#stalled = this.#random.pick(stalledKinds)
+  }
+
+  async run(): Promise<Failure | undefined> {
+    const { engine, env, fileSystem } = this.#context
+    if (!engine.usesDisk) return this.#runOnMachine()
+    const clock = new SimulatedClock()
+    const delay = () => ({ kind: 'uniform', minMs: 0, maxMs: this.#random.pick(mostDelays) }) as const
+    const latency = { read: delay(), write: delay(), name: delay(), sync: delay() }
+    const disk = new SimulatedDisk({ random: this.#random, fileSystem, clock, latency, silentAfterEnd: true })
+    if (this.#stalled === 'sync')
+      disk.faults.add({ operations: ['sync'], fault: stall, probability: SYNC_STALL_PROBABILITY })
+    try {
+      await drive(clock, env.clock, this.#runAll(placeOn(disk, engine, this.#list.columnFamilies), disk))
+    } catch (thrown) {
+      disk.crash()
+      return { title: text('engines.parallel', { reason: reasonOf(thrown) }) }
+    }
+    return this.#findRace() ?? (await this.#findLoss())
+  }
+
+  async #runOnMachine(): Promise<Failure | undefined> {
+    try {
+      await this.#runAll(await emptyPlace(this.#context, this.#list.columnFamilies), undefined)
+    } catch (thrown) {
+      return { title: text('engines.parallel', { reason: reasonOf(thrown) }) }
+    }
+    return this.#findRace()
+  }
+
+  #findRace(): Failure | undefined {
+    const race = findRace(this.#calls)
+    return race && { ...race, wrong: this.#wrongOperation(race) }
+  }
+
+  #wrongOperation({ wrongCall }: Race): Failure['wrong'] {
+    const { operations, columnFamilies } = this.#list
+    const call = this.#calls[wrongCall]
+    if (call === undefined || wrongCall < operations.length) return { operations, at: wrongCall }
+    const isReopened = wrongCall > operations.length + columnFamilies.length
+    const all = [...operations, ...(isReopened ? [{ kind: 'reopen' } as const] : []), call.operation]
+    return { operations: all, at: all.length - 1 }
+  }
+
+  async #runAll(place: EnginePlace, disk: SimulatedDisk | undefined): Promise<void> {
+    const { doing } = this.#context
+    const session = await EngineSession.start(place)
+    const running = new Set<Promise<void>>()
+    const lossAt = new Set(
+      Array.from({ length: POWER_LOSSES }, () => this.#random.integer(0, this.#list.operations.length)),
+    )
+    const tidying = this.#list.operations.flatMap(({ kind }, index) =>
+      kind === 'flush' || kind === 'compact' ? [index] : [],
+    )
+    const lossAfter = new Set(tidying.filter(() => this.#random.fraction() * tidying.length < AIMED_POWER_LOSSES))
+    for (const [index, operation] of this.#list.operations.entries()) {
+      // Its reads must end first.
+      if (operation.kind === 'release') await Promise.all(running)
+      // Other operations continue during a slow read.
+      while (running.size >= this.#random.integer(this.#slowRead?.hits === 1 ? 2 : 1, MOST_AT_ONCE))
+        await Promise.race(running)
+      doing(() => formatOperation(operation))
+      const call = this.#stalling(operation, disk, () => this.#call(session, operation))
+        .then(() => {
+          if (disk === undefined || !lossAfter.has(index) || disk.unsyncedFiles().length === 0) return
+          this.#losePower(disk, { writes: 'none', names: this.#random.pick(['none', 'all'] as const) })
+        })
+        .finally(() => running.delete(call))
+      running.add(call)
+      if (disk !== undefined && lossAt.has(index)) this.#losePower(disk, {})
+    }
+    await Promise.all(running)
+    const readAll = async () => {
+      for (const family of ['default', ...this.#list.columnFamilies]) await this.#call(session, scanOf(family))
+    }
+    await readAll()
+    await session.run({ kind: 'reopen' })
+    await readAll()
+    await session.close({ flush: false })
+  }
+
+  async #stalling(
+    { kind }: EngineOperation,
+    disk: SimulatedDisk | undefined,
+    call: () => Promise<void>,
+  ): Promise<void> {
+    const isRead = kind === 'get' || kind === 'scan'
+    if (disk === undefined || this.#stalled !== 'read' || !isRead || this.#slowRead !== undefined) return call()
+    const slowRead = disk.faults.add({ operations: ['read'], fault: stall, count: 1 })
+    this.#slowRead = slowRead
+    await call().finally(() => {
+      slowRead.remove()
+      this.#slowRead = undefined
+    })
+  }
+
+  /** On a copy, which is judged later. */
+  #losePower(disk: SimulatedDisk, loss: CrashOptions): void {
+    this.#events += 1
+    this.#powerLosses.push({ disk: disk.fork({ random: this.#random, silentAfterEnd: true }), at: this.#events, loss })
+  }
+
+  async #call(session: EngineSession, operation: EngineOperation): Promise<void> {
+    this.#events += 1
+    const call: Call = { operation, calledAt: this.#events, returnedAt: Infinity, answer: undefined }
+    this.#calls.push(call)
+    call.answer = await session.run(operation)
+    this.#events += 1
+    call.returnedAt = this.#events
+  }
+
+  async #findLoss(): Promise<Failure | undefined> {
+    for (const { disk, at, loss } of this.#powerLosses) {
+      this.#context.doing(() => text('engines.openAfterPowerLoss'))
+      disk.crash(loss)
+      const place = placeOn(disk, this.#context.engine, this.#list.columnFamilies)
+      try {
+        const session = await EngineSession.start(place)
+        const failure = findLostWrite(this.#calls, at, await readContent(session.engine))
+        if (failure !== undefined) return { ...failure, lostNames: disk.lostNames }
+        await session.close({ flush: false })
+      } catch (thrown) {
+        const title = text('engines.parallelPowerLoss', { reason: reasonOf(thrown) })
+        const failure = unlessEmpty(this.#context, hadDurableData(this.#calls, at), {
+          title,
+          lostNames: disk.lostNames,
+        })
+        if (failure !== undefined) return failure
+      }
+    }
+    return undefined
+  }
+}
+
+/** Whether a put was acknowledged as durable before this event. */
+function hadDurableData(calls: readonly Call[], at: number): boolean {
+  const ended = calls.filter(({ returnedAt }) => returnedAt < at)
+  const puts = ended.filter(
+    ({ operation }) => operation.kind === 'write' && operation.changes.some(({ kind }) => kind === 'put'),
+  )
+  return ended
+    .filter(({ operation }) => operation.kind === 'flush' || (operation.kind === 'write' && operation.sync))
+    .some((sync) => puts.some((put) => put === sync || put.returnedAt < sync.calledAt))
+}
+
+const IDLE_MS = 10
+
+/** Runs the events of the simulated disk until the work is done. The engine can also wait for something else, such as a timer. */
+async function drive(simulated: SimulatedClock, clock: Clock, work: Promise<void>): Promise<void> {
+  let isSettled = false
+  const settled = () => {
+    isSettled = true
+  }
+  work.then(settled, settled)
+  for (let isOver: (() => boolean) | undefined; ;) {
+    await endOfTurn(clock)
+    if (isSettled) return work
+    if (simulated.step()) isOver = undefined
+    else {
+      await clock.sleep(IDLE_MS)
+      isOver ??= waitLimit(clock, ANSWER_MS, IDLE_MS)
+      if (isOver()) throw new NoAnswerError()
+    }
+  }
+}

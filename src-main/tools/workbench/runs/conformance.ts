@@ -1,0 +1,69 @@
+import { describeRawEngine } from '../conformance/raw-engine-conformance'
+import { SeededRandom } from '../../../base/env/seeded-random'
+import { SimulatedDisk } from '../../../base/env/simulated'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { NO_ERROR_TEXT } from '../clearest-findings'
+import { SIMULATED_DIRECTORY } from '../operations/engine-place'
+import { sentenceOf } from '../operations/engine-error'
+import type { Finding } from '../run-events'
+import { RuleLog } from './rule-log'
+import { answersOfCheck, reportingExpect } from './failed-check'
+import type { WorkbenchRun } from './run'
+import { collectTests } from './test-functions'
+import { text } from '../../../words/text'
+
+/** The tests of the built-in engines. */
+export const conformance: WorkbenchRun = async ({
+  engine,
+  env,
+  limitMs = Infinity,
+  rule,
+  keepGoing,
+  directory,
+  doing,
+  calling,
+  beginAttempt,
+  progress,
+  report,
+}) => {
+  const newLog = () => new RuleLog((operation) => calling?.(operation))
+  let log = newLog()
+  const failures: Array<Omit<Finding, 'title'>> = []
+  const all = collectTests((functions) => {
+    const expect = reportingExpect(functions.expect, (check) => {
+      const steps = check.wantsError ? log.stepsToError(check.value) : log.stepsToAnswer()
+      failures.push({ steps, ...answersOfCheck(check) })
+    })
+    describeRawEngine({ ...functions, expect }, async () => {
+      // A simulated disk is faster, above all for an engine that syncs often.
+      const place = engine.usesDisk
+        ? { directory: SIMULATED_DIRECTORY, disk: new SimulatedDisk({ random: new SeededRandom(0) }) }
+        : { directory: await directory() }
+      return {
+        open: (options) => log.open(() => engine.open({ ...options, ...place })),
+        dispose: async () => undefined,
+      }
+    })
+  })
+  const tests = all.filter(({ title }) => (rule ?? title) === title && keepGoing?.avoided.includes(title) !== true)
+  // A rule that is repeated has the time that it needs.
+  const untilMs = rule === undefined ? env.clock.monotonicMs() + limitMs : Infinity
+  for (const [index, { title, rule: name, run }] of tests.entries()) {
+    if (env.clock.monotonicMs() >= untilMs) {
+      return { checks: index, notes: [text('engines.rulesLeft', { count: tests.length - index, all: tests.length })] }
+    }
+    progress(index, tests.length)
+    beginAttempt?.()
+    doing(() => title)
+    log = newLog()
+    try {
+      await run()
+    } catch (thrown) {
+      // The rule needs longer keys or values than this engine accepts.
+      if (SandboxError.is(thrown, 'ENGINE_INVALID_KEY') || SandboxError.is(thrown, 'ENGINE_INVALID_VALUE')) continue
+      const error = { steps: log.stepsToError(thrown), expected: NO_ERROR_TEXT, actual: sentenceOf(thrown) }
+      report({ title, rule: name, ...(failures.pop() ?? error) })
+    }
+  }
+  return { checks: tests.length }
+}

@@ -1,0 +1,46 @@
+import type { Random } from '../../../base/env'
+import { SeededRandom } from '../../../base/env/seeded-random'
+import { SimulatedDisk } from '../../../base/env/simulated'
+import type { OperationList } from '../../../database/raw-engines/operations/operation'
+import { drawCycles } from '../operations/draw-cycles'
+import { drawAllKinds } from '../operations/draw-operations'
+import { placeOn } from '../operations/engine-place'
+import type { EnginePlace } from '../operations/engine-place'
+import { unsyncedKillIn, withSyncedKills } from '../operations/synced-kills'
+import { tryOperations } from '../operations/try-operations'
+import type { WorkbenchRun, RunContext, TestedEngine } from './run'
+import { search } from './search'
+
+/** Random operations on the engine and on a model. */
+export const differential: WorkbenchRun = async (context) => {
+  const { engine, env, doing } = context
+  return search(context, {
+    name: 'differential',
+    draw: (random, seed) => withSyncedKills(draw(random, seed, engine), engine.supports),
+    refuses: (list) => unsyncedKillIn(list, engine.supports),
+    attempt: async (list) => {
+      const place = await emptyPlace(context, list.columnFamilies)
+      return { checks: list.operations.length, failure: await tryOperations(list, place, env.clock, doing) }
+    },
+  })
+}
+
+/** Seeds 2, 5, 8, … draw cycles. */
+function draw(random: Random, seed: number, { supports, usesDisk }: TestedEngine): OperationList {
+  if (supports.persistent && seed % 3 === 2) return drawCycles(random, Math.floor(seed / 3), supports.limits)
+  // The caller adds the syncs that an engine needs before a kill. On a simulated disk, `power-loss` already kills it everywhere.
+  const survivesProcessDeath = supports.survivesProcessDeath || !usesDisk
+  return drawAllKinds(random, { ...supports, survivesProcessDeath, usesDisk })
+}
+
+/** Simulated where the engine allows it, which is faster. */
+export async function emptyPlace(
+  { engine, directory }: Pick<RunContext, 'engine' | 'directory'>,
+  columnFamilies: readonly string[],
+): Promise<EnginePlace> {
+  if (engine.usesDisk) {
+    return placeOn(new SimulatedDisk({ random: new SeededRandom(0), silentAfterEnd: true }), engine, columnFamilies)
+  }
+  const place = await directory()
+  return { open: () => engine.open({ directory: place, columnFamilies }) }
+}

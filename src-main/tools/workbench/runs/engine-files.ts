@@ -1,0 +1,103 @@
+import type { Random } from '../../../base/env'
+import { SimulatedDisk } from '../../../base/env/simulated'
+import type { OperationList } from '../../../database/raw-engines/operations/operation'
+import { answerOf, placeOn, SIMULATED_DIRECTORY } from '../operations/engine-place'
+import type { EnginePlace } from '../operations/engine-place'
+import { readTree, treeKey, writeTree } from '../recording/file-tree'
+import type { FileTree } from '../recording/file-tree'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { RunContext } from './run'
+
+/** Of an engine that never stops to change its files. */
+const MOST_READS = 100
+
+/** The files of an engine, to change copies of them. */
+interface EngineFiles {
+  /** Where the engine keeps its files. It is empty at first. */
+  readonly place: EnginePlace
+  /** Copies the files to a simulated disk. Make all data durable first. */
+  copy(): Promise<SimulatedDisk>
+  /** For an engine that gets this copy. */
+  placeOf(copy: SimulatedDisk): EnginePlace
+}
+
+/** Waits for an engine. The host ends an executable that does not answer. */
+export const answersOf =
+  ({ engine: { usesDisk }, env: { clock } }: RunContext) =>
+  <T>(call: Promise<T>): Promise<T> =>
+    usesDisk ? answerOf(clock, call) : call
+
+export class SimulatedFiles implements EngineFiles {
+  readonly place: EnginePlace
+  readonly #disk: SimulatedDisk
+  readonly #random: Random
+  readonly placeOf: (copy: SimulatedDisk) => EnginePlace
+
+  constructor({ engine }: RunContext, { columnFamilies }: OperationList, random: Random) {
+    this.#random = random
+    this.#disk = new SimulatedDisk({ random, silentAfterEnd: true })
+    this.placeOf = (copy) => placeOn(copy, engine, columnFamilies)
+    this.place = this.placeOf(this.#disk)
+  }
+
+  copy(): Promise<SimulatedDisk> {
+    return Promise.resolve(this.#disk.fork({ random: this.#random }))
+  }
+}
+
+/** Of an engine that accesses them directly. Copies are changed on a simulated disk, and then written back. */
+export class MachineFiles implements EngineFiles {
+  readonly place: EnginePlace
+  readonly #context: RunContext
+  readonly #list: OperationList
+  readonly #random: Random
+  readonly #directory: string
+
+  private constructor(context: RunContext, list: OperationList, random: Random, directory: string) {
+    this.#context = context
+    this.#list = list
+    this.#random = random
+    this.#directory = directory
+    this.place = { open: () => this.#open() }
+  }
+
+  static async create(context: RunContext, list: OperationList, random: Random): Promise<MachineFiles> {
+    return new MachineFiles(context, list, random, await context.directory())
+  }
+
+  async copy(): Promise<SimulatedDisk> {
+    const copy = new SimulatedDisk({ random: this.#random })
+    await writeTree(copy, SIMULATED_DIRECTORY, await this.#read())
+    return copy
+  }
+
+  placeOf(copy: SimulatedDisk): EnginePlace {
+    return {
+      open: async () => {
+        await writeTree(this.#context.env.disk, this.#directory, await readTree(copy, SIMULATED_DIRECTORY))
+        return this.#open()
+      },
+    }
+  }
+
+  /** All files at the same moment, although the engine may be merging them: two readings are equal. */
+  async #read(): Promise<FileTree> {
+    let last: string | undefined
+    for (let reads = 1; ; reads += 1) {
+      try {
+        const tree = await readTree(this.#context.env.disk, this.#directory)
+        const key = treeKey(tree)
+        if (key === last || reads >= MOST_READS) return tree
+        last = key
+      } catch (thrown) {
+        // The engine has removed a file meanwhile.
+        if (!SandboxError.is(thrown, 'DISK_NOT_FOUND') || reads >= MOST_READS) throw thrown
+      }
+    }
+  }
+
+  #open() {
+    const { columnFamilies } = this.#list
+    return this.#context.engine.open({ directory: this.#directory, columnFamilies })
+  }
+}

@@ -1,0 +1,275 @@
+import { SeededRandom } from '../../../../base/env/seeded-random'
+import type { SimulatedDisk } from '../../../../base/env/simulated'
+import type { RawEngine } from '../../../../database/raw-engines/raw-engine'
+import { compareBytes } from '../../../../base/bytes/bytes'
+import type { Content } from '../../operations/content'
+import { readContent } from '../../operations/content'
+import { drawOperations, putNeighbours } from '../../operations/draw-operations'
+import { reasonOf } from '../../operations/engine-error'
+import { isEngineFile, NoAnswerError, placeOn } from '../../operations/engine-place'
+import { EngineSession } from '../../operations/engine-session'
+import type { Answer, OperationList } from '../../../../database/raw-engines/operations/operation'
+import { formatAnswer, bytesLiteral, formatOperation } from '../../../../database/raw-engines/operations/operation-text'
+import { isSameAnswer } from '../../operations/same-answer'
+import { WriteHistory } from '../../operations/write-history'
+import { withoutEmptyEnd } from '../../recording/file-tree'
+import type { Failure } from '../../run-events'
+import { answersOf, MachineFiles, SimulatedFiles } from '../engine-files'
+import { FlipJudge } from './flip-judge'
+import type { Harm } from './flip-judge'
+import { reasonToSkip } from '../run'
+import type { WorkbenchRun, RunContext } from '../run'
+import type { CaseAttempt } from '../search'
+import { search } from '../search'
+import { text } from '../../../../words/text'
+
+/** Short, so that many of the bytes on the disk are the engine's own. */
+const limits = { maxKeyBytes: 100, maxValueBytes: 40 }
+const mix = { write: 10, flush: 1, compact: 1, reopen: 1 }
+const OPERATIONS = 10
+/** Their keys fill several blocks of each index and filter. */
+const MANY_ENTRIES = 300
+const MANY_PROBABILITY = 0.1
+/** Some seeds always put them into a table of several blocks. Also an early one, because an executable has time only for few. */
+const hasTable = (seed: number): boolean => seed % 5 === 2
+const TABLE_VALUE_BYTES = 20
+/** The most keys that are read one by one after a bit was flipped. */
+const MOST_GETS = 50
+const FLIPS = 200
+/** Of an executable, which takes long to start. */
+const FEWER_FLIPS = 25
+/** While the engine is open, which takes longer. */
+const FLIPS_DURING_USE = 50
+
+/**
+ * Flips stored bits, before the engine opens its files and while it uses them. The engine must return correct data or an error,
+ * as far as it promises that ({@link FlipJudge}). Every write is synced, so only the last one can look like one that a power loss
+ * has interrupted.
+ */
+export const corruption: WorkbenchRun = async (context) => {
+  const { engine, isExecutable } = context
+  // Native packages are not the work of the user, and some ignore damage.
+  const reason = reasonToSkip({ ...engine, usesDisk: engine.usesDisk || isExecutable })
+  if (reason !== undefined) return { skipped: reason }
+  const judge = new FlipJudge(context)
+  return search(context, {
+    name: 'corruption',
+    draw: (random, seed) => {
+      const drawn = drawOperations(random, { count: OPERATIONS, limits, mix, syncProbability: 1 })
+      if (hasTable(seed)) {
+        const entries = putNeighbours(MANY_ENTRIES, new Uint8Array(TABLE_VALUE_BYTES).fill(0x61), true)
+        // Engines differ in which of these writes a table.
+        return { ...drawn, operations: [entries, { kind: 'flush' }, { kind: 'compact' }, ...drawn.operations] }
+      }
+      if (!random.chance(MANY_PROBABILITY)) return drawn
+      return { ...drawn, operations: [putNeighbours(MANY_ENTRIES, Uint8Array.of(0x61), true), ...drawn.operations] }
+    },
+    refuses: ({ operations }) =>
+      operations.some((operation) => operation.kind === 'write' && !operation.sync)
+        ? text('engines.needsSyncs')
+        : undefined,
+    attempt: (list, seed) => flipBits(context, judge, list, seed),
+  })
+}
+
+async function flipBits(
+  context: RunContext,
+  judge: FlipJudge,
+  list: OperationList,
+  seed: number,
+): Promise<CaseAttempt> {
+  const { engine, doing } = context
+  const { usesDisk } = engine
+  const random = new SeededRandom(seed)
+  const answer = answersOf(context)
+  const history = new WriteHistory()
+  const images = new Map<'notClosed' | 'wasClosed', SimulatedDisk>()
+  const files = usesDisk ? new SimulatedFiles(context, list, random) : await MachineFiles.create(context, list, random)
+  try {
+    doing(() => text('engines.openUndamaged'))
+    const session = await answer(EngineSession.start(files.place))
+    for (const operation of list.operations) {
+      doing(() => formatOperation(operation))
+      if (operation.kind === 'write') history.write(operation.changes)
+      await answer(session.run(operation))
+    }
+    images.set('notClosed', await files.copy())
+    await answer(session.close())
+    images.set('wasClosed', await files.copy())
+  } catch (thrown) {
+    return { checks: 0, failure: { title: reasonOf(thrown) } }
+  }
+  const allowed = [history.content(), beforeLastChange(history)]
+  const shorter = Array.from({ length: history.length }, (_, writes) => history.content(writes))
+  let checks = 0
+  for (const [ending, image] of images) {
+    for (const { path, position } of placesIn(image, random, usesDisk ? FLIPS : FEWER_FLIPS)) {
+      const damaged = image.fork({ random, silentAfterEnd: true })
+      damaged.damage(path, { position, length: 1 })
+      judge.begin(text('engines.openFlipped', { path }))
+      checks += 1
+      const details = [text('engines.flipped', { position, path, ending: text(`engines.${ending}`) })]
+      let session: EngineSession | undefined
+      let harm: Harm | undefined
+      try {
+        session = await answer(EngineSession.start(files.placeOf(damaged)))
+        harm = await answer(harmIn(session.engine, allowed, shorter))
+      } catch (thrown) {
+        harm = harmOfError(thrown)
+      }
+      if (session !== undefined) await answer(session.close({ flush: false })).catch(() => undefined)
+      const failure = harm && judge.defectOf(harm, details)
+      if (failure !== undefined) return { checks, failure }
+    }
+  }
+  const image = usesDisk ? images.get('notClosed') : undefined
+  for (let flip = 0; flip < FLIPS_DURING_USE && image !== undefined; flip += 1) {
+    checks += 1
+    const used = image.fork({ random, silentAfterEnd: true })
+    const place = () => placesIn(used, random, FLIPS_DURING_USE)[flip]
+    const failure = await flipDuringUse(context, judge, list, used, place, history, shorter)
+    if (failure !== undefined) return { checks, failure }
+  }
+  return { checks, failure: undefined }
+}
+
+/** An engine that reports an error has noticed the damage. */
+const harmOfError = (thrown: unknown): Harm | undefined =>
+  thrown instanceof NoAnswerError ? { promise: 'verifiesReads', failure: { title: thrown.words } } : undefined
+
+/**
+ * @param shorter the contents that are left if the engine drops the end of its log
+ * @throws the error of an engine that has noticed the damage
+ */
+async function harmIn(
+  engine: RawEngine,
+  allowed: readonly Content[],
+  shorter: readonly Content[],
+): Promise<Harm | undefined> {
+  const failure = await wrongData(engine, allowed)
+  if (failure === undefined) return undefined
+  if ((await wrongData(engine, [...allowed, ...shorter])) !== undefined) return { promise: 'verifiesReads', failure }
+  return { promise: 'reportsDamagedLog', failure: { ...failure, title: text('engines.droppedLog') } }
+}
+
+/** An engine need not store a write without an effect, such as a deletion of no keys. */
+function beforeLastChange(history: WriteHistory): Content {
+  const now = history.content()
+  let writes = history.length
+  while (history.writesIn(now, writes, writes) !== undefined) writes -= 1
+  return history.content(Math.max(0, writes))
+}
+
+/** No drawn key: an engine need not store a write without an effect. */
+const laterKey = Uint8Array.of(0x7a)
+
+interface DamagedPlace {
+  readonly path: string
+  readonly position: number
+}
+
+/**
+ * The engine has read its files before. It must not write damaged data again as if it were correct.
+ *
+ * @param shorter the contents that are left if the engine drops the end of its log
+ */
+async function flipDuringUse(
+  context: RunContext,
+  judge: FlipJudge,
+  { columnFamilies }: OperationList,
+  disk: SimulatedDisk,
+  placeOfDamage: () => DamagedPlace | undefined,
+  before: WriteHistory,
+  shorter: readonly Content[],
+): Promise<Failure | undefined> {
+  const { engine, doing } = context
+  const answer = answersOf(context)
+  doing(() => text('engines.openUndamaged'))
+  const session = await answer(EngineSession.start(placeOn(disk, engine, columnFamilies)))
+  const readAll = (...allowed: readonly Content[]) => harmIn(session.engine, allowed, [])
+  await answer(readContent(session.engine))
+  const place = placeOfDamage()
+  if (place === undefined) return undefined
+  const { path, position } = place
+  disk.damage(path, { position, length: 1 })
+  judge.begin(text('engines.useFlipped', { path }))
+
+  const history = before.first(before.length)
+  const put = { kind: 'put', columnFamily: 'default', key: laterKey, value: laterKey } as const
+  history.write([put])
+  const [without, written] = [history.content(history.length - 1), history.content()]
+  let isWritten = false
+  const steps: ReadonlyArray<() => Promise<Harm | undefined>> = [
+    () => readAll(without),
+    async () => {
+      await session.run({ kind: 'write', changes: [put], sync: true })
+      isWritten = true
+      return undefined
+    },
+    async () => {
+      for (const columnFamily of session.engine.columnFamilies) await session.engine.compact({ columnFamily })
+      return undefined
+    },
+    () => (isWritten ? readAll(written) : readAll(written, without)),
+    async () => {
+      await session.run({ kind: 'reopen' })
+      return undefined
+    },
+    () => harmIn(session.engine, [written, without, ...(isWritten ? [] : [beforeLastChange(before)])], shorter),
+  ]
+  const details = [
+    text('engines.flipped', { position, path, ending: text('engines.duringUse') }),
+    text('engines.thenUsed'),
+  ]
+  for (const step of steps) {
+    // After an error, it must not return wrong data either.
+    const harm = await answer(step()).catch(harmOfError)
+    if (harm !== undefined) return judge.defectOf(harm, details)
+  }
+  await session.close({ flush: false }).catch(() => undefined)
+  return undefined
+}
+
+/** Evenly distributed over the used bytes of the engine's files. */
+function placesIn(disk: SimulatedDisk, random: SeededRandom, count: number): DamagedPlace[] {
+  const files = [...disk.visibleFiles()]
+    .filter(([path]) => isEngineFile(path))
+    .map(([path, content]) => [path, withoutEmptyEnd(content)] as const)
+  const bytes = files.reduce((sum, [, { length }]) => sum + length, 0)
+  const step = Math.max(1, bytes / count)
+  const places = []
+  let before = 0
+  let next = random.fraction() * step
+  for (const [path, { length }] of files) {
+    for (; next < before + length; next += step) places.push({ path, position: Math.floor(next) - before })
+    before += length
+  }
+  return places
+}
+
+/** @throws the error of an engine that has noticed the damage */
+async function wrongData(engine: RawEngine, allowed: readonly Content[]): Promise<Failure | undefined> {
+  const differs = (operation: string, answers: readonly Answer[], actual: Answer) =>
+    answers.some((expected) => isSameAnswer(expected, actual))
+      ? undefined
+      : {
+          title: text('engines.flippedAnswer', { operation }),
+          expected: formatAnswer(answers[0]),
+          actual: formatAnswer(actual),
+        }
+  for (const [columnFamily, entries] of await readContent(engine)) {
+    const answers = allowed.map((content) => content.get(columnFamily) ?? [])
+    const failure = differs(`scan ${columnFamily}`, answers, entries)
+    if (failure !== undefined) return failure
+    const keys = answers.flat().map(({ key }) => key)
+    const step = Math.ceil(keys.length / MOST_GETS)
+    for (const key of keys.filter((_, index) => index % step === 0)) {
+      const values = answers.map((each) => [each.find((entry) => compareBytes(entry.key, key) === 0)?.value])
+      const wrong = differs(`get ${columnFamily} ${bytesLiteral(key)}`, values, [
+        await engine.get(key, { columnFamily }),
+      ])
+      if (wrong !== undefined) return wrong
+    }
+  }
+  return undefined
+}

@@ -1,0 +1,275 @@
+import { leastLimits } from '../../../../database/raw-engines/limits'
+import type { Random } from '../../../../base/env'
+import { SeededRandom } from '../../../../base/env/seeded-random'
+import { SimulatedDisk } from '../../../../base/env/simulated'
+import type { DiskEvent, DiskFaultRule } from '../../../../base/env/simulated'
+import type { Content } from '../../operations/content'
+import { readContent } from '../../operations/content'
+import { drawOperations, scansOfAll } from '../../operations/draw-operations'
+import { reasonOf } from '../../operations/engine-error'
+import { answerOf, isEngineFile, NoAnswerError, placeOn } from '../../operations/engine-place'
+import type { SimulatedPlace } from '../../operations/engine-place'
+import { EngineSession } from '../../operations/engine-session'
+import type { Answer, EngineOperation, OperationList } from '../../../../database/raw-engines/operations/operation'
+import { formatAnswer, formatOperation } from '../../../../database/raw-engines/operations/operation-text'
+import { WriteHistory } from '../../operations/write-history'
+import type { Failure } from '../../run-events'
+import { unlessEmpty } from './power-loss-moment'
+import { reasonToSkip } from '../run'
+import type { WorkbenchRun, RunContext, TestedEngine } from '../run'
+import type { CaseAttempt } from '../search'
+import { search } from '../search'
+import { english, text } from '../../../../words/text'
+
+const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
+const mix = { write: 10, get: 1, scan: 1, flush: 2, sync: 1, compact: 1, reopen: 1 }
+const OPERATIONS = 10
+/** A test ends after this many failed writes, because each one doubles the number of possible states. */
+export const MOST_FAILED_WRITES = 4
+/** During the operations; there is one more after them. */
+const MOST_POWER_LOSSES = 2
+
+type Fault = Pick<DiskFaultRule, 'operations' | 'fault' | 'count'>
+
+const once = (operation: DiskEvent['operation'], extent: 'none' | 'part' | 'all'): Fault => ({
+  operations: [operation],
+  fault: { kind: 'fail', extent },
+  count: 1,
+})
+
+const faults: readonly Fault[] = [
+  once('write', 'part'),
+  once('write', 'all'),
+  once('sync', 'none'),
+  once('sync', 'part'),
+  ...(['rename', 'sync-directory', 'create', 'remove', 'truncate', 'open', 'read'] as const).map((operation) =>
+    once(operation, 'none'),
+  ),
+  { operations: ['write', 'create'], fault: { kind: 'fail', code: 'DISK_FULL', extent: 'part' } },
+]
+
+/** Draws a short list of operations, many of which need the disk. */
+export function drawForFaults(random: Random, engine: TestedEngine): OperationList {
+  const least = leastLimits(limits, engine.supports.limits)
+  return drawOperations(random, { count: OPERATIONS, limits: least, mix, syncProbability: 0.5 })
+}
+
+/** Lets the first disk operation fail, then the second, … until none is left. */
+export const diskFaults: WorkbenchRun = async (context) => {
+  const reason = reasonToSkip(context.engine)
+  if (reason !== undefined) return { skipped: reason }
+  return search(context, {
+    name: 'disk-faults',
+    draw: (random) => drawForFaults(random, context.engine),
+    attempt: async (list, seed): Promise<CaseAttempt> => {
+      let checks = 0
+      for (const fault of faults) {
+        // There are many reads, and most are alike.
+        const step = fault.operations?.includes('read') === true ? 4 : 1
+        for (let skip = seed % step, isHit = true; isHit; skip += step) {
+          const test = new FaultTest(context, list, { ...fault, skip }, seed)
+          const failure = await test.run()
+          checks += 1
+          if (failure !== undefined) return { checks, failure }
+          isHit = test.isHit
+        }
+      }
+      return { checks, failure: undefined }
+    },
+  })
+}
+
+/** Thrown to end a test at its first failure. */
+class Wrong extends Error {
+  readonly failure: Failure
+  /** False if the engine cannot open, and had no durable data. */
+  readonly isLoss: boolean
+
+  constructor(failure: Failure, isLoss = true) {
+    super(english(failure.title))
+    this.failure = failure
+    this.isLoss = isLoss
+  }
+}
+
+class FaultTest {
+  readonly #context: RunContext
+  readonly #list: OperationList
+  readonly #random: SeededRandom
+  readonly #disk: SimulatedDisk
+  readonly #place: SimulatedPlace
+  #history = new WriteHistory()
+  /** Number of writes acknowledged as durable. */
+  #durable = 0
+  #powerLosses = 0
+  #failedOperation: DiskEvent | undefined
+  /** From now on, the engine must work again. */
+  #isOver = false
+  #at = 0
+
+  constructor(context: RunContext, list: OperationList, rule: DiskFaultRule, seed: number) {
+    this.#context = context
+    this.#list = list
+    this.#random = new SeededRandom(seed)
+    const trace = (event: DiskEvent) => {
+      if (event.error === 'DISK_IO' || event.error === 'DISK_FULL') this.#failedOperation ??= event
+    }
+    this.#disk = new SimulatedDisk({
+      random: this.#random,
+      fileSystem: context.fileSystem,
+      trace,
+      silentAfterEnd: true,
+    })
+    this.#disk.faults.add({ ...rule, path: isEngineFile })
+    this.#place = this.#placeOn(this.#disk)
+  }
+
+  get isHit(): boolean {
+    return this.#failedOperation !== undefined
+  }
+
+  async run(): Promise<Failure | undefined> {
+    try {
+      await this.#runAll()
+      return undefined
+    } catch (thrown) {
+      this.#place.kill()
+      if (!(thrown instanceof Wrong)) throw thrown
+      const failed = this.#failedOperation
+      const details = failed && [
+        text('engines.failedDiskOperation', { operation: `${failed.operation} ${failed.path}` }),
+      ]
+      return unlessEmpty(this.#context, thrown.isLoss, { ...thrown.failure, at: this.#at, details })
+    }
+  }
+
+  async #runAll(): Promise<void> {
+    const session = await this.#open(() => EngineSession.start(this.#place))
+    for (const operation of this.#list.operations) {
+      this.#context.doing(() => formatOperation(operation))
+      await (operation.kind === 'reopen' ? this.#reopen(session) : this.#run(session, operation))
+      if (this.#history.failures === MOST_FAILED_WRITES) break
+      this.#at += 1
+    }
+    if (this.isHit) await this.#checkAfterPowerLoss()
+    // The error can also happen here. What this opening repairs, the next one must find.
+    await this.#reopen(session)
+    this.#disk.faults.clear()
+    await this.#reopen(session)
+    this.#isOver = true
+    await this.#run(session, lastWrite)
+    await this.#readAll(session)
+    await this.#answer(session.close({ flush: false })).catch((thrown: unknown) => {
+      this.#checkError(thrown)
+    })
+  }
+
+  async #run(session: EngineSession, operation: EngineOperation): Promise<void> {
+    if (operation.kind === 'write') this.#history.write(operation.changes)
+    let answer: Answer
+    try {
+      answer = await this.#answer(session.run(operation))
+    } catch (thrown) {
+      this.#checkError(thrown)
+      if (operation.kind !== 'write') return
+      this.#history.lastFailed()
+      await this.#readAll(session)
+      return
+    }
+    if (operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)) {
+      this.#durable = this.#history.length
+      // A later flush could hide that this was not true.
+      if (this.isHit && !this.#isOver && this.#powerLosses < MOST_POWER_LOSSES) await this.#checkAfterPowerLoss()
+    }
+    if (operation.kind !== 'get' && operation.kind !== 'scan') return
+    if (this.#history.accepts(operation, answer)) return
+    const expected = formatAnswer(this.#history.answer(operation))
+    const title = text('engines.diskErrorAnswer', { operation: formatOperation(operation) })
+    throw new Wrong({ title, expected, actual: formatAnswer(answer) })
+  }
+
+  async #readAll(session: EngineSession): Promise<void> {
+    for (const scan of scansOfAll(this.#list)) await this.#run(session, scan)
+  }
+
+  async #reopen(session: EngineSession): Promise<void> {
+    try {
+      await this.#answer(session.close())
+      this.#durable = this.#history.length
+    } catch (thrown) {
+      this.#checkError(thrown)
+      this.#place.kill()
+    }
+    await this.#open(() => session.open())
+    const isAllThere = this.#durable === this.#history.length
+    if (!isAllThere && !this.#context.engine.supports.survivesProcessDeath) {
+      // The caller knows that the engine could not save the rest.
+      const content = await this.#answer(readContent(session.engine)).catch((thrown: unknown) => {
+        this.#checkError(thrown)
+      })
+      const writes = content && this.#history.writesIn(content, this.#durable)
+      if (writes !== undefined) this.#history = this.#history.first(writes)
+    }
+    await this.#readAll(session)
+  }
+
+  async #checkAfterPowerLoss(): Promise<void> {
+    this.#powerLosses += 1
+    const disk = this.#disk.fork({ random: this.#random, silentAfterEnd: true })
+    disk.crash({ writes: 'none', names: 'none' })
+    const { lostNames } = disk
+    let content: Content
+    try {
+      const { engine } = await this.#answer(EngineSession.start(this.#placeOn(disk)))
+      content = await this.#answer(readContent(engine))
+      await this.#answer(engine.close({ flush: false }))
+    } catch (thrown) {
+      const title = text('engines.diskErrorAndPowerLoss', { reason: reasonOf(thrown) })
+      const failure = unlessEmpty(this.#context, this.#history.hadData(this.#durable), { title, lostNames })
+      if (failure === undefined) return
+      throw new Wrong(failure)
+    }
+    if (this.#history.writesIn(content, this.#durable) !== undefined) return
+    const { title, ...difference } = this.#history.explain(content, this.#durable)
+    throw new Wrong({ title: text('engines.alsoPowerLoss', { what: title }), ...difference, lostNames })
+  }
+
+  /** A disk error can prevent the first attempt, but not the one of the next process. */
+  async #open<T>(open: () => Promise<T>): Promise<T> {
+    try {
+      return await this.#answer(open())
+    } catch (thrown) {
+      this.#checkError(thrown)
+    }
+    this.#disk.faults.clear()
+    this.#place.kill()
+    try {
+      return await this.#answer(open())
+    } catch (thrown) {
+      const kept = this.#context.engine.supports.survivesProcessDeath ? this.#history.length : this.#durable
+      const title = text('engines.diskErrorOpening', { reason: reasonOf(thrown) })
+      throw new Wrong({ title }, this.#history.hadData(kept))
+    }
+  }
+
+  #checkError(thrown: unknown): void {
+    if (this.isHit && !this.#isOver && !(thrown instanceof NoAnswerError)) return
+    const reason = reasonOf(thrown)
+    throw new Wrong({ title: this.isHit ? text('engines.diskError', { reason }) : reason })
+  }
+
+  #placeOn(disk: SimulatedDisk): SimulatedPlace {
+    return placeOn(disk, this.#context.engine, this.#list.columnFamilies)
+  }
+
+  #answer<T>(call: Promise<T>): Promise<T> {
+    return answerOf(this.#context.env.clock, call)
+  }
+}
+
+/** Shows whether the engine works again when the disk does. */
+export const lastWrite: Extract<EngineOperation, { readonly kind: 'write' }> = {
+  kind: 'write',
+  changes: [{ kind: 'put', columnFamily: 'default', key: Uint8Array.of(0x61), value: Uint8Array.of(0x61) }],
+  sync: true,
+}

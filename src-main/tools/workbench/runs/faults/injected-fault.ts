@@ -1,0 +1,339 @@
+import type { EngineOperation, OperationList } from '../../../../database/raw-engines/operations/operation'
+import { formatAnswer, formatOperation } from '../../../../database/raw-engines/operations/operation-text'
+import { text } from '../../../../words/text'
+import type { TextValue } from '../../../../words/text'
+import type { EngineOutput } from '../../common/engine-output'
+import { readContent } from '../../operations/content'
+import type { Content } from '../../operations/content'
+import { scansOfAll } from '../../operations/draw-operations'
+import { reasonOf } from '../../operations/engine-error'
+import { answerOf, NoAnswerError } from '../../operations/engine-place'
+import { EngineSession } from '../../operations/engine-session'
+import type { Outcome } from '../../operations/outcome'
+import type { WriteHistory } from '../../operations/write-history'
+import type { TracedEngine, TracedRequest } from '../../recording/traced-engine'
+import {
+  fileCallsIn,
+  injectionOf,
+  isSyncFault,
+  optionsWithFault,
+  optionsWithoutFault,
+  showsFault,
+  withoutInjections,
+} from '../../recording/failing-calls'
+import type { CallFault } from '../../recording/failing-calls'
+import { differentFiles, readTree, writeTree } from '../../recording/file-tree'
+import type { FileTree } from '../../recording/file-tree'
+import { recordedFiles } from '../../recording/recorded-run'
+import { withoutUnsyncedBytes } from '../../recording/unsynced-loss'
+import type { Failure } from '../../run-events'
+import { lastWrite, MOST_FAILED_WRITES } from './disk-faults'
+import { unlessEmpty } from './power-loss-moment'
+import type { RunContext } from '../run'
+
+/** The time limit for an answer after a fault. An engine may wait for free space, or retry forever. */
+const PATIENCE_MS = 1_000
+
+/** One process of an engine: it opens the files that the one before has closed, and runs a part of the list. */
+export interface EngineLife {
+  readonly list: OperationList
+  /** The index of its first operation. It ends at the next `reopen`. */
+  readonly start: number
+  /** A directory on the machine's disk. All tests use the same, because strace needs the paths of the files beforehand. */
+  readonly place: string
+  readonly files: FileTree
+  /** The writes that the files contain. */
+  readonly history: WriteHistory
+}
+
+/** Returns the path below the engine's directory, or undefined for any other. Strace may have resolved links before it. */
+export function nameInPlace(place: string, path: string): string | undefined {
+  const mention = `/${place.split('/').slice(-2).join('/')}/${recordedFiles.engine}/`
+  const start = path.indexOf(mention)
+  return start === -1 ? undefined : path.slice(start + mention.length)
+}
+
+/** Runs one process of an engine under strace, with at most one fault, and then checks its files on a working disk. */
+export class InjectedFaultTest {
+  readonly #context: RunContext
+  readonly #life: EngineLife
+  readonly #fault: CallFault | undefined
+  readonly #directory: string
+  readonly #traceFile: string
+  /** The answers narrow it: a failed write that was read must not disappear. */
+  readonly history: WriteHistory
+  /** Not narrowed, because a power loss may take a failed write that was read. */
+  readonly #written: WriteHistory
+  /** Number of writes acknowledged as durable. */
+  #durable: number
+  #isKilled = false
+  /** The size at which a write stops, from the opening until that has happened. */
+  #fileLimit: number | undefined
+  #doing: TextValue = text('engines.itsStart')
+  /** The operation during which the call failed. */
+  #failedDuring: TextValue | undefined
+  /** The index of the current operation. */
+  at: number
+  trace = ''
+  /** The trace when the engine had opened. */
+  traceOfOpening = ''
+  /** The files that the process has left. */
+  files: FileTree = new Map()
+
+  constructor(context: RunContext, life: EngineLife, fault: CallFault | undefined) {
+    this.#context = context
+    this.#life = life
+    this.#fault = fault
+    this.#directory = `${life.place}/${recordedFiles.engine}`
+    this.#traceFile = `${life.place}/${recordedFiles.trace}`
+    this.history = life.history.first(life.history.length)
+    this.#written = life.history.first(life.history.length)
+    this.#durable = life.history.length
+    this.at = life.start
+  }
+
+  get #isHit(): boolean {
+    return this.#failedDuring !== undefined
+  }
+
+  async run(): Promise<Failure | undefined> {
+    const { disk } = this.#context.env
+    const fault = this.#fault
+    this.#context.beginAttempt?.()
+    await writeTree(disk, this.#directory, this.#life.files)
+    await disk.replaceFile(this.#traceFile, new Uint8Array())
+    const options = [...(fault === undefined ? optionsWithoutFault : optionsWithFault(fault)), '-o', this.#traceFile]
+    const outputs: EngineOutput[] = []
+    const engine = this.#context.trace(this.#directory, this.#life.list.columnFamilies, options, (printed) => {
+      outputs.push({ printed, during: this.#doing, at: this.at })
+    })
+    let failure: Failure | undefined
+    try {
+      failure = await this.#runAll(engine)
+    } finally {
+      await engine.kill()
+    }
+    await this.#readTrace()
+    this.files = await readTree(disk, this.#directory)
+    // The test without a fault has checked the same files.
+    if (fault === undefined || this.#isHit) failure ??= (await this.#checkFiles()) ?? (await this.#checkPowerLoss())
+    if (failure === undefined) return undefined
+    // Correct engines also complain about faults, which would hide the output that matters.
+    for (const output of outputs) this.#context.reportOutput?.(output)
+    return { ...failure, at: this.at, details: [...this.#describeFault(), ...(failure.details ?? [])] }
+  }
+
+  async #runAll(engine: TracedEngine): Promise<Failure | undefined> {
+    const opened = await this.#ask(engine, { kind: 'open' })
+    if ('error' in opened) return this.#isHit ? undefined : { title: opened.error }
+    this.traceOfOpening = this.trace
+    await this.#limitFiles(engine)
+    for (const operation of this.#life.list.operations.slice(this.at)) {
+      if (operation.kind === 'reopen' || operation.kind === 'kill') break
+      const failure = await this.#run(engine, operation)
+      if (failure !== undefined) return failure
+      if (this.#isKilled || this.history.failures === MOST_FAILED_WRITES) return undefined
+      if (this.#isTimeToKill(operation)) return undefined
+      await this.#freeSpaceAfterFault(engine)
+      this.at += 1
+    }
+    const closed = await this.#ask(engine, { kind: 'close' })
+    if ('error' in closed) return this.#isHit ? undefined : { title: closed.error }
+    this.#durable = this.history.length
+    return undefined
+  }
+
+  async #limitFiles(engine: TracedEngine): Promise<void> {
+    const fault = this.#fault
+    if (fault?.freeBytes === undefined) return
+    const status = await this.#context.env.disk.status(fault.path)
+    this.#fileLimit = (status?.size ?? 0) + fault.freeBytes
+    await engine.limitFiles?.(this.#fileLimit)
+  }
+
+  /** Later writes succeed again. The partial write must not cause them to be lost. */
+  async #freeSpaceAfterFault(engine: TracedEngine): Promise<void> {
+    if (this.#fileLimit === undefined || !this.#isHit) return
+    this.#fileLimit = undefined
+    await engine.limitFiles?.('unlimited')
+  }
+
+  /** A later sync or the closing could hide that a promise was not true. After other faults, they are tested, too. */
+  #isTimeToKill(operation: EngineOperation): boolean {
+    if (this.#fault === undefined || !this.#isHit) return false
+    const isPromised = makesDurable(operation) && this.#durable === this.history.length
+    return isPromised && (isSyncFault(this.#fault) || this.#fault.error === 'ENOSPC')
+  }
+
+  async #run(engine: TracedEngine, operation: EngineOperation): Promise<Failure | undefined> {
+    const histories = [this.history, this.#written]
+    if (operation.kind === 'write') for (const history of histories) history.write(operation.changes)
+    const outcome = await this.#ask(engine, operation)
+    if ('error' in outcome) {
+      if (!this.#isHit) return { title: outcome.error }
+      if (operation.kind !== 'write') return undefined
+      for (const history of histories) history.lastFailed()
+      return this.#readAll(engine)
+    }
+    if (makesDurable(operation)) this.#durable = this.history.length
+    if (operation.kind !== 'get' && operation.kind !== 'scan') return undefined
+    if (this.history.accepts(operation, outcome.answer)) return undefined
+    return {
+      title: text(this.#isHit ? 'engines.diskErrorAnswer' : 'engines.wrongAnswer', {
+        operation: formatOperation(operation),
+      }),
+      expected: formatAnswer(this.history.answer(operation)),
+      actual: formatAnswer(outcome.answer),
+    }
+  }
+
+  async #readAll(engine: TracedEngine): Promise<Failure | undefined> {
+    for (const scan of scansOfAll(this.#life.list)) {
+      const failure = await this.#run(engine, scan)
+      if (failure !== undefined) return failure
+    }
+    return undefined
+  }
+
+  async #ask(engine: TracedEngine, request: TracedRequest): Promise<Outcome> {
+    const doing = describeRequest(request)
+    this.#doing = doing
+    this.#context.doing(() => doing)
+    const asked = engine.ask(request)
+    // The host ends an engine that is stuck without a fault.
+    for (;;) {
+      const outcome = await answerOf(this.#context.env.clock, asked, PATIENCE_MS).catch((thrown: unknown) => {
+        if (!(thrown instanceof NoAnswerError)) throw thrown
+      })
+      await this.#readTrace()
+      if (outcome !== undefined) return outcome
+      if (!this.#isHit) continue
+      this.#context.note(text('engines.waitsAfterFault'))
+      this.#isKilled = true
+      await engine.kill()
+    }
+  }
+
+  async #readTrace(): Promise<void> {
+    this.trace = new TextDecoder().decode(await this.#context.env.disk.readFile(this.#traceFile))
+    if (showsFault(this.trace)) this.#failedDuring ??= this.#doing
+  }
+
+  /** The engine must open with the right data, and then keep a new write. */
+  async #checkFiles(): Promise<Failure | undefined> {
+    const least = this.#context.engine.declared.survivesProcessDeath === true ? this.history.length : this.#durable
+    const first = await this.#open(lastWrite)
+    if ('error' in first) {
+      if (!this.#isHit) return { title: first.error }
+      const title = text('engines.diskErrorOpening', { reason: first.error })
+      return unlessEmpty(this.#context, this.history.hadData(least), { title })
+    }
+    const writes = this.history.writesIn(first.content, least)
+    if (writes === undefined) return this.#wrongContent(this.history, first.content, least)
+    const later = this.history.first(writes)
+    later.write(lastWrite.changes)
+    const second = await this.#open()
+    if ('error' in second) return { title: this.#afterFault(second.error) }
+    if (later.writesIn(second.content, later.length) !== undefined) return undefined
+    const details = [text('engines.afterLastWrite', { operation: formatOperation(lastWrite) })]
+    return { ...this.#wrongContent(later, second.content, later.length), details }
+  }
+
+  #wrongContent(history: WriteHistory, content: Content, least: number): Failure {
+    const failure = history.explain(content, least)
+    return { ...failure, title: this.#afterFault(failure.title) }
+  }
+
+  #afterFault(reason: TextValue): TextValue {
+    return this.#isHit ? text('engines.diskError', { reason }) : reason
+  }
+
+  /** The file of a failed sync is complete until the power is lost. */
+  async #checkPowerLoss(): Promise<Failure | undefined> {
+    const fault = this.#fault
+    if (fault === undefined || !isSyncFault(fault)) return undefined
+    const nameOf = (path: string) => nameInPlace(this.#life.place, path)
+    const names = fault.paths.flatMap((path) => nameOf(path) ?? [])
+    const recording = {
+      before: this.#life.files,
+      after: this.files,
+      names,
+      nameOf,
+      fileSystem: this.#context.fileSystem,
+    }
+    const files = await withoutUnsyncedBytes(recording, this.trace)
+    const filesWithoutFault = await withoutUnsyncedBytes(recording, withoutInjections(this.trace))
+    if (files === undefined || filesWithoutFault === undefined) {
+      this.#context.note(text('engines.faultWithoutPowerLoss'))
+      return undefined
+    }
+    if (differentFiles(files, filesWithoutFault).length === 0) return undefined
+    const failure = await this.#judgePowerLoss(files)
+    // Data that is lost although the sync succeeds belongs to the run `power-loss`.
+    if (failure === undefined || (await this.#judgePowerLoss(filesWithoutFault)) !== undefined) return undefined
+    return { ...failure, details: [text('engines.lostUnsynced', { file: nameOf(fault.path) ?? fault.path })] }
+  }
+
+  async #judgePowerLoss(files: FileTree): Promise<Failure | undefined> {
+    await writeTree(this.#context.env.disk, this.#directory, files)
+    const opened = await this.#open()
+    if ('error' in opened) {
+      const title = text('engines.diskErrorAndPowerLoss', { reason: opened.error })
+      return unlessEmpty(this.#context, this.#written.hadData(this.#durable), { title })
+    }
+    if (this.#written.writesIn(opened.content, this.#durable) !== undefined) return undefined
+    const failure = this.#written.explain(opened.content, this.#durable)
+    return { ...failure, title: text('engines.alsoPowerLoss', { what: failure.title }) }
+  }
+
+  /** @param operation runs after the content was read */
+  async #open(operation?: EngineOperation): Promise<{ readonly content: Content } | { readonly error: TextValue }> {
+    const { engine, doing } = this.#context
+    const { columnFamilies } = this.#life.list
+    doing(() => (this.#isHit ? [text('engines.openAfterFault'), ...this.#describeFault()] : text('engines.itsStart')))
+    try {
+      const session = await EngineSession.start({
+        open: () => engine.open({ directory: this.#directory, columnFamilies }),
+      })
+      try {
+        const content = await readContent(session.engine)
+        if (operation !== undefined) await session.run(operation)
+        return { content }
+      } finally {
+        await session.close({ flush: false })
+      }
+    } catch (thrown) {
+      return { error: reasonOf(thrown) }
+    }
+  }
+
+  /** The position of the call that has really failed: the engine may have used other threads than without the fault. */
+  failedPosition(): number | undefined {
+    if (this.#fault?.error === 'EFBIG') return this.#isHit ? this.#fault.position : undefined
+    const calls = fileCallsIn(this.trace).filter(({ name }) => name === this.#fault?.name)
+    const index = calls.findIndex(({ isInjected }) => isInjected)
+    return index === -1 ? undefined : index + 1
+  }
+
+  #describeFault(): readonly TextValue[] {
+    const fault = this.#fault
+    const path = fileCallsIn(this.trace).find(({ isInjected }) => isInjected)?.paths[0]
+    if (fault === undefined || path === undefined || this.#failedDuring === undefined) return []
+    const nameOf = (each: string) => nameInPlace(this.#life.place, each) ?? each
+    const failed = { call: fault.name, file: nameOf(path), doing: this.#failedDuring }
+    if (fault.error === 'EFBIG') return [text('engines.failedAppend', failed)]
+    const paths = fault.paths.map((each) => `-P DIR/${nameOf(each)}`).join(' ')
+    return [
+      text(fault.error === 'EIO' ? 'engines.failedCall' : 'engines.failedCalls', failed),
+      text('engines.sameFault', { command: `strace -f ${paths} -e ${injectionOf(fault)}` }),
+    ]
+  }
+}
+
+const makesDurable = (operation: EngineOperation): boolean =>
+  operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)
+
+function describeRequest(request: TracedRequest): TextValue {
+  if (request.kind === 'open') return text('engines.itsStart')
+  return request.kind === 'close' ? text('engines.itsClosing') : formatOperation(request)
+}

@@ -1,0 +1,151 @@
+import { LOCK_FILE_NAME } from '../../../../base/env'
+import { SeededRandom } from '../../../../base/env/seeded-random'
+import type { EngineOperation, OperationList } from '../../../../database/raw-engines/operations/operation'
+import { text } from '../../../../words/text'
+import type { Text } from '../../../../words/text'
+import { WriteHistory } from '../../operations/write-history'
+import { faultsOfCalls, fileCallsIn, mostDifferentFirst, partialWrites } from '../../recording/failing-calls'
+import type { CallFault } from '../../recording/failing-calls'
+import { straceProblem } from '../../recording/strace-problem'
+import { mappedFileIn, parseTrace } from '../../recording/system-calls'
+import type { Failure } from '../../run-events'
+import { drawForFaults } from './disk-faults'
+import { InjectedFaultTest, nameInPlace } from './injected-fault'
+import type { EngineLife } from './injected-fault'
+import type { RunContext, WorkbenchRun } from '../run'
+import { search } from '../search'
+import type { CaseAttempt } from '../search'
+
+/** The first list gets this many faults, even if the time is up. */
+const LEAST_FAULTS = 12
+/** The limit for each random list, unless the user has chosen the seed: other lists make the engine do other things. */
+const MOST_FAULTS = 40
+/** The attempts to repeat a finding. Strace misses a call that the engine makes in another thread than before, as Go often does. */
+const MOST_ROUNDS = 8
+/** The program keeps these files beside those of the engine. */
+const OWN_FILES = ['engine.json', LOCK_FILE_NAME]
+
+/** For engines that access their files directly: strace makes one of their system calls fail, then another. */
+export const injectedFaults: WorkbenchRun = async (context) => {
+  const problem = await straceProblem()
+  if (problem !== undefined) return { skipped: problem }
+  const faults = new FaultSearch(context)
+  const outcome = await search(context, {
+    name: 'disk-faults',
+    draw: (random) => drawForFaults(random, context.engine),
+    refuses: ({ operations }) => (operations.every(canBeJudged) ? undefined : text('engines.notForFaults')),
+    attempt: (list, seed) => faults.attempt(list, seed),
+  })
+  return 'skipped' in outcome ? outcome : faults.outcome(outcome.checks)
+}
+
+function canBeJudged(operation: EngineOperation): boolean {
+  if (operation.kind === 'get' || operation.kind === 'scan') return operation.at === 'now'
+  return ['write', 'flush', 'compact', 'reopen', 'kill'].includes(operation.kind)
+}
+
+interface PlannedFault {
+  readonly life: EngineLife
+  readonly fault: CallFault
+}
+
+const keyOf = ({ life, fault }: PlannedFault, position = fault.position): string =>
+  [life.start, fault.name, fault.path, fault.error, position].join(' ')
+
+class FaultSearch {
+  readonly #context: RunContext
+  readonly #mapped = new Set<string>()
+  #tried = 0
+  #possible = 0
+  #hasFailed = false
+  /** Further attempts with this seed omit operations, and need only faults like this one. */
+  #found: { readonly seed: number; readonly fault: CallFault } | undefined
+
+  constructor(context: RunContext) {
+    this.#context = context
+  }
+
+  outcome(checks: number): { readonly checks: number; readonly notes: readonly Text[] } | { readonly skipped: Text } {
+    if (this.#tried === 0 && !this.#hasFailed) return { skipped: text('engines.noFailedCall') }
+    const notes = [text('engines.triedFaults', { count: this.#tried, all: this.#possible })]
+    if (this.#mapped.size > 0) notes.push(text('engines.mappedFaults', { files: [...this.#mapped].join(', ') }))
+    return { checks, notes }
+  }
+
+  async attempt(list: OperationList, seed: number): Promise<CaseAttempt> {
+    const place = await this.#context.directory()
+    const similar = this.#found?.seed === seed ? this.#found.fault : undefined
+    const rounds = this.#context.operations !== undefined && similar === undefined ? MOST_ROUNDS : 1
+    const done = new Set<string>()
+    const missed = new Set<string>()
+    // Their names differ in each run.
+    const unseenFiles = new Set<string>()
+    for (let round = 1; round <= rounds; round += 1) {
+      const planned = await this.#plan(list, place)
+      if ('title' in planned) {
+        this.#hasFailed = true
+        return { checks: 1, failure: planned }
+      }
+      if (round === 1 && similar === undefined) this.#possible += planned.length
+      const wanted = planned.filter(
+        ({ fault }) => similar === undefined || (fault.name === similar.name && fault.error === similar.error),
+      )
+      for (const next of mostDifferentFirst(wanted, new SeededRandom(seed))) {
+        if (similar === undefined && this.#isEnough(done.size)) break
+        if (done.has(keyOf(next)) || unseenFiles.has(next.fault.path)) continue
+        if (round > 1 && !missed.has(keyOf(next))) continue
+        const test = new InjectedFaultTest(this.#context, next.life, next.fault)
+        const failure = await test.run()
+        const position = test.failedPosition()
+        if (position !== undefined && !done.has(keyOf(next, position))) {
+          done.add(keyOf(next, position))
+          if (similar === undefined) this.#tried += 1
+        }
+        const isSeen = fileCallsIn(test.trace).some(({ paths }) => paths.includes(next.fault.path))
+        if (!isSeen && position === undefined) unseenFiles.add(next.fault.path)
+        else if (position !== next.fault.position) missed.add(keyOf(next))
+        if (failure === undefined) continue
+        this.#found = { seed, fault: next.fault }
+        this.#hasFailed = true
+        return { checks: done.size, failure }
+      }
+      if ([...missed].every((key) => done.has(key))) break
+    }
+    return { checks: done.size, failure: undefined }
+  }
+
+  #isEnough(faultsOfList: number): boolean {
+    const remainingMs = this.#context.remainingMs()
+    if (remainingMs === Infinity || this.#context.operations !== undefined) return false
+    return faultsOfList >= MOST_FAULTS || (remainingMs <= 0 && this.#tried >= LEAST_FAULTS)
+  }
+
+  /** Runs the operations without a fault, to learn which calls the engine makes. */
+  async #plan(list: OperationList, place: string): Promise<readonly PlannedFault[] | Failure> {
+    const isOfEngine = (path: string) => {
+      const name = nameInPlace(place, path)
+      return name !== undefined && !OWN_FILES.some((own) => name.startsWith(own))
+    }
+    const planned: PlannedFault[] = []
+    let life: EngineLife = { list, place, start: 0, files: new Map(), history: new WriteHistory() }
+    while (life.start <= list.operations.length) {
+      const test = new InjectedFaultTest(this.#context, life, undefined)
+      const failure = await test.run()
+      if (failure !== undefined) return failure
+      const faults = faultsOfCalls(fileCallsIn(test.trace), fileCallsIn(test.traceOfOpening).length, isOfEngine)
+      const before = life.files
+      const growthOf = (path: string) => {
+        const name = nameInPlace(place, path) ?? path
+        return (test.files.get(name)?.length ?? 0) - (before.get(name)?.length ?? 0)
+      }
+      const partial = this.#context.isExecutable ? partialWrites(faults, growthOf) : []
+      for (const fault of [...faults, ...partial]) planned.push({ life, fault })
+      for (const call of parseTrace(test.trace, ' mmap(')) {
+        const name = nameInPlace(place, mappedFileIn(call.args) ?? '')
+        if (name !== undefined) this.#mapped.add(name)
+      }
+      life = { list, place, start: test.at + 1, files: test.files, history: test.history }
+    }
+    return planned
+  }
+}

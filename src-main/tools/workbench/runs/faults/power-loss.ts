@@ -1,0 +1,234 @@
+import { SeededRandom } from '../../../../base/env/seeded-random'
+import { SimulatedDisk } from '../../../../base/env/simulated'
+import type { CrashOptions, DiskEvent } from '../../../../base/env/simulated'
+import type { Content } from '../../operations/content'
+import { contentKey, readContent } from '../../operations/content'
+import { reasonOf } from '../../operations/engine-error'
+import { answerOf, placeOn, SIMULATED_DIRECTORY } from '../../operations/engine-place'
+import { EngineSession } from '../../operations/engine-session'
+import type { EngineOperation, OperationList } from '../../../../database/raw-engines/operations/operation'
+import { formatOperation } from '../../../../database/raw-engines/operations/operation-text'
+import { WriteHistory } from '../../operations/write-history'
+import { packRemains } from '../../power-loss-remains'
+import { readTree } from '../../recording/file-tree'
+import type { Failure } from '../../run-events'
+import {
+  cannotAfterPowerLoss,
+  describeMoment,
+  drawWrites,
+  losses,
+  processEnd,
+  unlessEmpty,
+  wrongContent,
+} from './power-loss-moment'
+import type { PowerLossMoment } from './power-loss-moment'
+import { laterLines, laterWrites } from './second-power-loss'
+import { reasonToSkip } from '../run'
+import type { WorkbenchRun, RunContext } from '../run'
+import type { CaseAttempt } from '../search'
+import { search } from '../search'
+import { text } from '../../../../words/text'
+
+/** Loses the power before each change of the disk, also during the recovery. */
+export const powerLoss: WorkbenchRun = async (context) => {
+  const reason = reasonToSkip(context.engine)
+  if (reason !== undefined) return { skipped: reason }
+  return search(context, {
+    name: 'power-loss',
+    draw: (random) => drawWrites(random, context.engine.supports.limits),
+    attempt: (list, seed) => new PowerLossTest(context, list, seed).run(),
+  })
+}
+
+/** With few disks, each gets all kinds of later writes. Otherwise they take turns, to save time. */
+const FEW_REMAINS = 20
+
+/** A disk after a power loss. Many moments leave the same one. */
+interface Remains {
+  readonly disk: SimulatedDisk
+  readonly content: Content
+  /** Number of changes of the disk during the recovery. */
+  readonly changes: number
+  /** The writes that the engine may and must contain. */
+  readonly history: WriteHistory
+  readonly least: number
+  readonly explain: (failure: Failure) => Failure
+}
+
+const makesDurable = (operation: EngineOperation): boolean =>
+  operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)
+
+/** Crashes the disk. @returns a function that packs the files as they are now, even if the engine changes them later */
+function losePower(disk: SimulatedDisk, loss?: CrashOptions): Failure['packRemains'] {
+  const fates = disk.crashAndExplain(loss)
+  // The copy is only read, so it must not take numbers from the test's seed.
+  const left = disk.fork({ random: new SeededRandom(0) })
+  return async () => packRemains(SIMULATED_DIRECTORY, await readTree(left, SIMULATED_DIRECTORY), fates)
+}
+
+class PowerLossTest {
+  readonly #context: RunContext
+  readonly #list: OperationList
+  readonly #random: SeededRandom
+  readonly #history = new WriteHistory()
+  readonly #moments: PowerLossMoment[] = []
+  readonly #remains = new Map<string, Remains>()
+
+  constructor(context: RunContext, list: OperationList, seed: number) {
+    this.#context = context
+    this.#list = list
+    this.#random = new SeededRandom(seed)
+  }
+
+  async run(): Promise<CaseAttempt> {
+    let checks = 0
+    let failure = await this.#record()
+    for (const moment of this.#moments) {
+      const isSynced = moment.disk.unsyncedFiles().length === 0
+      for (const loss of isSynced ? [processEnd] : [processEnd, ...losses]) {
+        if (failure !== undefined) break
+        checks += 1
+        failure = await this.#lose(moment, loss)
+      }
+    }
+    for (const [index, remains] of [...this.#remains.values()].entries()) {
+      if (failure !== undefined) break
+      checks += 1
+      failure = await this.#loseDuringRecovery(remains)
+      for (const [turn, operations] of laterWrites.entries()) {
+        if (this.#remains.size > FEW_REMAINS && index % laterWrites.length !== turn) continue
+        checks += 1
+        failure ??= await this.#loseLater(remains, operations)
+      }
+      failure &&= remains.explain(failure)
+    }
+    return { checks, failure }
+  }
+
+  /** Runs the operations once, and keeps the disk of each moment. */
+  async #record(): Promise<Failure | undefined> {
+    let [at, resolved, durable] = [-1, 0, 0]
+    const keep = (next?: DiskEvent) => {
+      const begun = this.#history.length
+      this.#moments.push({ disk: this.#fork(disk), next, at, begun, resolved, durable })
+    }
+    const { fileSystem } = this.#context
+    const disk = new SimulatedDisk({ random: this.#random, fileSystem, silentAfterEnd: true, beforeMutation: keep })
+    try {
+      const session = await this.#start(disk)
+      for (const operation of this.#list.operations) {
+        at += 1
+        this.#context.doing(() => formatOperation(operation))
+        if (operation.kind === 'write') this.#history.write(operation.changes)
+        if (operation.kind === 'reopen') {
+          await this.#answer(session.close())
+          durable = this.#history.length
+          await this.#answer(session.open())
+        } else await this.#answer(session.run(operation))
+        resolved = this.#history.length
+        if (makesDurable(operation)) durable = resolved
+        keep()
+      }
+      await this.#answer(session.close({ flush: false }))
+      return undefined
+    } catch (thrown) {
+      return { title: reasonOf(thrown), at }
+    }
+  }
+
+  async #lose(moment: PowerLossMoment, loss: CrashOptions): Promise<Failure | undefined> {
+    const { at, begun, resolved, durable } = moment
+    const disk = this.#fork(moment.disk)
+    const remainsOfLoss = losePower(disk, loss)
+    const isProcessEnd = loss === processEnd
+    const least = isProcessEnd && this.#context.engine.supports.survivesProcessDeath ? resolved : durable
+    const history = this.#history.first(begun)
+    const explain = (failure: Failure): Failure => {
+      const details = [...describeMoment(moment, isProcessEnd), ...(failure.details ?? [])]
+      const lostNames = [...disk.lostNames, ...(failure.lostNames ?? [])]
+      return { ...failure, at, details, lostNames, packRemains: failure.packRemains ?? remainsOfLoss }
+    }
+    const key = contentKey(new Map([...disk.durableFiles()].map(([path, value]) => [path, [{ key: value, value }]])))
+    let remains = this.#remains.get(key)
+    if (remains === undefined) {
+      let changes = 0
+      const count = () => {
+        changes += 1
+      }
+      const content = await this.#read(disk.fork({ random: this.#random, silentAfterEnd: true, beforeMutation: count }))
+      if ('title' in content) return unlessEmpty(this.#context, history.hadData(least), explain(content))
+      remains = { disk, content, changes, history, least, explain }
+      this.#remains.set(key, remains)
+    }
+    const failure = wrongContent(history, least, remains.content)
+    return failure && explain(failure)
+  }
+
+  async #loseDuringRecovery({ disk, changes, history, least }: Remains): Promise<Failure | undefined> {
+    if (changes === 0) return undefined
+    const recovering = this.#fork(disk)
+    const crashed = new Promise<void>((onCrash) => {
+      recovering.crashAt({ mutation: this.#random.integer(1, changes), moment: 'before', onCrash })
+    })
+    await Promise.race([this.#read(recovering), crashed])
+    recovering.crashAt(undefined)
+    const lostEarlier = recovering.lostNames
+    const remainsOfLoss = losePower(recovering)
+    const lostNames = [...lostEarlier, ...recovering.lostNames]
+    const content = await this.#read(recovering)
+    const failure =
+      'title' in content
+        ? unlessEmpty(this.#context, history.hadData(least), content)
+        : wrongContent(history, least, content)
+    return (
+      failure && { ...failure, details: [text('engines.recoveryInterrupted')], lostNames, packRemains: remainsOfLoss }
+    )
+  }
+
+  /** Later writes must not depend on data that the recovery ignored. */
+  async #loseLater(remains: Remains, operations: readonly EngineOperation[]): Promise<Failure | undefined> {
+    this.#context.doing(() => text('engines.writeAfterRecovery'))
+    const disk = this.#fork(remains.disk)
+    const session = await this.#start(disk)
+    const history = remains.history.first(remains.history.writesIn(remains.content, remains.least) ?? 0)
+    let { least } = remains
+    for (const operation of operations) {
+      if (operation.kind === 'write') history.write(operation.changes)
+      await this.#answer(session.run(operation))
+      if (makesDurable(operation)) least = history.length
+    }
+    const remainsOfLoss = losePower(disk)
+    const content = await this.#read(disk)
+    const failure = 'title' in content ? content : wrongContent(history, least, content)
+    const details = [...laterLines(operations), text('engines.laterPowerLoss')]
+    const simpler = { ...this.#list, operations }
+    return failure && { ...failure, details, simpler, lostNames: disk.lostNames, packRemains: remainsOfLoss }
+  }
+
+  async #read(disk: SimulatedDisk): Promise<Content | Failure> {
+    this.#context.doing(() => text('engines.openAfterPowerLoss'))
+    let doing: 'open' | 'readData' | 'close' = 'open'
+    try {
+      const { engine } = await this.#start(disk)
+      doing = 'readData'
+      const content = await this.#answer(readContent(engine))
+      doing = 'close'
+      await this.#answer(engine.close({ flush: false }))
+      return content
+    } catch (thrown) {
+      return cannotAfterPowerLoss(doing, thrown)
+    }
+  }
+
+  #start(disk: SimulatedDisk): Promise<EngineSession> {
+    return this.#answer(EngineSession.start(placeOn(disk, this.#context.engine, this.#list.columnFamilies)))
+  }
+
+  #fork(disk: SimulatedDisk): SimulatedDisk {
+    return disk.fork({ random: this.#random, silentAfterEnd: true })
+  }
+
+  #answer<T>(call: Promise<T>): Promise<T> {
+    return answerOf(this.#context.env.clock, call)
+  }
+}

@@ -1,0 +1,334 @@
+import type { Random } from '../../../../base/env'
+import { SeededRandom } from '../../../../base/env/seeded-random'
+import type { ChangeFate, CrashOptions } from '../../../../base/env/simulated'
+import type { Content } from '../../operations/content'
+import { readContent } from '../../operations/content'
+import { shuffled } from '../../operations/shuffled'
+import type { WriteHistory } from '../../operations/write-history'
+import type { OperationList } from '../../../../database/raw-engines/operations/operation'
+import { packRemains } from '../../power-loss-remains'
+import { differentFiles, readTree, treeKey, writeTree } from '../../recording/file-tree'
+import type { FileTree } from '../../recording/file-tree'
+import { recordedMoments, REPLAYED_DIRECTORY } from '../../recording/recorded-moments'
+import type { RecordedMoments, RecoveredFiles } from '../../recording/recorded-moments'
+import { recordedFiles } from '../../recording/recorded-run'
+import { straceProblem } from '../../recording/strace-problem'
+import type { Failure } from '../../run-events'
+import {
+  cannotAfterPowerLoss,
+  describeMoment,
+  drawWrites,
+  processEnd,
+  unlessEmpty,
+  wrongContent,
+} from './power-loss-moment'
+import type { PowerLossMoment } from './power-loss-moment'
+import type { WorkbenchRun, RunContext } from '../run'
+import { search } from '../search'
+import type { CaseAttempt } from '../search'
+import { laterLines, laterWrites } from './second-power-loss'
+import { text } from '../../../../words/text'
+import type { Text, TextValue } from '../../../../words/text'
+
+// Numbers instead of times, so that a seed shows the same defects on a busy machine.
+
+/** Sets of files that the engine opens after a recording. */
+const MOST_OPENINGS = 48
+/** Of three openings, two are without torn writes. */
+const PLAIN_OF_THREE = 2
+/** After the recording of a recovery, or to find a known defect with fewer operations. */
+const FEWER_OPENINGS = 16
+/**
+ * Names change in their order, and before later bytes arrive, as on file systems with a journal. LevelDB relies on it. The
+ * first of these losses leave equal files at many moments, and show most defects.
+ */
+const plainLosses: readonly CrashOptions[] = [
+  processEnd,
+  { writes: 'none', names: 'none' },
+  { writes: 'none', names: 'all' },
+]
+const drawnLosses: readonly CrashOptions[] = [
+  { writes: 'none', names: 'prefix' },
+  { writes: 'prefix', names: 'all' },
+  { writes: 'subset', names: 'all' },
+]
+
+/**
+ * For engines that access their files directly: records what their process does, and lets them open what power losses
+ * would have left.
+ */
+export const recordedPowerLoss: WorkbenchRun = async (context) => {
+  const problem = await straceProblem()
+  if (problem !== undefined) return { skipped: problem }
+  const test = new RecordedPowerLossTest(context)
+  const outcome = await search(
+    { ...context, seeds: () => test.whileReliable(context.seeds()) },
+    {
+      name: 'power-loss',
+      draw: (random) => drawWrites(random, context.engine.supports.limits),
+      attempt: (list, seed) => test.attempt(list, seed),
+    },
+  )
+  if ('skipped' in outcome) return outcome
+  return test.unreliable === undefined ? { ...outcome, notes: test.notes() } : { skipped: test.unreliable }
+}
+
+class RecordedPowerLossTest {
+  readonly #context: RunContext
+  readonly #mapped = new Set<string>()
+  #mostOpenings = MOST_OPENINGS
+  #tried = 0
+  #possible = 0
+  /** An engine that does not declare `syncWrites` has promised nothing. */
+  #losesSyncedWrites = false
+  /** Why the recording shows too little. */
+  unreliable: Text | undefined
+
+  constructor(context: RunContext) {
+    this.#context = context
+  }
+
+  *whileReliable(seeds: Iterable<number>): Generator<number> {
+    for (const seed of seeds) {
+      if (this.unreliable !== undefined) return
+      yield seed
+    }
+  }
+
+  notes(): readonly Text[] {
+    const [count, all] = [this.#tried, this.#possible].map((number) => number.toLocaleString('en')) as [string, string]
+    const tried = text('engines.tried', { count, all })
+    const lost = text('engines.mayLoseSynced')
+    return [tried, ...(this.#losesSyncedWrites ? [lost] : []), ...this.#mappedNote()]
+  }
+
+  async attempt(list: OperationList, seed: number): Promise<CaseAttempt> {
+    const { env, directory } = this.#context
+    const random = new SeededRandom(seed)
+    const place = await directory()
+    try {
+      const recorded = await this.#record(list, place, random)
+      if (recorded.failure !== undefined) {
+        const { reason, at } = recorded.failure
+        return { checks: 1, failure: { title: reason, at } }
+      }
+      const engine = `${place}/${recordedFiles.engine}`
+      this.unreliable ??= await this.#whyUnreliable(recorded, list, engine)
+      if (this.unreliable !== undefined) return { checks: 0, failure: undefined }
+      const first = await this.#tryLosses(recorded, list, engine, random, this.#mostOpenings, describeLoss)
+      if (first.failure !== undefined) {
+        this.#mostOpenings = Math.max(FEWER_OPENINGS, first.openings)
+        return first
+      }
+      const again = new SeededRandom(`${String(seed)} again`)
+      const second = await this.#loseAgain(first.recovered, recorded, list, place, again)
+      return { checks: first.checks + second.checks, failure: second.failure }
+    } finally {
+      await env.disk.remove(place)
+    }
+  }
+
+  /** @param recovered what the engine opens first; default: nothing */
+  async #record(
+    list: OperationList,
+    place: string,
+    random: Random,
+    recovered?: RecoveredFiles,
+  ): Promise<RecordedMoments> {
+    const { env, record, doing, fileSystem } = this.#context
+    if (recovered !== undefined) await writeTree(env.disk, `${place}/${recordedFiles.engine}`, recovered.tree)
+    await record(list, place)
+    const trace = new TextDecoder().decode(await env.disk.readFile(`${place}/${recordedFiles.trace}`))
+    const recorded = await recordedMoments(list, place, trace, { random, fileSystem }, recovered, () => {
+      doing(() => text('engines.repeatRecorded'))
+    })
+    for (const file of recorded.mapped) this.#mapped.add(file)
+    return recorded
+  }
+
+  /** If the replay leaves other files than the engine did, the engine must at least accept them. */
+  async #whyUnreliable(
+    { disk, history }: RecordedMoments,
+    list: OperationList,
+    directory: string,
+  ): Promise<Text | undefined> {
+    const replayed = await readTree(disk, REPLAYED_DIRECTORY)
+    const different = differentFiles(replayed, await readTree(this.#context.env.disk, directory))
+    if (different.length === 0) return undefined
+    const content = await this.#open(replayed, list, directory)
+    if (!('title' in content) && history.writesIn(content, history.length) !== undefined) return undefined
+    return text('engines.straceMisses', { files: different.slice(0, 3).join(', ') })
+  }
+
+  /** @returns also what the engine could open */
+  async #tryLosses(
+    { moments, all, history, callNames }: RecordedMoments,
+    list: OperationList,
+    directory: string,
+    random: Random,
+    mostOpenings: number,
+    describe: (loss: Loss) => readonly TextValue[],
+  ): Promise<CaseAttempt & { readonly openings: number; readonly recovered: readonly Recovered[] }> {
+    this.#possible += all * (plainLosses.length + drawnLosses.length)
+    let [openings, checks] = [0, 0]
+    const recovered: Recovered[] = []
+    for await (const { tree, losses } of this.#remainsOf(moments, random)) {
+      if (openings === mostOpenings) break
+      openings += 1
+      const content = await this.#open(tree, list, directory)
+      checks += losses.length
+      this.#tried += losses.length
+      for (const loss of losses) {
+        const failure = this.#judge(loss, content, history)
+        if (failure === undefined) continue
+        const details = [...describe(loss), ...this.#mappedNote()]
+        const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
+        return {
+          checks,
+          failure: { ...failure, at: loss.moment.at, details, lostNames: loss.lostNames, packRemains: pack },
+          openings,
+          recovered,
+        }
+      }
+      if ('title' in content || losses[0] === undefined) continue
+      recovered.push({ tree, loss: losses[0], content })
+    }
+    return { checks, failure: undefined, openings, recovered }
+  }
+
+  /** During the recovery, and after later writes, which must not depend on data that the recovery ignored. */
+  async #loseAgain(
+    recovered: readonly Recovered[],
+    { history, callNames }: RecordedMoments,
+    { columnFamilies }: OperationList,
+    place: string,
+    random: Random,
+  ): Promise<CaseAttempt> {
+    let checks = 0
+    const withData = shuffled(
+      recovered.filter(({ loss }) => this.#leastAfter(loss) > 0),
+      random,
+    )
+    for (const [turn, operations] of laterWrites.entries()) {
+      const chosen = withData[turn] ?? withData[0]
+      if (chosen === undefined) break
+      const { tree, loss, content } = chosen
+      const later = { columnFamilies, operations }
+      const known = history.first(loss.moment.begun)
+      const least = this.#leastAfter(loss)
+      // Without `syncWrites`, there can be fewer.
+      const writes = known.writesIn(content, least) ?? known.writesIn(content, 0) ?? 0
+      const files = { tree, history: known.first(writes), durable: Math.min(least, writes) }
+      const recorded = await this.#record(later, place, random, files)
+      const engine = `${place}/${recordedFiles.engine}`
+      const describe = (second: Loss) => [...describeLoss(loss), ...describeSecondLoss(second, later)]
+      const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
+      const attempt: CaseAttempt =
+        recorded.failure === undefined
+          ? await this.#tryLosses(recorded, later, engine, random, FEWER_OPENINGS, describe)
+          : { checks: 1, failure: { title: recorded.failure.reason, details: describeLoss(loss), packRemains: pack } }
+      checks += attempt.checks
+      if (attempt.failure === undefined) continue
+      const lostNames = [...loss.lostNames, ...(attempt.failure.lostNames ?? [])]
+      return { checks, failure: { ...attempt.failure, at: loss.moment.at, lostNames, simpler: later } }
+    }
+    return { checks, failure: undefined }
+  }
+
+  /** First those that most losses leave, and torn writes from the beginning. */
+  async *#remainsOf(moments: readonly PowerLossMoment[], random: Random): AsyncGenerator<Remains> {
+    const [plain, torn] = [new Map<string, Remains>(), new Map<string, Remains>()]
+    for (const [some, remains] of [[plainLosses, plain] as const, [drawnLosses, torn] as const]) {
+      for (const moment of moments) {
+        this.#context.doing(() => text('engines.simulateLosses'))
+        for (const kind of some) {
+          const disk = moment.disk.fork({ random })
+          const fates = disk.crashAndExplain(kind)
+          const tree = await readTree(disk, REPLAYED_DIRECTORY)
+          const key = treeKey(tree)
+          if (remains === torn && plain.has(key)) continue
+          const known = remains.get(key)
+          const loss = { moment, kind, fates, lostNames: disk.lostNames }
+          if (known === undefined) remains.set(key, { tree, losses: [loss] })
+          else known.losses.push(loss)
+        }
+      }
+    }
+    const sorted = (remains: ReadonlyMap<string, Remains>) =>
+      [...shuffled([...remains.values()], random)].sort((left, right) => right.losses.length - left.losses.length)
+    const [first, second] = [sorted(plain), sorted(torn)]
+    while (first.length + second.length > 0) {
+      yield* first.splice(0, PLAIN_OF_THREE)
+      yield* second.splice(0, 1)
+    }
+  }
+
+  /** Number of writes that must be there. */
+  #leastAfter({ moment, kind }: Loss): number {
+    const { survivesProcessDeath } = this.#context.engine.supports
+    return kind === processEnd && survivesProcessDeath ? moment.resolved : moment.durable
+  }
+
+  #judge(loss: Loss, content: Content | Failure, history: WriteHistory): Failure | undefined {
+    if ('title' in content) return unlessEmpty(this.#context, history.hadData(this.#leastAfter(loss)), content)
+    const known = history.first(loss.moment.begun)
+    const failure = wrongContent(known, this.#leastAfter(loss), content)
+    const { syncWrites } = this.#context.engine.declared
+    if (failure === undefined || loss.kind === processEnd || syncWrites !== undefined) return failure
+    const otherFailure = wrongContent(known, 0, content)
+    if (otherFailure === undefined) this.#losesSyncedWrites = true
+    return otherFailure
+  }
+
+  /** In the directory of the recording, because an engine may store its path. */
+  async #open(tree: FileTree, { columnFamilies }: OperationList, directory: string): Promise<Content | Failure> {
+    const { env, engine, doing } = this.#context
+    await writeTree(env.disk, directory, tree)
+    let operation: 'open' | 'readData' = 'open'
+    doing(() => text('engines.openAfterPowerLoss'))
+    try {
+      const opened = await engine.open({ directory, columnFamilies })
+      try {
+        operation = 'readData'
+        return await readContent(opened)
+      } finally {
+        await opened.close({ flush: false })
+      }
+    } catch (thrown) {
+      return cannotAfterPowerLoss(operation, thrown)
+    }
+  }
+
+  #mappedNote(): readonly Text[] {
+    if (this.#mapped.size === 0) return []
+    const files = [...this.#mapped].map((path) => path.slice(REPLAYED_DIRECTORY.length + 1)).join(', ')
+    return [text('engines.mapped', { files })]
+  }
+}
+
+interface Loss {
+  readonly moment: PowerLossMoment
+  readonly kind: CrashOptions
+  readonly fates: readonly ChangeFate[]
+  readonly lostNames: readonly string[]
+}
+
+const describeLoss = ({ moment, kind }: Loss): readonly Text[] => describeMoment(moment, kind === processEnd)
+
+function describeSecondLoss({ moment, kind }: Loss, later: OperationList): readonly TextValue[] {
+  const described = describeMoment(moment, kind === processEnd, 'recovery')
+  return moment.at === -1 ? described : [...laterLines(later.operations.slice(0, moment.at + 1)), ...described]
+}
+
+/** Files after a power loss, and all losses that leave them. */
+interface Remains {
+  readonly tree: FileTree
+  readonly losses: Loss[]
+}
+
+/** The engine has opened the files. */
+interface Recovered {
+  readonly tree: FileTree
+  readonly loss: Loss
+  readonly content: Content
+}

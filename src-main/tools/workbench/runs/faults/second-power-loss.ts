@@ -1,0 +1,23 @@
+import type { EngineOperation } from '../../../../database/raw-engines/operations/operation'
+import { formatOperation } from '../../../../database/raw-engines/operations/operation-text'
+import { text } from '../../../../words/text'
+import type { TextValue } from '../../../../words/text'
+
+const later = (number: number, sync = false): EngineOperation => {
+  const value = new Uint8Array(300 * number).fill(0x30 + number)
+  const change = { kind: 'put', columnFamily: 'default', key: Uint8Array.of(0x61, 0x30 + number), value } as const
+  return { kind: 'write', changes: [change], sync }
+}
+
+/** After a recovery, before the next power loss. */
+export const laterWrites: ReadonlyArray<readonly EngineOperation[]> = [
+  [later(1), later(2), { kind: 'flush' }, later(3)],
+  // A flush can replace the log that the recovery has left, and so hide its defects.
+  [later(1), later(2, true), later(3)],
+]
+
+/** Describes the recovery, and the operations that follow it. */
+export const laterLines = (operations: readonly EngineOperation[]): readonly TextValue[] => [
+  text('engines.openedAgain'),
+  ...operations.map((operation) => `  ${formatOperation(operation)}`),
+]

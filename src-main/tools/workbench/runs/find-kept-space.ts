@@ -1,0 +1,85 @@
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+import type { EngineSession } from '../operations/engine-session'
+import type { Finding } from '../run-events'
+import { compacts, MOST_UNFREED_BYTES, mostUntilFreed } from './find-growth'
+import type { Meter } from './machine-meter'
+import { MEGABYTE } from './overwrite-values'
+import { putsOf, repeatedUses } from './repeated-uses'
+import type { RunContext } from './run'
+
+const WRITTEN_BYTES = 16 * MEGABYTE
+const MOST_KEPT_BYTES = 8 * MEGABYTE
+/** The time limit for an engine that writes to the machine's disk instead of a simulated one. */
+const MOST_MS = 10_000
+
+/** Overwrites large values, and reports an engine that does not free their space. */
+export async function findKeptSpace(
+  meter: Meter,
+  { engine }: EngineSession,
+  { env: { clock }, engine: { usesDisk }, isExecutable, doing }: RunContext,
+): Promise<Finding | undefined> {
+  const [keys, valueBytes] = [8, 32 * 1024]
+  let written = 0
+  const overwriteUntil = async (bytes: number) => {
+    for (; written < bytes; written += keys * valueBytes) {
+      doing(() => text('engines.overwriteSome', { count: keys }))
+      await engine.write(putsOf(engine, keys, valueBytes, written))
+    }
+    await engine.flush()
+  }
+  const kept = (title: Text, usedBytes: number): Finding => ({
+    title,
+    expected: text('engines.dataSize', { size: (keys * valueBytes) / 1024 }),
+    actual: `${String(Math.round(usedBytes / 1024))} KiB`,
+  })
+  await overwriteUntil(WRITTEN_BYTES)
+  if (await compacts(meter, engine)) {
+    // Logs can remain, up to a limit: Pebble reuses them, and fjall has one of 64 MiB. So only steady growth is a defect.
+    let before = { written: 0, usedBytes: 0 }
+    for (;;) {
+      const { usedBytes } = await meter.usage()
+      if (usedBytes - before.usedBytes < (written - before.written) / 2) return undefined
+      if (written >= MOST_UNFREED_BYTES) return kept(text('engines.keptByCompaction'), usedBytes)
+      before = { written, usedBytes }
+      await overwriteUntil(2 * written)
+      await compacts(meter, engine)
+    }
+  }
+  // It must free the space by itself, at the latest when most of it is wasted. Executables are watched for longer.
+  const untilMs = usesDisk ? Infinity : clock.monotonicMs() + MOST_MS
+  while (!isExecutable && clock.monotonicMs() < untilMs) {
+    const { usedBytes } = await meter.usage()
+    if (usedBytes < written / 2) break
+    if (written >= MOST_UNFREED_BYTES) return kept(text('engines.keptSpace'), usedBytes)
+    await overwriteUntil(written + WRITTEN_BYTES / 4)
+  }
+  return undefined
+}
+
+/** An engine that frees its space by itself may count only the bytes of values. */
+export async function findKeptRecords(
+  meter: Meter,
+  session: EngineSession,
+  { env: { clock }, engine: { usesDisk }, doing }: RunContext,
+): Promise<Finding | undefined> {
+  const { engine } = session
+  if (await compacts(meter, engine)) return undefined
+  const untilMs = usesDisk ? Infinity : clock.monotonicMs() + MOST_MS
+  const hasTime = () => clock.monotonicMs() < untilMs
+  const usual = await mostUntilFreed(meter, MOST_KEPT_BYTES, hasTime, async (round) => {
+    await engine.write(putsOf(engine, 8, 8 * 1024, round))
+    await engine.flush()
+  })
+  if (usual === undefined || usual === 0) return undefined
+  const writeEmpty = repeatedUses.writeEmpty()
+  const limit = 4 * Math.max(usual, MEGABYTE)
+  doing(() => text('engines.writeEmpty'))
+  if ((await mostUntilFreed(meter, limit, hasTime, (round) => writeEmpty(session, round))) !== undefined)
+    return undefined
+  return {
+    title: text('engines.keptRecords'),
+    expected: text('engines.freedAt', { size: Math.round(usual / 1024) }),
+    actual: `${String(Math.round(limit / 1024))} KiB`,
+  }
+}

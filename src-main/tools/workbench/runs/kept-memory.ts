@@ -1,0 +1,60 @@
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { endOfTurn } from '../../../base/env/time/end-of-turn'
+import type { Finding } from '../run-events'
+import { DATA_BYTES, MEGABYTE, MOST_MS, overwriteValues } from './overwrite-values'
+import type { RunContext } from './run'
+import { text } from '../../../words/text'
+
+const STEPS = 4
+const STEP_BYTES = 12 * MEGABYTE
+/** V8 frees buffers in another thread, and counts them as free only at the next collection. */
+const COLLECTIONS = 2
+/** An engine may keep less than this, for caches and unflushed writes. */
+const MOST_BYTES = 32 * MEGABYTE
+
+/** Overwrites 4 MiB of data until 48 MiB are written. Uses the machine's disk, because a simulated one is in the same memory. */
+export async function findKeptMemory(context: RunContext): Promise<Finding | undefined> {
+  const {
+    engine,
+    env: { clock, memory },
+    directory,
+  } = context
+  setFlagsFromString('--expose-gc')
+  const collectGarbage = runInNewContext('gc') as () => void
+  /** @param enough a smaller number makes no difference */
+  const usedBytes = async (enough = 0) => {
+    let least = Infinity
+    for (let time = 0; time < COLLECTIONS && least > enough; time += 1) {
+      collectGarbage()
+      await endOfTurn(clock)
+      const { heapUsedBytes, externalBytes } = memory()
+      least = Math.min(least, heapUsedBytes + externalBytes)
+    }
+    return least
+  }
+  const untilMs = clock.monotonicMs() + MOST_MS
+  const opened = await engine.open({ directory: await directory() })
+  const before = await usedBytes()
+  const keptAfter = async (steps: readonly number[]) => {
+    for (const step of steps) {
+      // A slow engine is not judged.
+      if (clock.monotonicMs() >= untilMs) return 0
+      await overwriteValues(opened, context, STEP_BYTES, step)
+    }
+    return (await usedBytes(before + MOST_BYTES - 1)) - before
+  }
+  let kept = await keptAfter([1, 2, 3])
+  // It can release its memory from time to time.
+  if (kept >= MOST_BYTES) kept = await keptAfter([STEPS])
+  await opened.close()
+  if (kept < MOST_BYTES) return undefined
+  return {
+    title: text('engines.growingMemory'),
+    expected: text('engines.dataAndCache', { size: DATA_BYTES / MEGABYTE }),
+    actual: text('engines.afterWriting', {
+      size: Math.round(kept / MEGABYTE),
+      written: (STEPS * STEP_BYTES) / MEGABYTE,
+    }),
+  }
+}

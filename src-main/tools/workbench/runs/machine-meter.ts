@@ -1,0 +1,52 @@
+import type { Disk } from '../../../base/env'
+import { joinPath } from '../../../base/env/disk-path'
+import { startedProcesses } from '../../../base/env/real'
+
+/** Measures what an engine uses. */
+export interface Meter {
+  /** Disk operations so far; 0 if they are not counted. */
+  readonly reads: number
+  readonly operationCount: number
+  /** The engine's current usage. */
+  usage(): Promise<{ readonly files: number; readonly usedBytes: number; readonly openFiles: number }>
+  /** Differs after each change of the engine's files. */
+  version(): Promise<number | string>
+}
+
+/** Of RocksDB and LevelDB, for people. RocksDB keeps a thousand of these files. */
+const MESSAGES = /^LOG(?:\.old.*)?$/
+
+/** For an engine that accesses its files directly. */
+export class MachineMeter implements Meter {
+  readonly reads = 0
+  readonly operationCount = 0
+  readonly #disk: Disk
+  readonly #directory: string
+
+  constructor(disk: Disk, directory: string) {
+    this.#disk = disk
+    this.#directory = directory
+  }
+
+  async usage() {
+    const [sizes, processes] = [await this.#sizes(), await startedProcesses()]
+    const usedBytes = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0)
+    return { files: sizes.size, usedBytes, openFiles: processes?.openFiles ?? 0 }
+  }
+
+  async version(): Promise<string> {
+    return JSON.stringify([...(await this.#sizes())].sort())
+  }
+
+  /** Of all files with data, by their paths. The engine can remove them at any time. */
+  async #sizes(directory = this.#directory): Promise<ReadonlyMap<string, number>> {
+    const sizes = new Map<string, number>()
+    for (const { name, kind } of await this.#disk.list(directory).catch(() => [])) {
+      if (MESSAGES.test(name)) continue
+      const path = joinPath(directory, name)
+      if (kind === 'file') sizes.set(path, (await this.#disk.status(path))?.size ?? 0)
+      else for (const [inside, size] of await this.#sizes(path)) sizes.set(inside, size)
+    }
+    return sizes
+  }
+}

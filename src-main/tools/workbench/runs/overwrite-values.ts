@@ -1,0 +1,49 @@
+import { concatBytes } from '../../../base/bytes/bytes'
+import type { RawEngine } from '../../../database/raw-engines/raw-engine'
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+import type { RunContext } from './run'
+import { text } from '../../../words/text'
+
+const KEYS = 64
+const VALUE_BYTES = 64 * 1024
+export const MEGABYTE = 1024 * 1024
+/** The size of the data, however often it is overwritten. */
+export const DATA_BYTES = KEYS * VALUE_BYTES
+/** A slow engine is not judged by its memory. */
+export const MOST_MS = 20_000
+
+/** Adds a put to the batch. A value that is too long for the engine continues in keys that begin with this one. */
+export function putInParts(
+  { supports }: Pick<RawEngine, 'supports'>,
+  batch: RawWriteBatch,
+  key: Uint8Array,
+  value: Uint8Array,
+): void {
+  const partBytes = Math.max(1, supports.limits.maxValueBytes)
+  batch.put(key, value.subarray(0, partBytes))
+  for (let start = partBytes; start < value.length; start += partBytes) {
+    batch.put(concatBytes(key, Uint8Array.of(start >> 8, start & 0xff)), value.subarray(start, start + partBytes))
+  }
+}
+
+/**
+ * Overwrites the same keys until this many bytes are written, and flushes.
+ *
+ * @param fill the byte that the values consist of
+ */
+export async function overwriteValues(
+  engine: Pick<RawEngine, 'write' | 'flush' | 'supports'>,
+  { doing }: Pick<RunContext, 'doing'>,
+  bytes: number,
+  fill: number,
+): Promise<void> {
+  for (let written = 0; written < bytes; written += DATA_BYTES) {
+    doing(() => text('engines.overwriteSome', { count: KEYS }))
+    const batch = new RawWriteBatch()
+    for (let key = 0; key < KEYS; key += 1) {
+      putInParts(engine, batch, Uint8Array.of(0x61, key), new Uint8Array(VALUE_BYTES).fill(fill))
+    }
+    await engine.write(batch)
+  }
+  await engine.flush()
+}

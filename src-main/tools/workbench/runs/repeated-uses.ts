@@ -1,0 +1,102 @@
+import type { SimulatedDisk } from '../../../base/env/simulated'
+import type { RawEngine, RawSnapshot } from '../../../database/raw-engines/raw-engine'
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+import { noBytes } from '../../../base/bytes/bytes'
+import { isEngineFile } from '../operations/engine-place'
+import type { EngineSession } from '../operations/engine-session'
+import { putInParts } from './overwrite-values'
+
+/** Changes the same keys again. Ends with a flush and a compaction, if the engine has one. */
+export type Round = (session: EngineSession, round: number, valueBytes?: number) => Promise<void>
+
+const KEYS = 100
+const VALUE_BYTES = 1_000
+/** The number of keys that get an empty value, which makes their records short. */
+const EMPTY_VALUES = 1_000
+
+const keyOf = (number: number): Uint8Array => Uint8Array.of(0x61, number >> 8, number & 0xff)
+
+function overwrite(engine: RawEngine, round: number, valueBytes = VALUE_BYTES): Promise<void> {
+  const batch = new RawWriteBatch()
+  for (let key = 0; key < KEYS; key += 1) putInParts(engine, batch, keyOf(key), new Uint8Array(valueBytes).fill(round))
+  return engine.write(batch)
+}
+
+const someReads = (engine: RawEngine): Array<Promise<unknown>> => [0, 7, KEYS].map((key) => engine.get(keyOf(key)))
+
+/** What callers do while or between they write, in many rounds. Each engine starts without data. */
+export const repeatedUses = {
+  readMeanwhile: (): Round => async (session, round, valueBytes) => {
+    const { engine } = session
+    const entries = engine.iterate()
+    await entries.next()
+    await Promise.all([overwrite(engine, round, valueBytes), ...someReads(engine)])
+    await Promise.all([engine.flush(), entries.next(), ...someReads(engine)])
+    await Promise.all([engine.compact(), entries.next(), ...someReads(engine)])
+    await entries.close()
+  },
+
+  useSnapshots: (): Round => {
+    let held: RawSnapshot | undefined
+    return async ({ engine }, round, valueBytes) => {
+      const next = engine.snapshot()
+      await next.get(keyOf(0))
+      await overwrite(engine, round, valueBytes)
+      await engine.flush()
+      await held?.close()
+      held = next
+      await engine.compact()
+      await held.get(keyOf(1))
+    }
+  },
+
+  writeEmpty:
+    (): Round =>
+    async ({ engine }) => {
+      const batch = new RawWriteBatch()
+      for (let key = 0; key < EMPTY_VALUES; key += 1) batch.put(keyOf(key), noBytes)
+      await engine.write(batch)
+      await engine.flush()
+      batch.clear()
+      for (let key = 0; key < EMPTY_VALUES; key += 2) batch.delete(keyOf(key))
+      await engine.write(batch)
+      await engine.flush()
+      await engine.compact()
+    },
+
+  reopenOften: (): Round => async (session, round, valueBytes) => {
+    await overwrite(session.engine, round, valueBytes)
+    await session.run({ kind: 'reopen' })
+    await Promise.all(someReads(session.engine))
+    await session.engine.compact()
+  },
+} as const satisfies Record<string, () => Round>
+
+export type RepeatedUse = keyof typeof repeatedUses
+
+const failing = ['write', 'sync', 'create', 'rename', 'remove'] as const
+
+/** A disk operation fails in each round. The next process must remove what the failed one has left. */
+export const continueAfterErrors =
+  (disk: SimulatedDisk): Round =>
+  async (session, round) => {
+    const operation = failing[round % failing.length] ?? 'write'
+    disk.faults.add({ operations: [operation], fault: { kind: 'fail' }, path: isEngineFile, skip: round % 4, count: 1 })
+    const calls = [() => overwrite(session.engine, round), () => session.engine.flush(), () => session.engine.compact()]
+    // The run `disk-faults` judges the errors.
+    for (const call of calls) await call().catch(() => undefined)
+    disk.faults.clear()
+    await session.run({ kind: 'kill' })
+    await overwrite(session.engine, round)
+    await session.engine.flush()
+    await session.engine.compact()
+  }
+
+/** Puts the same keys each time. @param version gives other values */
+export function putsOf(engine: RawEngine, keys: number, valueBytes: number, version: number): RawWriteBatch {
+  const batch = new RawWriteBatch()
+  for (let key = 0; key < keys; key += 1) {
+    putInParts(engine, batch, Uint8Array.of(0x61, key), new Uint8Array(valueBytes).fill(version + key))
+  }
+  return batch
+}

@@ -1,0 +1,285 @@
+import type { Disk } from '../../../base/env'
+import { SeededRandom } from '../../../base/env/seeded-random'
+import { SimulatedDisk } from '../../../base/env/simulated'
+import type { DiskEvent } from '../../../base/env/simulated'
+import type { RawEngine } from '../../../database/raw-engines/raw-engine'
+import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
+import { reasonOf } from '../operations/engine-error'
+import { isEngineFile, placeOn } from '../operations/engine-place'
+import type { EnginePlace } from '../operations/engine-place'
+import { EngineSession } from '../operations/engine-session'
+import type { Finding } from '../run-events'
+import { compacts, findGrowth } from './find-growth'
+import { findKeptRecords, findKeptSpace } from './find-kept-space'
+import type { Meter } from './machine-meter'
+import { continueAfterErrors, putsOf, repeatedUses } from './repeated-uses'
+import type { RepeatedUse, Round } from './repeated-uses'
+import { NOT_PERSISTENT } from './run'
+import type { WorkbenchRun, RunContext } from './run'
+import { text } from '../../../words/text'
+import type { Text, TextValue } from '../../../words/text'
+
+// Limits are far above what a correct engine needs, because engines differ. Most are numbers of disk operations, which do
+// not depend on the machine.
+
+/** Each overwrites the same keys, flushes and compacts. */
+const ROUNDS = 60
+const FIRST_ROUNDS = 10
+/** More new files or handles in the other rounds are a leak. */
+const MOST_NEW_FILES = 20
+/** Of an opening. It can need several for each file. */
+const MOST_NEW_OPERATIONS = 40
+
+const TOMBSTONES = 3_600
+const MOST_READS = 30
+const SLOWER = 20
+/** Shorter times vary too much to be compared. */
+const NOTICEABLE_MS = 0.2
+
+type Check = (meter: Meter, session: EngineSession, context: RunContext) => Promise<Finding | undefined>
+
+/** A simulated disk does not show these. */
+export interface Measurements {
+  /** Creates a meter for an engine that accesses its files directly. */
+  meter(disk: Disk, directory: string): Meter
+  findMemoryLeak(context: RunContext): Promise<Finding | undefined>
+  /** Sentences about what the system does not report. */
+  missing(isExecutable: boolean): Promise<readonly Text[]>
+}
+
+/**
+ * Looks for what grows although the data does not.
+ *
+ * @param machine undefined in a browser, which measures nothing
+ */
+export const resourcesRun =
+  (machine: Measurements | undefined): WorkbenchRun =>
+  async (context) => {
+    const { engine, isExecutable, doing, progress, report } = context
+    if (!engine.supports.persistent) return { skipped: NOT_PERSISTENT }
+    if (!engine.usesDisk && machine === undefined) return { skipped: text('engines.noDisk') }
+    const checks: ReadonlyArray<readonly [Text, Check]> = [
+      [text('engines.overwriteKeys'), findLeaks],
+      [text('engines.overwriteLarge'), findKeptSpace],
+      [text('engines.readBesideDeleted'), findSlowReads],
+      ...Object.entries(repeatedUses).map(([name, use]) => growthDuring(text(`engines.${name as RepeatedUse}`), use)),
+      [text('engines.writeEmpty'), findKeptRecords],
+      ...(engine.usesDisk ? [[text('engines.continueAfterErrors'), findGrowthAfterErrors] as const] : []),
+    ]
+    let hasFinding = false
+    for (const [index, [trying, check]] of checks.entries()) {
+      // The later ones would find the same again.
+      if (hasFinding && index > checks.findIndex(([, each]) => each === findSlowReads)) break
+      progress(index, checks.length + 1)
+      doing(() => trying)
+      const found = await findingOf(context, machine, trying, check)
+      if (found !== undefined) report(found)
+      hasFinding ||= found !== undefined
+    }
+    if (machine === undefined) return { checks: checks.length, notes: [text('engines.memoryNotMeasured')] }
+    const measuring = text('engines.measureMemory')
+    doing(() => measuring)
+    try {
+      const finding = await machine.findMemoryLeak(context)
+      if (finding !== undefined) report(afterRounds(finding, [text('engines.overwriteLarge'), 'flush'], measuring))
+    } catch (thrown) {
+      report(errorDuring([text('engines.overwriteLarge'), measuring], measuring, thrown))
+    }
+    return { checks: checks.length + 1, notes: engine.usesDisk ? [] : await machine.missing(isExecutable) }
+  }
+
+async function findingOf(
+  context: RunContext,
+  machine: Measurements | undefined,
+  trying: Text,
+  check: Check,
+): Promise<Finding | undefined> {
+  const { meter, place } = await measuredPlace(context, machine)
+  try {
+    const session = await EngineSession.start(place)
+    const finding = await check(meter, session, context)
+    await session.close()
+    const left = meter instanceof MeteredDisk && check !== findGrowthAfterErrors ? meter.openFiles : 0
+    const round = check === findSlowReads ? [text('engines.writeAndDelete')] : roundOf(trying)
+    if (finding !== undefined) {
+      return afterRounds(finding, round, check === findSlowReads ? trying : text('engines.step.measure'))
+    }
+    if (left <= 0) return undefined
+    const leak = {
+      title: text('engines.leavesOpen', { count: left }),
+      expected: text('engines.openFileCount', { count: 0 }),
+      actual: text('engines.openFileCount', { count: left }),
+    }
+    return afterRounds(leak, round, text('engines.close'))
+  } catch (thrown) {
+    return errorDuring([trying], trying, thrown)
+  }
+}
+
+const roundOf = (trying: Text): readonly TextValue[] => [
+  trying.id === 'engines.overwriteKeys' ? text('engines.step.overwrite') : trying,
+  'flush',
+  'compact',
+]
+
+const errorDuring = (operations: readonly Text[], doing: Text, thrown: unknown): Finding => ({
+  title: text('engines.whileTrying', { doing, reason: reasonOf(thrown) }),
+  steps: [text('engines.open'), ...operations].map((operation) => ({ operation })),
+})
+
+/** The steps describe one round, because a list of all would have thousands. @param last measures the result */
+const afterRounds = (finding: Finding, round: readonly TextValue[], last: Text): Finding => ({
+  ...finding,
+  steps: [...round, text('engines.step.repeat'), last].map((operation) => ({ operation })),
+})
+
+const growthDuring = (name: Text, use: () => Round): readonly [Text, Check] => [
+  name,
+  (meter, session, context) => findGrowth(meter, session, context, use(), name),
+]
+
+/** Files that a failed operation leaves open are closed with the process. */
+const findGrowthAfterErrors: Check = async (meter, session, context) => {
+  if (!(meter instanceof MeteredDisk)) return undefined
+  const name = text('engines.continueAfterErrors')
+  return findGrowth(meter, session, context, continueAfterErrors(meter), name, ['files', 'usedBytes'])
+}
+
+/** On a simulated disk if the engine can use one: numbers of its operations do not depend on the machine. */
+async function measuredPlace(
+  { engine, env: { disk }, directory }: RunContext,
+  machine: Measurements | undefined,
+): Promise<{ readonly meter: Meter; readonly place: EnginePlace }> {
+  if (engine.usesDisk || machine === undefined) {
+    const meter = new MeteredDisk()
+    return { meter, place: placeOn(meter, engine, []) }
+  }
+  const path = await directory()
+  return { meter: machine.meter(disk, path), place: { open: () => engine.open({ directory: path }) } }
+}
+
+class MeteredDisk extends SimulatedDisk implements Meter {
+  openFiles = 0
+  reads = 0
+
+  constructor() {
+    const count = ({ operation, error }: DiskEvent) => {
+      if (error !== undefined) return
+      if (operation === 'open' || operation === 'create') this.openFiles += 1
+      if (operation === 'close') this.openFiles -= 1
+      if (operation === 'read') this.reads += 1
+    }
+    super({ random: new SeededRandom(0), trace: count })
+  }
+
+  usage() {
+    const files = [...this.visibleFiles().keys()].filter(isEngineFile).length
+    return Promise.resolve({ files, usedBytes: this.usedBytes, openFiles: this.openFiles })
+  }
+
+  version(): Promise<number> {
+    return Promise.resolve(this.mutationCount)
+  }
+}
+
+async function findLeaks(meter: Meter, session: EngineSession, { doing }: RunContext): Promise<Finding | undefined> {
+  const measure = async () => {
+    const { files, openFiles } = await meter.usage()
+    await session.close()
+    const before = meter.operationCount
+    await session.open()
+    return { files, openFiles, operations: meter.operationCount - before }
+  }
+  let first = { files: 0, openFiles: 0, operations: 0 }
+  for (let round = 1; round <= ROUNDS; round += 1) {
+    doing(() => text('engines.overwriteRound', { round }))
+    await session.engine.write(putsOf(session.engine, 50, 100, round))
+    await session.engine.get(Uint8Array.of(0x61, 0))
+    await firstAfter(session.engine, Uint8Array.of(0x61))
+    await session.engine.flush()
+    await session.engine.compact()
+    if (round === FIRST_ROUNDS) first = await measure()
+  }
+  const last = await measure()
+  const grows = (
+    what: 'files' | 'openFiles' | 'openingOperations',
+    before: number,
+    after: number,
+    most: number,
+  ): Finding | undefined =>
+    after - before < most
+      ? undefined
+      : {
+          title: text('engines.grows', { what: text(`engines.${what}`) }),
+          expected: text('engines.before', { count: before, rounds: FIRST_ROUNDS }),
+          actual: text('engines.now', { count: after, rounds: ROUNDS }),
+        }
+  const leak = grows('openFiles', first.openFiles, last.openFiles, MOST_NEW_FILES)
+  if (leak !== undefined || !(await compacts(meter, session.engine))) return leak
+  return (
+    grows('files', first.files, last.files, MOST_NEW_FILES) ??
+    grows('openingOperations', first.operations, last.operations, MOST_NEW_OPERATIONS)
+  )
+}
+
+async function findSlowReads(
+  meter: Meter,
+  { engine }: EngineSession,
+  { stopwatch, doing }: RunContext,
+): Promise<Finding | undefined> {
+  const [key] = [Uint8Array.of(0x61)]
+  await engine.write(new RawWriteBatch().put(key, key).put(Uint8Array.of(0x63), key))
+  await engine.flush()
+  const read = { get: () => engine.get(key), scan: () => firstAfter(engine, key) }
+  const costOf = async (call: () => Promise<unknown>) => {
+    let [reads, ms] = [Infinity, Infinity]
+    // Other programs can only make a call slower.
+    for (let attempt = 0; attempt < 40; attempt += 1) {
+      const [readsBefore, startedMs] = [meter.reads, stopwatch.monotonicMs()]
+      await call()
+      reads = Math.min(reads, meter.reads - readsBefore)
+      ms = Math.min(ms, stopwatch.monotonicMs() - startedMs)
+    }
+    return { reads, ms }
+  }
+  const before = { get: await costOf(read.get), scan: await costOf(read.scan) }
+  for (let number = 0; number < TOMBSTONES; number += 60) {
+    doing(() => text('engines.writeAndDelete'))
+    const batch = new RawWriteBatch()
+    for (let index = number; index < number + 60; index += 1) batch.put(deletedKey(index), key)
+    await engine.write(batch)
+    batch.clear()
+    for (let index = number; index < number + 60; index += 2) {
+      batch.delete(deletedKey(index)).deleteRange({ start: deletedKey(index + 1), end: deletedKey(index + 2) })
+    }
+    await engine.write(batch)
+  }
+  await engine.flush()
+  const isCompacted = await compacts(meter, engine)
+  for (const kind of isCompacted ? (['get', 'scan'] as const) : (['get'] as const)) {
+    const [first, last] = [before[kind], await costOf(read[kind])]
+    const needsReads = last.reads > first.reads + MOST_READS
+    if (!needsReads && (last.ms < first.ms * SLOWER || last.ms < NOTICEABLE_MS)) continue
+    const format = ({ reads, ms }: typeof first) =>
+      needsReads ? text('engines.reads', { count: reads }) : `${ms.toFixed(3)} ms`
+    return {
+      title: text('engines.slow', { method: kind, count: TOMBSTONES.toLocaleString('en') }),
+      expected: text('engines.asBefore', { cost: format(first) }),
+      actual: format(last),
+    }
+  }
+  return undefined
+}
+
+/** Between the two keys that remain. Long, so that many blocks are full of them. */
+function deletedKey(number: number): Uint8Array {
+  const key = new Uint8Array(100)
+  key.set([0x62, number >> 8, number & 0xff])
+  return key
+}
+
+async function firstAfter(engine: RawEngine, key: Uint8Array): Promise<void> {
+  const entries = engine.iterate({ range: { start: Uint8Array.from([...key, 0xff, 0xff]) }, limit: 1 })
+  await entries.next()
+  await entries.close()
+}

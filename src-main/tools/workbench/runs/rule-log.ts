@@ -1,0 +1,259 @@
+import { formatOperation } from '../../../database/raw-engines/operations/operation-text'
+import type { ReadPoint } from '../../../database/raw-engines/operations/operation'
+import type { RawEngine, RawIterator, RawReader, RawSnapshot } from '../../../database/raw-engines/raw-engine'
+import type { RawWriteBatch, RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { withoutMiddleSteps } from '../common/finding-steps'
+import type { FindingStep } from '../common/finding-steps'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/text'
+import type { TextValue } from '../../../words/text'
+import { formatBeginning, shortenedBytes } from '../operations/differing-answers'
+
+const MOST_CHANGES = 6
+const MOST_ROWS = 4
+
+interface LoggedCall {
+  readonly operation: TextValue
+  answer?: TextValue | undefined
+  error?: unknown
+}
+
+/** Records the calls of a rule, so that its finding can list them. The engine's results and their timing stay as they are. */
+export class RuleLog {
+  readonly #calls: LoggedCall[] = []
+  readonly #onCall: (operation: TextValue) => void
+  readonly #snapshots = new WeakMap<RawSnapshot, RawSnapshot>()
+  #snapshotCount = 0
+
+  /** @param onCall runs before each call, because the call may crash the engine */
+  constructor(onCall: (operation: TextValue) => void) {
+    this.#onCall = onCall
+  }
+
+  /** Returns the calls up to the one that threw this error, or else up to the last one. */
+  stepsToError(error: unknown): readonly FindingStep[] {
+    return this.#stepsTo(this.#calls.findIndex((call) => error !== undefined && call.error === error))
+  }
+
+  /** Returns the calls up to the last one that has returned something. */
+  stepsToAnswer(): readonly FindingStep[] {
+    return this.#stepsTo(this.#calls.findLastIndex(({ answer }) => answer !== undefined))
+  }
+
+  /** Opens an engine whose calls are recorded. */
+  async open(openEngine: () => Promise<RawEngine>): Promise<RawEngine> {
+    const engine = await this.#call(text('engines.open'), openEngine)
+    return overridden<RawEngine>(engine, {
+      ...this.#reads(engine, 'now'),
+      write: (batch, options) => this.#call(writeWords(batch, options?.sync), () => engine.write(batch, options)),
+      snapshot: () => this.#snapshot(engine),
+      sync: () => this.#call('sync', () => engine.sync()),
+      flush: () => this.#call('flush', () => engine.flush()),
+      compact: (options) => this.#call('compact', () => engine.compact(options)),
+      close: (options) =>
+        this.#call(text(options?.flush === false ? 'engines.step.abandon' : 'engines.close'), () =>
+          engine.close(options),
+        ),
+      approximateSize: (range, options) =>
+        this.#call(
+          text('engines.step.estimate', { rows: scanWords('now', { ...options, range }).replace('scan ', '') }),
+          () => engine.approximateSize(range, options),
+          (count) => text('engines.bytesOfRange', { count }),
+        ),
+      properties: () =>
+        this.#call(
+          text('engines.readProperties'),
+          () => engine.properties(),
+          ({ diskBytes }) => (diskBytes === undefined ? '' : text('engines.bytesOnDisk', { count: diskBytes })),
+        ),
+      inspect: () => this.#call(text('engines.step.inspect'), () => engine.inspect()),
+      findPlace: (key, options) => this.#call(text('engines.step.inspect'), () => engine.findPlace(key, options)),
+      exportRange: (selection) => {
+        const snapshot = selection?.snapshot && this.#snapshots.get(selection.snapshot)
+        const stream = this.#call(text('engines.step.export'), () => engine.exportRange({ ...selection, snapshot }))
+        return this.#watched(stream)
+      },
+      ingestRange: (source, options) =>
+        this.#call(
+          text('engines.step.ingest'),
+          () => engine.ingestRange(source, options),
+          ({ entries }) => text('engines.step.rows', { count: entries }),
+        ),
+      incompleteIngests: () =>
+        this.#call(
+          text('engines.step.listIngests'),
+          () => engine.incompleteIngests(),
+          ({ length }) => length,
+        ),
+      discardIncompleteIngest: (ingest) =>
+        this.#call(text('engines.step.discardIngest'), () => engine.discardIncompleteIngest(ingest)),
+    })
+  }
+
+  #stepsTo(index: number): readonly FindingStep[] {
+    const calls = index < 0 ? this.#calls : this.#calls.slice(0, index + 1)
+    // The finding has the answer of the last one.
+    return withoutMiddleSteps(
+      calls.map(({ operation, answer }, at) =>
+        at === calls.length - 1 || answer === undefined || answer === '' ? { operation } : { operation, answer },
+      ),
+    )
+  }
+
+  #reads(reader: RawReader, at: ReadPoint): RawReader {
+    const getWords = (keys: readonly Uint8Array[], columnFamily = 'default') =>
+      formatOperation({ kind: 'get', at, columnFamily, keys: keys.map(shown) }).trimEnd()
+    return {
+      get: (key, options) =>
+        this.#call(
+          getWords([key], options?.columnFamily),
+          () => reader.get(key, options),
+          (value) => formatBeginning([value]),
+        ),
+      getMany: (keys, options) =>
+        this.#call(getWords(keys, options?.columnFamily), () => reader.getMany(keys, options), formatBeginning),
+      iterate: (options) => {
+        const scan = scanWords(at, options)
+        return this.#iterator(
+          this.#call(scan, () => reader.iterate(options)),
+          scan,
+        )
+      },
+    }
+  }
+
+  #snapshot(engine: RawEngine): RawSnapshot {
+    this.#snapshotCount += 1
+    const number = this.#snapshotCount
+    const snapshot = this.#call(`snapshot ${String(number)}`, () => engine.snapshot())
+    const logged = {
+      ...this.#reads(snapshot, number),
+      close: () => this.#call(`release ${String(number)}`, () => snapshot.close()),
+    }
+    this.#snapshots.set(logged, snapshot)
+    return logged
+  }
+
+  /** The reads of an iterator are one step, until another call comes between them. */
+  #iterator(iterator: RawIterator, operation: string): RawIterator {
+    let call = this.#calls.at(-1)
+    let first: KeyValue[] = []
+    let count = 0
+    const read = <Result>(next: () => Promise<Result>, rowsOf: (result: Result) => readonly KeyValue[]) => {
+      if (call === undefined || call !== this.#calls.at(-1)) {
+        call = this.#begin(text('engines.step.continueScan', { operation }))
+        first = []
+        count = 0
+      }
+      return this.#answer(call, next, (result) => {
+        const rows = rowsOf(result)
+        count += rows.length
+        if (count > MOST_ROWS) return text('engines.step.rows', { count })
+        first = [...first, ...rows.map(({ key, value }) => ({ key: shown(key).slice(), value: shown(value).slice() }))]
+        return formatBeginning(first)
+      })
+    }
+    return {
+      next: () =>
+        read(
+          () => iterator.next(),
+          (row) => (row === undefined ? [] : [row]),
+        ),
+      nextPage: () =>
+        read(
+          () => iterator.nextPage(),
+          (rows) => rows,
+        ),
+      seek: (key) => {
+        this.#call(text('engines.step.seek', { key: formatBeginning([key]) }), () => {
+          iterator.seek(key)
+        })
+      },
+      close: () => iterator.close(),
+      [Symbol.asyncIterator]: () => {
+        const rows = iterator[Symbol.asyncIterator]()
+        const next = () =>
+          read(
+            () => rows.next(),
+            (result) => (result.done === true ? [] : [result.value]),
+          )
+        return overridden(rows, { next })
+      },
+    }
+  }
+
+  /** Records a stream's error on the call that created the stream. */
+  #watched(stream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+    const call = this.#calls.at(-1)
+    if (call === undefined) return stream
+    return {
+      [Symbol.asyncIterator]: () => {
+        const chunks = stream[Symbol.asyncIterator]()
+        return overridden(chunks, { next: () => this.#answer(call, () => chunks.next()) })
+      },
+    }
+  }
+
+  #begin(operation: TextValue): LoggedCall {
+    const call = { operation }
+    this.#calls.push(call)
+    this.#onCall(operation)
+    return call
+  }
+
+  #call<Result>(operation: TextValue, run: () => Result, words?: (result: Awaited<Result>) => TextValue): Result {
+    return this.#answer(this.#begin(operation), run, words)
+  }
+
+  #answer<Result>(call: LoggedCall, run: () => Result, words?: (result: Awaited<Result>) => TextValue): Result {
+    const noteError = (error: unknown) => {
+      call.error = error
+      call.answer = text('engines.step.error', { code: SandboxError.from(error).code })
+    }
+    try {
+      const result = run()
+      void Promise.resolve(result).then((value) => {
+        call.answer = words?.(value)
+      }, noteError)
+      return result
+    } catch (thrown) {
+      noteError(thrown)
+      throw thrown
+    }
+  }
+}
+
+/** Other methods are bound to the target, because they use its private fields. */
+function overridden<Target extends object>(target: Target, methods: Partial<Target>): Target {
+  return new Proxy(target, {
+    get(_target, name) {
+      if (Object.hasOwn(methods, name)) return Reflect.get(methods, name) as unknown
+      const value: unknown = Reflect.get(target, name)
+      return typeof value === 'function' ? (value.bind(target) as unknown) : value
+    },
+  })
+}
+
+/** One rule passes text instead of bytes. */
+const shown = (bytes: Uint8Array): Uint8Array =>
+  bytes instanceof Uint8Array ? shortenedBytes(bytes, undefined) : Buffer.from(String(bytes))
+
+function scanWords(at: ReadPoint, options: Parameters<RawReader['iterate']>[0] = {}): string {
+  const { columnFamily = 'default', range = {}, reverse = false, limit = Infinity } = options
+  const bounds = { start: range.start && shown(range.start), end: range.end && shown(range.end) }
+  return formatOperation({ kind: 'scan', at, columnFamily, range: bounds, reverse, limit })
+}
+
+function writeWords({ operations }: RawWriteBatch, sync = false): TextValue {
+  if (operations.length === 0) return text('engines.step.writeNothing')
+  if (operations.length > MOST_CHANGES) return text('engines.step.writeMany', { count: operations.length })
+  return formatOperation({ kind: 'write', changes: operations.map(shownChange), sync })
+}
+
+function shownChange(change: RawWriteOperation): RawWriteOperation {
+  if (change.kind === 'put') return { ...change, key: shown(change.key), value: shown(change.value) }
+  if (change.kind === 'delete') return { ...change, key: shown(change.key) }
+  const { start, end } = change.range
+  return { ...change, range: { start: start && shown(start), end: end && shown(end) } }
+}

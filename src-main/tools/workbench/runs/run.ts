@@ -1,0 +1,115 @@
+import type { Clock, Disk, Env } from '../../../base/env'
+import type { RawEngine } from '../../../database/raw-engines/raw-engine'
+import type { OperationList } from '../../../database/raw-engines/operations/operation'
+import type { FileSystem } from '../../../base/env/common/file-systems'
+import type { EngineOutput } from '../common/engine-output'
+import type { TracedEngine } from '../recording/traced-engine'
+import type { KeepGoing } from '../process/engine-job'
+import type { CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
+import { text } from '../../../words/text'
+import type { Text, TextValue } from '../../../words/text'
+
+/** The engine under test, in this process. */
+export interface TestedEngine extends TestedEngineView {
+  /** @param disk default: the machine's own */
+  open(options: {
+    readonly directory: string
+    readonly columnFamilies?: readonly string[] | undefined
+    readonly disk?: Disk | undefined
+  }): Promise<RawEngine>
+}
+
+export interface RunContext {
+  readonly engine: TestedEngine
+  /** It runs in a process of its own. */
+  readonly isExecutable: boolean
+  /** The clock is for limits: where the system allows it, it does not count waits for a processor. */
+  readonly env: Pick<Env, 'clock' | 'disk' | 'memory'>
+  /** Decides what a power loss can take. */
+  readonly fileSystem: FileSystem
+  /** Measures how long calls take. */
+  readonly stopwatch: Pick<Clock, 'monotonicMs'>
+  /** Numbers to draw operations from: one given by the user, or 1, 2, … until the time is up. */
+  seeds(): Iterable<number>
+  /** Left of the time for random operations. Infinity for a given seed. */
+  remainingMs(): number
+  /** For a run without random operations. Default: none. */
+  readonly limitMs?: number | undefined
+  /** `addTime` makes up for the time that shortening has taken. */
+  readonly keepGoing?: (KeepGoing & { addTime(ms: number): void }) | undefined
+  /** Replace random ones, to repeat a finding. */
+  readonly operations?: OperationList | undefined
+  /** Omits more of these operations, if possible. */
+  readonly isShortening?: boolean | undefined
+  /** Shortens them without a time limit, and reports each shorter list as a finding. */
+  readonly isThorough?: boolean | undefined
+  /** Only this rule of `conformance`, to repeat a finding. */
+  readonly rule?: string | undefined
+  /** An empty directory on the machine's disk. Only the last two are kept. */
+  directory(): Promise<string>
+  /**
+   * Runs operations on an engine in another process, which strace observes, and closes it. Leaves the engine's files and the
+   * trace in the directory, as recording/recorded-run.ts describes.
+   *
+   * @param directory on the machine's disk. Empty, or with files for the engine.
+   */
+  record(list: OperationList, directory: string): Promise<void>
+  /**
+   * Starts another process for the engine, under strace with these options. Kill it at the end.
+   *
+   * @param directory of the engine, on the machine's disk
+   */
+  trace(
+    directory: string,
+    columnFamilies: readonly string[],
+    options: readonly string[],
+    onOutput: (printed: string) => void,
+  ): TracedEngine
+  /** Passes on output of such a process, for the next finding. */
+  reportOutput?(output: EngineOutput): void
+  /**
+   * Call it before each operation of the engine. If the engine then crashes or never answers, the user learns what it was
+   * doing.
+   *
+   * @param operation called only if it is reported
+   * @param excuse is the result of the run after such a crash, if the engine has not promised to survive the operation
+   */
+  doing(operation: () => TextValue, excuse?: CrashExcuse): void
+  /** Call it before each call of the engine in a rule, where `doing` names the rule. A crash lists these calls. */
+  calling?(operation: TextValue): void
+  /** Call it before each list of operations or rule, so that a finding gets only the output of its own attempt. */
+  beginAttempt?(): void
+  /** Call it after a failed attempt, if other attempts may follow before the report. */
+  keepAttempt?(): void
+  /** Call it instead of `report` to report a finding after other attempts. Report such findings in the same order. */
+  holdFinding?(): void
+  /** Reports the progress of a run with a known length. */
+  progress(done: number, total: number): void
+  report(finding: Finding): void
+  /** Reports a weakness that breaks no promise of the engine. The user sees only the first note with each text. */
+  note(note: Text): void
+}
+
+export interface RunOutcome {
+  readonly checks: number
+  /** Sentences that explain the result to the user. */
+  readonly notes?: readonly TextValue[]
+}
+
+/** The end of a run that did not take place. */
+export interface SkippedRun {
+  /** Why the engine cannot be tested this way. */
+  readonly skipped: TextValue
+}
+
+export type WorkbenchRun = (context: RunContext) => Promise<RunOutcome | SkippedRun>
+
+export type Runs = Readonly<Record<RunName, WorkbenchRun>>
+
+export const NOT_PERSISTENT = text('engines.notPersistent')
+
+/** Why an engine cannot be tested on a simulated disk. */
+export function reasonToSkip({ usesDisk, supports }: TestedEngineView): Text | undefined {
+  if (!usesDisk) return text('engines.noDisk')
+  return supports.persistent ? undefined : NOT_PERSISTENT
+}

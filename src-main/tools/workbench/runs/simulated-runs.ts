@@ -1,0 +1,13 @@
+import { concurrency } from './concurrency'
+import { conformance } from './conformance'
+import { corruption } from './faults/corruption'
+import { differential } from './differential'
+import { diskFaults } from './faults/disk-faults'
+import { powerLoss } from './faults/power-loss'
+import { volume } from './volume'
+
+/** Need only the engine's code and a simulated disk. */
+export const simulatedRuns = {
+  ...{ conformance, differential, volume, 'power-loss': powerLoss },
+  ...{ 'disk-faults': diskFaults, corruption, concurrency },
+}

@@ -1,0 +1,69 @@
+import { parentPath } from '../../../base/env/disk-path'
+import { parseOperations } from '../../../database/raw-engines/operations/operation-text'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+import { STRICT_COMMENT } from '../finding-file'
+import type { Finding } from '../run-events'
+import type { RunContext, WorkbenchRun } from './run'
+
+/** For each directory. */
+const MOST_NAMES = 4
+
+/**
+ * On the strict file system, the run tries each of its findings on ext4, too. A finding then says whether it needs the strict
+ * one and which sync is missing, and its operations remember the file system.
+ */
+export const explainingStrict =
+  (run: WorkbenchRun): WorkbenchRun =>
+  async (context) => {
+    if (context.fileSystem !== 'strict') return run(context)
+    const findings: Finding[] = []
+    const report = (found: Finding) => {
+      const finding = { ...found, operations: found.operations?.replace('\n', `\n${STRICT_COMMENT}\n`) }
+      // `engine shrink` reports each step, and the user can interrupt it.
+      if (context.isThorough === true && finding.shortened?.isUnfinished === true) context.report(finding)
+      else {
+        context.holdFinding?.()
+        findings.push(finding)
+      }
+    }
+    try {
+      return await run({ ...context, report })
+    } finally {
+      for (const finding of findings) context.report(await explained(run, context, finding))
+    }
+  }
+
+async function explained(run: WorkbenchRun, context: RunContext, finding: Finding): Promise<Finding> {
+  const { operations, seed, lostNames, details = [] } = finding
+  // Only a finding after a power loss has lost names.
+  if (operations === undefined || seed === undefined || lostNames === undefined) return finding
+  let isOnExt4 = false
+  await run({
+    ...context,
+    fileSystem: 'ext4',
+    operations: parseOperations(operations),
+    seeds: () => [seed],
+    isShortening: false,
+    isThorough: false,
+    keepGoing: undefined,
+    report: () => {
+      isOnExt4 = true
+    },
+  })
+  return {
+    ...finding,
+    details: [...details, ...(isOnExt4 ? [text('engines.alsoOnExt4')] : strictReasons(lostNames))],
+  }
+}
+
+function strictReasons(lostNames: readonly string[]): readonly Text[] {
+  const paths = [...new Set(lostNames)].sort()
+  const directories = [...new Set(paths.map(parentPath))]
+  const missing = directories.map((directory) => {
+    const names = paths.filter((path) => parentPath(path) === directory).map((path) => path.split('/').at(-1))
+    const shown = names.length > MOST_NAMES ? [...names.slice(0, MOST_NAMES), '…'] : names
+    return text('engines.missingSync', { directory, names: shown.join(', ') })
+  })
+  return missing.length === 0 ? [text('engines.notOnExt4')] : [text('engines.needsStrict'), ...missing]
+}

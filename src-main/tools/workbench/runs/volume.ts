@@ -1,0 +1,104 @@
+import type { Random } from '../../../base/env'
+import { keysIn } from '../../../database/raw-engines/operations/many-keys'
+import type { OperationList } from '../../../database/raw-engines/operations/operation'
+import { drawEqualRecords, drawHoles, drawLongScans, drawLongValue } from '../operations/draw-large-data'
+import type { DrawnSupport } from '../operations/draw-large-data'
+import { drawMany } from '../operations/draw-many'
+import { unsyncedKillIn } from '../operations/synced-kills'
+import { tryOperations } from '../operations/try-operations'
+import { text } from '../../../words/text'
+import { emptyPlace } from './differential'
+import type { WorkbenchRun, RunContext } from './run'
+import { search } from './search'
+
+/** A kind of list in one size. */
+interface Shape {
+  draw(random: Random, support: DrawnSupport): OperationList
+  /** Set only for random operations on many keys. */
+  readonly keys?: number
+  /** A smaller shape, whose time predicts the time of this one. A shape without one is always tried. */
+  readonly smaller?: Shape | undefined
+}
+
+const manyKeys = (keys: number, smaller?: Shape): Shape => ({
+  keys,
+  smaller,
+  draw: (random, support) => drawMany(random, keys, support),
+})
+// Many engines change their structure on the way.
+const few = manyKeys(8_000)
+const more = manyKeys(30_000, few)
+const many = manyKeys(120_000, more)
+const most = manyKeys(300_000, many)
+const longValue: Shape = { draw: drawLongValue }
+const equalRecords: Shape = { draw: drawEqualRecords }
+// LevelDB has a cache of 8 MiB, RocksDB one of 32 MiB.
+const scans: Shape = { draw: (random, support) => drawLongScans(random, 12 * 2 ** 20, support) }
+const longerScans: Shape = { draw: (random, support) => drawLongScans(random, 40 * 2 ** 20, support), smaller: scans }
+const holes: Shape = { draw: drawHoles, smaller: scans }
+
+/** The shapes for successive seeds. The first result is quick, and no shape takes most of the time. */
+const order = [
+  ...[few, longValue, equalRecords, scans, more, holes, many, equalRecords],
+  ...[longerScans, few, more, most, few, more, few, many],
+]
+/** Fewer are easy to see in the operations. */
+const NOTEWORTHY_KEYS = 100
+/** How much longer the next size takes, at least. The first one also needs time until the code is compiled. */
+const GROWTH = 3
+
+/** Random operations with much data, on the engine and on a model. */
+export const volume: WorkbenchRun = async (context) => {
+  const { engine, doing } = context
+  const growing = new GrowingSizes(context)
+  const outcome = await search(
+    { ...context, seeds: () => growing.seeds() },
+    {
+      name: 'volume',
+      draw: (random) => growing.shape.draw(random, engine.supports),
+      refuses: (list) => unsyncedKillIn(list, engine.supports),
+      attempt: async (list) => {
+        // A single operation can take long. The host ends an engine that does not answer.
+        const place = await emptyPlace(context, list.columnFamilies)
+        const failure = await tryOperations(list, place, undefined, doing)
+        const count = list.operations.reduce((sum, each) => sum + ('batch' in each ? keysIn(each) : 0), 0)
+        const details = count < NOTEWORTHY_KEYS ? [] : [text('engines.withKeys', { count: count.toLocaleString('en') })]
+        return { checks: list.operations.length, failure: failure && { ...failure, details } }
+      },
+    },
+  )
+  if ('skipped' in outcome || growing.mostKeys === 0) return outcome
+  return { ...outcome, notes: [text('engines.upToKeys', { count: growing.mostKeys.toLocaleString('en') })] }
+}
+
+/** Omits large shapes that would take longer than the time that is left. */
+class GrowingSizes {
+  readonly #context: RunContext
+  readonly #tookMs = new Map<Shape | undefined, number>()
+  shape = few
+  mostKeys = 0
+
+  constructor(context: RunContext) {
+    this.#context = context
+  }
+
+  *seeds(): Generator<number> {
+    const { env, seeds, remainingMs } = this.#context
+    for (const seed of seeds()) {
+      const shape = order[Math.max(0, seed - 1) % order.length] ?? few
+      if (shape.smaller !== undefined && this.#expectedMs(shape) > remainingMs()) continue
+      this.shape = shape
+      this.mostKeys = Math.max(this.mostKeys, shape.keys ?? 0)
+      const startedMs = env.clock.monotonicMs()
+      yield seed
+      this.#tookMs.set(shape, env.clock.monotonicMs() - startedMs)
+    }
+  }
+
+  #expectedMs(shape: Shape): number {
+    const [own, last, before] = [shape, shape.smaller, shape.smaller?.smaller].map((each) => this.#tookMs.get(each))
+    if (own !== undefined) return own
+    if (last === undefined) return Infinity
+    return last * Math.max(GROWTH, before === undefined ? 0 : (1.5 * last) / before)
+  }
+}

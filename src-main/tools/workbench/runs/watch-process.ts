@@ -1,0 +1,60 @@
+import { startedProcesses } from '../../../base/env/real'
+import type { Finding } from '../run-events'
+import { MachineMeter } from './machine-meter'
+import { DATA_BYTES, MEGABYTE, MOST_MS, overwriteValues } from './overwrite-values'
+import type { RunContext } from './run'
+import { text } from '../../../words/text'
+import type { Text } from '../../../words/text'
+
+const STEP_BYTES = 32 * MEGABYTE
+/** A sound engine needs less than half of it at the end. */
+const ENOUGH_BYTES = 256 * MEGABYTE
+/** Far above the caches and logs of large engines, and the garbage of languages that collect it. */
+const MOST_BYTES = 512 * MEGABYTE
+
+/**
+ * Overwrites 4 MiB of data, and watches the memory and the files of an engine that is an executable. There is always a
+ * snapshot, which needs only one more version of the data.
+ */
+export async function watchProcess(context: RunContext): Promise<Finding | undefined> {
+  const {
+    engine,
+    env: { clock, disk },
+    directory,
+  } = context
+  const path = await directory()
+  const meter = new MachineMeter(disk, path)
+  const opened = await engine.open({ directory: path })
+  const before = (await startedProcesses())?.memoryBytes ?? 0
+  const untilMs = clock.monotonicMs() + MOST_MS
+  const grew = (title: Text, bytes: number, written: number): Finding => ({
+    title,
+    expected: text('engines.dataAndCache', { size: inMegabytes(DATA_BYTES) }),
+    actual: text('engines.afterWriting', { size: inMegabytes(bytes), written: inMegabytes(written) }),
+  })
+  let snapshot = opened.snapshot()
+  try {
+    for (let written = 0; clock.monotonicMs() < untilMs;) {
+      const last = snapshot
+      snapshot = opened.snapshot()
+      await snapshot.get(Uint8Array.of(0x61, 0))
+      await last.close()
+      await overwriteValues(opened, context, STEP_BYTES, written / STEP_BYTES)
+      written += STEP_BYTES
+      const memoryBytes = ((await startedProcesses())?.memoryBytes ?? 0) - before
+      const { usedBytes } = await meter.usage()
+      if (memoryBytes > MOST_BYTES) {
+        return grew(text('engines.growingMemory'), memoryBytes, written)
+      }
+      if (usedBytes > MOST_BYTES) {
+        return grew(text('engines.keptSpace'), usedBytes, written)
+      }
+      if (written >= ENOUGH_BYTES && Math.max(memoryBytes, usedBytes) < written / 2) break
+    }
+  } finally {
+    await opened.close()
+  }
+  return undefined
+}
+
+const inMegabytes = (bytes: number): string => String(Math.round(bytes / MEGABYTE))

@@ -1,0 +1,56 @@
+import { withoutParticulars } from '../user-code/common/defect-signature'
+import { english } from '../../words/text'
+import type { TextValue } from '../../words/text'
+import { NO_ERROR_TEXT } from './clearest-findings'
+import { signatureOfFinding } from './finding-signature'
+import type { Finding, RunName } from './run-events'
+
+// A finding that is blamed on an earlier one is not shown. In doubt, the user sees both.
+
+/** The titles and last operations that other runs than `power-loss` report after a power loss. */
+const afterPowerLoss: ReadonlySet<string> = new Set([
+  'engines.diskErrorAndPowerLoss',
+  'engines.alsoPowerLoss',
+  'engines.partOfBatch',
+  'engines.lostParallelWrite',
+  'engines.parallelPowerLoss',
+  'engines.openAfterPowerLoss',
+])
+
+/**
+ * Whether a defect of an earlier run can be the cause of a finding. It cannot if it needs a fault that the finding does not have:
+ * an engine that loses data in every power loss fails that run with any operations.
+ */
+export function canBeCause(earlier: RunName, { title, crash }: Finding): boolean {
+  if (earlier === 'differential' || earlier === 'conformance') return true
+  const said = crash?.doing ?? title
+  return earlier === 'power-loss' && typeof said === 'object' && 'id' in said && afterPowerLoss.has(said.id)
+}
+
+/** The titles of the rules that use a kind of operation which most rules do not use. */
+const rulesWith: Readonly<Record<string, RegExp>> = {
+  snapshot: /snapshot|iterat|export/,
+  flush: /flush|compact|reopen/,
+  compact: /compact/,
+  reopen: /reopen|restart/,
+  kill: /reopen|restart/,
+}
+/** These rules do not check stored data. */
+const otherRules = /\b(?:refuses|estimates|reports)\b/
+
+/**
+ * Whether a finding of `differential` explains a broken rule of `conformance`, which has no operations to try. Both must show
+ * the same error, or wrong data after the same kinds of operations.
+ */
+export function explainsRule(known: Finding, rule: Finding): boolean {
+  if (known.crash !== undefined) return false
+  // An answer is a string, an error is a text.
+  const error = typeof known.actual === 'object' ? known.actual : undefined
+  const isRuleError = english(rule.expected ?? '') === english(NO_ERROR_TEXT)
+  if (error !== undefined) return isRuleError && messageOf(rule.actual ?? '').includes(messageOf(error))
+  const title = english(rule.title)
+  if (isRuleError || otherRules.test(title)) return false
+  return signatureOfFinding('differential', known).needs.every((kind) => rulesWith[kind]?.test(title) ?? true)
+}
+
+const messageOf = (error: TextValue): string => withoutParticulars(english(error)).replace(/[“”.]/g, '')

@@ -1,0 +1,99 @@
+import { beforeEach, describe, expect, it } from 'vitest'
+import type { OverviewPoll } from '../../../../src-main/app/session/overview-poll'
+import type { Session } from '../../../../src-main/app/session/session'
+import { EventHub } from '../../../../src-main/app/api/events/event-hub'
+import { publishSandbox } from '../../../../src-main/app/api/events/publish-sandbox'
+import type { ApiEvent, Topic } from '../../../../src-main/app/api/events/topics'
+import type { ClusterOverview } from '../../../../src-main/tools/inspection/health/overview'
+import { absentPart } from '../../../support/absent-part'
+import type { SessionView } from '../../../../src-main/app/session/session-view'
+import type { TestSandbox } from '../../../support/test-sandbox'
+import { closedSession } from '../../../support/closed-session'
+import { openTestSandbox } from '../../../support/test-sandbox'
+
+let world: TestSandbox
+let hub: EventHub
+let sessionListeners: Array<(view: SessionView) => void>
+let watching: Array<(overview: ClusterOverview) => void>
+let stop: () => void
+
+beforeEach(async () => {
+  world = await openTestSandbox()
+  hub = new EventHub(world.env)
+  sessionListeners = []
+  watching = []
+  stop = publishSandbox(
+    {
+      ...world.sandbox,
+      session: absentPart<Session>({
+        onChange: (listener) => {
+          sessionListeners.push(listener)
+          return () => (sessionListeners = [])
+        },
+      }),
+      overviewWatch: absentPart<OverviewPoll>({
+        onOverview: (listener) => {
+          watching.push(listener)
+          return () => watching.splice(watching.indexOf(listener), 1)
+        },
+      }),
+    },
+    hub,
+  )
+})
+
+/** Collects the events of the given topics. */
+function follow(...topics: Topic[]): { readonly events: ApiEvent[]; readonly leave: () => void } {
+  const leaving = new AbortController()
+  const events: ApiEvent[] = []
+  void (async () => {
+    for await (const batch of hub.follow({ topics, after: undefined, signal: leaving.signal })) {
+      events.push(...batch.events)
+    }
+  })()
+  return {
+    events,
+    leave: () => {
+      leaving.abort()
+    },
+  }
+}
+
+describe('publishSandbox', () => {
+  it('publishes changes of the session to followers of that topic', async () => {
+    const { events } = follow('session')
+    for (const listener of sessionListeners) listener(closedSession)
+    await world.simulation.clock.settle()
+    expect(events).toEqual([{ topic: 'session', data: closedSession }])
+    stop()
+    expect(sessionListeners).toEqual([])
+  })
+
+  it('reads overviews only while a page follows them', () => {
+    expect(watching).toHaveLength(0)
+    const session = follow('session')
+    expect(watching).toHaveLength(0)
+    const first = follow('overview', 'session')
+    const second = follow('overview')
+    expect(watching).toHaveLength(1)
+    first.leave()
+    expect(watching).toHaveLength(1)
+    second.leave()
+    second.leave()
+    expect(watching).toHaveLength(0)
+    session.leave()
+    const third = follow('overview')
+    expect(watching).toHaveLength(1)
+    stop()
+    expect(watching).toHaveLength(0)
+    third.leave()
+  })
+
+  it('reads no overview for a follower that has already left', () => {
+    const gone = new AbortController()
+    gone.abort()
+    void hub.follow({ topics: ['overview'], after: undefined, signal: gone.signal }).next()
+    expect(watching).toHaveLength(0)
+    expect(hub.isFollowed('overview')).toBe(false)
+  })
+})

@@ -1,0 +1,16 @@
+import { expect, it } from 'vitest'
+import { programName } from '../../../src-main/app/cli/program-name'
+
+it.each([
+  ['dingo-sandbox', {}, '/home/ada/sandbox', '/home/ada/sandbox'],
+  ['npx .', { npm_command: 'exec' }, '/home/ada/sandbox', '/home/ada/sandbox'],
+  ['npx /home/ada/sandbox', { npm_command: 'exec' }, '/home/ada/sandbox', '/home/ada/engine'],
+  [
+    'npx dingodb-store-sandbox',
+    { npm_command: 'exec' },
+    '/home/ada/.npm/_npx/1/node_modules/dingodb-store-sandbox',
+    '/home/ada/engine',
+  ],
+])('names the program %s in commands to copy', (name, environment, folder, current) => {
+  expect(programName(environment, folder, current)).toBe(name)
+})

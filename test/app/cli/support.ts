@@ -1,0 +1,219 @@
+import { setMaxListeners } from 'node:events'
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import type { ClusterClientOptions } from '../../../src-main/database/client/cluster-client'
+import { SeededRandom, RealClock } from '../../../src-main/base/env'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { rawEngineLimits } from '../../../src-main/database/raw-engines/limits'
+import type { TestedEngineView } from '../../../src-main/tools/workbench/run-events'
+import type { CommandWorld, ConnectionOptions } from '../../../src-main/app/cli/command'
+import type { KnownConnection } from '../../../src-main/app/session/connections/saved-connections'
+import { commands } from '../../../src-main/app/cli/command-list'
+import type { TerminalInput } from '../../../src-main/app/cli/process'
+import { readLines, terminalKeys } from '../../../src-main/app/cli/process'
+import { run } from '../../../src-main/app/cli/run'
+import { runShell } from '../../../src-main/app/cli/shell/run-shell'
+import type { ShellTerminal } from '../../../src-main/app/cli/shell/shell-world'
+import { serveLab } from '../../../src-main/tools/lab/serve-lab'
+import { bytes, FakeCluster } from '../../database/client/support/fake-cluster'
+
+// A simulated clock would not wait while a command loads its code.
+await Promise.all([
+  ...commands.map((command) => command.load()),
+  import('../../../src-main/tools/inspection/saved-cluster/open-saved-cluster'),
+  import('../../../src-main/database/client/calls/stopwatch'),
+  import('../../../src-main/app/cli/output/time-lines'),
+])
+
+const EXAMPLE_ENGINES = join(import.meta.dirname, '..', '..', '..', 'resources', 'engines')
+
+/** The result of a command. */
+export interface Outcome {
+  readonly status: number
+  readonly stdout: string
+  readonly stderr: string
+}
+
+/** Runs commands against a fake cluster, with files in memory. */
+export class CommandLine {
+  readonly cluster = new FakeCluster()
+  /** Replaces the fake cluster. */
+  connect: CommandWorld['connect'] | undefined
+  openStepping: CommandWorld['openStepping'] = () => Promise.reject(new Error('The fake cluster cannot be traced.'))
+  clock: CommandWorld['clock'] = { setTimer: (_delayMs, callback) => this.#later(callback) }
+  readonly envClock = new RealClock()
+  readonly files = new Map<string, Uint8Array>()
+  /** Arguments of the programs that commands have started. */
+  readonly started: Array<readonly string[]> = []
+  program = 'dingo-sandbox'
+  readonly environment: Record<string, string> = {}
+  readonly connections: ConnectionOptions[] = []
+  savedConnections: readonly KnownConnection[] = []
+  access: CommandWorld['access']
+  /** Capabilities of the tested raw engine. */
+  observed: TestedEngineView = {
+    ...{ name: 'fake', declared: {}, observed: {}, usesDisk: false, missingMethods: [] },
+    supports: {
+      ...{ persistent: true, survivesProcessDeath: false, syncWrites: false, inspection: false },
+      ...{ nativeColumnFamilies: true, nativeDeleteRange: false, limits: rawEngineLimits },
+    },
+  }
+  exampleRaft: string | undefined
+  /** These two replace the processes of raw engines. */
+  serveLab = serveLab
+  observeEngine: CommandWorld['observeEngine'] = () => Promise.resolve(this.observed)
+  runEngine: CommandWorld['runEngine'] = () => Promise.reject(new Error('This test has no engine process.'))
+  /** These two replace the processes of a Raft. */
+  runRaftJob: CommandWorld['runRaftJob'] = () => Promise.reject(new Error('This test has no Raft.'))
+  compileProgram: CommandWorld['compileProgram'] = () => Promise.reject(new Error('This test has no compiler.'))
+  /** The files that `--watch` watches. */
+  watched: readonly string[] = []
+  /** As if the user saved a file. */
+  changeCode = (): void => undefined
+  /** Without it, `shell` reads standard input. */
+  terminal: ShellTerminal | undefined
+  /** The width of the terminal; undefined for a pipe. */
+  columns: number | undefined
+  /** The keys that the user presses. */
+  keys = ''
+  standardInput: Uint8Array = new Uint8Array()
+  readonly interrupt = new AbortController()
+  /** Replaces the lines of `standardInput`, for a dialogue. */
+  inputLines: AsyncIterable<string> | undefined
+  /** Called after each output. */
+  onWrite = (_data: string | Uint8Array): Promise<void> => Promise.resolve()
+  clientOptions: Partial<ClusterClientOptions> = {}
+  onProgress: (text: string | undefined) => void = () => undefined
+  /** The visible progress lines. */
+  progress: string[] = []
+  readonly #timers = new Set<() => void>()
+
+  constructor() {
+    // One listener per call is not a leak.
+    setMaxListeners(0, this.interrupt.signal)
+  }
+
+  /** Runs all pending timers. */
+  passTime(): void {
+    for (const timer of [...this.#timers]) timer()
+  }
+
+  async run(...args: readonly string[]): Promise<Outcome> {
+    const stdout: Uint8Array[] = []
+    const stderr: string[] = []
+    const world: CommandWorld = {
+      environment: this.environment,
+      program: this.program,
+      terminalColumns: () => this.columns,
+      output: {
+        write: (data) => {
+          stdout.push(Buffer.from(data))
+          return this.onWrite(data)
+        },
+        note: (line) => stderr.push(line),
+        progress: (text) => {
+          this.progress = text === undefined ? [] : [text]
+          this.onProgress(text)
+        },
+      },
+      clock: this.clock,
+      readFile: (path) => Promise.resolve(this.files.get(path) ?? new Uint8Array()),
+      writeFile: (path, bytes) => {
+        this.files.set(path, bytes)
+        return Promise.resolve()
+      },
+      appendFile: (path, bytes) => {
+        this.files.set(path, Buffer.concat([this.files.get(path) ?? new Uint8Array(), bytes]))
+        return Promise.resolve()
+      },
+      replaceFile: (path, bytes) => {
+        this.files.set(path, bytes)
+        return Promise.resolve()
+      },
+      readParts: (path) => Readable.from([path === '-' ? this.standardInput : (this.files.get(path) ?? bytes(''))]),
+      regularFileSize: (path) => Promise.resolve(path === '-' ? undefined : (this.files.get(path)?.length ?? 0)),
+      openWriter: (path) => {
+        const parts: Uint8Array[] = []
+        return Promise.resolve({
+          write: (part) => Promise.resolve(void parts.push(part)),
+          finish: () => Promise.resolve(void this.files.set(path, Buffer.concat(parts))),
+          abandon: () => {
+            this.files.set(`${path}.partial`, Buffer.concat(parts))
+            return Promise.resolve(`${path}.partial`)
+          },
+        })
+      },
+      env: { clock: this.envClock, random: new SeededRandom(1) },
+      startProgram: (args) => {
+        this.started.push(args)
+        return Promise.resolve(0)
+      },
+      readLines: () => this.inputLines ?? readLines(Readable.from([this.standardInput]), new AbortController().signal),
+      readStandardInput: () => Promise.resolve(this.standardInput),
+      connect: (options) => {
+        this.connections.push(options)
+        if (this.connect !== undefined) return this.connect(options)
+        const { readOnly, retryUnknown, timeoutMs } = options
+        return this.cluster.client({ readOnly, retryUnknown, timeoutMs, ...this.clientOptions })
+      },
+      access: this.access,
+      savedConnections: () => Promise.resolve(this.savedConnections),
+      openStepping: this.openStepping,
+      replaceFolder: (path, tree) => {
+        for (const [name, bytes] of tree) if (bytes !== undefined) this.files.set(`${path}/${name}`, bytes)
+        return Promise.resolve()
+      },
+      createFile: (path, bytes) => {
+        if (this.files.has(path)) return Promise.reject(new SandboxError('DISK_ALREADY_EXISTS', `${path} exists.`))
+        this.files.set(path, bytes)
+        return Promise.resolve()
+      },
+      observeEngine: (work) => this.observeEngine(work),
+      runEngine: (work) => this.runEngine(work),
+      readExampleEngine: (file) => readFile(join(EXAMPLE_ENGINES, file)),
+      listExampleEngine: (folder) => readdir(join(EXAMPLE_ENGINES, folder)),
+      readExampleRaft: (file) =>
+        Promise.resolve(new TextEncoder().encode(this.exampleRaft ?? `a Raft in ${file.replace('my-raft', '')}`)),
+      runRaftJob: (source, job, listeners) => this.runRaftJob(source, job, listeners),
+      compileProgram: (commandFor, signal) => this.compileProgram(commandFor, signal),
+      listFolder: (path) =>
+        Promise.resolve(
+          [...this.files.keys()].flatMap((file) => (file.startsWith(`${path}/`) ? file.slice(path.length + 1) : [])),
+        ),
+      watchCode: (files, onChange) => {
+        this.watched = files
+        this.changeCode = onChange
+        return () => undefined
+      },
+      startLabThread: ({ received }) => {
+        const { stackTraceLimit } = Error
+        const end = () => {
+          // The Lab changes it for its whole thread, which other tests share here.
+          Error.stackTraceLimit = stackTraceLimit
+          return Promise.resolve()
+        }
+        return { post: this.serveLab(received), end }
+      },
+      processors: 1,
+      readKeys: () => terminalKeys(Readable.from([this.keys]) as TerminalInput, new AbortController().signal),
+      signal: this.interrupt.signal,
+      runShell: (options) =>
+        runShell(options, { ...world, withSignal: (signal) => ({ ...world, signal }) }, this.terminal),
+    }
+    const status = await run(args, world)
+    return { status, stdout: Buffer.concat(stdout).toString(), stderr: stderr.join('\n') }
+  }
+
+  #later(callback: () => void) {
+    this.#timers.add(callback)
+    return { cancel: () => this.#timers.delete(callback) }
+  }
+
+  /** Runs a command with `--json` that must succeed. */
+  async json(...args: readonly string[]): Promise<unknown> {
+    const { status, stdout, stderr } = await this.run(...args, '--json')
+    if (status !== 0) throw new Error(`${args.join(' ')} ended with ${String(status)}: ${stderr}`)
+    return JSON.parse(stdout)
+  }
+}

@@ -1,0 +1,34 @@
+import { app, shell } from 'electron'
+import { beforeEach, expect, it, vi } from 'vitest'
+import { openCode } from '../../../src-main/app/electron/open-code'
+
+const openExternal = vi.spyOn(shell, 'openExternal')
+const openPath = vi.spyOn(shell, 'openPath')
+const showItemInFolder = vi.spyOn(shell, 'showItemInFolder')
+
+beforeEach(() => {
+  for (const each of [openExternal, openPath, showItemInFolder]) each.mockClear()
+})
+
+it('opens the line in Visual Studio Code if that is installed', async () => {
+  vi.spyOn(app, 'getApplicationNameForProtocol').mockReturnValueOnce('Code')
+  await openCode('/home/me/my engine#1.mjs', 12)
+  expect(openExternal).toHaveBeenCalledExactlyOnceWith('vscode://file/home/me/my%20engine%231.mjs:12')
+  expect(openPath).not.toHaveBeenCalled()
+})
+
+it('opens the file in the program of the system otherwise, and its folder if there is none', async () => {
+  await openCode('/home/me/mine.mjs', 12)
+  expect(openPath).toHaveBeenCalledExactlyOnceWith('/home/me/mine.mjs')
+  expect(showItemInFolder).not.toHaveBeenCalled()
+  openPath.mockResolvedValueOnce('No application knows this file.')
+  await openCode('/home/me/mine.mjs', 12)
+  expect(showItemInFolder).toHaveBeenCalledExactlyOnceWith('/home/me/mine.mjs')
+})
+
+it('never opens a script on Windows, which would run it', async () => {
+  vi.spyOn(process, 'platform', 'get').mockReturnValueOnce('win32')
+  await openCode('/home/me/mine.js', 1)
+  expect(openPath).not.toHaveBeenCalled()
+  expect(showItemInFolder).toHaveBeenCalledOnce()
+})

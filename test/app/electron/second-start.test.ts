@@ -1,0 +1,48 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { openTestSandbox } from '../../support/test-sandbox'
+import {
+  answerPath,
+  answerSecondStart,
+  parseStartMessage,
+  startMessage,
+  waitForAnswer,
+} from '../../../src-main/app/electron/second-start'
+
+it('reads the answer of the running program once', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'second-start-'))
+  const path = answerPath(directory, startMessage([]))
+  writeFileSync(path, JSON.stringify({ sentence: 'Done.', isDone: true }))
+  expect(waitForAnswer(path)).toEqual({ sentence: 'Done.', isDone: true })
+  expect(readdirSync(directory)).toEqual([])
+  rmSync(directory, { recursive: true })
+})
+
+it('accepts only valid messages of other processes', () => {
+  const message = startMessage(['run.lab'])
+  expect(parseStartMessage(JSON.parse(JSON.stringify(message)))).toEqual(message)
+  const invalid = [
+    ...[undefined, null, 'text', {}],
+    ...[{ id: '../../x' }, { args: 'text' }, { args: [1] }, { args: ['a\0'] }, { workingDirectory: 'relative' }].map(
+      (part) => ({ ...message, ...part }),
+    ),
+  ]
+  for (const data of invalid) expect(() => parseStartMessage(data)).toThrow('invalid message')
+})
+
+it('answers when the options of a second start are invalid', async () => {
+  const { sandbox } = await openTestSandbox()
+  const message = startMessage(['--stores', '99'])
+  await answerSecondStart(sandbox, message, {
+    userDataDirectory: '/home/settings',
+    stopping: new AbortController().signal,
+    mayChangeCluster: () => Promise.resolve(true),
+  })
+  const answer = await sandbox.env.disk.readFile(answerPath('/home/settings', message))
+  expect(JSON.parse(new TextDecoder().decode(answer))).toEqual({
+    sentence: expect.stringContaining('--stores is a whole number from 1 to 9') as string,
+    isDone: false,
+  })
+})

@@ -1,0 +1,272 @@
+import { EventEmitter } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Session } from 'electron'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { SimulatedClock } from '../../../src-main/base/env/simulated/simulated-clock'
+import { isOwnAddress, allowOwnDownloads, isOwnBlob } from '../../../src-main/app/electron/security'
+import { parseWindowCommandLine } from '../../../src-main/app/electron/window-command-line'
+import { ReloadBudget, frameColors } from '../../../src-main/app/electron/main-window'
+import { FatalErrorHandler, fatalSentence } from '../../../src-main/app/session/program-end'
+import { resolveMenuLanguage } from '../../../src-main/app/electron/menu/labels'
+import { GracefulQuit } from '../../../src-main/app/electron/graceful-quit'
+import { isCommandId } from '../../../src-main/app/electron/preload/window-host'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { ProgramLog } from '../../../src-main/app/session/program-log'
+
+describe('parseWindowCommandLine', () => {
+  it("finds the program's own options among those of Chromium", () => {
+    const args = ['--no-sandbox', '/project', '--workspace', '/w', '--user-data-dir=/u', '--lang=zh-CN']
+    expect(parseWindowCommandLine(args)).toMatchObject({ workspace: '/w', opensCluster: true })
+    expect(parseWindowCommandLine(['--workspace=/w'])).toMatchObject({ workspace: '/w' })
+    expect(parseWindowCommandLine(['--workspace'])).toMatchObject({ workspace: undefined })
+    expect(parseWindowCommandLine(['--no-cluster', '--stores=1'])).toMatchObject({
+      opensCluster: false,
+      topology: { stores: 1 },
+    })
+  })
+})
+
+describe('what the desktop opens', () => {
+  const itemOf = (...args: readonly string[]) => parseWindowCommandLine(args).item
+
+  it('is a path or, on Linux, a file: URL', () => {
+    expect(itemOf('--stores=1', '/home/a b/run.lab')).toBe('/home/a b/run.lab')
+    expect(itemOf('file:///home/a%20b/%E8%BF%90.lab')).toBe('/home/a b/运.lab')
+    expect(itemOf('file://other-machine/run.lab')).toBe('file://other-machine/run.lab')
+  })
+
+  it('is not the value of an option for the browser', () => {
+    expect(itemOf('--port', '8080', '--test-engine', '/engine.mjs')).toBeUndefined()
+  })
+
+  it('is only the link if there is one, without options that another program has added', () => {
+    const link = 'dingodb-sandbox://lab?run=abc'
+    expect(parseWindowCommandLine(['--workspace', '/w', '/a.lab', link, '--engine=x'])).toMatchObject({
+      ...{ item: link, workspace: undefined, engine: undefined },
+    })
+  })
+})
+
+describe('isOwnAddress', () => {
+  it.each(['app://sandbox', 'app://sandbox/', 'app://sandbox/regions/1?at=2'])(
+    'accepts %s as an address of the page',
+    (address) => {
+      expect(isOwnAddress(address)).toBe(true)
+    },
+  )
+  it.each(['app://sandbox.evil/', 'app://other/', 'https://sandbox/', 'file:///x', 'app:sandbox', ''])(
+    'rejects %j as an address of the page',
+    (address) => {
+      expect(isOwnAddress(address)).toBe(false)
+    },
+  )
+})
+
+describe('isOwnBlob', () => {
+  it('lets a page save only blobs that it has created', () => {
+    expect(isOwnBlob('blob:app://sandbox/6f1c-2b')).toBe(true)
+    for (const other of [
+      'blob:https://example.org/1',
+      'blob:app://sandbox.evil/1',
+      'app://sandbox/assets/a.js',
+      'data:,x',
+      '',
+    ]) {
+      expect(isOwnBlob(other)).toBe(false)
+    }
+  })
+})
+
+// Windows has no file modes.
+describe.runIf(process.platform !== 'win32')('saved files', () => {
+  it('saves a file so that other accounts cannot read it', () => {
+    const directory = mkdtempSync(join(tmpdir(), 'saved-'))
+    try {
+      const path = join(directory, 'value.bin')
+      writeFileSync(path, 'secret', { mode: 0o644 })
+      const session = new EventEmitter()
+      allowOwnDownloads(session as unknown as Session, () => undefined)
+      const item = Object.assign(new EventEmitter(), { getURL: () => 'blob:app://sandbox/1', getSavePath: () => path })
+      session.emit('will-download', { preventDefault: () => undefined }, item)
+      item.emit('done', {}, 'completed')
+      expect(statSync(path).mode & 0o777).toBe(0o600)
+    } finally {
+      rmSync(directory, { recursive: true })
+    }
+  })
+})
+
+describe('isCommandId', () => {
+  it('accepts only ids of menu commands', () => {
+    expect(isCommandId('session.new')).toBe(true)
+    for (const other of ['session', 'a.b.c', 'a.<b>', '__proto__', `a.${'b'.repeat(80)}`, '', 7, undefined, {}]) {
+      expect(isCommandId(other)).toBe(false)
+    }
+  })
+})
+
+describe('GracefulQuit', () => {
+  const world = () => {
+    let ended: () => void = () => undefined
+    let failed: (error: Error) => void = () => undefined
+    const ending = new Promise<void>((resolve, reject) => {
+      ended = resolve
+      failed = reject
+    })
+    const parts = {
+      mayQuit: vi.fn(() => Promise.resolve(true)),
+      end: vi.fn(() => ending),
+      leave: vi.fn(),
+      exitAtOnce: vi.fn(),
+      report: vi.fn(() => Promise.resolve()),
+    }
+    return { ended, failed, parts, quit: new GracefulQuit(parts) }
+  }
+
+  it('closes everything before it lets the window go', async () => {
+    const { quit, parts, ended } = world()
+    expect(quit.mayLeave()).toBe(false)
+    expect(parts.leave).not.toHaveBeenCalled()
+    ended()
+    await expect.poll(() => parts.leave).toHaveBeenCalledOnce()
+    expect(quit.mayLeave()).toBe(true)
+    expect(quit.wanted.aborted).toBe(true)
+    expect(parts.end).toHaveBeenCalledOnce()
+    expect(parts.exitAtOnce).not.toHaveBeenCalled()
+  })
+
+  it('ends only if the user agrees, or at a signal', async () => {
+    const { quit, parts } = world()
+    parts.mayQuit.mockResolvedValue(false)
+    expect(quit.mayLeave()).toBe(false)
+    await expect.poll(() => parts.mayQuit).toHaveBeenCalledOnce()
+    expect(quit.mayLeave()).toBe(false)
+    expect([quit.wanted.aborted, parts.exitAtOnce.mock.calls]).toEqual([false, []])
+    quit.quitAtSignal()
+    expect(quit.wanted.aborted).toBe(true)
+    quit.quitAtSignal()
+    expect(parts.exitAtOnce).toHaveBeenCalledOnce()
+  })
+
+  it('ends the program at once at a second request to quit', async () => {
+    const { quit, parts } = world()
+    quit.mayLeave()
+    await expect.poll(() => parts.end).toHaveBeenCalledOnce()
+    expect(quit.mayLeave()).toBe(false)
+    expect(parts.exitAtOnce).toHaveBeenCalledOnce()
+    expect(parts.end).toHaveBeenCalledOnce()
+  })
+
+  it('reports why something does not close, and ends the program', async () => {
+    const { quit, parts, failed } = world()
+    parts.report.mockImplementation(() => Promise.resolve(expect(parts.exitAtOnce).not.toHaveBeenCalled()))
+    expect(quit.wanted.aborted).toBe(false)
+    quit.mayLeave()
+    await expect.poll(() => parts.end).toHaveBeenCalledOnce()
+    const error = new Error('store-1 did not end')
+    failed(error)
+    await expect.poll(() => parts.exitAtOnce).toHaveBeenCalledOnce()
+    expect(parts.report).toHaveBeenCalledExactlyOnceWith(error)
+  })
+})
+
+describe('ReloadBudget', () => {
+  it('reloads a crashed page at most three times a minute', () => {
+    const budget = new ReloadBudget()
+    expect([0, 1000, 2000, 3000].map((atMs) => budget.spend(atMs))).toEqual([true, true, true, false])
+    expect(budget.spend(60_500)).toBe(true)
+    expect(budget.spend(60_600)).toBe(false)
+  })
+})
+
+describe('resolveLanguage', () => {
+  it('uses the chosen language, else that of the system, else English', () => {
+    expect(resolveMenuLanguage('zh-CN', 'en-US')).toBe('zh-CN')
+    expect(resolveMenuLanguage('en', 'zh-CN')).toBe('en')
+    expect(['zh-CN', 'zh-TW', 'zh', 'en-GB', 'de', ''].map((locale) => resolveMenuLanguage('system', locale))).toEqual([
+      'zh-CN',
+      'zh-CN',
+      'zh-CN',
+      'en',
+      'en',
+      'en',
+    ])
+  })
+})
+
+describe('fatalSentence', () => {
+  it('shows the message of a fatal error with its code', () => {
+    expect(fatalSentence(new SandboxError('DISK_LOCKED', 'The folder is in use.'))).toBe(
+      'The folder is in use. (DISK_LOCKED)',
+    )
+    expect(fatalSentence(new TypeError('x is undefined'))).toMatch(/unexpected error: x is undefined/)
+  })
+})
+
+describe('FatalErrorHandler', () => {
+  afterEach(() => void vi.restoreAllMocks())
+
+  const world = () => {
+    const steps: string[] = []
+    const step = (name: string) => (text?: unknown) => {
+      steps.push(typeof text === 'string' ? `${name}: ${text}` : name)
+      return Promise.resolve()
+    }
+    const log: ProgramLog = {
+      directory: '/logs',
+      write: (level, event, { where, message, stack }) =>
+        steps.push(`log: ${level} ${event} ${String(where)} ${String(message)} ${String(typeof stack)}`),
+      close: step('closeLog'),
+    }
+    const print = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+    const clock = new SimulatedClock()
+    const parts = { clock, showMessage: step('show'), exit: () => void steps.push('exit') }
+    return { steps, print, log, clock, end: new FatalErrorHandler(parts) }
+  }
+
+  it('logs a fatal error and shows it to the user before it ends the program', async () => {
+    const { steps, print, log, end } = world()
+    end.logTo(log)
+    await end.begin(new TypeError('x is undefined'), 'uncaught exception')
+    expect(steps).toEqual([
+      'log: error defect uncaught exception x is undefined string',
+      'closeLog',
+      'show: The program ends because of an unexpected error: x is undefined',
+      'exit',
+    ])
+    expect(print.mock.calls.join('')).toMatch(/x is undefined[^]*\n\s+at /)
+  })
+
+  it('shows a fatal error without a log, and ends the program even if that fails', async () => {
+    const { steps, clock, end } = world()
+    await end.begin('no words', 'start')
+    expect(steps).toEqual(['show: The program ends because of an unexpected error: no words', 'exit'])
+    const exit = vi.fn()
+    const parts = { clock, showMessage: () => Promise.reject(new Error('no screen')), exit }
+    await expect(new FatalErrorHandler(parts).begin('no words', 'start')).rejects.toThrow('no screen')
+    expect(exit).toHaveBeenCalledOnce()
+  })
+
+  it('ends the program only once, and prints later errors', async () => {
+    const { steps, print, end } = world()
+    await Promise.all([end.begin(new Error('first'), 'start'), end.begin(new Error('second'), 'start')])
+    expect(steps.filter((step) => step === 'exit')).toHaveLength(1)
+    expect(steps.join()).not.toContain('second')
+    expect(print.mock.calls.join('')).toContain('second')
+  })
+})
+
+describe('frameColors', () => {
+  it('has the colours of the page', () => {
+    const tokens = readFileSync(join(import.meta.dirname, '../../../src-renderer/ui/tokens.css'), 'utf8')
+    for (const theme of ['light', 'dark'] as const) {
+      const block = tokens.slice(tokens.indexOf(`[data-theme='${theme}']`))
+      const colorOf = (name: string) => new RegExp(`--color-${name}: (#\\w+)`).exec(block)?.[1]
+      expect({ frame: colorOf('bar'), symbols: colorOf('text-muted'), panel: colorOf('surface') }).toEqual(
+        frameColors[theme],
+      )
+    }
+  })
+})

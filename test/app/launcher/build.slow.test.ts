@@ -1,0 +1,132 @@
+import { existsSync, rmSync, utimesSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { createFakeProject, untilEnd } from './support/fake-project'
+
+const headless = ['--headless']
+
+describe('npm start', () => {
+  it('builds the program, then starts it with the options', async () => {
+    const project = createFakeProject()
+    const { status, stdout, stderr } = await project.start(['--headless', '--workspace', 'here'])
+    expect(stdout).toBe('serve --workspace here\n')
+    expect(stderr).toBe('Building the program.\n')
+    expect(status).toBe(0)
+    expect(project.builds()).toBe(1)
+  })
+
+  it.each(['20.18.3', '22.11.0'])('asks for another Node than %s', async (version) => {
+    const project = createFakeProject()
+    const pretend = `Object.defineProperty(process.versions, 'node', { value: '${version}' })`
+    const nodeOptions = ['--import', `data:text/javascript,${encodeURIComponent(pretend)}`]
+    const { status, stderr } = await untilEnd(project.startProcess(headless, {}, nodeOptions))
+    expect(stderr).toContain(`Node 20.19, or 22.12 and later, is needed, but this is ${version}.`)
+    expect(status).toBe(1)
+  })
+
+  const wanted = { 'node_modules/a': { version: '1.0.0' }, 'node_modules/b': { version: '2.0.0', optional: true } }
+
+  it.each([
+    ['are missing', {}],
+    ['have another version', { 'node_modules/a': { version: '0.9.0' } }],
+    [
+      'are optional and have another version',
+      { 'node_modules/a': { version: '1.0.0' }, 'node_modules/b': { version: '1.0.0' } },
+    ],
+  ])('asks for npm ci when packages %s', async (_name, packages) => {
+    const project = createFakeProject()
+    project.write('package-lock.json', JSON.stringify({ packages: { '': {}, ...wanted } }))
+    project.write('node_modules/.package-lock.json', JSON.stringify({ packages }))
+    const { status, stderr } = await project.start(headless)
+    expect(stderr).toBe('The installed packages are not those of package-lock.json. Run: npm ci\n')
+    expect(status).toBe(1)
+  })
+
+  it('accepts that an optional package for another operating system is missing', async () => {
+    const project = createFakeProject()
+    project.write('package-lock.json', JSON.stringify({ packages: { '': {}, ...wanted } }))
+    const installed = { packages: { 'node_modules/a': { version: '1.0.0' } } }
+    project.write('node_modules/.package-lock.json', JSON.stringify(installed))
+    expect((await project.start(headless)).status).toBe(0)
+  })
+
+  it('shows the error of the compiler when the build fails, and builds again the next time', async () => {
+    const project = createFakeProject('console.error("main.ts:3: Unexpected token"); process.exit(1)')
+    const { status, stderr } = await project.start(headless)
+    expect(stderr).toBe('Building the program.\nmain.ts:3: Unexpected token\nThe build failed.\n')
+    expect(status).toBe(1)
+    await project.start(headless)
+    expect(project.builds()).toBe(2)
+  })
+})
+
+describe('a build', () => {
+  const builtOnce = async () => {
+    const project = createFakeProject()
+    await project.start(headless)
+    return project
+  }
+
+  it('is used again when no source has changed', async () => {
+    const project = await builtOnce()
+    expect(await project.start(headless)).toEqual({ status: 0, stdout: 'serve\n', stderr: '' })
+    expect(project.builds()).toBe(1)
+  })
+
+  it.each([
+    ['a source has changed', 'src-renderer/index.html', 'another page'],
+    ['a source was added', 'src-main/new.ts', ''],
+    ['a folder of sources was added', 'proto/new.proto', ''],
+  ])('is replaced when %s', async (_name, path, content) => {
+    const project = await builtOnce()
+    project.write(path, content)
+    await project.start(headless)
+    expect(project.builds()).toBe(2)
+  })
+
+  it('is replaced when a source has another time', async () => {
+    const project = await builtOnce()
+    utimesSync(join(project.directory, 'src-renderer/index.html'), 1, 1)
+    await project.start(headless)
+    expect(project.builds()).toBe(2)
+  })
+
+  it('is replaced when a part of it is missing', async () => {
+    const project = await builtOnce()
+    rmSync(join(project.directory, 'out/preload'), { recursive: true })
+    await project.start(headless)
+    expect(project.builds()).toBe(2)
+  })
+
+  it('is made once by two starts at the same time', async () => {
+    const project = createFakeProject()
+    const ended = await Promise.all([project.start(headless), project.start(headless)])
+    expect(ended.map(({ stdout }) => stdout)).toEqual(['serve\n', 'serve\n'])
+    expect(project.builds()).toBe(1)
+    expect(existsSync(join(project.directory, 'out/.build-lock'))).toBe(false)
+  })
+})
+
+it('generates the protobuf code when it is missing or older than proto/', async () => {
+  const project = createFakeProject()
+  project.write('proto/a.proto', 'message A {}')
+  project.write(
+    'src-main/app/launcher/generate-code.mjs',
+    `import { mkdirSync, appendFileSync } from 'node:fs'
+     export function generateCode(protoFolder, targetFolder) {
+       mkdirSync(targetFolder, { recursive: true })
+       appendFileSync('runs', 'generate ')
+     }`,
+  )
+  project.write('src-main/app/launcher/start.mjs', "import './generate.mjs'")
+  const generate = async () => {
+    await project.start()
+    return project.read('runs')
+  }
+  expect(await generate()).toBe('generate ')
+  expect(await generate()).toBe('generate ')
+  project.write('proto/a.proto', 'message Another {}')
+  expect(await generate()).toBe('generate generate ')
+  rmSync(join(project.directory, 'src-main/database/rpc/generated'), { recursive: true })
+  expect(await generate()).toBe('generate generate generate ')
+})

@@ -1,0 +1,56 @@
+import { spawnSync } from 'node:child_process'
+import { existsSync, utimesSync, writeFileSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { withLock } from '../../../src-main/app/launcher/lock.mjs'
+import { temporaryDirectory } from './support/fake-project'
+
+const lockPath = () => join(temporaryDirectory(), 'lock')
+const print = vi.spyOn(console, 'error')
+
+beforeEach(() => {
+  print.mockReset().mockReturnValue()
+})
+
+describe('the lock between processes', () => {
+  it('lets one work at a time', async () => {
+    const path = lockPath()
+    const log: string[] = []
+    const work = (name: string) =>
+      withLock(path, async () => {
+        log.push(`${name} starts`)
+        await Promise.resolve()
+        log.push(`${name} ends`)
+      })
+    await Promise.all([work('a'), work('b')])
+    expect(log).toEqual(['a starts', 'a ends', 'b starts', 'b ends'])
+    expect(print).toHaveBeenCalledOnce()
+    expect(existsSync(path)).toBe(false)
+  })
+
+  it('is released when the work fails', async () => {
+    const path = lockPath()
+    await expect(withLock(path, () => Promise.reject(new Error('It failed.')))).rejects.toThrow('It failed.')
+    expect(existsSync(path)).toBe(false)
+  })
+
+  it('is taken at once from a process that was killed', async () => {
+    const path = lockPath()
+    const { pid } = spawnSync(process.execPath, ['-e', ''])
+    writeFileSync(path, `${hostname()} ${String(pid)}`)
+    expect(await withLock(path, () => Promise.resolve('done'))).toBe('done')
+    expect(print).not.toHaveBeenCalled()
+  })
+
+  it('is taken from a process of another machine only after it has not renewed the lock for a while', async () => {
+    const path = lockPath()
+    writeFileSync(path, 'another-machine 1')
+    print.mockImplementationOnce(() => {
+      const longAgo = new Date(Date.now() - 60_000)
+      utimesSync(path, longAgo, longAgo)
+    })
+    expect(await withLock(path, () => Promise.resolve('done'))).toBe('done')
+    expect(print).toHaveBeenCalledOnce()
+  })
+})

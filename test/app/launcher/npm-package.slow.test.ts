@@ -1,0 +1,172 @@
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { isBuiltin } from 'node:module'
+import { tmpdir } from 'node:os'
+import { dirname, extname, join, resolve } from 'node:path'
+import { createInterface } from 'node:readline'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { projectDirectory, requireCapability, requireCapabilityOfAll } from '../../support/capabilities'
+import { startCluster } from '../../support/cluster-process'
+import { followConsole } from '../../window/support/page-checks'
+import { launchChromium } from '../../window/support/window-hosts'
+
+const shell = process.platform === 'win32'
+const runFile = promisify(execFile)
+
+let root: string
+let installed: string
+let packed: { readonly filename: string; readonly size: number; readonly files: ReadonlyArray<{ path: string }> }
+/** Of a user who has never run this program, and has only Node. */
+let environment: Record<string, string>
+
+beforeAll(async () => {
+  root = await mkdtemp(join(tmpdir(), 'npm-package-'))
+  const [home, project] = [join(root, 'home'), join(root, 'project')]
+  await Promise.all([mkdir(home), mkdir(project)])
+  installed = join(project, 'node_modules', 'dingodb-store-sandbox')
+  environment = {
+    HOME: home,
+    USERPROFILE: home,
+    APPDATA: home,
+    XDG_CONFIG_HOME: '',
+    DISPLAY: '',
+    WAYLAND_DISPLAY: '',
+    // Set if these tests run with a Node that `npm exec --package` brought. `npx` would look only in that package.
+    npm_config_package: '',
+  }
+  // `npm test` has built the program. Other tests are using the build.
+  const pack = await npm(projectDirectory, 'pack', '--json', '--ignore-scripts', '--pack-destination', root)
+  packed = (JSON.parse(pack) as [typeof packed])[0]
+  await writeFile(join(project, 'package.json'), '{}')
+  await npm(project, 'install', '--prefer-offline', '--no-audit', '--no-fund', join(root, packed.filename))
+})
+
+afterAll(() => rm(root, { recursive: true, force: true, maxRetries: 5 }))
+
+async function npm(cwd: string, ...args: readonly string[]): Promise<string> {
+  return (await runFile('npm', args, { cwd, shell })).stdout
+}
+
+/** Runs `npx dingodb-store-sandbox` where it is installed. */
+function startWithNpx(...args: readonly string[]) {
+  const cwd = dirname(dirname(installed))
+  const env = { ...process.env, ...environment }
+  return spawn('npx', ['dingodb-store-sandbox', ...args], {
+    cwd,
+    env,
+    shell,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
+}
+
+async function npx(...args: readonly string[]) {
+  const child = startWithNpx(...args)
+  const output = { stdout: '', stderr: '' }
+  for (const name of ['stdout', 'stderr'] as const) {
+    child[name].setEncoding('utf8').on('data', (text: string) => (output[name] += text))
+  }
+  const [status] = (await once(child, 'close')) as [number | null]
+  return { status, ...output }
+}
+
+/** The names of the modules that a file loads. */
+function importsOf(path: string): string[] {
+  const code = readFileSync(path, 'utf8')
+  const calls = code.matchAll(/\b(?:require|import)\(["']([^"'\n]+)["']\)/g)
+  // In bundles, these words are also in texts.
+  const statements = extname(path) === '.mjs' ? code.matchAll(/^(?:import|\}) ?.*["']([^"'\n]+)["']$/gm) : []
+  return [...calls, ...statements].map(([, name = '']) => name)
+}
+
+describe('the npm package', () => {
+  it('is small, and contains only the built program', () => {
+    expect(packed.size).toBeLessThan(3_000_000)
+    const paths = packed.files.map(({ path }) => path)
+    expect(paths.filter((path) => /\.(?:map|ts|vue)$|^(?:test|docs)\/|screenshots/.test(path))).toEqual([])
+    expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'proto/dingodb/store.proto']))
+  })
+
+  it('has the worker of the Raft course, but not those that only the website needs', () => {
+    const workers = packed.files.flatMap(({ path }) => /^out\/renderer\/assets\/([a-z-]*worker)-/.exec(path)?.[1] ?? [])
+    expect(workers).toEqual(['raft-worker'])
+  })
+
+  it('has exactly those scripts of the page that it can load without the website', () => {
+    const built = join(projectDirectory, 'out/renderer')
+    const scripts = readdirSync(join(built, 'assets')).filter((name) => name.endsWith('.js'))
+    const ofWebsite = /^(?:engine-)?worker-[\w-]{8}\.js$/
+    const namedIn = (path: string) => {
+      const code = readFileSync(join(built, path), 'utf8')
+      return scripts.filter((name) => code.includes(name) && !ofWebsite.test(name))
+    }
+    const loaded = new Set(namedIn('index.html'))
+    for (const name of loaded) for (const next of namedIn(`assets/${name}`)) loaded.add(next)
+    const inPackage = packed.files.flatMap(({ path }) => /^out\/renderer\/assets\/(.+\.js)$/.exec(path)?.[1] ?? [])
+    expect(inPackage.sort()).toEqual([...loaded].sort())
+  })
+
+  it('writes a Raft and tests it', async () => {
+    expect(await npx('raft', 'new', 'my-raft.mjs')).toMatchObject({ status: 0 })
+    expect((await npx('raft', 'test', 'my-raft.mjs', '--runs', '2')).stdout).toMatch(/^passed/)
+  })
+
+  it('imports nothing but its own files and its dependencies', () => {
+    const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as {
+      readonly dependencies: Readonly<Record<string, string>>
+    }
+    expect(Object.keys(dependencies).length).toBeLessThanOrEqual(6)
+    const known = [...Object.keys(dependencies), 'electron']
+    // gRPC would only load it for users who pass the path of a `.proto` file.
+    const neverLoaded = ['@grpc/proto-loader']
+    const files = readdirSync(installed, { recursive: true, encoding: 'utf8' })
+      .filter((path) => /\.[cm]js$/.test(path) && !path.startsWith('resources'))
+      .map((path) => join(installed, path))
+    const imports = files.flatMap((file) => importsOf(file).map((name) => ({ file, name })))
+    expect(imports.length).toBeGreaterThan(100)
+    const foreign = imports.filter(({ file, name }) =>
+      name.startsWith('.') ? !existsSync(resolve(dirname(file), name)) : !isBuiltin(name) && !known.includes(name),
+    )
+    expect([...new Set(foreign.map(({ name }) => name))].sort()).toEqual(neverLoaded)
+  })
+
+  it('serves the page to a browser without an Electron', async (context) => {
+    await requireCapability(context, 'rocksdb')
+    const browser = await launchChromium(context)
+    const program = startWithNpx('--ephemeral', '--base-port', '0')
+    try {
+      const line = await createInterface(program.stdout)[Symbol.asyncIterator]().next()
+      const address = /http:\S+/.exec(String(line.value))?.[0] ?? ''
+      const page = await browser.newPage({ locale: 'en-GB' })
+      const complaints = followConsole(page)
+      await page.goto(address)
+      await page.getByRole('heading', { level: 1 }).first().waitFor()
+      expect(complaints).toEqual([])
+    } finally {
+      await browser.close()
+      const ended = once(program, 'close')
+      program.kill()
+      await ended
+    }
+  })
+})
+
+describe('a cluster of the npm package', () => {
+  requireCapabilityOfAll('rocksdb')
+
+  it('stores a row that other commands read', async () => {
+    const cluster = await startCluster(['--ephemeral', '--base-port', '0'], installed, environment)
+    try {
+      const connection = ['--coordinators', cluster.ready.coordinators.join(',')]
+      expect(await npx('table', 'create', 'PEOPLE', ...connection)).toMatchObject({ status: 0 })
+      expect(await npx('put', 'ada', 'Lovelace', '--table', 'PEOPLE', ...connection)).toMatchObject({ status: 0 })
+      const found = await npx('get', 'ada', '--table', 'PEOPLE', ...connection)
+      expect(found).toEqual({ status: 0, stdout: 'Lovelace\n', stderr: '' })
+      expect(await npx('doctor', ...connection)).toMatchObject({ status: 0 })
+    } finally {
+      expect(await cluster.stop()).toBe(0)
+    }
+  })
+})

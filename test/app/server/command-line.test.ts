@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest'
+import { browserCommand } from '../../../src-main/app/server/open-browser'
+import { parseCommandLine } from '../../../src-main/app/server/command-line'
+
+const plainStart = {
+  workspace: undefined,
+  isEphemeral: false,
+  item: undefined,
+  opensCluster: true,
+  topology: {},
+  engine: undefined,
+  basePort: undefined,
+}
+
+describe('command line of the HTTP server', () => {
+  it('listens on this machine only and on any free port by default', () => {
+    expect(parseCommandLine(['serve'])).toEqual({
+      kind: 'serve',
+      port: 0,
+      bindHost: '127.0.0.1',
+      start: plainStart,
+      userDataDirectory: undefined,
+      testEngines: [],
+      testRafts: [],
+      openBrowser: false,
+      json: false,
+    })
+  })
+
+  it('accepts every option of the HTTP server', () => {
+    const args =
+      'serve --port 8080 --host 0.0.0.0 --workspace /w --user-data-dir /u --test-engine /a.mjs --test-engine /b.mjs --test-raft /c.mjs --open --json'.split(
+        ' ',
+      )
+    expect(parseCommandLine(args)).toEqual({
+      kind: 'serve',
+      port: 8080,
+      bindHost: '0.0.0.0',
+      start: { ...plainStart, workspace: '/w' },
+      userDataDirectory: '/u',
+      testEngines: [{ module: '/a.mjs' }, { module: '/b.mjs' }],
+      testRafts: [{ module: '/c.mjs' }],
+      openBrowser: true,
+      json: true,
+    })
+  })
+
+  it('prints its version and its options', () => {
+    expect(parseCommandLine(['--help'])).toEqual({ kind: 'help' })
+    expect(parseCommandLine(['serve', '--version'])).toEqual({ kind: 'version' })
+  })
+
+  it.each([
+    [[], /No command/],
+    [['dance'], /dance.*"serve"/],
+    [['serve', 'a.lab', 'b.lab'], /b\.lab/],
+    [['serve', '--port', '65536'], /65536.*0 to 65535/],
+    [['serve', '--port', '80.5'], /80\.5/],
+    [['serve', '--port', 'x'], /"x" is not a port/],
+    [['serve', '--port='], /not a port/],
+    [['serve', '--bort', '80'], /--bort.*--help/],
+  ])('rejects the arguments %j with a message', (args, sentence) => {
+    expect(() => parseCommandLine(args)).toThrow(sentence)
+    expect(() => parseCommandLine(args)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }))
+  })
+})
+
+describe('openBrowser', () => {
+  it('passes the address to the browser as one argument, without a shell', () => {
+    const address = 'http://127.0.0.1:1/?code=a&b=c'
+    expect(browserCommand('linux', address)).toEqual(['xdg-open', address])
+    expect(browserCommand('darwin', address)).toEqual(['open', address])
+    expect(browserCommand('win32', address).at(-1)).toBe(address)
+  })
+})

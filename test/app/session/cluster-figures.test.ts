@@ -1,0 +1,411 @@
+import { create } from '@bufbuild/protobuf'
+import { describe, expect, it } from 'vitest'
+import type { RunningCluster } from '../../../src-main/app/session/session'
+import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import { SimulatedClock } from '../../../src-main/base/env/simulated'
+import type { GetMetricsResponse } from '../../../src-main/database/rpc/generated/sandbox/inspection_pb'
+import { GetMetricsResponseSchema } from '../../../src-main/database/rpc/generated/sandbox/inspection_pb'
+import {
+  BUSY_INTERVAL_MS,
+  ClusterMetricsRecorder,
+  QUIET_INTERVAL_MS,
+} from '../../../src-main/app/session/cluster-metrics-recorder'
+import { KEPT_MS, storeSample } from '../../../src-main/app/session/metrics-samples'
+import { OverviewPoll } from '../../../src-main/app/session/overview-poll'
+import type { SessionView } from '../../../src-main/app/session/session-view'
+
+class SwitchedSession {
+  readonly listeners = new Set<(view: SessionView) => void>()
+  phase: SessionView['phase'] = 'closed'
+  metrics: (address: string) => Promise<GetMetricsResponse> = () => Promise.reject(new Error('No store is there.'))
+  storeIds = [20_001]
+  isWriting = false
+  isRemote = false
+
+  get view(): SessionView {
+    const nodes = this.storeIds.map((nodeId) => {
+      return { nodeId, role: 'store', state: 'running', serverAddress: `store:${nodeId - 20_000}` }
+    })
+    const [remote, writeLoad] = [this.isRemote, this.isWriting].map((isSo) => (isSo ? {} : undefined))
+    return { phase: this.phase, nodes, remote, writeLoad } as unknown as SessionView
+  }
+
+  onChange(listener: (view: SessionView) => void): () => void {
+    this.listeners.add(listener)
+    return () => this.listeners.delete(listener)
+  }
+
+  running(): RunningCluster {
+    return {
+      client: { inspection: { node: (address: string) => ({ metrics: () => this.metrics(address) }) } },
+    } as unknown as RunningCluster
+  }
+
+  become(phase: SessionView['phase']): void {
+    this.phase = phase
+    for (const listener of this.listeners) listener(this.view)
+  }
+}
+
+describe('OverviewPoll', () => {
+  function watched() {
+    const clock = new SimulatedClock()
+    const session = new SwitchedSession()
+    const world = {
+      looks: 0,
+      regionCount: 1,
+      heartbeatAgeMs: 0,
+      isUp: true,
+      answersAfterMs: 0,
+      fails: false,
+      connectsAfterMs: 0,
+      isConnected: true,
+      freeBytes: 60,
+      totalBytes: 1000,
+    }
+    const overview = (): Promise<ClusterOverview> => {
+      world.looks += 1
+      const { regionCount, heartbeatAgeMs, isUp, answersAfterMs, freeBytes, totalBytes } = world
+      if (world.fails) return clock.sleep(answersAfterMs).then(() => Promise.reject(new Error('no node answers')))
+      const disk = { totalBytes, freeBytes }
+      const stores = [{ storeId: 20_001, heartbeatAgeMs, answers: isUp, peakMemoryBytes: world.looks, ...disk }]
+      const picture = { takenAtMs: clock.wallTimeMs(), regionCount, stores } as unknown as ClusterOverview
+      return answersAfterMs === 0 ? Promise.resolve(picture) : clock.sleep(answersAfterMs).then(() => picture)
+    }
+    const deeds = new Set<() => void>()
+    const onTableJob = (listener: () => void) => {
+      deeds.add(listener)
+      return () => deeds.delete(listener)
+    }
+    const told: ClusterOverview[] = []
+    const connect = async () => {
+      await clock.sleep(world.connectsAfterMs)
+      return world.isConnected
+    }
+    const watch = new OverviewPoll({ clock, session, connect, overview, onTableJob })
+    return { clock, session, world, deeds, told, listen: () => watch.onOverview((each) => told.push(each)) }
+  }
+
+  it('polls every second while a cluster runs and there are listeners, and not otherwise', async () => {
+    const { clock, session, world, told, listen } = watched()
+    await clock.advance(5_000)
+    session.become('running')
+    await clock.advance(5_000)
+    expect(world.looks).toBe(0)
+    const stop = listen()
+    await clock.advance(3_000)
+    expect(world.looks).toBe(4)
+    expect(told).toHaveLength(1)
+    session.become('closing')
+    await clock.advance(5_000)
+    expect(world.looks).toBe(4)
+    session.become('running')
+    await clock.advance(0)
+    expect([world.looks, told.length]).toEqual([5, 2])
+    stop()
+    await clock.advance(5_000)
+    expect(world.looks).toBe(5)
+  })
+
+  it('reports every answer of a remote cluster, so that pages know how old its data is', async () => {
+    const { clock, session, told, listen } = watched()
+    session.isRemote = true
+    session.become('running')
+    listen()
+    await clock.advance(10_000)
+    expect(told).toHaveLength(3)
+  })
+
+  it('tries to connect again soon, however long it took to fail or to succeed', async () => {
+    const { clock, session, world, listen } = watched()
+    session.isRemote = true
+    session.become('running')
+    Object.assign(world, { connectsAfterMs: 20_000, isConnected: false })
+    listen()
+    await clock.advance(21_000)
+    world.isConnected = true
+    await clock.advance(30_000)
+    expect(world.looks).toBe(1)
+    await clock.advance(30_000)
+    expect(world.looks).toBe(2)
+  })
+
+  it('polls a remote cluster every five seconds, and less often if it is slow', async () => {
+    const { clock, session, world, listen } = watched()
+    session.isRemote = true
+    session.become('running')
+    listen()
+    await clock.advance(4_900)
+    expect(world.looks).toBe(1)
+    await clock.advance(200)
+    expect(world.looks).toBe(2)
+    world.answersAfterMs = 2_000
+    await clock.advance(7_000)
+    expect(world.looks).toBe(3)
+    await clock.advance(9_500)
+    expect(world.looks).toBe(3)
+    await clock.advance(1_000)
+    expect(world.looks).toBe(4)
+  })
+
+  it('asks a remote cluster that has not answered in time again after the same time', async () => {
+    const { clock, session, world, listen } = watched()
+    session.isRemote = true
+    Object.assign(world, { fails: true, answersAfterMs: 10_000 })
+    session.become('running')
+    listen()
+    await clock.advance(19_000)
+    expect(world.looks).toBe(1)
+    await clock.advance(2_000)
+    expect(world.looks).toBe(2)
+  })
+
+  it('reports only visible changes, and the age of missing heartbeats', async () => {
+    const { clock, session, world, told, listen } = watched()
+    session.become('running')
+    listen()
+    await clock.advance(0)
+    world.heartbeatAgeMs = 2_400
+    await clock.advance(1_000)
+    expect(told).toHaveLength(1)
+    world.regionCount = 2
+    await clock.advance(1_000)
+    expect(told).toHaveLength(2)
+    world.heartbeatAgeMs = 4_100
+    await clock.advance(1_000)
+    world.heartbeatAgeMs = 4_200
+    await clock.advance(1_000)
+    world.heartbeatAgeMs = 5_200
+    await clock.advance(1_000)
+    expect(told.map(({ stores }) => stores[0]?.heartbeatAgeMs)).toEqual([0, 2_400, 4_100, 5_200])
+  })
+
+  it('reports a disk that fills up, in smaller steps when little space is left', async () => {
+    const { clock, session, world, told, listen } = watched()
+    session.become('running')
+    const [MIB, GIB] = [2 ** 20, 2 ** 30]
+    Object.assign(world, { totalBytes: 1000 * GIB, freeBytes: 600 * GIB })
+    listen()
+    for (const freeBytes of [600 * GIB, 599 * GIB, 500 * GIB, 100 * MIB, 99 * MIB, 70 * MIB, 0]) {
+      world.freeBytes = freeBytes
+      await clock.advance(1_000)
+    }
+    expect(told.map(({ stores }) => stores[0]?.freeBytes)).toEqual([600 * GIB, 500 * GIB, 100 * MIB, 70 * MIB, 0])
+  })
+
+  it('reports once that a store is down', async () => {
+    const { clock, session, world, told, listen } = watched()
+    session.become('running')
+    listen()
+    await clock.advance(0)
+    for (const heartbeatAgeMs of [4_000, 5_000, 60_000]) {
+      Object.assign(world, { isUp: false, heartbeatAgeMs })
+      await clock.advance(10_000)
+    }
+    expect(told).toHaveLength(2)
+  })
+
+  it('polls less often while nothing changes, and more often after a change', async () => {
+    const { clock, session, world, deeds, listen } = watched()
+    session.become('running')
+    const stop = listen()
+    await clock.advance(30_000)
+    const looksIn = async (timeMs: number) => {
+      const before = world.looks
+      await clock.advance(timeMs)
+      return world.looks - before
+    }
+    expect(await looksIn(20_000)).toBe(2)
+    session.become('running')
+    expect(await looksIn(3_000)).toBeGreaterThanOrEqual(3)
+    await clock.advance(30_000)
+    for (const deed of deeds) deed()
+    expect(await looksIn(3_000)).toBeGreaterThanOrEqual(3)
+    await clock.advance(30_000)
+    world.regionCount = 7
+    await clock.advance(10_000)
+    expect(await looksIn(4_000)).toBe(4)
+    stop()
+    expect(deeds.size).toBe(0)
+  })
+
+  it('drops the overview of a cluster that was closed meanwhile', async () => {
+    const { clock, session, world, told, listen } = watched()
+    world.answersAfterMs = 500
+    session.become('running')
+    listen()
+    await clock.advance(100)
+    session.become('closing')
+    session.become('running')
+    world.regionCount = 2
+    await clock.advance(450)
+    expect(told).toEqual([])
+    await clock.advance(500)
+    expect(told.map(({ regionCount }) => regionCount)).toEqual([2])
+  })
+
+  it('continues after a failed poll', async () => {
+    const { clock, session, world, told, listen } = watched()
+    world.fails = true
+    session.become('running')
+    listen()
+    await clock.advance(2_000)
+    world.fails = false
+    await clock.advance(1_000)
+    expect(told).toHaveLength(1)
+  })
+})
+
+describe('storeSample', () => {
+  const counters = (calls: number, counts: readonly number[], readAtMs: number) =>
+    create(GetMetricsResponseSchema, {
+      readAtMs,
+      committedEntries: calls,
+      methods: [{ method: 'KvPut', calls, errors: Math.floor(calls / 10), boundsMs: [1, 2, 4], counts: [...counts] }],
+    })
+
+  it('calculates rates from the calls between two reads', () => {
+    const before = counters(100, [100, 0, 0], 500)
+    const sample = storeSample(1, before, counters(200, [150, 45, 5], 2_500))
+    expect(sample.methods).toEqual([
+      { method: 'KvPut', perSecond: 50, p50Ms: 1, p95Ms: 2, p99Ms: 4, errorsPerSecond: 5 },
+    ])
+    expect(sample.raft.committedPerSecond).toBe(50)
+    const idle = storeSample(1, before, before)
+    expect(idle.methods[0]).toMatchObject({ perSecond: 0, p50Ms: undefined })
+  })
+
+  it('returns no rates across a restart of the store', () => {
+    const sample = storeSample(1, counters(100, [100, 0, 0], 500), counters(5, [5, 0, 0], 2_500))
+    expect(sample).toMatchObject({ methods: [], raft: { committedPerSecond: undefined } })
+  })
+})
+
+describe('ClusterMetricsRecorder', () => {
+  function recorded() {
+    const clock = new SimulatedClock()
+    const session = new SwitchedSession()
+    const figures = { residentBytes: 1, heapUsedBytes: 2 }
+    const hostFigures = () => ({ ...figures, cpuMs: clock.monotonicMs() / 4 })
+    let calls = 0
+    session.metrics = () => {
+      calls += 1
+      const method = { method: 'KvPut', calls, errors: 0, boundsMs: [1], counts: [calls] }
+      return Promise.resolve(
+        create(GetMetricsResponseSchema, { readAtMs: clock.monotonicMs(), regionCount: 7, methods: [method] }),
+      )
+    }
+    const recorder = new ClusterMetricsRecorder({ clock, session, hostFigures })
+    const told: MetricsSample[] = []
+    recorder.onSample((sample) => told.push(sample))
+    return { clock, session, recorder, told }
+  }
+
+  it('records metrics while a cluster runs, and drops those of the previous one', async () => {
+    const { clock, session, recorder, told } = recorded()
+    await clock.advance(10 * BUSY_INTERVAL_MS)
+    expect(told).toEqual([])
+    session.become('running')
+    await clock.advance(2 * BUSY_INTERVAL_MS)
+    expect(told).toHaveLength(2)
+    expect(told[1]).toMatchObject({ intervalMs: BUSY_INTERVAL_MS, host: { cpuShare: 0.25 } })
+    expect(told[1]?.stores[0]).toMatchObject({ storeId: 20_001, raft: { regionCount: 7, committedPerSecond: 0 } })
+    session.metrics = () => Promise.reject(new Error('gone'))
+    await clock.advance(BUSY_INTERVAL_MS)
+    expect(told[2]?.stores).toEqual([])
+    session.become('closed')
+    await clock.advance(10 * BUSY_INTERVAL_MS)
+    expect(told).toHaveLength(3)
+    expect(recorder.history()).toEqual(told)
+    session.become('running')
+    expect(recorder.history()).toEqual([])
+    recorder.close()
+    await clock.advance(10 * BUSY_INTERVAL_MS)
+    expect(told).toHaveLength(3)
+  })
+
+  it('takes four samples per second, but only while a page follows them', async () => {
+    const { clock, session, recorder, told } = recorded()
+    session.become('running')
+    await clock.advance(BUSY_INTERVAL_MS / 2)
+    const stop = recorder.watch()
+    await clock.advance(2_000)
+    expect(told).toHaveLength(8)
+    stop()
+    await clock.advance(10 * BUSY_INTERVAL_MS)
+    expect(told.length).toBeLessThanOrEqual(8 + 11)
+  })
+
+  it('takes few samples while the stores have nothing to do', async () => {
+    const { clock, session, told } = recorded()
+    let committedEntries = 0
+    session.metrics = () => Promise.resolve(create(GetMetricsResponseSchema, { committedEntries }))
+    session.become('running')
+    await clock.advance(2 * BUSY_INTERVAL_MS + 2 * QUIET_INTERVAL_MS)
+    expect(told).toHaveLength(4)
+    session.become('running')
+    await clock.advance(BUSY_INTERVAL_MS)
+    expect(told).toHaveLength(5)
+    committedEntries = 1
+    await clock.advance(QUIET_INTERVAL_MS + BUSY_INTERVAL_MS)
+    expect(told).toHaveLength(7)
+  })
+
+  it('takes four samples per second during a write load', async () => {
+    const { clock, session, told } = recorded()
+    session.isWriting = true
+    session.become('running')
+    await clock.advance(2_000)
+    expect(told).toHaveLength(8)
+  })
+
+  it('counts the entries that a store misses while it is down, but not while a region has no leader', async () => {
+    const { clock, session, told } = recorded()
+    const logs = (nodeId: number, entries: number) => ({ nodeId, count: 1, entries })
+    const answers = {
+      'store:1': { raftLogs: logs(20_001, 40) },
+      'store:2': { raftLogs: logs(20_002, 40), ledLogs: [logs(20_001, 40), logs(20_002, 40)] },
+    }
+    session.storeIds = [20_001, 20_002]
+    session.metrics = (address) => {
+      const answer = answers[address as keyof typeof answers]
+      return Promise.resolve(create(GetMetricsResponseSchema, answer))
+    }
+    session.become('running')
+    await clock.advance(BUSY_INTERVAL_MS)
+    session.storeIds = [20_002]
+    answers['store:2'] = { raftLogs: logs(20_002, 55), ledLogs: [logs(20_001, 55), logs(20_002, 55)] }
+    await clock.advance(QUIET_INTERVAL_MS)
+    answers['store:2'].ledLogs = []
+    await clock.advance(QUIET_INTERVAL_MS)
+    expect(told.map(({ entriesBehind }) => entriesBehind)).toEqual([
+      [
+        { storeId: 20_001, entries: 0 },
+        { storeId: 20_002, entries: 0 },
+      ],
+      [
+        { storeId: 20_001, entries: 15 },
+        { storeId: 20_002, entries: 0 },
+      ],
+      [],
+    ])
+  })
+
+  it('keeps every sample of the last minute, and thinned ones of the last hour without gaps', async () => {
+    const { clock, session, recorder, told } = recorded()
+    session.become('running')
+    recorder.watch()
+    await clock.advance(KEPT_MS + 60_000)
+    const history = recorder.history()
+    expect(history.slice(-240)).toEqual(told.slice(-240))
+    expect(history.length).toBeLessThan(240 + 40 + 360)
+    for (const [place, { atMs, intervalMs, stores }] of history.entries()) {
+      expect(atMs - intervalMs).toBe(history[place - 1]?.atMs ?? atMs - intervalMs)
+      expect(stores[0]?.methods[0]?.perSecond).toBe(4)
+    }
+    const first = history[0]
+    const coveredMs = clock.wallTimeMs() - (first?.atMs ?? 0) + (first?.intervalMs ?? 0)
+    expect(coveredMs).toBeGreaterThanOrEqual(KEPT_MS)
+  })
+})

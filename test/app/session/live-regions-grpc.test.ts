@@ -1,0 +1,37 @@
+import { afterAll, expect, it } from 'vitest'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import { InspectionService } from '../../../src-main/database/rpc/generated/sandbox/inspection_pb'
+import { grpcTransport } from '../../../src-main/database/rpc/grpc/grpc-transport'
+import { LiveRegions } from '../../../src-main/app/session/live-regions'
+import type { SessionView } from '../../../src-main/app/session/session-view'
+import { RealCluster, until } from '../../database/cluster/real-cluster'
+
+const cluster = new RealCluster({ isolation: 'inline', engine: 'memory', topology: { coordinators: 1, stores: 3 } })
+afterAll(() => cluster.remove())
+
+it('watches replicas over gRPC', async () => {
+  await cluster.start()
+  const regionId = await cluster.createRegion()
+  const { env, host } = cluster
+  const view = () => ({ phase: 'running', nodes: host.nodes() }) as unknown as SessionView
+  const live = new LiveRegions({
+    clock: env.clock,
+    session: {
+      get view() {
+        return view()
+      },
+      onChange: (listener) => host.subscribe(() => listener(view())),
+    },
+    openStream: async (address) => {
+      const secret = await env.secrets?.find(address)
+      return grpcTransport.openStream(address, InspectionService.method.watchReplica, 1024 * 1024, secret)
+    },
+  })
+  const stop = live.follow(regionId)
+  expect(await live.watch(regionId)).toHaveLength(3)
+  const latest = new Map<number, ReplicaMoment>()
+  live.onMoment((moment) => latest.set(moment.storeId, moment))
+  await cluster.put('ada', '1')
+  await until(() => [...latest.values()].filter(({ entries }) => entries.at(-1)?.key === 'r-test--ada').length === 3)
+  stop()
+})

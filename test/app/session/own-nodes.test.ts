@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest'
+import { versionOf } from '../../../src-main/tools/inspection/health/node-versions'
+import { hasOwnNodes } from '../../../src-main/app/session/own-nodes'
+
+it.each([
+  ['dingodb-store-sandbox-v1.0.0', true],
+  ['v4.0.0', false],
+  ['', false],
+])('a remote cluster with the version "%s" has our own nodes: %s', (tag, expected) => {
+  expect(hasOwnNodes({ capabilities: { inspect: false }, remote: { version: versionOf(tag) } })).toBe(expected)
+})

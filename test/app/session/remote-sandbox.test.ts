@@ -1,0 +1,69 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { realEnv } from '../../../src-main/base/env/real'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { Sandbox } from '../../../src-main/app/session/open-sandbox'
+import { openSandbox } from '../../../src-main/app/session/open-sandbox'
+import { thisComputer } from '../../../src-main/app/session/this-computer'
+import { noBytes } from '../../../src-main/base/bytes/bytes'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
+import { FakeDingoDB } from '../../support/fake-dingodb/fake-dingodb'
+
+let userDataDirectory: string
+let cluster: FakeDingoDB
+let sandbox: Sandbox
+
+beforeEach(async () => {
+  userDataDirectory = await mkdtemp(join(tmpdir(), 'remote-'))
+  cluster = await FakeDingoDB.open({ overGrpc: true })
+  sandbox = await openSandbox(thisComputer({ host: 'headless', env: realEnv(), built: userDataDirectory }), {
+    userDataDirectory,
+  })
+  const coordinators = cluster.coordinators.map(({ address }) => address)
+  const settings = { name: 'prod', colour: 'red', coordinators, addressRules: [], timeZone: undefined } as const
+  const { connectionId } = await sandbox.connections.save(
+    { ...settings, sshHost: undefined, secretFile: undefined, timeoutMs: undefined },
+    undefined,
+  )
+  await sandbox.connections.open(connectionId, false)
+})
+
+afterEach(async () => {
+  await sandbox.close()
+  await cluster.close()
+  await rm(userDataDirectory, { recursive: true })
+})
+
+describe('the program with a remote cluster', () => {
+  it('shows its nodes and regions', async () => {
+    const overview = await new Promise<ClusterOverview>((resolve) => {
+      const stop = sandbox.overviewWatch.onOverview((each) => {
+        stop()
+        resolve(each)
+      })
+    })
+    expect(overview).toMatchObject({ regionCount: cluster.regions.size, error: undefined })
+    expect(overview.stores.map(({ answers }) => answers)).toEqual([true, true, true])
+    expect(overview.coordinators.map(({ answers }) => answers)).toEqual([true, true, true])
+    expect(overview.coordinators.filter(({ isLeader }) => isLeader)).toHaveLength(1)
+    const { maps } = await sandbox.reader.mapsOrLast()
+    const rows = await sandbox.regionRows.page(maps, {
+      ...{ text: '', concerns: [], sortBy: 'regionId', descending: false, groupBy: 'none', offset: 0, limit: 10 },
+      ...{ tableId: undefined, storeId: undefined },
+    })
+    expect(rows.rows).toHaveLength(10)
+  })
+
+  it('refuses everything that needs control of the nodes, or changes data', async () => {
+    expect(() => sandbox.stepping.running()).toThrow(expect.objectContaining({ code: 'CLUSTER_IS_REMOTE' }))
+    await expect(sandbox.liveRegions.watch(1)).resolves.toEqual([])
+    expect(sandbox.metrics.history()).toEqual([])
+    const [region] = cluster.regions.values()
+    const key = { kind: 'raw', hex: bytesToHex(region?.range.start ?? noBytes) } as const
+    await expect(sandbox.keyspace.put(key, new Uint8Array(1), undefined)).rejects.toMatchObject({
+      code: 'CLIENT_READ_ONLY',
+    })
+  })
+})

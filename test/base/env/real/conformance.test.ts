@@ -1,0 +1,25 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { clockConformance } from '../conformance/clock-conformance'
+import { diskConformance } from '../conformance/disk-conformance'
+import { RealClock } from '../../../../src-main/base/env'
+import { RealDisk } from '../../../../src-main/base/env/real'
+
+clockConformance('real', () => {
+  const clock = new RealClock()
+  return Promise.resolve({
+    clock,
+    // The second sleep runs timers that were due at the end of the first one.
+    pass: async (durationMs: number) => {
+      await clock.sleep(durationMs)
+      await clock.sleep(0)
+    },
+    dispose: () => Promise.resolve(),
+  })
+})
+
+diskConformance('real', async () => {
+  const directory = (await mkdtemp(join(tmpdir(), 'real-disk-'))).replaceAll('\\', '/')
+  return { disk: new RealDisk(), directory, dispose: () => rm(directory, { recursive: true, force: true }) }
+})

@@ -1,0 +1,30 @@
+import { RealDisk } from '../../../../src-main/base/env/real'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+
+/**
+ * A process that locks directories on request. Input lines: `take <directory>`, `release`. Output lines: `held`,
+ * `released` or an error code.
+ */
+export async function main(): Promise<number> {
+  const disk = new RealDisk()
+  let release: (() => Promise<void>) | undefined
+  process.stdin.setEncoding('utf8')
+  console.log('ready')
+  for await (const text of process.stdin as AsyncIterable<string>) {
+    for (const line of text.split('\n').filter((each) => each !== '')) {
+      try {
+        if (line === 'release') {
+          await release?.()
+          console.log('released')
+        } else {
+          const lock = await disk.lock(line.slice('take '.length))
+          release = () => lock.release()
+          console.log('held')
+        }
+      } catch (error) {
+        console.log(error instanceof SandboxError ? `${error.code} ${error.message}` : String(error))
+      }
+    }
+  }
+  return 0
+}

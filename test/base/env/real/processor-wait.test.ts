@@ -1,0 +1,25 @@
+import { spawn } from 'node:child_process'
+import { availableParallelism } from 'node:os'
+import { expect, it } from 'vitest'
+import { processorWait } from '../../../../src-main/base/env/real'
+
+const code = `
+const { Worker } = require('node:worker_threads')
+for (let left = ${String(availableParallelism())}; left >= 0; left -= 1) new Worker('for (;;);', { eval: true })`
+
+it.runIf(process.platform === 'linux')('measures how long a started process waits for a processor', async () => {
+  const child = spawn(
+    process.execPath,
+    ['-e', `require('child_process').spawn(process.execPath, ['-e', ${JSON.stringify(code)}])`],
+    {
+      detached: true,
+    },
+  )
+  const waited = processorWait(process.pid)
+  try {
+    expect(await waited()).toBe(0)
+    await expect.poll(waited).toBeGreaterThan(0)
+  } finally {
+    process.kill(-(child.pid ?? 0), 'SIGKILL')
+  }
+})

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest'
+import { HashRing } from '../../../src-main/database/client/regions/hash-ring'
+import { TableClient } from '../../../src-main/database/client/table-client'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
+import { sqlCluster } from '../../tools/inspection/support/sql-cluster'
+import { bytesOf, defaultDirectory, readLines } from '../../sql-layer/recorded-tables'
+
+it('selects the same partitions as DingoDB', () => {
+  const ring = new HashRing([60_003, 60_004])
+  const partitions = [1, 2, 3, 4, 5, 6, 7, 8].map((id) => ring.partitionOf(bytesOf(`8000000${String(id)}00000002`)))
+  expect(partitions).toEqual([1, 0, 0, 0, 1, 1, 0, 0])
+})
+
+it('finds the partition of each row of the SQL layer', async () => {
+  const catalogue = await sqlCluster().reader.catalogue()
+  for (const [name = '', key = ''] of readLines(defaultDirectory, 'rows.tsv')) {
+    const table = catalogue.tableOfPartition(Number(`0x${key.slice(2, 18)}`))
+    if (table === undefined) throw new Error(`${name} is missing`)
+    const keys = new TableClient(undefined as never).keys(table)
+    expect([name, bytesToHex(keys.encode(bytesOf(key.slice(18))))]).toEqual([name, key])
+  }
+})

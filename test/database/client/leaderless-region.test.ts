@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest'
+import { ClusterClient } from '../../../src-main/database/client/cluster-client'
+import type { RpcChannels } from '../../../src-main/database/rpc/rpc-channel'
+import { wrapChannels } from '../../../src-main/database/rpc/rpc-channel'
+import { keyOf } from '../../support/raft-region'
+import { TestCluster } from '../../support/test-cluster'
+
+/** Calls `onCall` with the method of each call. */
+const observed = (channels: RpcChannels, onCall: (method: string) => void): RpcChannels =>
+  wrapChannels(channels, (channel) => (method, request, options) => {
+    onCall(method.name)
+    return channel.unary(method, request, options)
+  })
+
+/** How often calls of each method were made. */
+const counter = () => {
+  const counts = new Map<string, number>()
+  const onCall = (method: string) => counts.set(method, (counts.get(method) ?? 0) + 1)
+  return { onCall, count: (method: string) => counts.get(method) ?? 0, clear: () => counts.clear() }
+}
+
+it('shares the search for the leader of a region among all calls, and asks the coordinators about once per second', async () => {
+  const cluster = await TestCluster.start()
+  await cluster.createRegion()
+  const { onCall, count, clear } = counter()
+  const client = new ClusterClient({
+    ...cluster.env,
+    channels: observed(cluster.simulated.createChannels(), onCall),
+    coordinators: cluster.host.addresses().coordinators,
+    retryUnknown: true,
+    timeoutMs: 30_000,
+  })
+  await cluster.run(client.kv.put(keyOf('first'), Uint8Array.of(1)))
+  const stores = cluster.host.nodes().filter(({ role }) => role === 'store')
+  const killed = stores.slice(1).map(({ nodeId }) => nodeId)
+  for (const nodeId of killed) await cluster.run(cluster.host.killNode(nodeId))
+
+  clear()
+  const names = Array.from({ length: 24 }, (_, index) => String(index))
+  const puts = Promise.all(names.map((name) => client.kv.put(keyOf(name), Uint8Array.of(1))))
+  await cluster.simulated.simulation.clock.advance(10_000)
+  expect(count('ScanRegions')).toBeGreaterThan(3)
+  expect(count('ScanRegions')).toBeLessThan(15)
+  expect(count('KvPut') + count('GetRaftStatus')).toBeLessThan(150)
+  for (const nodeId of killed) await cluster.run(cluster.host.startNode(nodeId))
+  await cluster.run(puts)
+})
+
+it('shares the search for the leader of the coordinators among all calls', async () => {
+  const cluster = await TestCluster.start()
+  await cluster.createRegion()
+  const { onCall, count } = counter()
+  const client = new ClusterClient({
+    ...cluster.env,
+    channels: observed(cluster.simulated.createChannels(), onCall),
+    coordinators: cluster.host.addresses().coordinators,
+    timeoutMs: 30_000,
+  })
+  const coordinators = cluster.host.nodes().filter(({ role }) => role === 'coordinator')
+  const killed = coordinators.slice(0, 2).map(({ nodeId }) => nodeId)
+  for (const nodeId of killed) await cluster.run(cluster.host.killNode(nodeId))
+
+  const gets = Promise.all(Array.from({ length: 24 }, (_, index) => client.kv.get(keyOf(String(index)))))
+  await cluster.simulated.simulation.clock.advance(10_000)
+  expect(count('GetCoordinatorMap')).toBeGreaterThan(20)
+  expect(count('GetCoordinatorMap') + count('ScanRegions')).toBeLessThan(150)
+  for (const nodeId of killed) await cluster.run(cluster.host.startNode(nodeId))
+  await cluster.run(gets)
+})

@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest'
+import type { ReadMode } from '../../../../src-main/database/engine/engine-context'
+import { RawMemEngine } from '../../../../src-main/database/raw-engines/memory/raw-mem-engine'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import { noProbe } from '../../../../src-main/database/tracing/trace-probe'
+import type { RaftGroupOptions } from '../../../../src-main/database/raft/node/raft-node-manager'
+import { KnownFaults } from '../../../../src-main/database/cluster/node/known-faults'
+import type { NodeConfig } from '../../../../src-main/database/cluster/node/node-config'
+import { DEFAULT_NODE_SETTINGS } from '../../../../src-main/database/cluster/node/node-settings'
+import type { RoleNodeParts } from '../../../../src-main/database/cluster/node/role-node'
+import { COLUMN_FAMILIES, createRoleNode } from '../../../../src-main/database/cluster/node/role-node'
+import { silentListener } from './silent-listener'
+
+const endpoint = { host: '127.0.0.1', port: 22_001 }
+const coordinator = { nodeId: 22_001, name: 'coordinator-1', server: endpoint, raft: endpoint }
+
+/** Returns the settings of the coordinators' Raft group. */
+async function settingsOfGroup(readMode: ReadMode) {
+  const { env } = simulatedEnv({ seed: 1 }).addNode('node')
+  let opened: RaftGroupOptions<unknown>['settings']
+  const unreached = new Error('So far and no further.')
+  const raftManager = {
+    open: (options: RaftGroupOptions<unknown>) => {
+      opened = options.settings
+      return Promise.reject(unreached)
+    },
+  } as unknown as RoleNodeParts['raftManager']
+  const config: NodeConfig = {
+    ...{ ...coordinator, role: 'coordinator', clusterId: 1, directory: '/node', engine: 'memory' },
+    ...{ coordinators: [coordinator], stores: [], settings: { ...DEFAULT_NODE_SETTINGS, readMode } },
+  }
+  const node = createRoleNode({
+    ...{ env, config, raftManager, probe: noProbe, network: { addresses: {} } as RoleNodeParts['network'] },
+    rawEngine: await RawMemEngine.open({ columnFamilies: COLUMN_FAMILIES.coordinator }),
+    faults: new KnownFaults(env),
+    listener: { ...silentListener, onStoreRequest: () => Promise.reject(unreached) },
+  })
+  await expect(node.start()).rejects.toBe(unreached)
+  return opened
+}
+
+describe('reads of the coordinators', () => {
+  it.each([
+    ['lease', 'lease'],
+    ['read-index', 'safe'],
+    ['leader', 'safe'],
+  ] as const)('with the read mode %s of the cluster, coordinators use the mode %s', async (readMode, expected) => {
+    expect((await settingsOfGroup(readMode))?.readMode).toBe(expected)
+  })
+})

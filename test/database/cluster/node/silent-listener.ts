@@ -1,0 +1,11 @@
+import type { NodeListener } from '../../../../src-main/database/cluster/node/runnable-node'
+
+/** Ignores all that a node reports. */
+export const silentListener = {
+  onFailure: () => undefined,
+  onWarning: () => undefined,
+  onShutdown: () => undefined,
+  onStoreRequest: () => Promise.resolve(undefined),
+  onTrace: () => undefined,
+  onLeaderChanges: () => undefined,
+} satisfies NodeListener

@@ -1,0 +1,27 @@
+import { expect, it, onTestFinished } from 'vitest'
+import type { ClusterNode } from '../../../src-main/database/cluster/cluster-node'
+import { TraceListeners } from '../../../src-main/database/cluster/trace-listeners'
+import type { NodeId } from '../../../src-main/database/raft/core/model/node-id'
+import { onListenerError } from '../../../src-main/base/emitter'
+import type { AgentReport } from '../../../src-main/database/tracing/agent-messages'
+
+it('logs the errors of a listener, and keeps them from the nodes and the other listeners', () => {
+  const nodeId: NodeId = 1
+  const node = { isUp: false, info: { name: 'store-1' } }
+  const listeners = new TraceListeners(new Map([[nodeId, node as unknown as ClusterNode]]))
+  const [logged, heard] = [[] as unknown[], [] as string[]]
+  onTestFinished(onListenerError((thrown) => logged.push(thrown)))
+  const fail = () => {
+    throw new Error('defect')
+  }
+  const hear = (name: string) => () => void heard.push(name)
+  listeners.follow({ attach: fail, report: fail, detach: fail })
+  listeners.follow({ attach: hear('attach'), report: hear('report'), detach: hear('detach') })
+  node.isUp = true
+  listeners.changed(nodeId)
+  listeners.report(nodeId, {} as AgentReport)
+  node.isUp = false
+  listeners.changed(nodeId)
+  expect(heard).toEqual(['attach', 'report', 'detach'])
+  expect(logged).toHaveLength(3)
+})

@@ -1,0 +1,71 @@
+import { create } from '@bufbuild/protobuf'
+import { expect, test } from 'vitest'
+import { RegionReports } from '../../../src-main/database/coordinator/liveness/region-reports'
+import { RegionMetricsSchema, StoreRegionState } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { replicaReportOf } from '../../../src-main/database/rpc/messages/replica-report'
+
+const { NORMAL, DELETED } = StoreRegionState
+const region = (id: number, leaderId: number, term = 1, storeRegionState = NORMAL) =>
+  replicaReportOf(
+    create(RegionMetricsSchema, {
+      id: BigInt(id),
+      leaderStoreId: BigInt(leaderId),
+      storeRegionState,
+      braftStatus: { term: BigInt(term) },
+    }),
+  )
+
+test('the store that reports the newest term as leader leads until it reports another leader', () => {
+  const reports = new RegionReports()
+  reports.report(1, [region(7, 1, 3)], true)
+  reports.report(2, [region(7, 2, 2)], true)
+  expect(reports.leaderOf(7)).toBe(1)
+  reports.report(2, [region(7, 2, 4)], true)
+  expect(reports.leaderOf(7)).toBe(2)
+  reports.report(1, [region(7, 2, 4)], true)
+  expect(reports.leaderOf(7)).toBe(2)
+  reports.report(2, [region(7, 3, 5)], true)
+  expect(reports.leaderOf(7)).toBe(0)
+})
+
+test('nothing is kept of a region that is gone, whether the store says so or names it no more', () => {
+  const reports = new RegionReports()
+  reports.report(1, [region(7, 1), region(8, 1)], false)
+  reports.report(1, [region(7, 0, 0, DELETED)], true)
+  expect([...reports.ofStore(1).keys()]).toEqual([8])
+  expect(reports.leaderCount(1)).toBe(1)
+  reports.report(1, [region(9, 1)], false)
+  expect(reports.leaderOf(8)).toBe(0)
+  expect(reports.leaderCount(1)).toBe(1)
+})
+
+test('a region whose replicas are closed has different next leaders, but none of a silent store', () => {
+  const silent = new Set<number>()
+  const reports = new RegionReports((storeId) => silent.has(storeId))
+  const closed = (id: number) =>
+    replicaReportOf(
+      create(RegionMetricsSchema, { id: BigInt(id), storeRegionState: NORMAL, sandbox: { isClosed: true } }),
+    )
+  for (const storeId of [1, 2, 3]) reports.report(storeId, [closed(6), closed(7)], true)
+  expect([reports.leaderOf(6), reports.leaderOf(7)]).toEqual([1, 2])
+  silent.add(2)
+  expect(reports.leaderOf(7)).toBe(3)
+  reports.report(1, [region(7, 1)], true)
+  expect(reports.leaderOf(7)).toBe(1)
+})
+
+test('closed replicas are needed if another one lacks entries, unless the region is led', () => {
+  const reports = new RegionReports()
+  const replica = (lastIndex: bigint, isClosed = true) =>
+    replicaReportOf(create(RegionMetricsSchema, { id: 7n, braftStatus: { lastIndex }, sandbox: { isClosed } }))
+  reports.report(1, [replica(4n)], true)
+  reports.report(2, [replica(4n)], true)
+  expect(reports.neededReplicas().size).toBe(0)
+  // For instance, it has lost its disk.
+  reports.report(3, [replica(0n, false)], true)
+  expect([...reports.neededReplicas()]).toEqual([[7, 1]])
+  reports.report(2, [replica(5n)], true)
+  expect([...reports.neededReplicas()]).toEqual([[7, 2]])
+  reports.report(1, [region(7, 1)], true)
+  expect(reports.neededReplicas().size).toBe(0)
+})

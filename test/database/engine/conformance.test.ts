@@ -1,0 +1,34 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { RealDisk } from '../../../src-main/base/env/real'
+import { simulatedEnv } from '../../../src-main/base/env/simulated'
+import { engineConformance } from './conformance/engine-conformance'
+import { MemEngine, RocksEngine } from '../../../src-main/database/engine/single-replica/single-replica-engine'
+import { RawMemEngine } from '../../../src-main/database/raw-engines/memory/raw-mem-engine'
+import { RawRocksEngine } from '../../../src-main/database/raw-engines/rocks/raw-rocks-engine'
+import { replicatedFixture } from './support/replicated-fixture'
+import { singleReplicaFixture } from './support/single-replica-fixture'
+
+const columnFamilies = ['meta', 'data', 'lock', 'write']
+
+engineConformance('RaftKvEngine', () => replicatedFixture())
+engineConformance('RaftKvEngine with leases', () => replicatedFixture({ readMode: 'lease' }))
+
+engineConformance('RocksEngine', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'rocks-engine-'))
+  return singleReplicaFixture(
+    (options) => new RocksEngine(options),
+    () => RawRocksEngine.open({ directory: `${directory}/data`, columnFamilies, disk: new RealDisk() }),
+    () => rm(directory, { recursive: true, force: true }),
+  )
+})
+
+engineConformance('MemEngine', async () => {
+  const storage = { disk: simulatedEnv({ seed: 1 }).addNode('store').env.disk, directory: '/data' }
+  return singleReplicaFixture(
+    (options) => new MemEngine(options),
+    () => RawMemEngine.open({ columnFamilies, storage }),
+    async () => undefined,
+  )
+})

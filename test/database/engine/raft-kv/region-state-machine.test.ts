@@ -1,0 +1,259 @@
+import { create, toBinary, fromBinary } from '@bufbuild/protobuf'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { RealDisk } from '../../../../src-main/base/env/real'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import { encodeCommand } from '../../../../src-main/database/engine/command/encode-command'
+import type { Replica } from '../../../../src-main/database/model/replica'
+import { MvccReader } from '../../../../src-main/database/engine/mvcc/mvcc-reader'
+import { MvccStore } from '../../../../src-main/database/engine/mvcc/mvcc-store'
+import { peerChangeContext } from '../../../../src-main/database/engine/raft-kv/peers'
+import { RegionStateMachine } from '../../../../src-main/database/engine/raft-kv/region-state-machine'
+import { RawMemEngine } from '../../../../src-main/database/raw-engines/memory/raw-mem-engine'
+import { RawRocksEngine } from '../../../../src-main/database/raw-engines/rocks/raw-rocks-engine'
+import { RawWriteBatch } from '../../../../src-main/database/raw-engines/raw-write-batch'
+import { recordKey } from '../../../../src-main/database/engine/apply/raft-record'
+import type { Entry } from '../../../../src-main/database/raft/core/model/entry'
+import type { ConfState } from '../../../../src-main/database/raft/core/model/conf-state'
+import { again, collect } from '../support/snapshot-pieces'
+import { TestRecords, testReplica, peersOfMembers } from '../support/test-records'
+import { CmdType, RaftCmdRequestSchema } from '../../../../src-main/database/rpc/generated/dingodb/raft_pb'
+import { RaftMetaSchema } from '../../../../src-main/database/rpc/generated/dingodb/store_internal_pb'
+import { RaftMetaSchema as StoredRaftMetaSchema } from '../../../../src-main/database/rpc/generated/sandbox/storage_pb'
+import { membersOf } from '../../../../src-main/database/model/peer'
+
+const confState: ConfState = { voters: [1, 2], votersOutgoing: [], learners: [3], learnersNext: [], autoLeave: false }
+const epoch = { confVersion: 1, version: 1 }
+const columnFamilies = ['meta', 'data', 'lock', 'write']
+const bytes = (content: string) => new TextEncoder().encode(content)
+
+function regionOf(id = 1, startKey = 'a', endKey = 'z'): Replica {
+  const range = { start: bytes(startKey), end: bytes(endKey) }
+  return testReplica({ id, epoch, range, peers: peersOfMembers(confState) })
+}
+
+function putEntry(index: number, key: string, value: string | Uint8Array, confVersion = 1): Entry {
+  const entry = { key: bytes(key), value: typeof value === 'string' ? bytes(value) : value }
+  const data = encodeCommand({
+    regionId: 1,
+    epoch: { ...epoch, confVersion },
+    ts: BigInt(index),
+    datums: [{ kind: 'put', entries: [entry] }],
+  })
+  return { index, term: 1, type: 'EntryNormal', data }
+}
+
+const openMachine = (region: Replica, store: MvccStore, records = new TestRecords(region)) =>
+  RegionStateMachine.open({ region, store, records })
+
+async function get(store: MvccStore, key: string): Promise<string | undefined> {
+  const value = await new MvccReader(store, () => 0).kvGet(bytes(key))
+  return value && new TextDecoder().decode(value)
+}
+
+describe('RegionStateMachine', () => {
+  it('stores the applied index with the data, readable for DingoDB', async () => {
+    const rawEngine = await RawMemEngine.open({ columnFamilies })
+    const store = new MvccStore(rawEngine)
+    const machine = await openMachine(regionOf(), store)
+    const nothing: Entry = { index: 3, term: 2, type: 'EntryNormal', data: new Uint8Array(0) }
+    const results = await machine.apply({ entries: [putEntry(2, 'b', '1'), nothing], confState })
+    expect(results.map(({ kind }) => kind)).toEqual(['applied', 'nothing'])
+    const record = await rawEngine.get(recordKey(1), { columnFamily: 'meta' })
+    expect(fromBinary(RaftMetaSchema, record ?? new Uint8Array(0))).toMatchObject({
+      regionId: 1n,
+      term: 2n,
+      appliedIndex: 3n,
+    })
+    const reopened = await openMachine(regionOf(), store)
+    expect(reopened.applied).toEqual({ last: { index: 3, term: 2 }, confState })
+    expect(reopened.maxAppliedTs).toBe(2n)
+  })
+
+  it('persists its state with the raw engine and returns the last durable entry', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'region-state-machine-'))
+    const rawEngine = await RawRocksEngine.open({ directory, columnFamilies, disk: new RealDisk() })
+    /** The data and the record with the applied index. */
+    const inFiles = async () => {
+      const { columnFamilies: families } = await rawEngine.properties()
+      return ['default', 'meta'].map((wanted) => (families.find(({ name }) => name === wanted)?.storedBytes ?? 0) > 0)
+    }
+    try {
+      const machine = await openMachine(regionOf(), new MvccStore(rawEngine))
+      await machine.apply({ entries: [putEntry(2, 'b', '1')], confState })
+      expect(await inFiles()).toEqual([false, false])
+      const persisted = machine.persist?.()
+      await machine.apply({ entries: [putEntry(3, 'c', '2')], confState })
+      expect(await persisted).toEqual({ index: 2, term: 1 })
+      expect(await inFiles()).toEqual([true, true])
+    } finally {
+      await rawEngine.close()
+      await rm(directory, { recursive: true })
+    }
+  })
+
+  it('does not persist the state of an in-memory engine', async () => {
+    const rawEngine = await RawMemEngine.open({ columnFamilies })
+    const machine = await openMachine(regionOf(), new MvccStore(rawEngine))
+    expect(machine.persist).toBeUndefined()
+  })
+
+  it('refuses to apply an unknown command and names it', async () => {
+    const rawEngine = await RawMemEngine.open({ columnFamilies })
+    const machine = await openMachine(regionOf(), new MvccStore(rawEngine))
+    const request = { cmdType: CmdType.DOCUMENT_ADD, cmdBody: { case: 'documentAdd' as const, value: {} } }
+    const data = toBinary(RaftCmdRequestSchema, create(RaftCmdRequestSchema, { requests: [request] }))
+    const entries: Entry[] = [putEntry(2, 'b', '1'), { index: 3, term: 1, type: 'EntryNormal', data }]
+    const applied = machine.apply({ entries, confState })
+    await expect(applied).rejects.toThrow('DOCUMENT_ADD')
+    expect(machine.applied.last.index).toBe(0)
+  })
+
+  it('treats every version as a possible deletion if the record has no `max_ending_ts`', async () => {
+    const rawEngine = await RawMemEngine.open({ columnFamilies })
+    const old = toBinary(StoredRaftMetaSchema, create(StoredRaftMetaSchema, { regionId: 1n, maxAppliedTs: 7n }))
+    await rawEngine.write(new RawWriteBatch().put(recordKey(1), old, 'meta'))
+    const machine = await openMachine(regionOf(), new MvccStore(rawEngine))
+    expect(machine.bounds).toMatchObject({ maxAppliedTs: 7n, maxEndingTs: 7n, safePoint: 0n })
+  })
+
+  it('includes data, greatest timestamp and safe point in a snapshot, but no data of other regions', async () => {
+    const from = new MvccStore(await RawMemEngine.open({ columnFamilies }))
+    const source = await openMachine(regionOf(), from)
+    const removal = [{ kind: 'delete-versions' as const, safePoint: 2n, keys: [] }]
+    const data = encodeCommand({ regionId: 1, epoch, ts: 9n, datums: removal })
+    const removed: Entry = { index: 4, term: 1, type: 'EntryNormal', data }
+    await source.apply({ entries: [putEntry(2, 'b', '1'), putEntry(3, 'c', '1'), removed], confState })
+    const snapshot = await source.createSnapshot()
+    await source.apply({ entries: [putEntry(5, 'b', 'later')], confState })
+    const pieces = await collect(snapshot.read())
+    await snapshot.close()
+
+    const to = new MvccStore(await RawMemEngine.open({ columnFamilies }))
+    const neighbour = await openMachine(regionOf(2, 'z', 'zz'), to)
+    await neighbour.apply({ entries: [putEntry(2, 'z', 'stays')], confState })
+    const target = await openMachine(regionOf(), to)
+    await target.apply({ entries: [putEntry(2, 'x', 'goes')], confState })
+    expect(await get(to, 'x')).toBe('goes')
+    await target.restoreSnapshot(snapshot.applied, again(pieces))
+    expect(target.applied).toEqual({ last: { index: 4, term: 1 }, confState })
+    expect(target.bounds).toMatchObject({ maxAppliedTs: 3n, safePoint: 2n })
+    expect([await get(to, 'b'), await get(to, 'x'), await get(to, 'z')]).toEqual(['1', undefined, 'stays'])
+  })
+
+  it('has no applied entries after a crash while restoring a snapshot', async () => {
+    const from = new MvccStore(await RawMemEngine.open({ columnFamilies }))
+    const source = await openMachine(regionOf(), from)
+    // More than one batch of an ingest.
+    const large = (index: number) => putEntry(index, `b${String(index)}`, new Uint8Array(1024 * 1024).fill(index))
+    await source.apply({ entries: [2, 3, 4, 5, 6, 7].map(large), confState })
+    const snapshot = await source.createSnapshot()
+    const pieces = await collect(snapshot.read())
+    await snapshot.close()
+
+    const machine = simulatedEnv({ seed: 1 }).addNode('store')
+    const open = () => {
+      const storage = { disk: machine.env.disk, directory: '/data' }
+      return RawMemEngine.open({ columnFamilies, storage })
+    }
+    const rawEngine = await open()
+    const target = await openMachine(regionOf(), new MvccStore(rawEngine))
+    await target.apply({ entries: [putEntry(2, 'x', 'old')], confState })
+    // The second iteration writes. It ends halfway, and what was written until then is durable.
+    let walks = 0
+    const cut: AsyncIterable<Uint8Array> = {
+      [Symbol.asyncIterator]: async function* () {
+        walks += 1
+        const isWriting = walks === 3
+        for (const [position, piece] of pieces.entries()) {
+          if (isWriting && position > pieces.length / 2) {
+            await rawEngine.flush()
+            throw new Error('The machine loses power.')
+          }
+          yield piece
+        }
+      },
+    }
+    await expect(target.restoreSnapshot(snapshot.applied, cut)).rejects.toThrow('loses power')
+    expect(target.isBeingReplaced).toBe(true)
+    machine.crash()
+    machine.start()
+
+    const store = new MvccStore(await open())
+    const reopened = await openMachine(regionOf(), store)
+    expect([reopened.applied.last.index, reopened.isBeingReplaced]).toEqual([0, true])
+    expect(await store.rawEngine.incompleteIngests()).toEqual([])
+    expect(await new MvccReader(store, () => 0).versions(regionOf().range)).toEqual([])
+    await reopened.restoreSnapshot(snapshot.applied, again(pieces))
+    expect([reopened.applied, reopened.isBeingReplaced]).toEqual([snapshot.applied, false])
+    expect((await new MvccReader(store, () => 0).measure(regionOf().range)).keyCount).toBe(6)
+  })
+
+  it('increases conf_version with each change of peers, and applies writes that were sent before', async () => {
+    const region = regionOf()
+    const records = new TestRecords(region)
+    const store = new MvccStore(await RawMemEngine.open({ columnFamilies }))
+    const machine = await openMachine(region, store, records)
+    await machine.apply({ entries: [putEntry(2, 'b', 'before')], confState })
+    const next: ConfState = { ...confState, voters: [1, 2, 4] }
+    const change: Entry = { index: 3, term: 1, type: 'EntryConfChangeV2', data: new Uint8Array(0) }
+    await machine.apply({ entries: [change], confState: next })
+    const changed = {
+      id: 1,
+      members: { voters: [1, 2, 4], learners: [3] },
+      epoch: { confVersion: 2, version: 1 },
+    }
+    expect(records.updates).toMatchObject([changed])
+    const late = await machine.apply({
+      entries: [putEntry(4, 'b', 'late'), putEntry(5, 'b', 'new', 2)],
+      confState: next,
+    })
+    expect(late).toMatchObject([{ kind: 'applied' }, { kind: 'applied' }])
+    // A change that keeps the peers, such as the end of a joint change, does not count.
+    await machine.apply({ entries: [{ ...change, index: 6 }], confState: next })
+    expect(records.updates).toHaveLength(1)
+    // Unless a job made it: from then on, commands of earlier jobs have no effect.
+    const ofJob = { entries: [{ ...change, index: 7 }], confState: next, changeContext: peerChangeContext(12) }
+    await machine.apply(ofJob)
+    expect(records.updates.at(-1)).toMatchObject({ epoch: { confVersion: 3, version: 1 }, lastChangeJobId: 12 })
+
+    // Replicas that were disconnected get it with a snapshot.
+    const snapshot = await machine.createSnapshot()
+    const pieces = await collect(snapshot.read())
+    await snapshot.close()
+    const other = new MvccStore(await RawMemEngine.open({ columnFamilies }))
+    const away = regionOf()
+    const restored = await openMachine(away, other)
+    await restored.restoreSnapshot(snapshot.applied, again(pieces))
+    expect(away.epoch).toEqual({ confVersion: 3, version: 1 })
+    expect(await restored.apply({ entries: [putEntry(8, 'c', 'on', 3)], confState: next })).toMatchObject([
+      { kind: 'applied' },
+    ])
+  })
+
+  it('keeps a removed member in the record, without a vote, until the next change of members', async () => {
+    const region = regionOf()
+    const machine = await openMachine(region, new MvccStore(await RawMemEngine.open({ columnFamilies })))
+    const change: Entry = { index: 2, term: 1, type: 'EntryConfChangeV2', data: new Uint8Array(0) }
+    const before: ConfState = { ...confState, voters: [1, 2, 3], learners: [] }
+    const after: ConfState = { ...before, voters: [1, 2] }
+    await machine.apply({ entries: [change], confState: before })
+    await machine.apply({ entries: [{ ...change, index: 3 }], confState: after })
+    expect(membersOf(region)).toEqual({ voters: [1, 2], learners: [3] })
+
+    // A replica that gets a snapshot now must have the same record.
+    const snapshot = await machine.createSnapshot()
+    const pieces = await collect(snapshot.read())
+    await snapshot.close()
+    const restoredRegion = regionOf()
+    const restored = await openMachine(restoredRegion, new MvccStore(await RawMemEngine.open({ columnFamilies })))
+    await restored.restoreSnapshot(snapshot.applied, again(pieces))
+    expect(membersOf(restoredRegion)).toEqual(membersOf(region))
+
+    const confirmed = { entries: [{ ...change, index: 4 }], confState: after, changeContext: peerChangeContext(1) }
+    await machine.apply(confirmed)
+    expect(membersOf(region)).toEqual({ voters: [1, 2], learners: [] })
+  })
+})

@@ -1,0 +1,100 @@
+import { beforeEach, expect, test } from 'vitest'
+import type { EngineContext } from '../../../../src-main/database/engine/engine-context'
+import { replicaNotFound } from '../../../../src-main/database/engine/engine-errors'
+import { RegionLeadership } from '../../../../src-main/database/engine/raft-kv/region-leadership'
+import { WriteQueue } from '../../../../src-main/database/engine/raft-kv/write-queue'
+import { SimulatedClock } from '../../../../src-main/base/env/simulated/simulated-clock'
+import { errnoOf } from '../../../../src-main/database/rpc/errors/dingo-error'
+import { Errno } from '../../../../src-main/database/rpc/generated/dingodb/error_pb'
+import type { RequestTrace } from '../../../../src-main/database/tracing/trace-probe'
+import type { StageName } from '../../../../src-main/database/tracing/common/stages'
+
+const REGION = 7
+const datums = [{ kind: 'put', entries: [{ key: new Uint8Array([1]), value: new Uint8Array([2]) }] }] as const
+const context: EngineContext = { regionId: REGION, epoch: { confVersion: 1, version: 1 } }
+
+let leadership: RegionLeadership
+let queue: WriteQueue
+let proposed: number
+
+beforeEach(() => {
+  const clock = new SimulatedClock()
+  leadership = new RegionLeadership(REGION, clock, {})
+  leadership.roleChanged({ leader: 1, role: 'StateLeader' }, 1)
+  leadership.applied([{ index: 1, term: 1, type: 'EntryNormal', data: new Uint8Array() }])
+  let ts = 0n
+  proposed = 0
+  queue = new WriteQueue({
+    regionId: REGION,
+    clock,
+    leadership,
+    timestamps: { next: () => (ts += 1n) },
+    machine: { maxAppliedTs: 0n },
+    failure: () => undefined,
+    leaderWaitMs: 1_000,
+    findNode: () => ({
+      commitOf: () => undefined,
+      propose: () => {
+        proposed += 1
+        const result = { kind: 'applied', ts: BigInt(proposed), keyStates: [] } as const
+        return Promise.resolve({ kind: 'applied', index: proposed + 1, term: 1, result })
+      },
+    }),
+  })
+})
+
+/** The context of a write that a breakpoint pauses at a stage. */
+function pausedAt(paused: StageName): { readonly context: EngineContext; resume(): void } {
+  let resume = (): void => undefined
+  const held = new Promise<{ kind: 'deliver' }>((resolve) => {
+    resume = () => {
+      resolve({ kind: 'deliver' })
+    }
+  })
+  const trace: RequestTrace = {
+    traceId: 'paused',
+    operation: 'KvPut',
+    heldMs: 0,
+    enter: (stage) => ({ held: stage === paused ? held : undefined, leave: () => undefined }),
+    follows: () => undefined,
+  }
+  return { context: { ...context, trace }, resume }
+}
+
+const errorOf = (write: Promise<unknown>) =>
+  write.then(
+    () => Errno.OK,
+    (error: unknown) => errnoOf(error),
+  )
+
+test('a write that is paused at engine.asyncWrite does not hold up other writes', async () => {
+  const paused = pausedAt('engine.asyncWrite')
+  const first = queue.write(paused.context, datums)
+  await queue.write(context, datums)
+  expect(proposed).toBe(1)
+  paused.resume()
+  await first
+  expect(proposed).toBe(2)
+})
+
+test('writes behind a paused one are refused when leadership is lost', async () => {
+  const paused = pausedAt('raftNode.propose')
+  const first = errorOf(queue.write(paused.context, datums))
+  const second = errorOf(queue.write(context, datums))
+  await new Promise<void>((resolve) => void queueMicrotask(resolve))
+  leadership.roleChanged({ leader: 2, role: 'StateFollower' }, 2)
+  expect(await second).toBe(Errno.ERAFT_NOTLEADER)
+  paused.resume()
+  expect(await first).toBe(Errno.ERAFT_NOTLEADER)
+  expect(proposed).toBe(0)
+})
+
+test('a write that is paused when the replica ends is refused with the reason of the end', async () => {
+  const paused = pausedAt('raftNode.propose')
+  const write = errorOf(queue.write(paused.context, datums))
+  for (let turn = 0; turn < 10; turn += 1) await Promise.resolve()
+  leadership.end()
+  queue.end(() => replicaNotFound(REGION))
+  paused.resume()
+  expect(await write).toBe(Errno.ERAFT_NOT_FOUND)
+})

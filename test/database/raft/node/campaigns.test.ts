@@ -1,0 +1,26 @@
+import { describe, expect, it } from 'vitest'
+import { Campaigns } from '../../../../src-main/database/raft/node/campaigns'
+
+/** They campaign as soon as they may, until something else is set. */
+const newMembers = (count: number) => Array.from({ length: count }, () => ({ isCandidate: true }))
+
+describe('Campaigns', () => {
+  it('let some members begin, and the others when these have a result', () => {
+    const campaigns = new Campaigns()
+    const members = newMembers(40)
+    const first = members.filter((member) => campaigns.mayBegin(member, 1))
+    expect(first).toHaveLength(16)
+    expect(members.some((member) => campaigns.mayBegin(member, 2))).toBe(false)
+    for (const member of first) member.isCandidate = false
+    expect(members.filter((member) => member.isCandidate && campaigns.mayBegin(member, 3))).toHaveLength(16)
+  })
+
+  it('keep room for others than those that got no answer', () => {
+    const campaigns = new Campaigns()
+    const withoutQuorum = newMembers(40)
+    const begin = (members: ReturnType<typeof newMembers>, tick: number) =>
+      members.filter((member) => campaigns.mayBegin(member, tick)).length
+    for (let tick = 1; tick < 100; tick += 1) begin(withoutQuorum, tick)
+    expect(begin(newMembers(40), 100)).toBeGreaterThanOrEqual(8)
+  })
+})

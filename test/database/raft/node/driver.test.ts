@@ -1,0 +1,289 @@
+import { describe, expect, test } from 'vitest'
+import { PausableClock } from '../../../../src-main/base/env/time/pausable-clock'
+import { PauseGate } from '../../../../src-main/base/env/time/pause-gate'
+import type { ApplyBatch, StateMachine } from '../../../../src-main/database/raft/node/state-machine'
+import type { HardState } from '../../../../src-main/database/raft/core/log/storage'
+import type { LogUpdate } from '../../../../src-main/database/raft/log/raft-log-store'
+import { ForwardingLog } from '../../../../src-main/tools/simulation/forwarding-log'
+import type { KeyValueResult } from '../../../tools/simulation/group/key-value-state-machine'
+import { LOG_DIRECTORY, TestGroup, encodeCommand } from './support/test-group'
+import { withOther } from './support/wrapped-state-machine'
+
+const put = (key: string, value = 'v') => encodeCommand({ kind: 'put', key, value })
+
+/** The number of entries in each update, without the empty one of a new leader. */
+const sizesOf = (updates: readonly LogUpdate[]) =>
+  updates.flatMap(({ entries }) => (entries === undefined ? [] : [entries.length]))
+
+/** A log that records the term and vote that would survive a power loss. */
+class WatchedLog extends ForwardingLog {
+  durable: HardState = this.hardState
+
+  override async sync(onWritten?: () => void): Promise<void> {
+    const { hardState } = this
+    await super.sync(onWritten)
+    this.durable = hardState
+  }
+}
+
+describe('elections of a node', () => {
+  test('a candidate requests votes only after its own is durable, so that it cannot win the same term twice', async () => {
+    const logs = new Map<number, WatchedLog>()
+    const asked: unknown[] = []
+    const group = await TestGroup.start([1, 2, 3], {
+      diskLatency: { sync: 30 },
+      wrapLog: (log, id) => {
+        const watched = new WatchedLog(log)
+        logs.set(id, watched)
+        return watched
+      },
+    })
+    group.network.trace = ({ kind, from, message }) => {
+      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'MsgVote') return
+      const { term, vote } = logs.get(from)?.durable ?? { term: 0, vote: 0 }
+      asked.push({ term: message.message.term - term, isForItself: vote === from })
+    }
+    const { id } = await group.leader()
+    group.kill(id)
+    await group.leader()
+    expect(asked.length).toBeGreaterThan(1)
+    expect(asked).toEqual(asked.map(() => ({ term: 0, isForItself: true })))
+  })
+})
+
+describe('proposals of a node', () => {
+  test('proposals that arrive during a sync are appended together afterwards', async () => {
+    const updates: LogUpdate[] = []
+    const group = await TestGroup.start([1], { observer: () => ({ appended: (update) => updates.push(update) }) })
+    const { node, machine } = await group.leader()
+    await group.put('first', '0')
+    updates.length = 0
+    machine.disk.faults.add({ fault: { kind: 'delay', delayMs: 50 }, operations: ['sync'], path: LOG_DIRECTORY })
+    const alone = node.propose(put('alone'))
+    await group.clock.advance(10)
+    const gathered: Array<ReturnType<typeof node.propose>> = []
+    for (let turn = 0; turn < 10; turn += 1) {
+      for (let index = 0; index < 10; index += 1) gathered.push(node.propose(put(String(index))))
+      await group.clock.advance(1)
+    }
+    const answers = await group.wait(Promise.all([alone, ...gathered]))
+    expect(sizesOf(updates)).toEqual([1, 100])
+    expect(answers.map(({ kind }) => kind)).toEqual(new Array(101).fill('applied'))
+    const indexes = answers.map((answer) => (answer.kind === 'applied' ? answer.index : 0))
+    expect(indexes).toEqual(indexes.map((_, position) => indexes[0]! + position))
+  })
+
+  test('many proposals are appended in batches of limited size', async () => {
+    const updates: LogUpdate[] = []
+    const group = await TestGroup.start([1], {
+      settings: { maxBatchEntries: 40, maxBatchBytes: 1_000 },
+      observer: () => ({ appended: (update) => updates.push(update) }),
+    })
+    const { node } = await group.leader()
+    await group.put('first', '0')
+    updates.length = 0
+    const small = Array.from({ length: 90 }, () => node.propose(new Uint8Array(0)))
+    await group.wait(Promise.all(small))
+    expect(sizesOf(updates)).toEqual([40, 40, 10])
+    updates.length = 0
+    const large = ['x'.repeat(600), 'y'.repeat(600), 'z'.repeat(2_000)].map((value) => node.propose(put('k', value)))
+    await group.wait(Promise.all(large))
+    expect(sizesOf(updates)).toEqual([1, 1, 1])
+  })
+
+  test('proposals are refused when too many are waiting, and the others succeed', async () => {
+    const group = await TestGroup.start([1], { settings: { maxWaitingBytes: 100 } })
+    const { node } = await group.leader()
+    const answers = Array.from({ length: 4 }, () => node.propose(put('k', 'x'.repeat(30))))
+    const kinds = (await group.wait(Promise.all(answers))).map((answer) =>
+      answer.kind === 'refused' ? answer.code : answer.kind,
+    )
+    expect(kinds).toEqual(['applied', 'UNCOMMITTED_LIMIT', 'UNCOMMITTED_LIMIT', 'UNCOMMITTED_LIMIT'])
+  })
+
+  test('every proposal is refused during a transfer of leadership, also those beyond the first batch', async () => {
+    const group = await TestGroup.start([1, 2, 3], { settings: { maxBatchEntries: 1 } })
+    const { node } = await group.leader()
+    await group.put('first', '0')
+    const target = (await group.followers())[0]!.id
+    group.kill(target)
+    const transfer = node.transferLeadership(target)
+    await group.clock.advance(20)
+    const refusals: unknown[] = []
+    for (const key of ['a', 'b', 'c']) {
+      void node.propose(put(key)).then((answer) => refusals.push(answer.kind === 'refused' && answer.code))
+    }
+    // No time passes, so no heartbeat makes the node look for more work.
+    await group.clock.settle()
+    expect(refusals).toEqual(new Array(3).fill('TRANSFER_IN_PROGRESS'))
+    await group.wait(transfer)
+  })
+})
+
+describe('the life of an entry', () => {
+  test('a follower writes new entries before it applies committed ones', async () => {
+    const turnsOf = new Map([1, 2, 3].map((id) => [id, new PauseGate()]))
+    const group = await TestGroup.start([1, 2, 3], {
+      wrapClock: (clock, id) => new PausableClock(clock, turnsOf.get(id)!),
+    })
+    await group.put('first', '0')
+    await group.converge()
+    const followers = await group.followers()
+    for (const { id } of followers) turnsOf.get(id)?.close()
+    await group.put('second', '1')
+    const { index } = (await group.leader()).node.applied
+    const know = () => followers.every(({ node }) => node.coreStatus().log.committedIndex === index)
+    await group.until(know, 'the followers know that it is committed')
+    expect(followers.map(({ node }) => node.applied.index)).toEqual([index - 1, index - 1])
+    for (const gate of turnsOf.values()) gate.open()
+    await group.converge()
+  })
+
+  test('followers write entries while the leader is still syncing them', async () => {
+    const group = await TestGroup.start([1, 2, 3])
+    await group.put('first', '0')
+    await group.converge()
+    const leader = await group.leader()
+    const followers = await group.followers()
+    leader.machine.disk.faults.add({
+      fault: { kind: 'delay', delayMs: 500 },
+      operations: ['sync'],
+      path: LOG_DIRECTORY,
+      count: 1,
+    })
+    const index = leader.node.status().lastIndex + 1
+    let answer: unknown
+    void leader.node.propose(put('k')).then((result) => {
+      answer = result
+    })
+    await group.until(() => followers.every(({ node }) => node.status().savedIndex >= index), 'followers have it')
+    expect(leader.node.status()).toMatchObject({ lastIndex: index, savedIndex: index - 1 })
+    // Two of three members have it durably, so it is committed. But it is answered only when this node has applied it,
+    // too.
+    await group.until(() => leader.node.status().committedIndex >= index, 'it is committed')
+    await group.clock.advance(200)
+    expect(leader.node.status()).toMatchObject({ savedIndex: index - 1, appliedIndex: index - 1 })
+    expect(answer).toBeUndefined()
+    await group.until(() => answer !== undefined, 'it is answered')
+    expect(answer).toMatchObject({ kind: 'applied', index })
+    expect(leader.node.status().savedIndex).toBe(index)
+  })
+
+  test('the observer is called for each step of an entry', async () => {
+    const moments: string[] = []
+    const group = await TestGroup.start([1], {
+      observer: () => ({
+        proposed: ({ index }, count) => moments.push(`proposed ${String(index)} x${String(count)}`),
+        appended: ({ entries = [] }) => moments.push(...entries.map(({ index }) => `appended ${String(index)}`)),
+        written: (index) => moments.push(`written ${String(index)}`),
+        durable: (index) => moments.push(`durable ${String(index)}`),
+        committed: (index) => moments.push(`committed ${String(index)}`),
+        applied: (entries) => moments.push(...entries.map(({ index }) => `applied ${String(index)}`)),
+      }),
+    })
+    await group.put('a', '1')
+    moments.length = 0
+    await group.put('b', '2')
+    expect(moments).toEqual(['proposed 4 x1', 'appended 4', 'written 4', 'durable 4', 'committed 4', 'applied 4'])
+  })
+
+  test('no promise is sent before it is durable', async () => {
+    const group = await TestGroup.start([1, 2, 3])
+    await group.put('first', '0')
+    const promises: boolean[] = []
+    group.network.trace = ({ kind, from, message }) => {
+      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'MsgAppResp') return
+      const { index, reject } = message.message
+      if (!reject) promises.push(group.member(from).node.status().savedIndex >= index)
+    }
+    for (const { machine } of group.running) {
+      machine.disk.faults.add({ fault: { kind: 'delay', delayMs: 7 }, operations: ['sync'], path: LOG_DIRECTORY })
+    }
+    for (let index = 0; index < 10; index += 1) await group.put('k', String(index))
+    expect(promises.length).toBeGreaterThanOrEqual(20)
+    expect(promises).not.toContain(false)
+  })
+})
+
+/** A slow state machine that records its batches. */
+function slowStateMachine(sleep: (ms: number) => Promise<void>) {
+  const batches: ApplyBatch[] = []
+  let running = 0
+  const wrap = (machine: StateMachine<KeyValueResult>) =>
+    withOther(machine, {
+      apply: async (batch) => {
+        running += 1
+        expect(running).toBe(1)
+        batches.push(batch)
+        await sleep(20)
+        running -= 1
+        return machine.apply(batch)
+      },
+    })
+  return { batches, wrap }
+}
+
+describe('applying entries', () => {
+  test('applies waiting commands in one batch, with one call at a time', async () => {
+    const { batches, wrap } = slowStateMachine((ms) => group.clock.sleep(ms))
+    const group = await TestGroup.start([1], { wrapStateMachine: wrap })
+    const { node } = await group.leader()
+    await group.put('first', '0')
+    batches.length = 0
+    const proposals = []
+    for (let index = 0; index < 30; index += 1) {
+      proposals.push(node.propose(put(String(index))))
+      await group.clock.advance(1)
+    }
+    await group.wait(Promise.all(proposals))
+    expect(batches.length).toBeLessThanOrEqual(4)
+    const indexes = batches.flatMap(({ entries }) => entries.map(({ index }) => index))
+    expect(indexes).toEqual(indexes.map((_, position) => indexes[0]! + position))
+    expect(indexes).toHaveLength(30)
+  })
+
+  test('applies a membership change alone, with the new membership', async () => {
+    const { batches, wrap } = slowStateMachine((ms) => group.clock.sleep(ms))
+    const group = await TestGroup.start([1], { wrapStateMachine: wrap })
+    const { node } = await group.leader()
+    await group.put('first', '0')
+    batches.length = 0
+    const proposals: Array<Promise<unknown>> = []
+    const proposeTwice = async () => {
+      for (let turn = 0; turn < 2; turn += 1) {
+        proposals.push(node.propose(put('k')))
+        await group.clock.advance(1)
+      }
+    }
+    await proposeTwice()
+    proposals.push(
+      node.proposeMembershipChange({
+        version: 1,
+        type: 'ConfChangeAddLearnerNode',
+        nodeId: 2,
+        context: new Uint8Array(0),
+      }),
+    )
+    await group.clock.advance(1)
+    await proposeTwice()
+    await group.wait(Promise.all(proposals))
+    const shape = batches.map(({ entries, confState }) => [entries.map(({ type }) => type), confState.learners])
+    expect(shape).toEqual([
+      [['EntryNormal'], []],
+      [['EntryNormal'], []],
+      [['EntryConfChange'], [2]],
+      [['EntryNormal', 'EntryNormal'], [2]],
+    ])
+  })
+})
+
+describe('ticks of an idle follower', () => {
+  test('a tick of an idle follower has no visible effect', async () => {
+    const group = await TestGroup.start([1, 2, 3])
+    await group.put('a', '1')
+    await group.converge()
+    const operations = group.running.map(({ machine }) => machine.disk.mutationCount)
+    await group.clock.advance(10_000)
+    expect(group.running.map(({ machine }) => machine.disk.mutationCount)).toEqual(operations)
+  })
+})

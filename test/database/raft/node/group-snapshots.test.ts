@@ -1,0 +1,79 @@
+import { expect, test } from 'vitest'
+import { SeededRandom } from '../../../../src-main/base/env'
+import { SimulatedClock, SimulatedDisk } from '../../../../src-main/base/env/simulated'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { MemoryRaftLogStore } from '../log/support/memory-raft-log-store'
+import { GroupSnapshots } from '../../../../src-main/database/raft/node/group-snapshots'
+import { Inbox } from '../../../../src-main/database/raft/node/inbox'
+import { ReplicationTracer } from '../../../../src-main/database/raft/node/replication-tracer'
+import { noProbe } from '../../../../src-main/database/tracing/trace-probe'
+import { resolveSettings } from '../../../../src-main/database/raft/node/raft-node-options'
+import { SnapshotStore } from '../../../../src-main/database/raft/node/snapshot/snapshot-store'
+import { toCoreSnapshot, transferIdOf } from '../../../../src-main/database/raft/node/snapshot/snapshot-file'
+
+const confState = { ...NO_MEMBERS, voters: [1, 2] }
+const clock = new SimulatedClock()
+const newDisk = () => new SimulatedDisk({ random: new SeededRandom(1) })
+const openStore = (disk: SimulatedDisk) => SnapshotStore.open({ disk, directory: '/snapshot', regionId: 1 })
+
+async function* pieces(): AsyncGenerator<Uint8Array, void, void> {
+  yield await Promise.resolve(new TextEncoder().encode('the state'))
+}
+
+async function stored(store: SnapshotStore, index: number) {
+  const snapshot = await store.save({ last: { index, term: 2 }, confState }, pieces(), () => false)
+  if (snapshot === undefined) throw new Error('the snapshot was not saved')
+  return snapshot
+}
+
+test('a snapshot being installed is not replaced by the next one', async () => {
+  const source = newDisk()
+  const next = await stored(await openStore(source), 72)
+  const bytes = await source.readFile(next.path)
+  const chunk = { kind: 'snapshot-chunk', regionId: 1, transfer: transferIdOf(next), totalBytes: bytes.length } as const
+  const moments = { allowed: 0, refused: 0 }
+  for (let turns = 0; turns < 100; turns += 1) {
+    const store = await openStore(newDisk())
+    const first = toCoreSnapshot(await stored(store, 64))
+    let answers = 0
+    const snapshots = new GroupSnapshots(
+      {
+        regionId: 1,
+        settings: resolveSettings(undefined),
+        log: new MemoryRaftLogStore(),
+        stateMachine: {},
+        inbox: new Inbox(() => undefined),
+        tracer: new ReplicationTracer(noProbe, 1, 1, clock),
+        onWarning: () => undefined,
+        fail: () => undefined,
+      },
+      {
+        core: { id: 1, committedIndex: 10, appliedIndex: 10 },
+        applyQueue: {
+          confState,
+          createSnapshot: () => Promise.reject(new Error('This test saves no snapshot.')),
+          restore: () => Promise.resolve(),
+        },
+        outbox: {
+          sendRaft: () => undefined,
+          send: () => {
+            answers += 1
+          },
+        },
+      },
+      store,
+    )
+    snapshots.take(2, { ...chunk, offset: 0, bytes })
+    for (let turn = 0; turn < turns; turn += 1) await Promise.resolve()
+    const isAllowed = snapshots.mayStep({ ...draftMessage('MsgSnap', 1), snapshot: first }, () => undefined)
+    if (isAllowed) snapshots.beginInstalling(first)
+    while (answers === 0) await Promise.resolve()
+    if (isAllowed) await expect(snapshots.install(first)).resolves.toBeUndefined()
+    else expect(store.newest).toMatchObject({ last: { index: 72 } })
+    moments[isAllowed ? 'allowed' : 'refused'] += 1
+    await snapshots.stop()
+  }
+  expect(moments.allowed).toBeGreaterThan(0)
+  expect(moments.refused).toBeGreaterThan(0)
+})

@@ -1,0 +1,174 @@
+import { afterEach, describe, expect, it } from 'vitest'
+import type { Simulation } from '../../../../src-main/base/env/simulated'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import { RaftNodeManager } from '../../../../src-main/database/raft/node/raft-node-manager'
+import type { PeerMessage } from '../../../../src-main/database/raft/transport/peer-message'
+import { InProcessNetwork } from '../support/in-process-transport'
+import { KeyValueStateMachine, encodeCommand } from '../../../tools/simulation/group/key-value-state-machine'
+import { members } from './support/test-group'
+
+const STORES = [1, 2, 3]
+const GROUPS = 20
+const TIMING = { tickMs: 100, electionTimeoutMs: 1_000, heartbeatMs: 300 }
+/** Elections begin after one to two timeouts. */
+const FAILOVER_MS = 2 * TIMING.electionTimeoutMs + TIMING.heartbeatMs
+
+const simulations: Simulation[] = []
+afterEach(() => {
+  for (const simulation of simulations.splice(0)) for (const node of simulation.nodes) node.kill()
+})
+
+/** Groups on three stores, after they have fallen asleep. */
+async function sleepingGroups() {
+  const simulation = simulatedEnv({ seed: 3 })
+  simulations.push(simulation)
+  const { clock } = simulation
+  const network = new InProcessNetwork(clock, simulation.random)
+  const regionIds = Array.from({ length: GROUPS }, (_, position) => position + 1)
+  for (const id of STORES) simulation.addNode(String(id)).kill()
+  const start = async (id: number) => {
+    const env = simulation.node(String(id)).start()
+    const manager = new RaftNodeManager({
+      ...{ env, transport: network.join(id), directory: '/store' },
+      ...{ timing: TIMING, settings: { readMode: 'lease', keepLogEntries: 0 } },
+      onFailure: (_regionId, error) => expect.unreachable(error.message),
+      onWarning: (_regionId, error) => expect.unreachable(error.message),
+    })
+    for (const regionId of regionIds) {
+      const persistence = {
+        disk: env.disk,
+        path: `/state/${String(regionId)}`,
+        onRequest: true,
+        flushEveryEntries: Infinity,
+      }
+      const opening = manager.open({
+        regionId,
+        stateMachine: await clock.finish(KeyValueStateMachine.open(persistence)),
+        initialMembers: members(...STORES),
+      })
+      await clock.finish(opening)
+    }
+    return manager
+  }
+  const managers = new Map<number, RaftNodeManager>()
+  for (const id of STORES) managers.set(id, await start(id))
+  const nodesOf = (regionId: number) => [...managers.values()].flatMap((manager) => manager.find(regionId) ?? [])
+  const leaderOf = (regionId: number) => nodesOf(regionId).find((node) => node.isLeader)
+  const areAsleep = () => regionIds.every((regionId) => nodesOf(regionId).every(({ isAsleep }) => isAsleep))
+  await clock.runUntil(areAsleep, { timeMs: 60_000 })
+  expect(areAsleep()).toBe(true)
+  const sent: PeerMessage[] = []
+  network.trace = ({ kind, message }) => {
+    if (kind === 'sent') sent.push(message)
+  }
+  return { simulation, clock, network, managers, regionIds, nodesOf, leaderOf, areAsleep, sent, start }
+}
+
+describe('sleeping groups', () => {
+  it('exchange one empty heartbeat per pair of stores', async () => {
+    const { clock, sent, areAsleep } = await sleepingGroups()
+    await clock.advance(10 * TIMING.heartbeatMs)
+    expect(areAsleep()).toBe(true)
+    expect(sent.every((message) => message.kind === 'heartbeats' && message.beats.length === 0)).toBe(true)
+    expect(sent.length).toBeLessThanOrEqual(10 * STORES.length * (STORES.length - 1))
+  })
+
+  it('delete their snapshots, and start again without them', async () => {
+    const { simulation, clock, nodesOf, areAsleep, start } = await sleepingGroups()
+    const snapshots = (id: number) =>
+      [...simulation.node(String(id)).disk.visibleFiles().keys()].filter((path) => path.includes('/snapshot_'))
+    await clock.finish(Promise.all(nodesOf(1).map((node) => node.saveSnapshot())))
+    expect(STORES.flatMap(snapshots)).toHaveLength(STORES.length)
+    nodesOf(1).forEach((node) => node.wake())
+    await clock.runUntil(() => STORES.flatMap(snapshots).length === 0, { timeMs: 60_000 })
+    expect(areAsleep()).toBe(true)
+    simulation.node('1').crash({ writes: 'none', names: 'none' })
+    const restarted = await start(1)
+    expect(restarted.find(1)?.status().appliedIndex).toBeGreaterThan(0)
+  })
+
+  it('look healthy', async () => {
+    const { clock, regionIds, leaderOf, nodesOf } = await sleepingGroups()
+    await clock.advance(60_000)
+    for (const regionId of regionIds) {
+      const { stableFollowers, unstableFollowers } = leaderOf(regionId)!.status()
+      expect([...stableFollowers.values()]).toMatchObject([{ valid: true }, { valid: true }])
+      expect(unstableFollowers.size).toBe(0)
+      for (const node of nodesOf(regionId)) {
+        expect(node.coreStatus()).toMatchObject({ isAsleep: true, leader: leaderOf(regionId)!.id })
+        expect(node.coreStatus().electionElapsed).toBeLessThan(TIMING.electionTimeoutMs / TIMING.tickMs)
+      }
+    }
+  })
+
+  it('wake for a write and sleep again', async () => {
+    const { clock, leaderOf, nodesOf, areAsleep, managers } = await sleepingGroups()
+    const manager = managers.get(leaderOf(1)!.id)!
+    const node = manager.find(1) as unknown as { propose(command: Uint8Array): Promise<unknown> }
+    const answer = node.propose(encodeCommand({ kind: 'put', key: 'k', value: 'v' }))
+    expect(nodesOf(1).some(({ isAsleep }) => isAsleep)).toBe(true)
+    expect(await clock.finish(answer)).toMatchObject({ kind: 'applied' })
+    expect(nodesOf(2).every(({ isAsleep }) => isAsleep)).toBe(true)
+    await clock.advance(20_000)
+    expect(areAsleep()).toBe(true)
+    expect(new Set(nodesOf(1).map(({ applied }) => applied.index)).size).toBe(1)
+  })
+
+  it('have no lease, so that the first read asks a quorum', async () => {
+    const { clock, leaderOf } = await sleepingGroups()
+    await clock.advance(TIMING.electionTimeoutMs)
+    expect(await clock.finish(leaderOf(1)!.readBarrier())).toMatchObject({ kind: 'readable', proof: 'quorum' })
+    await clock.advance(TIMING.heartbeatMs + 10)
+    expect(await clock.finish(leaderOf(1)!.readBarrier())).toMatchObject({ kind: 'readable', proof: 'lease' })
+  })
+
+  it('elect new leaders as fast as others when a store falls silent', async () => {
+    const { simulation, clock, network, managers, regionIds, leaderOf } = await sleepingGroups()
+    const lost = leaderOf(1)!.id
+    await clock.advance(60_000)
+    simulation.node(String(lost)).kill()
+    network.partition([lost], STORES)
+    managers.delete(lost)
+    const areLed = () => regionIds.every((regionId) => leaderOf(regionId) !== undefined)
+    expect(areLed()).toBe(false)
+    // Some elections need a second attempt.
+    await clock.runUntil(areLed, { timeMs: 2 * FAILOVER_MS })
+    expect(areLed()).toBe(true)
+  })
+
+  it('notice that a store has restarted before it was missed', async () => {
+    const { simulation, clock, managers, regionIds, leaderOf, areAsleep, start } = await sleepingGroups()
+    const restarted = leaderOf(1)!.id
+    simulation.node(String(restarted)).kill()
+    managers.set(restarted, await start(restarted))
+    await clock.runUntil(() => regionIds.every((regionId) => leaderOf(regionId) !== undefined), { timeMs: 10_000 })
+    for (const regionId of regionIds) expect(leaderOf(regionId)).toBeDefined()
+    await clock.runUntil(areAsleep, { timeMs: 20_000 })
+    expect(areAsleep()).toBe(true)
+  })
+
+  it('replace a leader that ends although its store continues', async () => {
+    const { clock, network, managers, leaderOf } = await sleepingGroups()
+    const old = leaderOf(1)!.id
+    // The first message about it is lost.
+    network.setAllLinks({ isCut: true })
+    await clock.finish(managers.get(old)!.remove(1, { deleteFiles: false }))
+    await clock.advance(TIMING.heartbeatMs)
+    network.setAllLinks({ isCut: false })
+    await clock.runUntil(() => leaderOf(1) !== undefined, { timeMs: 2 * FAILOVER_MS })
+    expect(leaderOf(1)).toBeDefined()
+  })
+
+  it('step down if their leader was separated from all others', async () => {
+    const { clock, network, leaderOf, managers } = await sleepingGroups()
+    const old = leaderOf(1)!
+    network.partition(
+      [old.id],
+      STORES.filter((id) => id !== old.id),
+    )
+    await clock.advance(2 * FAILOVER_MS)
+    expect(old.isLeader).toBe(false)
+    managers.delete(old.id)
+    expect(leaderOf(1)).toBeDefined()
+  })
+})

@@ -1,0 +1,52 @@
+import { describe, expect, test } from 'vitest'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import type { StageOutcome } from '../../../../src-main/database/tracing/trace-probe'
+import { noProbe } from '../../../../src-main/database/tracing/trace-probe'
+import type { MessageAction } from '../../../../src-main/database/tracing/breakpoint'
+import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { ReplicationTracer } from '../../../../src-main/database/raft/node/replication-tracer'
+import type { RaftPeerMessage } from '../../../../src-main/database/raft/transport/peer-message'
+
+const message: RaftPeerMessage = { kind: 'raft', regionId: 7, message: draftMessage('MsgHeartbeat', 2) }
+
+/** Pauses one message on sending and on receiving, and records the results. */
+function heldMessage() {
+  const { clock } = simulatedEnv({ seed: 1 })
+  let decide: (action: MessageAction) => void = () => undefined
+  const held = new Promise<MessageAction>((resolve) => {
+    decide = resolve
+  })
+  const outcomes: StageOutcome[] = []
+  const leave = (outcome?: () => StageOutcome) => outcomes.push(outcome?.() ?? {})
+  const probe = { ...noProbe, isOn: true, wantsMessage: () => true, enterMessage: () => ({ held, leave }) }
+  const tracer = new ReplicationTracer(probe, 7, 1, clock)
+  const passed = { sent: 0, delivered: 0 }
+  tracer.send(message, () => (passed.sent += 1))
+  tracer.receive(2, message, () => (passed.delivered += 1))
+  return { clock, outcomes, passed, decide }
+}
+
+describe('paused messages', () => {
+  test.each([
+    ['deliver', { kind: 'deliver' }, undefined, 1],
+    ['drop', { kind: 'drop' }, 'dropped', 0],
+    ['duplicate', { kind: 'duplicate' }, 'duplicated', 2],
+  ] as const)('the user can %s a paused message, and its stages record that', async (_name, action, fate, times) => {
+    const { clock, outcomes, passed, decide } = heldMessage()
+    await clock.advance(1_000)
+    expect([passed, outcomes]).toEqual([{ sent: 0, delivered: 0 }, []])
+    decide(action)
+    await clock.advance(1_000)
+    expect(passed).toEqual({ sent: times, delivered: times })
+    expect(outcomes).toEqual([{ fate }, { fate }])
+  })
+
+  test('a delayed message continues automatically', async () => {
+    const { clock, outcomes, passed, decide } = heldMessage()
+    decide({ kind: 'delay', delayMs: 250 })
+    await clock.advance(249)
+    expect([passed, outcomes]).toEqual([{ sent: 0, delivered: 0 }, [{ fate: 'delayed' }, { fate: 'delayed' }]])
+    await clock.advance(1)
+    expect(passed).toEqual({ sent: 1, delivered: 1 })
+  })
+})

@@ -1,0 +1,42 @@
+import { rm } from 'node:fs/promises'
+import { ClassicLevel } from 'classic-level'
+import { describe } from 'vitest'
+import { describeRawEngine } from '../../../src-main/tools/workbench/conformance/raw-engine-conformance'
+import { openModuleEngine } from '../../../src-main/database/raw-engines/module/open-module-engine'
+import type { EngineModule } from '../../../src-main/database/raw-engines/module/storage-engine'
+import { RealDisk } from '../../../src-main/base/env/real'
+import { temporaryDirectory } from './support/fixtures'
+import { leaveOut } from './support/leave-out'
+
+const classicLevel: EngineModule = { name: 'classic-level', open: ({ directory }) => new ClassicLevel(directory) }
+
+/** As packages for abstract-level 1 that store only text: errors for missing keys, and no explicit snapshots. */
+const firstVersion: EngineModule = {
+  name: 'a text database of abstract-level 1',
+  open: ({ directory }) => {
+    const database = new ClassicLevel(directory)
+    return {
+      supports: { encodings: { utf8: true }, snapshots: false },
+      keyEncoding: () => undefined,
+      open: () => database.open(),
+      close: () => database.close(),
+      async get(key: string) {
+        const value = await database.get(key)
+        if (value === undefined) throw Object.assign(new Error('Entry not found'), { code: 'LEVEL_NOT_FOUND' })
+        return value
+      },
+      batch: (...args: Parameters<typeof database.batch>) => database.batch(...args),
+      iterator: (options: object) => database.iterator(options),
+    }
+  },
+}
+
+describe.each([classicLevel, firstVersion])('the abstract-level database: $name', (tested) => {
+  describeRawEngine(tested === classicLevel ? leaveOut() : leaveOut('ingests'), async () => {
+    const root = await temporaryDirectory()
+    return {
+      open: (options) => openModuleEngine(tested, { ...options, directory: `${root}/data`, disk: new RealDisk() }),
+      dispose: () => rm(root, { recursive: true, force: true }),
+    }
+  })
+})

@@ -1,0 +1,150 @@
+import { execFile } from 'node:child_process'
+import { copyFile, readFile, rm, truncate, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { openModuleEngine } from '../../../src-main/database/raw-engines/module/open-module-engine'
+import { processEngineModule } from '../../../src-main/database/raw-engines/process/process-engine-module'
+import { rawEngineLimits } from '../../../src-main/database/raw-engines/limits'
+import { RawWriteBatch } from '../../../src-main/database/raw-engines/raw-write-batch'
+import { RealClock } from '../../../src-main/base/env'
+import { RealDisk } from '../../../src-main/base/env/real'
+import { SeededRandom } from '../../../src-main/base/env/seeded-random'
+import { drawAllKinds } from '../../../src-main/tools/workbench/operations/draw-operations'
+import { tryOperations } from '../../../src-main/tools/workbench/operations/try-operations'
+import type { Capability } from '../../support/capabilities'
+import { hasCapability, requireCapabilityOfAll } from '../../support/capabilities'
+import { temporaryDirectory } from './support/fixtures'
+
+const run = promisify(execFile)
+const bytes = (text: string) => new TextEncoder().encode(text)
+
+interface Example {
+  readonly file: string
+  readonly protocol: string
+  readonly needs: Capability
+  /** Changes of the example, so that it prints while it starts and in each write, also without a line end. */
+  readonly prints: ReadonlyArray<readonly [after: string, added: string]>
+  /** @returns the command that runs it */
+  build(source: string, program: string): Promise<readonly string[]>
+}
+
+const examples: readonly Example[] = [
+  {
+    file: 'my-engine.py',
+    protocol: 'protocol.py',
+    needs: 'python',
+    prints: [
+      ['import zlib\n', 'print("start")\n'],
+      ['def write(self, operations, sync):\n', '        os.write(1, b"write")\n'],
+    ],
+    build: async (source) => ['python3', source],
+  },
+  {
+    file: 'my-engine.go',
+    protocol: 'protocol.go',
+    needs: 'go',
+    prints: [
+      ['func main() { Serve(open) }\n', 'func init() { fmt.Println("start") }\n'],
+      ['sync bool) error {\n', 'syscall.Write(1, []byte("write"))\n'],
+    ],
+    build: async (source, program) => {
+      await run('go', ['build', '-o', program, source, join(dirname(source), 'protocol.go')])
+      return [program]
+    },
+  },
+  {
+    file: 'my-engine.rs',
+    protocol: 'protocol.rs',
+    needs: 'rust',
+    prints: [
+      ['Result<(MyEngine, Capabilities)> {\n', 'println!("start");\n'],
+      ['sync: bool) -> Result<()> {\n', 'print!("write");\n'],
+    ],
+    build: async (source, program) => {
+      await run('rustc', ['--edition', '2021', '-D', 'warnings', source, '-o', program])
+      return [program]
+    },
+  },
+  {
+    file: 'my-engine.cpp',
+    protocol: 'protocol.hpp',
+    needs: 'c++',
+    prints: [
+      ['using namespace protocol;\n', 'int printed = std::puts("start") + std::fflush(stdout);\n'],
+      ['bool sync) override {\n', 'std::printf("write");\n'],
+    ],
+    build: async (source, program) => {
+      await run('c++', ['-std=c++17', '-Wall', '-Wextra', '-Werror', source, '-o', program])
+      return [program]
+    },
+  },
+]
+
+describe.each(examples)(
+  'the example $file, printing to standard output',
+  ({ file, protocol, needs, prints, build }) => {
+    requireCapabilityOfAll(needs)
+    let root = ''
+    let command: readonly string[] = []
+    let directories = 0
+    beforeAll(async () => {
+      root = await temporaryDirectory()
+      let source = await readFile(join('resources/engines', file), 'utf8')
+      for (const [after, added] of prints) {
+        expect(source).toContain(after)
+        source = source.replace(after, after + added)
+      }
+      await writeFile(join(root, file), source)
+      await copyFile(join('resources/engines', protocol), join(root, protocol))
+      if (await hasCapability(needs)) command = await build(join(root, file), join(root, 'my-engine'))
+    }, 300_000)
+    afterAll(() => rm(root, { recursive: true, force: true }))
+
+    const emptyPlace = () => {
+      directories += 1
+      const directory = join(root, String(directories))
+      const open = (columnFamilies: readonly string[] = []) =>
+        openModuleEngine(processEngineModule(command), { directory, columnFamilies, disk: new RealDisk() })
+      return { open, log: join(directory, 'data', 'log') }
+    }
+    const put = (key: string) => new RawWriteBatch().put(bytes(key), bytes(key))
+
+    it('answers random operations as the model does', async () => {
+      const drawn = drawAllKinds(new SeededRandom(1), {
+        usesDisk: true,
+        limits: rawEngineLimits,
+        persistent: true,
+        survivesProcessDeath: false,
+      })
+      const { open } = emptyPlace()
+      expect(
+        await tryOperations(drawn, { open: () => open(drawn.columnFamilies) }, new RealClock(), () => undefined),
+      ).toBeUndefined()
+    })
+
+    it('keeps whole batches if a power loss cuts the log, and refuses a log whose durable part is damaged', async () => {
+      const { open, log } = emptyPlace()
+      const engine = await open()
+      await engine.write(put('durable'), { sync: true })
+      await engine.write(put('half'))
+      await engine.write(put('lost'))
+      const written = await readFile(log)
+      await engine.close()
+
+      await writeFile(log, written)
+      await truncate(log, written.lastIndexOf('half') + 2)
+      const recovered = await open()
+      expect(await recovered.getMany(['durable', 'half', 'lost'].map(bytes))).toEqual([
+        bytes('durable'),
+        undefined,
+        undefined,
+      ])
+      await recovered.close()
+
+      written.write('D', written.indexOf('durable'))
+      await writeFile(log, written)
+      await expect(open()).rejects.toThrow(/log is damaged at byte \d+/)
+    })
+  },
+)

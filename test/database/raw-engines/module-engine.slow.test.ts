@@ -1,0 +1,46 @@
+import { rm } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import { describe } from 'vitest'
+import { describeRawEngine } from '../../../src-main/tools/workbench/conformance/raw-engine-conformance'
+import { loadEngineModule } from '../../../src-main/database/raw-engines/module/load-engine-module'
+import { openModuleEngine } from '../../../src-main/database/raw-engines/module/open-module-engine'
+import type { EngineModule, StorageEngine } from '../../../src-main/database/raw-engines/module/storage-engine'
+import { MemoryDriver } from '../../../src-main/database/raw-engines/memory/memory-driver'
+import { SortedTree } from '../../../src-main/database/raw-engines/memory/sorted-tree'
+import { RealDisk } from '../../../src-main/base/env/real'
+import { temporaryDirectory } from './support/fixtures'
+import { leaveOut } from './support/leave-out'
+
+const module = await loadEngineModule(resolve('resources/engines/my-engine.mjs'))
+
+/** The same engine with the four methods that every engine must have. */
+const fourMethods: EngineModule = {
+  name: 'four methods',
+  open: async (options) => {
+    const { get, write, scan, close } = (await module.open(options)) as StorageEngine
+    return { get, write, scan, close }
+  },
+}
+
+/** As the built-in engines. */
+const rawDriver: EngineModule = {
+  name: 'a raw driver',
+  open: ({ columnFamilies }) => {
+    const driver = new MemoryDriver(new Map(columnFamilies.map((name) => [name, new SortedTree()])), undefined)
+    return Object.assign(driver, { capabilities: { persistent: false } })
+  },
+}
+
+describe.each([
+  { tested: module, functions: leaveOut() },
+  { tested: fourMethods, functions: leaveOut('ingests') },
+  { tested: rawDriver, functions: leaveOut('pages', 'ingests') },
+])('the engine $tested.name from a module', ({ tested, functions }) => {
+  describeRawEngine(functions, async () => {
+    const root = await temporaryDirectory()
+    return {
+      open: (options) => openModuleEngine(tested, { ...options, directory: `${root}/data`, disk: new RealDisk() }),
+      dispose: () => rm(root, { recursive: true, force: true }),
+    }
+  })
+})

@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest'
+import { CallLog } from '../../../src-main/database/raw-engines/calls/call-log'
+import { CallText } from '../../../src-main/database/raw-engines/calls/call-text'
+import { WatchedEngine } from '../../../src-main/database/raw-engines/calls/watched-engine'
+import { RawMemEngine } from '../../../src-main/database/raw-engines/memory/raw-mem-engine'
+import { formatOperation, parseOperations } from '../../../src-main/database/raw-engines/operations/operation-text'
+import { RawWriteBatch } from '../../../src-main/database/raw-engines/raw-write-batch'
+import { SeededRandom, RealClock } from '../../../src-main/base/env'
+import { SimulatedDisk } from '../../../src-main/base/env/simulated'
+
+const bytes = (text: string) => new TextEncoder().encode(text)
+
+async function record(hidesValues: boolean, use: (engine: WatchedEngine) => Promise<void>): Promise<string> {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) })
+  const clock = new RealClock()
+  const engine = new WatchedEngine(await RawMemEngine.open({ columnFamilies: ['meta'] }), clock)
+  const log = new CallLog({
+    ...{ disk, clock, path: '/calls/store-1' },
+    text: new CallText({ clock, engine, nodeName: 'store-1', hidesValues }),
+    onFailure: (thrown) => {
+      throw thrown
+    },
+  })
+  engine.onCall((call) => {
+    log.add(call)
+  })
+  await use(engine)
+  await engine.close()
+  await log.close()
+  return new TextDecoder().decode(await disk.readFile('/calls/store-1.ops'))
+}
+
+it('records calls as operations that can be replayed', async () => {
+  const text = await record(false, async (engine) => {
+    await engine.write(new RawWriteBatch().put(bytes('a'), bytes('x')).delete(bytes('b'), 'meta'))
+    const snapshot = engine.snapshot()
+    expect(await snapshot.get(bytes('a'))).toEqual(bytes('x'))
+    for await (const { key } of engine.iterate({ reverse: true, limit: 5 })) expect(key).toEqual(bytes('a'))
+    await snapshot.close()
+  })
+  const { columnFamilies, operations, expected } = parseOperations(text)
+  expect(columnFamilies).toEqual(['meta'])
+  expect(operations.map(formatOperation)).toEqual([
+    "put default 'a' 'x'; delete meta 'b'",
+    'snapshot 1',
+    "get @1 default 'a'",
+    'scan default reverse limit 5',
+    'release 1',
+  ])
+  // Calls that ran at the same time could have been answered in another order.
+  expect(expected?.size).toBe(0)
+  expect(text).toMatch(/^get @1 default 'a' {2}# at \d+ ms, \d+ us: 'x'$/m)
+})
+
+it('hides values, but keeps their lengths and differences', async () => {
+  const text = await record(true, async (engine) => {
+    for (const value of ['secret one', 'secret two', 'secret one']) {
+      await engine.write(new RawWriteBatch().put(bytes('a'), bytes(value)))
+    }
+    await engine.get(bytes('a'))
+  })
+  expect(text).not.toMatch(/secret|736563726574/)
+  const values = parseOperations(text).operations.flatMap((operation) =>
+    operation.kind === 'write' ? operation.changes.map((change) => ('value' in change ? change.value : undefined)) : [],
+  )
+  expect(values.map((value) => value?.length)).toEqual([10, 10, 10])
+  expect(values[0]).toEqual(values[2])
+  expect(values[0]).not.toEqual(values[1])
+})

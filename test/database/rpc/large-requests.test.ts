@@ -1,0 +1,23 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import { expect, it } from 'vitest'
+import { RealClock } from '../../../src-main/base/env'
+import type { CallContext } from '../../../src-main/database/rpc/call'
+import { KvBatchGetResponseSchema, StoreService } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { UnaryMethod } from '../../../src-main/database/rpc/unary-method'
+
+/** A KvBatchGet with this many empty keys. */
+const requestWith = (keys: number): Uint8Array => Buffer.alloc(2 * keys, Uint8Array.of(0x1a, 0))
+
+it('limits the elements of all requests in flight together, and accepts more when they are answered', async () => {
+  let finish = (): void => undefined
+  const finished = new Promise<void>((resolve) => (finish = resolve))
+  const method = new UnaryMethod(StoreService.method.kvBatchGet, () => finished.then(() => ({})))
+  const send = (keys: number) => method.answer(requestWith(keys), {} as CallContext, new RealClock())
+
+  await expect(send(2_100_000)).rejects.toThrow('Send fewer in one request')
+  const first = send(200_000)
+  await expect(send(1_900_000)).rejects.toThrow('Try again when they are answered')
+  finish()
+  await first
+  expect(fromBinary(KvBatchGetResponseSchema, await send(2_000)).error).toBeUndefined()
+})

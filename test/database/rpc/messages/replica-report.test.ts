@@ -1,0 +1,48 @@
+import { create, toBinary } from '@bufbuild/protobuf'
+import { expect, test } from 'vitest'
+import { RegionMetricsSchema, StoreRegionState } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { replicaReportMessage, replicaReportOf } from '../../../../src-main/database/rpc/messages/replica-report'
+import { definition } from '../../store/support/region-messages'
+
+const frozen = { maxAppliedTs: 2n ** 62n + 1n, maxEndingTs: 2n ** 62n, safePoint: 3n }
+const running = {
+  id: 7n,
+  leaderStoreId: 20001n,
+  storeRegionState: StoreRegionState.MERGING,
+  regionDefinition: definition(7),
+  snapshotEpochVersion: 2n ** 63n - 1n,
+  braftStatus: { term: 4n, stableFollowers: { 'two:20102:0': { nextIndex: 12n } } },
+}
+const unmeasured = create(RegionMetricsSchema, { ...running, sandbox: { isClosed: true } })
+const measured = create(RegionMetricsSchema, {
+  ...running,
+  rowCount: 3n,
+  regionSize: 900n,
+  minKey: Uint8Array.of(1),
+  maxKey: Uint8Array.of(2),
+  lastUpdateMetricsLogIndex: 11n,
+  lastUpdateMetricsVersion: 2n,
+  lastUpdateMetricsTimestamp: 1_700_000_000_000n,
+  sandbox: { lastChangeJobId: 9n, currentSize: 300n, frozen: { ...frozen, logIndex: 10n } },
+})
+
+test('reads the report of a replica as numbers, but keeps all bits of timestamps', () => {
+  expect(replicaReportOf(measured)).toMatchObject({
+    regionId: 7,
+    state: 'MERGING',
+    lastChangeJobId: 9,
+    frozen: { ...frozen, logIndex: 10 },
+    raft: { term: 4, stableFollowers: { 'two:20102:0': { nextIndex: 12 } } },
+    figures: { keyCount: 3, sizeBytes: 900, currentBytes: 300 },
+  })
+  expect(replicaReportOf(unmeasured).figures).toBeUndefined()
+})
+
+test.each([
+  ['measured', measured],
+  ['not measured', unmeasured],
+  ['removed', create(RegionMetricsSchema, { id: 7n, storeRegionState: StoreRegionState.DELETED })],
+])('writes the same report that it has read of a replica that is %s', (_, message) => {
+  const written = replicaReportMessage(replicaReportOf(message))
+  expect(toBinary(RegionMetricsSchema, written)).toEqual(toBinary(RegionMetricsSchema, message))
+})

@@ -1,0 +1,31 @@
+import { bytesToHex } from '../../../../../src-main/base/bytes/hex'
+
+// Parts of `rel_expr` in hex, as dingo-expr encodes them.
+
+function varint(value: bigint): string {
+  const byte = Number(value & 0x7fn)
+  const rest = value >> 7n
+  const text = (each: number) => each.toString(16).padStart(2, '0')
+  return rest === 0n ? text(byte) : text(byte | 0x80) + varint(rest)
+}
+
+const whole = (type: number, value: bigint) =>
+  value < 0n ? `2${String(type)} ${varint(-value)}` : `1${String(type)} ${varint(value)}`
+
+const fraction = (bytes: number, write: (view: DataView) => void) => {
+  const view = new DataView(new ArrayBuffer(bytes))
+  write(view)
+  return bytesToHex(new Uint8Array(view.buffer))
+}
+
+export const int = (value: number): string => whole(1, BigInt(value))
+export const long = (value: bigint): string => whole(2, value)
+export const bool = (value: boolean): string => (value ? '13' : '23')
+export const float = (value: number): string => `14 ${fraction(4, (view) => view.setFloat32(0, value))}`
+export const double = (value: number): string => `15 ${fraction(8, (view) => view.setFloat64(0, value))}`
+export const text = (value: string): string => {
+  const bytes = new TextEncoder().encode(value)
+  return `17 ${varint(BigInt(bytes.length))} ${bytesToHex(bytes)}`
+}
+
+export const [noInt, noLong, noBool, noFloat, noDouble, noText] = ['01', '02', '03', '04', '05', '07']

@@ -1,0 +1,112 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import { create } from '@bufbuild/protobuf'
+import { describe, expect, it } from 'vitest'
+import type { ScalarValueSchema, VectorScalardata } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import {
+  ScalarFieldType as Type,
+  Schema_Type,
+  VectorFilter,
+  VectorFilterType,
+  VectorScalardataSchema,
+  VectorSearchParameterSchema,
+  VectorTableDataSchema,
+} from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { equalScalarsFilter, searchFilterOf } from '../../../../src-main/database/store/coprocessor/vector-filters'
+import { hex } from '../../model/rows/support'
+import { text } from './support/code'
+import { requestOf, rowOf } from './support/coprocessor-requests'
+
+const { BOOL, LONG, DOUBLE, STRING } = Schema_Type
+type Value = boolean | bigint | number | string | Uint8Array
+
+function scalarOf(value: Value): MessageInitShape<typeof ScalarValueSchema> {
+  if (typeof value === 'boolean') return { fieldType: Type.BOOL, fields: [{ data: { case: 'boolData', value } }] }
+  if (typeof value === 'bigint') return { fieldType: Type.INT64, fields: [{ data: { case: 'longData', value } }] }
+  if (typeof value === 'number') return { fieldType: Type.DOUBLE, fields: [{ data: { case: 'doubleData', value } }] }
+  if (typeof value === 'string') return { fieldType: Type.STRING, fields: [{ data: { case: 'stringData', value } }] }
+  return { fieldType: Type.BYTES, fields: [{ data: { case: 'bytesData', value } }] }
+}
+
+const scalars = (values: Readonly<Record<string, Value>>): VectorScalardata =>
+  create(VectorScalardataSchema, {
+    scalarData: Object.fromEntries(Object.entries(values).map(([name, value]) => [name, scalarOf(value)])),
+  })
+
+const filterOf = (parameter: MessageInitShape<typeof VectorSearchParameterSchema>, query?: VectorScalardata) =>
+  searchFilterOf(create(VectorSearchParameterSchema, parameter), query)
+
+/** As the SDKs send it. The columns are named `a`, `b`. */
+function expression(code: string, ...types: readonly Schema_Type[]) {
+  const schema = types.map((type, index) => ({ type, index, name: 'ab'.charAt(index) }))
+  const vectorCoprocessor = { originalSchema: { schema }, selectionColumns: [...types.keys()], relExpr: hex(code) }
+  const filter = filterOf({ vectorCoprocessor }, scalars({ ignored: true }))
+  return (values: Readonly<Record<string, Value>>) => filter.kind === 'post' && filter.passes(scalars(values))
+}
+
+describe('an expression over scalar values', () => {
+  it.each<[string, string, Schema_Type, Value, Value]>([
+    ['a > 50', '7132001232930200', LONG, 51n, 50n],
+    ['a > 50.0', '713500154049000000000000930500', DOUBLE, 50.5, 50],
+    ['a == "b4"', '71370017026234910700', STRING, 'b4', 'b5'],
+    ['not (a == true)', '7133001391035100', BOOL, false, true],
+  ])("computes %s, as DingoDB's SDK encodes it", (_, code, type, passing, failing) => {
+    const passes = expression(code, type)
+    expect([passes({ a: passing }), passes({ a: failing })]).toEqual([true, false])
+  })
+
+  it('passes no vector that lacks a value or has another type, not even under NOT and OR', () => {
+    const either = expression('713300139103350115401870A3D70A3D7195055300', BOOL, DOUBLE)
+    const rows = [{ a: true, b: 7 }, { a: false, b: 6 }, { a: false, b: 7 }, { a: true }, { a: true, b: 6n }]
+    expect(rows.map((row) => either(row))).toEqual([true, true, false, false, false])
+    expect(expression('7133001391035100', BOOL)({})).toBe(false)
+  })
+
+  it('refuses code that is damaged or aggregates', () => {
+    expect(() => expression('713200', LONG)).toThrow('rel_expr ends too early')
+    expect(() => expression('74 01 10', LONG)).toThrow('a filter cannot aggregate')
+  })
+})
+
+describe('a filter of equal values', () => {
+  it('needs each given value with the same type, and ignores others', () => {
+    const passes = equalScalarsFilter(scalars({ n: 4n, key: Uint8Array.of(1) }))
+    const key = Uint8Array.of(1)
+    const rows = [{ n: 4n, key, other: 1 }, { n: 4n }, { n: 4, key }, { n: 4n, key: Uint8Array.of(2) }]
+    expect(rows.map((row) => passes(scalars(row)))).toEqual([true, false, false, false])
+    expect(passes(undefined)).toBe(false)
+    expect(equalScalarsFilter(undefined)(undefined)).toBe(true)
+  })
+})
+
+describe('the filter of a search', () => {
+  it('takes the scalar values of the first query, which a pre-filter needs', () => {
+    const pre = { vectorFilterType: VectorFilterType.QUERY_PRE }
+    const query = scalars({ a: 1n })
+    const filters = [filterOf({}, scalars({})), filterOf({}, query), filterOf(pre, query)]
+    expect(filters.map(({ kind }) => kind)).toEqual(['none', 'post', 'pre'])
+    expect(() => filterOf(pre)).toThrow('scalar_data() empty')
+  })
+
+  it.each([false, true])('allows the given ids, or all others (negated: %s)', (isNegation) => {
+    const filter = filterOf({ vectorFilter: VectorFilter.VECTOR_ID_FILTER, vectorIds: [7n, 3n], isNegation })
+    expect([3n, 4n].map((id) => filter.kind === 'ids' && filter.ids.has(id) !== filter.isNegated)).toEqual([
+      !isNegation,
+      isNegation,
+    ])
+  })
+
+  it.each([1, 2] as const)('reads rows of the SQL layer with codec %i, without a result schema', (codec) => {
+    const columns = ['LONG KEY', 'STRING']
+    const request = requestOf({ columns, results: [], code: `71 37 01 ${text('a')} 91 07 00` })
+    const filter = filterOf({ vectorFilter: VectorFilter.TABLE_FILTER, vectorCoprocessor: request })
+    const rows = ['a', 'b', null].map((tag) => rowOf(columns, [1n, tag], codec))
+    const data = [...rows.map(({ key, value }) => ({ tableKey: key, tableValue: value })), {}]
+    const passed = data.map((each) => filter.kind === 'table' && filter.passes(create(VectorTableDataSchema, each)))
+    expect(passed).toEqual([true, false, false, false])
+  })
+
+  it('refuses a table filter without an expression, and a full-text query', () => {
+    expect(() => filterOf({ vectorFilter: VectorFilter.TABLE_FILTER })).toThrow('vector_coprocessor empty')
+    expect(() => filterOf({ isScalarSpeedUpWithDocument: true })).toThrow('no full-text index')
+  })
+})

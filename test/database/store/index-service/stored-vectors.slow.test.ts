@@ -1,0 +1,150 @@
+import { fromBinary } from '@bufbuild/protobuf'
+import { describe, expect, it } from 'vitest'
+import type { NodeHooks, OpenNode } from '../../../../src-main/database/cluster/node/node-surroundings'
+import { decodeValue, decodeVersionKey } from '../../../../src-main/database/engine/mvcc/version-codec'
+import { storedBytes } from '../../../../src-main/database/engine/mvcc/stored-versions'
+import { VECTOR_FAMILIES, vectorFamilies } from '../../../../src-main/database/engine/vectors/vector-records'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import { decodeCommands } from '../../../../src-main/tools/inspection/regions/raft-log'
+import { NO_TABLES } from '../../../../src-main/tools/inspection/keys/key-view'
+import { ScalarValueSchema } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { IndexService } from '../../../../src-main/database/rpc/generated/dingodb/index_pb'
+import { Op } from '../../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { timestampAt } from '../../../../src-main/database/model/keys/timestamp'
+import { SimulatedCluster } from '../../../../src-main/tools/simulation/cluster/simulated-cluster'
+import { StoreNode } from '../../../../src-main/database/store/store-node'
+import { SteppedCluster } from '../../../support/stepped-cluster'
+import { TestCluster } from '../../../support/test-cluster'
+import { stageOf } from '../../tracing/known-stages'
+import { keyOfId, pointAt, VectorPartition } from './support/vector-region'
+
+const { txnPrewrite, vectorAdd, vectorBatchQuery, vectorDelete, vectorGetRegionMetrics } = IndexService.method
+const FAMILIES = ['default', ...VECTOR_FAMILIES]
+
+async function start(stores = 3, namespace = 'r') {
+  const nodes = new Map<number, OpenNode>()
+  const hooks = (nodeId: number): NodeHooks => ({
+    transport: (transport) => transport,
+    group: (group) => group,
+    opened: (node) => void (node.role instanceof StoreNode && nodes.set(nodeId, node)),
+  })
+  const options = { topology: { coordinators: 1, stores }, settings: { keepVersionsMs: 10_000 }, hooks }
+  const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), options)
+  await simulated.run(simulated.host.start())
+  const cluster = new TestCluster(simulated)
+  const vectors = await VectorPartition.create(cluster, {}, namespace)
+
+  async function recordsOn(storeId: number, columnFamily: string) {
+    const records = []
+    for await (const record of nodes.get(storeId)?.rawEngine.iterate({ columnFamily }) ?? []) records.push(record)
+    return records
+  }
+  /** Until each of the stores has this many records in each family. */
+  const untilRecords = (storeIds: readonly number[], count: number) =>
+    cluster.until(async () => {
+      const all = await Promise.all(storeIds.flatMap((id) => FAMILIES.map((family) => recordsOn(id, family))))
+      return all.every(({ length }) => length === count)
+    })
+  const { id: regionId } = await vectors.routeOf()
+  const { entry } = await cluster.run(cluster.client.regions.get(regionId))
+  const storeIds = entry.peers.map(({ storeId }) => storeId)
+  return { cluster, vectors, nodes, regionId, storeIds, recordsOn, untilRecords }
+}
+
+describe('stored vectors', () => {
+  it('go with their region through a move, a split, a merge and a restart, and end with it', async () => {
+    const { cluster, vectors, nodes, regionId, storeIds, recordsOn, untilRecords } = await start(4)
+    const { regions } = cluster.client
+    await vectors.add(pointAt(1), pointAt(2), pointAt(30, 30, 'b'))
+    await untilRecords(storeIds, 3)
+
+    const [left = 0, ...staying] = storeIds
+    const joined = [...nodes.keys()].find((id) => !storeIds.includes(id)) ?? 0
+    await cluster.run(regions.setStores(regionId, [...staying, joined], { wait: true }))
+    await untilRecords([joined], 3)
+    await untilRecords([left], 0)
+    const spedUp = (await cluster.run(recordsOn(joined, vectorFamilies.speedUp))).at(-1)!
+    expect([...decodeVersionKey(spedUp.key)]).toEqual([...keyOfId(30), ...Buffer.from('tag')])
+    const tag = fromBinary(ScalarValueSchema, decodeValue(spedUp.value).value)
+    expect(tag).toMatchObject(pointAt(30, 30, 'b').scalarData.scalarData.tag)
+
+    const get = async (id: number) =>
+      (await vectors.call(vectorBatchQuery, { vectorIds: [BigInt(id)] }, { id })).vectors
+    await cluster.run(regions.split(keyOfId(10), { wait: true }))
+    expect([...(await get(2)), ...(await get(30))]).toMatchObject([pointAt(2), pointAt(30, 30, 'b')])
+    const outside = vectors.call(vectorBatchQuery, { vectorIds: [30n] }, { id: 2 })
+    await expect(outside).rejects.toMatchObject({ details: { name: 'EKEY_OUT_OF_RANGE' } })
+
+    const [source, target] = [await vectors.routeOf(1), await vectors.routeOf(30)]
+    await cluster.run(regions.merge(source.id, target.id, { wait: true }))
+    expect(await get(2)).toMatchObject([pointAt(2)])
+    await cluster.run(cluster.host.restartNode(joined))
+    await untilRecords([...staying, joined], 3)
+
+    await cluster.run(regions.drop(target.id))
+    await untilRecords([...nodes.keys()], 0)
+  })
+
+  it('lose their old, deleted and expired versions in all families', async () => {
+    const { cluster, vectors, storeIds, untilRecords } = await start()
+    // The versions of the first are removed as a range, those of the second one by one.
+    for (let x = 0; x < 40; x += 1) await vectors.add(pointAt(1, x))
+    await vectors.add(pointAt(2), pointAt(3))
+    await vectors.add(pointAt(2, 50, 'b'))
+    await vectors.call(vectorDelete, { ids: [3n] })
+    await vectors.call(vectorAdd, { vectors: [pointAt(4)], ttl: 1_000n })
+    await cluster.run(cluster.env.clock.sleep(60_000))
+    await untilRecords(storeIds, 2)
+    const found = await vectors.call(vectorBatchQuery, { vectorIds: [1n, 2n] })
+    expect(found.vectors).toMatchObject([pointAt(1, 39), pointAt(2, 50, 'b')])
+    expect(await vectors.nearest(0, 9)).toEqual([1, 2])
+  })
+
+  it('leave nothing in their families when they are deleted in a region with transactions', async () => {
+    const { cluster, vectors, storeIds, untilRecords } = await start(3, 't')
+    await vectors.add(pointAt(1), pointAt(2), pointAt(3))
+    expect(await vectors.call(vectorDelete, { ids: [1n, 9n] })).toMatchObject({ keyStates: [true, false] })
+    const key = keyOfId(2, 't')
+    const lock = { primaryLock: key, startTs: timestampAt(cluster.env.clock.wallTimeMs()), lockTtl: 1n, txnSize: 1n }
+    await vectors.call(txnPrewrite, { ...lock, mutations: [{ op: Op.Delete, key }], tryOnePc: true })
+    expect(await vectors.call(vectorGetRegionMetrics, {})).toMatchObject({ metrics: { currentCount: 1n } })
+    await untilRecords(storeIds, 1)
+  })
+
+  it('count with their scalar and table data for the size of a region', async () => {
+    const { cluster, vectors, nodes, regionId, storeIds, untilRecords } = await start()
+    await vectors.add({ ...pointAt(1), tableData: { tableKey: Uint8Array.of(1), tableValue: new Uint8Array(5_000) } })
+    await untilRecords(storeIds, 1)
+    const { rawEngine, role } = nodes.get(storeIds[0] ?? 0)!
+    const { storage, regions } = role as StoreNode
+    const region = regions.find(regionId)!
+    const reader = await cluster.run(
+      storage.engineOf(region).newReader({ regionId, epoch: region.epoch, readMode: 'local' }),
+    )
+    const measured = await cluster.run(reader.measure(region.range, { hasVectors: true }))
+    expect(measured.keyCount).toBe(1)
+    expect(measured.currentBytes).toBeGreaterThan(5_000)
+    const all = { start: Uint8Array.of(1), end: Uint8Array.of(255) }
+    expect(await cluster.run(storedBytes(rawEngine, all, true))).toBeGreaterThan(5_000)
+  })
+
+  it('are traced like other writes, and their log entries are readable', async () => {
+    const cluster = await SteppedCluster.start()
+    const vectors = await VectorPartition.create(cluster)
+    const commandsOf = async (operation: string, send: (traceId: string) => Promise<unknown>) => {
+      const traceId = cluster.newTraceId()
+      await send(traceId)
+      const trace = await cluster.traceWith(traceId, 'rawEngine.write', 3)
+      expect(trace.summary.operation).toBe(operation)
+      const { nodeId = 0, after = [] } = trace.stages.find(({ stage }) => stage === 'service.validate') ?? {}
+      expect(JSON.parse(after[0]?.json ?? '')).toContainEqual(
+        expect.objectContaining({ name: 'checkVectors', result: 'passed' }),
+      )
+      return decodeCommands(stageOf(trace, 'engine.asyncWrite', nodeId).after[0]!.bytes, NO_TABLES).commands
+    }
+    const add = (traceId: string) => vectors.call(vectorAdd, { vectors: [pointAt(7), pointAt(8)] }, { traceId })
+    expect(await commandsOf('VectorAdd', add)).toEqual([{ type: 'VECTOR_ADD', summary: 'vector 7 +1' }])
+    const remove = (traceId: string) => vectors.call(vectorDelete, { ids: [8n] }, { traceId })
+    expect(await commandsOf('VectorDelete', remove)).toEqual([{ type: 'VECTOR_DELETE', summary: 'vector 8' }])
+  })
+})

@@ -1,0 +1,97 @@
+import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { checked } from '../../../../../src-main/database/client/regions/region-caller'
+import { requestContextOf } from '../../../../../src-main/database/client/regions/region-route'
+import { RegionType, ScalarFieldType } from '../../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../../../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { IndexService } from '../../../../../src-main/database/rpc/generated/dingodb/index_pb'
+import { IsolationLevel } from '../../../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { indexParameterMessage } from '../../../../../src-main/database/rpc/messages/vector-index'
+import { keyAfter } from '../../../../../src-main/base/bytes/bytes'
+import type { VectorIndexDefinition } from '../../../../../src-main/database/model/vector-index'
+import { vectorKey } from '../../../../../src-main/database/model/keys/vector-key'
+import type { TestCluster } from '../../../../support/test-cluster'
+
+const PARTITION_ID = 70_000
+
+export const keyOfId = (id: number, namespace = 'r') => vectorKey(namespace.charCodeAt(0), PARTITION_ID, BigInt(id))
+
+/** The vector (x, 0), with a tag and table data. */
+export const pointAt = (id: number, x = id, tag = 'a') => ({
+  id: BigInt(id),
+  vector: { dimension: 2, floatValues: [x, 0] },
+  scalarData: {
+    scalarData: {
+      tag: { fieldType: ScalarFieldType.STRING, fields: [{ data: { case: 'stringData' as const, value: tag } }] },
+    },
+  },
+  tableData: { tableKey: Uint8Array.of(id % 256), tableValue: new Uint8Array(100) },
+})
+
+/** A partition with vectors of two dimensions, which tests call as other clients would. */
+export class VectorPartition {
+  readonly #cluster: TestCluster
+  readonly #namespace: string
+
+  private constructor(cluster: TestCluster, namespace: string) {
+    this.#namespace = namespace
+    this.#cluster = cluster
+  }
+
+  /** @param namespace `t` for transactions */
+  static async create(
+    cluster: TestCluster,
+    index: Partial<VectorIndexDefinition> = {},
+    namespace = 'r',
+  ): Promise<VectorPartition> {
+    const scalarSchema = [{ key: 'tag', type: 'STRING', isSpedUp: true }] as const
+    const [startKey, endKey] = [0, 1].map((next) =>
+      vectorKey(namespace.charCodeAt(0), PARTITION_ID + next, 0n).slice(0, 9),
+    )
+    const coordinator = cluster.simulated.createChannels().to(cluster.host.addresses().coordinators[0] ?? '')
+    const created = coordinator.unary(CoordinatorService.method.createRegion, {
+      regionName: 'vectors',
+      regionType: RegionType.INDEX_REGION,
+      replicaNum: 3n,
+      indexId: BigInt(PARTITION_ID - 1),
+      partId: BigInt(PARTITION_ID),
+      range: { startKey: startKey as Uint8Array, endKey: endKey as Uint8Array },
+      indexParameter: indexParameterMessage({ type: 'flat', metric: 'l2', dimension: 2, scalarSchema, ...index }),
+    })
+    const { regionId } = checked(await cluster.run(created))
+    await cluster.run(cluster.client.regions.waitUntilReady(Number(regionId)))
+    return new VectorPartition(cluster, namespace)
+  }
+
+  /** The region that has an id. */
+  async routeOf(id = 1) {
+    const start = keyOfId(id, this.#namespace)
+    const [route] = await this.#cluster.run(this.#cluster.client.regions.scan({ start, end: keyAfter(start) }))
+    if (route === undefined) throw new Error(`No region has the id ${String(id)}.`)
+    return route
+  }
+
+  /** Sends a request once, to the leader of the region that has `id`. @throws the error of the answer */
+  async call<Input extends DescMessage, Output extends DescMessage>(
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    { id = 1, traceId }: { readonly id?: number; readonly traceId?: string } = {},
+  ): Promise<MessageShape<Output>> {
+    const route = await this.routeOf(id)
+    const channel = this.#cluster.simulated.createChannels().to(route.leader ?? '')
+    const context = { ...requestContextOf(route), isolationLevel: IsolationLevel.SnapshotIsolation }
+    const sent = channel.unary(method, { ...request, context }, { traceId })
+    return checked(await this.#cluster.run(sent))
+  }
+
+  async add(...vectors: ReadonlyArray<ReturnType<typeof pointAt>>): Promise<bigint> {
+    const request = { vectors: [...vectors] }
+    return (await this.call(IndexService.method.vectorAdd, request, { id: Number(vectors[0]?.id) })).ts
+  }
+
+  /** The ids that are nearest to (x, 0). */
+  async nearest(x: number, topN = 3): Promise<number[]> {
+    const request = { parameter: { topN }, vectorWithIds: [pointAt(0, x)].map(({ vector }) => ({ vector })) }
+    const { batchResults } = await this.call(IndexService.method.vectorSearch, request)
+    return (batchResults[0]?.vectorWithDistances ?? []).map(({ vectorWithId }) => Number(vectorWithId?.id))
+  }
+}

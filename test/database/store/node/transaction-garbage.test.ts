@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest'
+import { requestContextOf } from '../../../../src-main/database/client/regions/region-route'
+import { Errno } from '../../../../src-main/database/rpc/generated/dingodb/error_pb'
+import { StoreService } from '../../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { TestCluster } from '../../../support/test-cluster'
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
+const key = bytes('xaccounts/Ada')
+const range = { start: bytes('xaccounts/'), end: bytes('xaccounts0') }
+
+it('removes old records of transactions, after the locks of clients that are gone', async () => {
+  const cluster = await TestCluster.start({ coordinators: 1, stores: 1 }, { keepVersionsMs: 30_000 })
+  const { client } = cluster
+  await cluster.run(client.regions.create({ name: 'accounts', range }))
+  for (const value of ['1', '2', '3']) {
+    await cluster.run(client.transactions.run((transaction) => transaction.put(key, bytes(value))))
+  }
+  const dying = new TestCluster(cluster.simulated).client
+  const abandoned = await cluster.run(dying.transactions.begin({ isPessimistic: true }))
+  await cluster.run(abandoned.put(bytes('xaccounts/Ben'), bytes('1')))
+  await cluster.run(dying.close())
+  const written = async () => (await client.transactionalReads.versions(key)).writes.length
+  expect(await cluster.run(written())).toBe(3)
+  await cluster.until(async () => (await written()) === 1)
+  expect(await cluster.run(client.transactions.run((transaction) => transaction.get(key)))).toEqual(bytes('3'))
+})
+
+it('does not answer a repeated commit with a conflict when the record of the first one is removed', async () => {
+  const cluster = await TestCluster.start({ coordinators: 1, stores: 1 }, { keepVersionsMs: 10_000 })
+  const { client, simulated } = cluster
+  await cluster.run(client.regions.create({ name: 'accounts', range }))
+  const first = await cluster.run(client.transactions.begin({ mayCommitEarly: false }))
+  await cluster.run(first.put(key, bytes('1')))
+  const commitTs = (await cluster.run(first.commit()))!
+  await cluster.run(client.transactions.run((transaction) => transaction.put(key, bytes('2'))))
+  const [region] = await cluster.run(client.regions.scan(range))
+  const request = { context: requestContextOf(region!), startTs: first.startTs, commitTs, keys: [key] }
+  const store = simulated.createChannels().to(region!.voters[0]!)
+  const repeat = () => cluster.run(store.unary(StoreService.method.txnCommit, request))
+  expect(await repeat()).toMatchObject({ commitTs })
+  await cluster.until(async () => (await client.transactionalReads.versions(key)).writes.length === 1)
+  const refusal = async () => {
+    const { error, txnResult } = await repeat()
+    expect(error?.errmsg).toContain('no longer knows whether')
+    return [error?.errcode, txnResult]
+  }
+  expect(await refusal()).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
+
+  // A reader that met one of its locks long ago finds no record either, and writes a rollback.
+  const { context, startTs, keys } = request
+  await cluster.run(store.unary(StoreService.method.txnBatchRollback, { context, startTs, keys }))
+  expect(await refusal()).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
+})
+
+it('refuses to remove records on a store that does not lead the region', async () => {
+  const cluster = await TestCluster.start()
+  const { client, simulated } = cluster
+  await cluster.run(client.regions.create({ name: 'accounts', range }))
+  const [region] = await cluster.run(client.regions.scan(range))
+  const request = { context: requestContextOf(region!), safePointTs: 5n }
+  const channels = simulated.createChannels()
+  const answers = region!.voters.map((voter) => channels.to(voter).unary(StoreService.method.txnGc, request))
+  const errors = (await cluster.run(Promise.all(answers))).map(({ error }) => Errno[error?.errcode ?? Errno.OK])
+  expect(errors.sort()).toEqual(['ERAFT_NOTLEADER', 'ERAFT_NOTLEADER', 'OK'])
+})

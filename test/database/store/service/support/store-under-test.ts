@@ -1,0 +1,190 @@
+import type { DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import type { Engine, RegionWrites } from '../../../../../src-main/database/engine/engine'
+import { noProbe } from '../../../../../src-main/database/tracing/trace-probe'
+import type { WriteMoments } from '../../../../../src-main/database/engine/write-data'
+import type { EngineContext } from '../../../../../src-main/database/engine/engine-context'
+import { MemEngine } from '../../../../../src-main/database/engine/single-replica/single-replica-engine'
+import { RawMemEngine } from '../../../../../src-main/database/raw-engines/memory/raw-mem-engine'
+import { SeededRandom } from '../../../../../src-main/base/env/seeded-random'
+import { SimulatedClock } from '../../../../../src-main/base/env/simulated/simulated-clock'
+import type { Error as WireError } from '../../../../../src-main/database/rpc/generated/dingodb/error_pb'
+import { Errno } from '../../../../../src-main/database/rpc/generated/dingodb/error_pb'
+import { StoreService } from '../../../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { ServiceRegistry } from '../../../../../src-main/database/rpc/service-registry'
+import { StoreMetrics } from '../../../../../src-main/database/store/inspection/store-metrics'
+import type { ScanLimits } from '../../../../../src-main/database/store/service/scan-sessions'
+import { ScanSessions } from '../../../../../src-main/database/store/service/scan-sessions'
+import { ReadThrottle, RequestsInFlight } from '../../../../../src-main/database/store/service/requests-in-flight'
+import type { ServiceSettings } from '../../../../../src-main/database/store/service/request-checks'
+import { defaultServiceSettings } from '../../../../../src-main/database/store/service/request-checks'
+import { createStoreService } from '../../../../../src-main/database/store/service/store-service'
+import { Storage } from '../../../../../src-main/database/store/storage'
+import { indexNotReady } from '../../../../../src-main/database/store/vector-indexes/region-index'
+import { LockWaits } from '../../../../../src-main/database/store/service/lock-waits'
+import { TransactionStreams } from '../../../../../src-main/database/store/service/transaction-streams'
+import { TestTimestamps } from '../../../engine/support/test-timestamps'
+import { testRegion, TestRegions } from './test-region'
+
+export const STORE_ID = 20_001
+export const REGION_ID = 1001
+
+/** Errors and delays for the engine's next calls. */
+interface EngineFault {
+  write?: unknown
+  newReader?: unknown
+  /** Awaited before a reader is returned. */
+  beforeReader?: () => void | Promise<void>
+  /** Called after transactions were read. */
+  afterTransactionRead?: () => void
+  /** The times that a write returns. */
+  moments?: WriteMoments
+  /** Awaited before a write completes. */
+  beforeWrite?: () => void | Promise<void>
+}
+
+/**
+ * The services of a store on an in-memory engine, called with encoded messages. Region 1001 has the keys `wa` to `wz`;
+ * stores 20001 to 20003 are at 10.0.0.1.
+ */
+export async function storeUnderTest(
+  options: {
+    readonly settings?: Partial<ServiceSettings>
+    readonly limits?: Partial<ScanLimits>
+    /** Of the region. */
+    readonly keys?: readonly [start: string, end: string]
+  } = {},
+) {
+  const clock = new SimulatedClock()
+  const rawEngine = await RawMemEngine.open({ columnFamilies: ['meta', 'data', 'lock', 'write'] })
+  const timestamps = new TestTimestamps(() => 0)
+  const engine = new MemEngine({
+    env: { clock },
+    rawEngine,
+    storeId: STORE_ID,
+    timestamps,
+  })
+  const regions = new TestRegions()
+  const region = regions.add(testRegion(REGION_ID, ...(options.keys ?? ['wa', 'wz'])))
+  await engine.addRegion(region, { voters: [STORE_ID], learners: [] })
+
+  const fault: EngineFault = {}
+  const readContexts: EngineContext[] = []
+  const served: Engine = Object.create(engine, {
+    writesOf: {
+      value: (regionId: number): RegionWrites => ({
+        async write(...args) {
+          await fault.beforeWrite?.()
+          if (fault.write !== undefined) throw fault.write
+          return { ...(await engine.writesOf(regionId).write(...args)), moments: fault.moments }
+        },
+      }),
+    },
+    newReader: {
+      value: async (context: EngineContext) => {
+        readContexts.push(context)
+        await fault.beforeReader?.()
+        if (fault.newReader !== undefined) throw fault.newReader
+        return engine.newReader(context)
+      },
+    },
+    transact: { value: engine.transact.bind(engine) },
+    readTransactions: {
+      value: async (...args: Parameters<Engine['readTransactions']>) => {
+        const found = await engine.readTransactions(...args)
+        fault.afterTransactionRead?.()
+        return found
+      },
+    },
+    status: { value: (regionId: number) => engine.status(regionId) },
+    collector: { value: (regionId: number) => engine.collector(regionId) },
+    saveSnapshot: { value: (regionId: number) => engine.saveSnapshot(regionId) },
+  }) as Engine
+
+  const state = { isReadOnly: false }
+  const server = {
+    storeId: STORE_ID,
+    serverLocationOf: (id: number) => (id > 20_000 && id < 20_010 ? { host: '10.0.0.1', port: id } : undefined),
+    raftLocationOf: (id: number) => (id > 20_000 && id < 20_010 ? { host: '10.0.0.1', port: id + 100 } : undefined),
+    get isClusterReadOnly() {
+      return state.isReadOnly
+    },
+  }
+  const report = { regionMetrics: () => undefined, storeOwnMetrics: () => ({ id: BigInt(STORE_ID) }) }
+  const storage = new Storage([served])
+  const scans = new ScanSessions({ clock, random: new SeededRandom(7), limits: options.limits ?? {} })
+  const requests = new RequestsInFlight()
+  const metrics = new StoreMetrics()
+  const settings: ServiceSettings = { ...defaultServiceSettings, ...options.settings }
+  const service = createStoreService({
+    probe: noProbe,
+    wake: () => undefined,
+    regions,
+    storage,
+    server,
+    clock,
+    scans,
+    streams: new TransactionStreams({ clock, random: new SeededRandom(8) }),
+    lockWaits: new LockWaits(clock),
+    requests,
+    reads: new ReadThrottle(clock),
+    vectorIndexes: { find: () => undefined, ready: (regionId) => Promise.reject(indexNotReady(regionId)) },
+    metrics,
+    report,
+    settings,
+  })
+  const registry = new ServiceRegistry().add(StoreService, service)
+
+  /** Calls a method with encoded messages. */
+  async function call<Method extends DescMethodUnary>(
+    method: Method,
+    request: MessageInitShape<Method['input']>,
+    signal: AbortSignal = new AbortController().signal,
+  ): Promise<MessageShape<Method['output']>> {
+    const served = registry.find(`/${method.parent.typeName}/${method.name}`)
+    if (served === undefined) throw new Error(`${method.name} is not served`)
+    const sent = toBinary(method.input, create(method.input, request as never))
+    const context = {
+      method: served.name,
+      peer: 'test',
+      signal,
+      aborted: signal.aborted,
+      remainingMs: undefined,
+      traceId: undefined,
+    }
+    return fromBinary(method.output, await served.answer(sent, context, clock)) as MessageShape<Method['output']>
+  }
+
+  const context = (epoch = region.epoch) => ({
+    regionId: BigInt(region.id),
+    regionEpoch: { confVersion: BigInt(epoch.confVersion), version: BigInt(epoch.version) },
+  })
+
+  return {
+    clock,
+    timestamps,
+    rawEngine,
+    engine,
+    fault,
+    readContexts,
+    regions,
+    region,
+    server,
+    storage,
+    scans,
+    requests,
+    metrics,
+    settings,
+    state,
+    registry,
+    call,
+    context,
+  }
+}
+
+export type StoreUnderTest = Awaited<ReturnType<typeof storeUnderTest>>
+
+/** The name of a response's error code; `OK` without one. */
+export function errorName(answer: { readonly error?: WireError | undefined }): string {
+  return Errno[answer.error?.errcode ?? Errno.OK]
+}

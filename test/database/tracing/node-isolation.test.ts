@@ -1,0 +1,30 @@
+import { afterEach, describe, expect, it } from 'vitest'
+import type { NodeIsolation } from '../../../src-main/database/cluster/node/containers/node-handle'
+import { RealCluster, until } from '../cluster/real-cluster'
+import { newBreakpoint } from './tracing-harness'
+
+let cluster: RealCluster
+afterEach(() => cluster.remove())
+
+// Needs the bundled programs of the nodes, which `npm test` builds first.
+describe.each<NodeIsolation>(['worker', 'process'])('tracing a node in a separate %s', (isolation) => {
+  it('a breakpoint pauses a put, which continues when it is removed', async () => {
+    cluster = new RealCluster({ isolation, engine: 'memory', topology: { coordinators: 1, stores: 1 } })
+    await cluster.start()
+    await cluster.createRegion()
+    const stepping = cluster.openStepping()
+    const { controller } = stepping
+    const { breakpointId } = await controller.addBreakpoint(newBreakpoint({ stage: 'log.sync', operation: 'KvPut' }))
+    let isAnswered = false
+    const put = cluster.put('held', 'value').then(() => (isAnswered = true))
+    await until(() => controller.state.pauses.length > 0)
+    const traceId = controller.state.pauses[0]?.traceId ?? ''
+    expect(controller.state).toMatchObject({ isFrozen: true, pauses: [{ stage: 'log.sync', breakpointId }] })
+    expect(isAnswered).toBe(false)
+    await controller.removeBreakpoint(breakpointId)
+    await put
+    await until(() => controller.trace(traceId).stages.some(({ stage }) => stage === 'service.respond'))
+    expect(controller.state).toMatchObject({ isFrozen: false, pauses: [] })
+    await stepping.close()
+  })
+})

@@ -1,0 +1,105 @@
+import { FreezableClock } from '../../../src-main/base/env/time/freezable-clock'
+import type { Simulation } from '../../../src-main/base/env/simulated'
+import { simulatedEnv } from '../../../src-main/base/env/simulated'
+import { TraceController } from '../../../src-main/database/tracing/controller/trace-controller'
+import type { TraceControllerOptions } from '../../../src-main/database/tracing/controller/trace-controller'
+import { TraceAgent } from '../../../src-main/database/tracing/trace-agent'
+import type { StageDescription } from '../../../src-main/database/tracing/trace-probe'
+import type { Breakpoint, MessageAction } from '../../../src-main/database/tracing/breakpoint'
+import type { StageDatum } from '../../../src-main/database/tracing/stage-event'
+import { text } from '../../../src-main/words/text'
+
+export function described(more: Partial<StageDescription> = {}): () => StageDescription {
+  return () => ({ before: [], cause: text('causes.log.sync'), ...more })
+}
+
+export function datum(length: number): StageDatum {
+  return { name: 'bytes', type: 'bytes', bytes: new Uint8Array(length), length, json: undefined }
+}
+
+/** A breakpoint that matches everything except for the given fields. */
+export function newBreakpoint(fields: Partial<Breakpoint> = {}): Omit<Breakpoint, 'breakpointId'> {
+  return {
+    isEnabled: true,
+    stage: undefined,
+    nodeId: undefined,
+    regionId: undefined,
+    operation: undefined,
+    keys: undefined,
+    messageType: undefined,
+    condition: '',
+    hitCount: 1,
+    ...fields,
+  }
+}
+
+/** A node controlled by a test. */
+export interface TestNode {
+  readonly agent: TraceAgent
+  readonly clock: FreezableClock
+}
+
+/** A controller with a client and simulated nodes, on virtual time. */
+export class TracingHarness {
+  readonly simulation: Simulation = simulatedEnv({ seed: 11 })
+  readonly env = this.simulation.addNode('host').env
+  readonly clientClock = new FreezableClock(this.env.clock)
+  readonly nodes = new Map<number, TestNode>()
+  readonly controller: TraceController
+  /** Runs composed requests. */
+  execute: TraceControllerOptions['execute'] = () => Promise.resolve()
+
+  constructor(options: Partial<TraceControllerOptions> = {}) {
+    const { clock, random } = this.env
+    this.controller = new TraceController({
+      clock,
+      random,
+      clientClock: this.clientClock,
+      execute: (request, trace, onRouted) => this.execute(request, trace, onRouted),
+      followersOf: (_regionId, leaderId) => [...this.nodes.keys()].filter((nodeId) => nodeId !== leaderId),
+      leaderOf: () => 1,
+      ...options,
+    })
+  }
+
+  addNode(nodeId: number): TestNode {
+    const { clock, random } = this.env
+    const nodeClock = new FreezableClock(clock)
+    const agent = new TraceAgent({
+      nodeId,
+      nodeName: `store-${nodeId}`,
+      nameOf: (other) => `store-${other}`,
+      clock,
+      random,
+      nodeClock,
+      report: (report) => this.controller.report(nodeId, report),
+    })
+    const node = { agent, clock: nodeClock }
+    this.nodes.set(nodeId, node)
+    this.controller.attach({
+      nodeId,
+      name: `store-${nodeId}`,
+      send: (command) => {
+        agent.receive(command)
+        return Promise.resolve()
+      },
+    })
+    return node
+  }
+
+  /** Delivers all reports. */
+  async settle(): Promise<void> {
+    await this.simulation.clock.advance(100)
+  }
+
+  get heldStages(): string[] {
+    return this.controller.state.pauses.map(({ nodeId, stage }) => `${nodeId} ${stage}`)
+  }
+}
+
+/** Records the result of a promise once it has settled. */
+export function watched(held: Promise<MessageAction> | undefined): { action: MessageAction | undefined } {
+  const outcome: { action: MessageAction | undefined } = { action: undefined }
+  void held?.then((action) => (outcome.action = action))
+  return outcome
+}

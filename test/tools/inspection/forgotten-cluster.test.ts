@@ -1,0 +1,90 @@
+import { create } from '@bufbuild/protobuf'
+import { storeOf } from '../../../src-main/database/rpc/messages/store'
+import { describe, expect, it, vi } from 'vitest'
+import type { ClusterClient } from '../../../src-main/database/client/cluster-client'
+import { ClusterReader } from '../../../src-main/tools/inspection/cluster-reader'
+import { OverviewReader } from '../../../src-main/tools/inspection/health/overview-reader'
+import { TableJobs } from '../../../src-main/tools/inspection/tables/table-jobs'
+import {
+  RegionSchema,
+  StoreMetricsSchema,
+  StoreSchema,
+} from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { GetCoordinatorMapResponseSchema } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { SimulatedClock } from '../../../src-main/base/env/simulated'
+
+/** With coordinators that can be silenced. */
+function someCluster() {
+  const world = { answers: true, looks: 0 }
+  const answer = (value: unknown) => () => {
+    if (!world.answers) return Promise.reject(new Error('no answer'))
+    world.looks += 1
+    return Promise.resolve(value)
+  }
+  const client = {
+    inspection: {
+      coordinatorMap: answer(create(GetCoordinatorMapResponseSchema)),
+      stores: answer([]),
+      regionMap: answer({ regions: [create(RegionSchema, { id: 80_001n })] }),
+      storeMetrics: answer([]),
+    },
+    tables: { schemas: answer([]), list: answer([]) },
+  } as unknown as ClusterClient
+  return { world, client }
+}
+
+describe('cached data of a cluster', () => {
+  it('shows the last data while the coordinators do not answer, and drops it when the cluster closes', async () => {
+    const clock = new SimulatedClock()
+    const { world, client } = someCluster()
+    const reader = new ClusterReader(() => client, clock)
+    const overviews = new OverviewReader(reader)
+    expect((await overviews.read()).regionCount).toBe(1)
+    world.answers = false
+    await clock.advance(10_000)
+    expect(await overviews.read()).toMatchObject({ regionCount: 1, error: { code: 'INTERNAL' } })
+    reader.forget()
+    await expect(overviews.read()).rejects.toThrow('no answer')
+  })
+
+  it('reads the reports of a large remote cluster only for the screens, and every five minutes', async () => {
+    const clock = new SimulatedClock()
+    const { client } = someCluster()
+    const regions = Array.from({ length: 10_001 }, (_, at) =>
+      create(RegionSchema, { id: BigInt(at + 1), leaderStoreId: 7n }),
+    )
+    const storeMetrics = vi.fn(() => Promise.resolve([create(StoreMetricsSchema, { id: 7n })]))
+    Object.assign(client.inspection, {
+      stores: () => Promise.resolve([storeOf(create(StoreSchema, { id: 7n }))]),
+      regionMap: () => Promise.resolve({ regions: [...regions] }),
+      storeMetrics,
+    })
+    const remote = { timeZone: undefined }
+    const reader = new ClusterReader(
+      () => client,
+      clock,
+      () => remote,
+    )
+    await clock.finish(reader.maps())
+    await clock.advance(10_000)
+    expect(storeMetrics).not.toHaveBeenCalled()
+    for (const expected of [1, 1, 2]) {
+      await clock.finish(reader.mapsOrLast())
+      await clock.advance(200_000)
+      expect(storeMetrics).toHaveBeenCalledTimes(expected)
+    }
+    expect((await clock.finish(reader.maps())).reports.size).toBe(1)
+  })
+
+  it('drops finished jobs and their client when the cluster closes', async () => {
+    const clock = new SimulatedClock()
+    const { client } = someCluster()
+    const jobs = new TableJobs(clock)
+    const job = { client, kind: 'create', schema: 'DINGO', tableId: undefined, total: 1 } as const
+    jobs.begin({ ...job, table: 'ended' }, () => Promise.resolve())
+    jobs.begin({ ...job, table: 'running' }, () => new Promise(() => undefined))
+    await clock.settle()
+    jobs.forgetEnded()
+    expect(jobs.of(client).map(({ table }) => table)).toEqual(['running'])
+  })
+})

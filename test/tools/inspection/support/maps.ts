@@ -1,0 +1,28 @@
+import type { CoordinatorList } from '../../../../src-main/tools/inspection/health/coordinator-list'
+import type { StoreReport } from '../../../../src-main/tools/inspection/metrics/report-reducer'
+import { ReportReducer } from '../../../../src-main/tools/inspection/metrics/report-reducer'
+import { storeIdLookup } from '../../../../src-main/tools/inspection/regions/replica-raft'
+import { create } from '@bufbuild/protobuf'
+import type { RegionMetrics } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { StoreMetricsSchema } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+
+export const noCoordinators: CoordinatorList = {
+  nodes: [],
+  addresses: [],
+  leaderAddress: '',
+  hasTimestampLeader: false,
+}
+
+/** The reports of the stores, in which each region appears only on the store in its `leaderStoreId`. */
+export function reportsOfLeaders(all: readonly RegionMetrics[]): ReadonlyMap<number, StoreReport> {
+  const leaders = new Map(all.map(({ id, leaderStoreId }) => [Number(id), Number(leaderStoreId)]))
+  const reducer = new ReportReducer(leaders, storeIdLookup([]))
+  const storeIds = [...new Set(all.map(({ leaderStoreId }) => leaderStoreId))].filter((id) => id > 0n)
+  return new Map(
+    storeIds.map((id) => {
+      const own = all.filter(({ leaderStoreId }) => leaderStoreId === id)
+      const regionMetricsMap = Object.fromEntries(own.map((metrics) => [String(metrics.id), metrics]))
+      return [Number(id), reducer.reportOf(create(StoreMetricsSchema, { id, regionMetricsMap }))]
+    }),
+  )
+}

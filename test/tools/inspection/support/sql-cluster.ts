@@ -1,0 +1,64 @@
+import { create } from '@bufbuild/protobuf'
+import type { ClusterClient } from '../../../../src-main/database/client/cluster-client'
+import type { TransactionalReads } from '../../../../src-main/database/client/transactional-reads'
+import { SimulatedClock } from '../../../../src-main/base/env/simulated'
+import type { RemoteFacts } from '../../../../src-main/tools/inspection/cluster-reader'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
+import type { TransactionalScans } from '../../../../src-main/tools/inspection/keys/scan-pairs'
+import { RegionSchema } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { SchemaSchema } from '../../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import type { KeyValue } from '../../../../src-main/base/bytes/bytes'
+import { compareBytes } from '../../../../src-main/base/bytes/bytes'
+import { rangeContains } from '../../../../src-main/database/model/key-range'
+import { bytesOf, defaultDirectory, readLines } from '../../../sql-layer/recorded-tables'
+
+export const recordedCatalogue = readLines(defaultDirectory, 'catalog.tsv').map(([key, value]) => ({
+  key: bytesOf(key),
+  value: bytesOf(value),
+}))
+
+const regionNames = {
+  [1051]: ['T_1006_PRODUCTS_part_1098[1051]', 1097n, 0n, 1098n],
+  [1052]: ['I_1006_PRODUCTS.BY_SINCE_part_1101[1052]', 1097n, 1099n, 1101n],
+  [1055]: ['T_1006_ORDERS_part_1106[1055]', 1105n, 0n, 1106n],
+  [1001]: ['meta', 0n, 0n, 0n],
+} as const
+
+/** A cluster whose coordinators have only the schema DINGO, and whose stores return the recorded pairs. */
+export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: RemoteFacts) {
+  const world = { pairs, scanned: 0, answers: true, timeZone: 'Asia/Shanghai' as string | undefined }
+  const transactionalReads: TransactionalScans & Pick<TransactionalReads, 'sqlTimeZone'> = {
+    sqlTimeZone: () => (world.answers ? Promise.resolve(world.timeZone) : Promise.reject(new Error('no answer'))),
+    async *scan(range) {
+      await Promise.resolve()
+      if (!world.answers) throw new Error('no answer')
+      const found = world.pairs.filter(({ key }) => rangeContains(range, key))
+      world.scanned += found.length
+      yield* found.sort((left, right) => compareBytes(left.key, right.key))
+    },
+  }
+  const regions = Object.entries(regionNames).map(([id, [name, tableId, indexId, partId]]) =>
+    create(RegionSchema, { id: BigInt(id), definition: { name, schemaId: 1006n, tableId, indexId, partId } }),
+  )
+  const clock = new SimulatedClock()
+  const client: ClusterClient = {
+    clock,
+    timed: () => client,
+    transactionalReads,
+    tables: {
+      schemas: () => Promise.resolve([create(SchemaSchema, { id: { entityId: 2n }, name: 'DINGO' })]),
+      list: () => Promise.resolve([]),
+    },
+    inspection: { regionMap: () => Promise.resolve({ regions: [...regions] }) },
+  } as unknown as ClusterClient
+  return {
+    world,
+    client,
+    clock,
+    reader: new ClusterReader(
+      () => client,
+      clock,
+      () => remote,
+    ),
+  }
+}

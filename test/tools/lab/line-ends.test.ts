@@ -1,0 +1,21 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { parseLesson } from '../../../src-main/tools/lessons/lesson-file'
+import { parseOperations } from '../../../src-main/database/raw-engines/operations/operation-text'
+import { parseRun } from '../../../src-main/tools/simulation/cluster/run-file'
+import { projectDirectory } from '../../support/capabilities'
+
+const filesOf = (folder: string) => {
+  const directory = join(projectDirectory, 'resources', folder)
+  return readdirSync(directory).map((name) => readFileSync(join(directory, name), 'utf8'))
+}
+const operations = `# dingo-sandbox operations 1\nput default 'a' 'b'\nget default 'a'\n`
+
+it.each([
+  ['runs of the Lab', filesOf('lab'), parseRun],
+  ['lessons', filesOf('lessons'), (text: string) => parseLesson('lesson', text)],
+  ['findings about engines', [operations], parseOperations],
+])('reads %s with the line ends of Windows', (_what, texts, parse) => {
+  for (const text of texts) expect(parse(text.replaceAll('\n', '\r\n'))).toEqual(parse(text))
+})

@@ -1,0 +1,166 @@
+import { describe, expect, it } from 'vitest'
+import { LabRun } from '../../../src-main/tools/lab/lab-run'
+import type { LabBranch } from '../../../src-main/tools/lab/lab-view'
+import { english } from '../../../src-main/words/text'
+import { action } from '../../../src-main/tools/simulation/cluster/actions'
+import type { PlantedBugName } from '../../../src-main/tools/simulation/cluster/planted-bugs'
+import { parseRun } from '../../../src-main/tools/simulation/cluster/run-file'
+import { replayRun } from '../../../src-main/tools/simulation/cluster/simulate-cluster'
+
+interface Finding {
+  readonly run: string
+  /** In this order. `S` is any store, because chance decides which one leads. */
+  readonly reasons: readonly string[]
+  readonly why: string
+}
+
+const stores = ['store-1', 'store-2', 'store-3']
+const begin = (bug: PlantedBugName) => `dingo-lab 1\nseed 1\ncluster 1+3\nbug ${bug}\n`
+
+/** A new planted bug does not compile until it has a finding here. */
+const findings: Readonly<Record<PlantedBugName, Finding>> = {
+  'early-answers': {
+    run: `${begin('early-answers')}@0/1000ms table people
+${stores.map((store) => `@0/6900ms disk ${store} slow 500`).join('\n')}
+@0/7000ms put people/ada Lovelace
+${stores.map((store) => `@0/7150ms power-loss ${store} keeps none`).join('\n')}
+${stores.map((store) => `@0/7200ms disk ${store} sound`).join('\n')}
+${stores.map((store) => `@0/7300ms start ${store}`).join('\n')}
+@0/20000ms finish`,
+    reasons: ['A client writes Lovelace to people/ada. S confirms.', 'S leads without entry 3.'],
+    why: 'S leads without entry 3 (write ada), although that entry was committed.',
+  },
+  'early-results': {
+    run: `${begin('early-results')}@0/1000ms table people
+@0/3000ms disconnect leader of people/ada
+@0/3010ms put people/ada London
+@0/8000ms reconnect
+@0/10000ms finish`,
+    reasons: [
+      'A client writes London to people/ada. S confirms.',
+      'S has not committed this write yet.',
+      'The final check reads people/ada. S finds no row.',
+    ],
+    why: 'S finds no row people/ada, although the write of London was confirmed earlier.',
+  },
+  'long-leases': {
+    run: `${begin('long-leases')}@0/1000ms table people
+@0/1000ms eager-client
+@0/3000ms put people/ada London
+@0/3500ms pause leader of people/ada
+@0/8600ms finish`,
+    reasons: [
+      'A client writes London to people/ada. S confirms.',
+      'The extra client writes e1 to people/ada. S confirms.',
+      'The extra client reads people/ada. S answers London.',
+    ],
+    why: 'S answers London for people/ada, although the write of e1 was confirmed earlier.',
+  },
+  'lost-vectors': {
+    run: `${begin('lost-vectors')}@0/1000ms vector-table points flat
+@0/3000ms put-vector points/1 at 10
+@0/3200ms transfer points/1
+@0/5000ms search points for 2 near 10
+@0/6000ms finish`,
+    reasons: ['A client writes the vector [10] to points/1. Confirmed.'],
+    why: 'The answer is missing points/1, although the write of [10] was confirmed earlier.',
+  },
+  'double-writes': {
+    run: `${begin('double-writes')}@0/1000ms table people
+@0/3000ms put people/ada London
+@0/4000ms put people/ada Paris if London
+@0/5000ms finish`,
+    reasons: [
+      'A client writes London to people/ada. S confirms.',
+      'A client writes Paris to people/ada if it is London. S says no.',
+    ],
+    why: 'Entry 4 (write ada) was applied with two different results.',
+  },
+}
+
+async function record(run: string) {
+  const lab = LabRun.open(run)
+  const branch = await new Promise<LabBranch>((resolve) => {
+    lab.onChange(({ branches }) => branches[0]?.state === 'done' && resolve(branches[0]))
+  })
+  const { requests } = lab.recording('main')
+  const recorded = parseRun(lab.text)
+  lab.close()
+  return { branch, story: branch.story ?? [], requests, recorded }
+}
+
+const ofAnyStore = (sentence: string) => sentence.replaceAll(/S\d/g, 'S')
+
+/** Adds more requests for another table than the story can list. They come shortly before the mistake. */
+function withNoise(run: string): string {
+  const lines = run.trimEnd().split('\n')
+  const msOf = (line: string) => Number(/^@0\/(\d+)ms/.exec(line)?.[1] ?? 0)
+  const fromMs = Math.min(msOf(lines.at(-1)!) - 1_500, 8_000)
+  const reads = Array.from({ length: 32 }, (_, place) => `@0/${fromMs + place}ms get missing/row`)
+  return [...lines, ...reads].toSorted((one, other) => msOf(one) - msOf(other)).join('\n')
+}
+
+describe.each(Object.entries(findings))('the story of the planted bug %s', (_bug, { run, reasons, why }) => {
+  it('has the requests that make the verdict, and ends at the mistake', async () => {
+    const { branch, story, requests } = await record(run)
+    const told = story.filter(({ isReason }) => isReason).map(({ text }) => ofAnyStore(english(text)))
+    expect(told.filter((sentence) => reasons.includes(sentence))).toEqual(reasons)
+    expect(told[0]).toMatch(/^Planted bug: /)
+    expect(ofAnyStore(english(story.at(-1)?.why ?? ''))).toBe(why)
+    const wrong = requests.find(({ mark }) => mark === 'wrong')
+    expect(story.at(-1)?.event).toBe(wrong?.endedAt ?? branch.violation?.event)
+  })
+
+  it('keeps each request and fault that the verdict depends on, even if the run is too long to list', async () => {
+    const { branch, story, recorded } = await record(withNoise(run))
+    expect(story.filter(({ isReason, isMinor }) => isReason === true && isMinor === true)).toEqual([])
+    const steps = story.map(({ step }) => step)
+    const listed = recorded.actions.filter((_, place) => steps.includes(place + 1))
+    expect(listed.length).toBeLessThan(branch.actions.length)
+    const actions = listed.map((each) => ({ event: 0, atMs: each.atMs ?? 0, action: each.action }))
+    // Without the final check, a replay would end at its last action.
+    const finish = { event: 0, atMs: branch.lastMs + 1_000, action: action('finish') }
+    const hasFinish = actions.at(-1)?.action.form === 'finish'
+    const { settings } = recorded
+    const again = await replayRun({
+      settings,
+      actions: hasFinish ? actions : [...actions, finish],
+      notes: [],
+      branches: [],
+    })
+    expect(again.violation?.check).toBe(branch.violation?.check ?? 'a broken rule')
+  })
+})
+
+it.each(['get-many people/ada and people/bob and people/zoe', 'scan people/a to people/z'])(
+  'blames no store for the answer to "%s", which the client joins from several',
+  async (request) => {
+    const run = findings['early-results'].run.replace('@0/10000ms', `@0/9000ms ${request}\n@0/10000ms`)
+    const { branch, story } = await record(run)
+    expect(english(story.at(-1)?.why ?? '')).toMatch(/^The answer is missing people\/ada, although/)
+    expect(branch.violation?.message).toMatch(/^No order explains the answer that client \d got: .*people\/ada/)
+  },
+)
+
+it('says that a read of the past is skipped if no write is old enough', async () => {
+  const { story } = await record(
+    findings['double-writes'].run.replace('@0/4000ms', '@0/3500ms get people/ada as of 2000\n@0/4000ms'),
+  )
+  expect(story.map(({ text }) => english(text))).toContain(
+    'A client reads people/ada as it was 2 s ago. That is skipped: there is no known write from that time.',
+  )
+})
+
+it('does not say that a store is cut off from itself', async () => {
+  const links = stores.flatMap((store) => [
+    `@0/3300ms disconnect leader of people/ada from ${store}`,
+    `@0/3300ms disconnect leader of people/ada to ${store}`,
+    `@0/3300ms delay ${store} to leader of people/ada 5`,
+  ])
+  const { story } = await record(
+    findings['double-writes'].run.replace('@0/4000ms', `${links.join('\n')}\n@0/3400ms reconnect\n@0/4000ms`),
+  )
+  const lines = story.map(({ text }) => english(text))
+  expect(lines.filter((line) => /(S\d).*\1/.test(line))).toEqual([])
+  expect(lines.filter((line) => line.startsWith('Nothing happens'))).toHaveLength(3)
+})

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest'
+import type { ToldRequest } from '../../../src-main/tools/lab/story/explain-answer'
+import { transactionsBehind } from '../../../src-main/tools/lab/story/explain-violation'
+import type { Text } from '../../../src-main/words/text'
+import { text } from '../../../src-main/words/text'
+
+const common = { client: 'client 1', key: 'a, b', askedAt: 0 }
+const requests: readonly ToldRequest[] = [
+  { ...common, step: 1, kind: 'append', value: 'v1', startTs: '100' },
+  { ...common, step: 2, kind: 'append', value: 'v2', startTs: '200' },
+  { ...common, step: 3, kind: 'put', value: 'v2' },
+  { ...common, step: 4, kind: 'read', value: null, startTs: '300' },
+  { ...common, step: 5, kind: 'read', value: null, startTs: '400' },
+]
+
+it.each<[Text, number[]]>([
+  [text('violations.lostWrite', { value: 'v1', keys: 'l/a' }), [1]],
+  [text('violations.staleRead', { start: '300', value: 'v2', key: 'l/a' }), [2, 4]],
+  [text('violations.readLess', { start: '400', other: '300', key: 'l/a', count: 1, before: 2 }), [4, 5]],
+  [text('violations.commitsBack', { value: 'v2', other: 'v1', key: 'l/a', commit: '250', before: '260' }), [1, 2]],
+  [text('violations.lastingLocks', { seconds: 60 }), []],
+])('finds the transactions that a check names, case %#', (said, steps) => {
+  expect(transactionsBehind({ text: said }, requests).map(({ step }) => step)).toEqual(steps)
+})

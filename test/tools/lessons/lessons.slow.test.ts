@@ -1,0 +1,78 @@
+import { describe, expect, it } from 'vitest'
+import type { LessonText } from '../../../src-main/tools/lessons/lesson'
+import { lessonParts } from '../../../src-main/tools/lessons/lesson'
+import type { Lesson } from '../../../src-main/tools/lessons/lesson-file'
+import { LESSON_COLOUR_TABLE, vectorOfColour } from '../../../src-main/database/client/common/colour-vector'
+import { LessonCheck, textsOf as claimedTextsOf } from '../../renderer/claims/live/lesson-check'
+import { Classroom, lessons, simulated, sound } from './classroom'
+import { searchLessonClaims, SearchTruth } from './search-lesson-claims'
+
+describe('lessons', () => {
+  it('numbers lessons from 1', () => {
+    expect(lessons.map(({ number }) => number)).toEqual(lessons.map((_, at) => at + 1))
+  })
+
+  it.each(lessons)('translates $lessonId, with the same stores in both languages', (lesson) => {
+    for (const { en, zh } of textsOf(lesson)) {
+      expect(en).not.toMatch(/\p{Script=Han}/u)
+      // Such as the name of a store.
+      if (/[a-z]/.test(en.replace(/\{\w+\}/g, ''))) expect(zh).toMatch(/\p{Script=Han}/u)
+      expect(placeholdersOf(zh)).toEqual(placeholdersOf(en))
+    }
+  })
+
+  it.each(simulated)('runs %s twice if the user continues at once, and leaves nothing behind', async (lessonId) => {
+    const room = await Classroom.open()
+    for (let run = 1; run <= 2; run++) {
+      await room.start(lessonId)
+      expect(await room.finish()).toMatchObject({ part: 'keep', state: 'done', error: undefined })
+    }
+    await room.stop()
+    expect(await room.state()).toEqual(sound)
+    const { client } = room.cluster
+    expect(await room.cluster.run(client.regions.list())).toEqual([])
+  })
+
+  it('says only what is true about the searches of find-what-is-similar, also with a rebuilt index', async () => {
+    const lesson = lessons.find(({ picture }) => picture === 'search')!
+    const room = await Classroom.open({ coordinators: 1, stores: 1 })
+    const { cluster } = room
+    const { host, client } = cluster
+    await room.start(lesson.lessonId)
+    const texts = new LessonCheck()
+    let truth: SearchTruth | undefined
+    for (;;) {
+      const progress = await room.settle()
+      const watch = progress.scene!.watch!
+      const table = await cluster.run(client.vectors.table(LESSON_COLOUR_TABLE))
+      const record = await cluster.run(client.vectors.watch(table, vectorOfColour(watch.colour)!, watch))
+      truth = new SearchTruth(watch, record, truth)
+      texts.check(lesson, searchLessonClaims[lesson.lessonId]!, [progress], truth, 'one store')
+      if (progress.state !== 'waiting') break
+      if (progress.part === 'guess') {
+        await cluster.run(host.killNode(host.nodes().find(({ role }) => role === 'store')!.nodeId))
+        await cluster.run(host.repairAll())
+      }
+      room.runner.next()
+    }
+    expect([...texts.falsehoods.values()]).toEqual([])
+    expect([...texts.met].sort()).toEqual(claimedTextsOf(lesson).toSorted())
+  })
+
+  it('says what inside-the-engine needs if the engine does not report its files', async () => {
+    const room = await Classroom.open()
+    await room.start('inside-the-engine')
+    const say = 'This lesson needs a cluster that stores its rows with RocksDB.'
+    expect(await room.finish()).toMatchObject({ state: 'failed', error: { message: say } })
+  })
+})
+
+function textsOf({ title, about, question, parts }: Lesson): readonly LessonText[] {
+  const steps = lessonParts.flatMap((part) => [
+    parts[part].say,
+    ...parts[part].steps.flatMap((step) => (step.kind === 'statement' ? [] : [step.text])),
+  ])
+  return [title, about, question.text, question.because, ...question.answers.map(({ text }) => text), ...steps]
+}
+
+const placeholdersOf = (text: string) => [...new Set(text.match(/\{\w+\}/g))].sort()

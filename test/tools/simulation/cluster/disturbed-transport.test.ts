@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { SeededRandom } from '../../../../src-main/base/env'
+import { SimulatedClock, SimulatedNodeClock } from '../../../../src-main/base/env/simulated'
+import type { NodeId } from '../../../../src-main/database/raft/core/model/node-id'
+import type { PeerMessage, PeerMessageHandler } from '../../../../src-main/database/raft/transport/peer-message'
+import type { RaftTransport } from '../../../../src-main/database/raft/transport/raft-transport'
+import { DisturbedTransport } from '../../../../src-main/tools/simulation/cluster/disturbed-transport'
+import { defaultNetwork } from '../../../../src-main/tools/simulation/cluster/run-settings'
+
+test('a delayed message arrives even if its sender ends before', async () => {
+  const clock = new SimulatedClock()
+  const receivers = new Map<NodeId, PeerMessageHandler>()
+  const received: NodeId[] = []
+  const [sender, receiver] = [1, 2].map((nodeId) => {
+    const nodeClock = new SimulatedNodeClock(clock)
+    const inner: RaftTransport = {
+      nodeId,
+      send: () => {
+        throw new Error('A node that has ended sends nothing.')
+      },
+      listen: () => undefined,
+      close: () => Promise.resolve(),
+    }
+    const transport = new DisturbedTransport(inner, {
+      ...{ clock, nodeClock, receivers, random: new SeededRandom(1) },
+      faults: () => ({ ...defaultNetwork, reorder: 1 }),
+      planned: () => undefined,
+      onSent: () => undefined,
+      onReceived: () => undefined,
+    })
+    return { transport, nodeClock }
+  })
+  receiver?.transport.listen((from) => received.push(from))
+  sender?.transport.send(2, { kind: 'heartbeats', areAnswers: false, beats: [] } as unknown as PeerMessage)
+  sender?.nodeClock.stop()
+  await clock.advance(100)
+  expect(received).toEqual([1])
+})

@@ -1,0 +1,435 @@
+import { expect, it } from 'vitest'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { parseRun } from '../../../../src-main/tools/simulation/cluster/run-file'
+import { replayRun } from '../../../../src-main/tools/simulation/cluster/simulate-cluster'
+import { StoreNode } from '../../../../src-main/database/store/store-node'
+
+interface Scenario {
+  readonly name: string
+  /** Default: the cluster of seed 1. */
+  readonly cluster?: string
+  /** How many changes must have succeeded. */
+  readonly done: Readonly<Record<string, number>>
+  readonly actions: string
+}
+
+const split = `
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/5000ms  put t/z 1
+@0/5500ms  split t/m`
+
+/** Then each step of a merge takes about 300 ms. */
+const slowly = `
+@0/8000ms  slow-apply store-1 300
+@0/8000ms  slow-apply store-2 300
+@0/8000ms  slow-apply store-3 300`
+
+const scenarios: readonly Scenario[] = [
+  {
+    name: 'a merge succeeds after an earlier one was aborted',
+    done: { SplitRegion: 1, MergeRegion: 1 },
+    actions: `${split}
+@0/8000ms  disconnect store-3
+@0/8100ms  merge t/a
+@0/20000ms reconnect
+@0/24000ms put t/a 2
+@0/25000ms merge t/a
+@0/28000ms finish`,
+  },
+  {
+    name: 'a merge succeeds although the leaders of both regions change',
+    done: { SplitRegion: 1, MergeRegion: 1 },
+    actions: `${split}${slowly}
+@0/9000ms  merge t/a
+@0/9100ms  transfer t/a to store-2
+@0/9100ms  transfer t/z to store-2
+@0/9500ms  transfer t/z to store-3
+@0/9800ms  transfer t/z to store-1
+@0/15000ms finish`,
+  },
+  ...[100, 400, 700, 1_000].map((afterMs) => ({
+    name: `a merge succeeds although a store loses power after ${String(afterMs)} ms`,
+    done: { SplitRegion: 1, MergeRegion: 1 },
+    actions: `${split}${slowly}
+@0/9000ms  merge t/a
+@0/${String(9_000 + afterMs)}ms power-loss store-2 keeps none
+@0/11000ms start store-2
+@0/11000ms put t/a 2
+@0/16000ms finish`,
+  })),
+  {
+    name: 'a merge succeeds after an earlier one was cancelled',
+    done: { SplitRegion: 1, MergeRegion: 1 },
+    actions: `${split}
+@0/8000ms  slow-apply store-3 3000
+@0/8100ms  merge t/a
+@0/9000ms  cancel-changes
+@0/9500ms  put t/a 2
+@0/15000ms merge t/a
+@0/25000ms finish`,
+  },
+  {
+    name: 'a merge is cancelled that a slow store still has to execute',
+    done: { SplitRegion: 1 },
+    actions: `${split}
+@0/8000ms  slow-apply store-3 8500
+@0/8100ms  merge t/a
+@0/17500ms cancel-changes
+@0/30000ms finish`,
+  },
+  {
+    name: 'a region leaves its leader although the next voter has lost its disk',
+    done: { ChangePeerRegion: 4 },
+    actions: `
+cluster 1+4
+@0/140ms   table t 1
+@0/6200ms  move t/a to store-4
+@0/14000ms move t/a to store-1
+@0/16000ms move t/a to store-2
+@0/20900ms lose-disk store-1
+@0/21500ms move t/a to store-3
+@0/22600ms finish`,
+  },
+  ...[890, 910, 930].map((afterMs) => ({
+    name: `the only replica of a region moves although both stores lose power after ${String(afterMs)} ms`,
+    cluster: 'seed 1\ncluster 1+1\nnetwork delay=10ms\ndisk sync=5ms',
+    done: { ChangePeerRegion: 1 },
+    actions: `
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/6000ms  add-store
+@0/9000ms  move t/a to store-2
+@0/${String(9_000 + afterMs)}ms power-loss store-1 keeps none
+@0/${String(9_000 + afterMs)}ms power-loss store-2 keeps none
+@0/13000ms start store-1
+@0/13000ms start store-2
+@0/16000ms put t/a 2
+@0/25000ms finish`,
+  })),
+  {
+    name: 'four regions are merged into one',
+    done: { SplitRegion: 3, MergeRegion: 3 },
+    actions: `${split}
+@0/7000ms  split t/d
+@0/7000ms  split t/s
+@0/10000ms merge t/a
+@0/12000ms put t/d 1
+@0/13000ms merge t/a
+@0/16000ms merge t/a
+@0/19000ms finish`,
+  },
+  {
+    name: 'a store that misses the end of a merge gets the merged region by snapshot',
+    done: { SplitRegion: 1, MergeRegion: 1 },
+    actions: `${split}
+@0/8000ms  slow-apply store-3 1000
+@0/9000ms  merge t/a
+@0/10500ms disconnect store-3
+@0/12000ms put t/a 2
+@0/12100ms put t/a 3
+@0/12200ms put t/a 4
+@0/12300ms put t/a 5
+@0/12400ms put t/a 6
+@0/12500ms put t/a 7
+@0/13000ms snapshot store-1
+@0/13000ms snapshot store-2
+@0/15000ms reconnect
+@0/18000ms finish`,
+  },
+  {
+    name: 'a region is split while its snapshots are saved, and then moves over a slow link',
+    done: { SplitRegion: 1, ChangePeerRegion: 1 },
+    actions: `
+cluster 3+4
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/5500ms  snapshot store-1
+@0/5500ms  snapshot store-2
+@0/5500ms  snapshot store-3
+@0/5500ms  split t/m
+@0/8000ms  delay store-1 to store-4 800
+@0/8000ms  delay store-2 to store-4 800
+@0/8000ms  delay store-3 to store-4 800
+@0/8500ms  move t/a to store-4
+@0/9000ms  put t/a 2
+@0/10000ms put t/a 3
+@0/20000ms finish`,
+  },
+  {
+    name: 'a replica is deleted that has not applied all writes',
+    done: { ChangePeerRegion: 1 },
+    actions: `
+cluster 3+4
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/6000ms  slow-apply store-1 700
+@0/7000ms  move t/a to store-4
+@0/7100ms  put t/a 2
+@0/7200ms  put t/a 3
+@0/7300ms  put t/a 4
+@0/7400ms  put t/a 5
+@0/7500ms  put t/a 6
+@0/14000ms finish`,
+  },
+  {
+    name: 'a store returns whose replica was replaced, split and merged in the meantime',
+    done: { SplitRegion: 1, MergeRegion: 1, ChangePeerRegion: 2 },
+    actions: `
+cluster 3+4
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/6000ms  kill store-1
+@0/10000ms move t/a to store-4
+@0/16000ms split t/m
+@0/19000ms put t/a 2
+@0/20000ms merge t/a
+@0/23000ms start store-1
+@0/30000ms move t/a to store-1
+@0/36000ms finish`,
+  },
+  {
+    name: 'a split succeeds although only one store has executed it',
+    done: { SplitRegion: 1 },
+    actions: `
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/5000ms  put t/z 1
+@0/5500ms  transfer t/a to store-2
+@0/7000ms  disconnect store-3
+@0/7500ms  slow-apply store-2 5000
+@0/8000ms  split t/m
+@0/8300ms  power-loss store-2 keeps none
+@0/8400ms  snapshot store-1
+@0/8700ms  reconnect
+${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t/z ${String(at)}`).join('\n')}
+@0/16000ms snapshot store-1
+@0/16100ms snapshot store-3
+@0/17000ms start store-2
+@0/19000ms finish`,
+  },
+  {
+    name: 'a store that has lost its disk confirms the deletion of a replica that it does not create again',
+    cluster: 'seed 620029\ncluster 3+4\nnetwork delay=0.1ms\ndisk sync=0ms',
+    done: { DeleteReplica: 1 },
+    actions: `
+@158/101.82ms transactional-table lists 1
+@158/101.82ms table t1 5
+@598/3828.352ms power-loss coordinator-1 keeps none
+@598/3828.352ms power-loss coordinator-2 keeps none
+@656/4489.706ms start coordinator-1
+@656/4489.706ms start coordinator-2
+@704/4796.826ms pause coordinator-1
+@704/13467ms lose-disk store-3
+@704/13500ms move t1/2-2 to store-3
+@704/16000ms cancel-changes
+@704/18797ms start store-3
+@704/31609ms finish`,
+  },
+  {
+    name: 'a region that has just moved elects a leader although its members restart, and one has lost its disk',
+    cluster: 'seed 3\ncluster 3+4\nnetwork delay=1ms\ndisk sync=0.5..5ms',
+    done: { ChangePeerRegion: 1 },
+    actions: `
+@201/119.678ms     table t1 4
+@520/222.497ms     disk coordinator-1 slow 287
+@520/382.653ms     put t1/0-4 v8 if v7
+@535/595.308ms     disk coordinator-1 sound
+@535/595.308ms     start coordinator-1
+@590/1344.025ms    move t1/0-2 to store-4
+@595/1371.076ms    power-loss store-3 keeps random
+@807/2948.11ms     disk leader of t1/0-3 slow 380
+@936/3305.89ms     lose-disk leader of t1/0-4
+@970/3978.25ms     disk store-1 sound
+@970/3978.25ms     start store-2
+@1036/4173.449ms   start store-3
+@1429/6614.138ms   table t2 1
+@2108/10963.47ms   lose-disk store-1
+@2126/11153.284ms  disk leader of t1/2-1 fail 2
+@2129/11188.128ms  disk leader of t2/2-1 slow 86
+@2919/28702.863ms  finish`,
+  },
+  {
+    name: 'a store deletes its replica although the leader that removed it is gone, and the move was cancelled',
+    cluster: 'seed 700148\ncluster 1+6\nnetwork delay=1ms\ndisk sync=0ms',
+    done: { DeleteReplica: 1 },
+    actions: `
+@48/148.76ms        table t1 5
+@175/243.314ms      delete t1/0-4
+@328/3972.717ms     lose-disk store-6
+@343/4256.16ms      start store-6
+@403/5474.513ms     table t2 5
+@841/11719.051ms    move t2/2-4 to store-3
+@897/11918.32ms     put t2/2-4 v170
+@955/11958.108ms    put t2/2-1 v171 if v152
+@970/11978.65ms     lose-disk leader of t2/2-5
+@1198/14440.726ms   power-loss leader of t2/3-5 keeps none
+@1872/31353.266ms   cancel-changes
+@1955/33634.693ms   finish`,
+  },
+  {
+    name: 'a store that lost its disk during a merge gets the merged region',
+    cluster: 'seed 710194\ncluster 3+4\nnetwork delay=0.2..2ms\ndisk sync=0.5ms',
+    done: { MergeRegion: 1 },
+    actions: `
+@0/135.705ms      schedulers
+@0/135.705ms      transactional-table lists 3
+@0/135.705ms      table t1 1
+@0/681.318ms      put t1/0-5 v4
+@0/724.9ms        move t1/0-3 to store-3
+@0/865.826ms      get t1/0-4
+@0/879.14ms       read lists/4 and lists/2
+@0/1034.903ms     put t1/0-4 v7
+@0/1036.847ms     put t1/0-4 v8 if v7
+@0/2193.736ms    put t1/0-1 v27 if ""
+@0/2248.563ms    put t1/0-4 v29 if v17
+@0/2249.499ms    put t1/0-3 v28
+@0/2266.979ms    put t1/0-2 v32
+@0/3223.432ms    read lists/4 and lists/2
+@0/3274.769ms    transfer t1/0-2 to store-2
+@0/3447.918ms    read lists/6 and lists/6
+@0/5396.047ms    put t1/1-5 v64
+@0/5405.257ms    move t1/1-5 to store-4
+@0/5930.245ms    put t1/1-4 v74
+@0/6021.813ms    append 30 to lists/2 and lists/3 for 8 calls
+@0/6239.765ms    get t1/1-4
+@0/6308.434ms    put t1/1-1 v85
+@0/6350.19ms     power-loss leader of t1/1-2 keeps random
+@0/6409.885ms    read lists/3 and lists/3
+@0/6480.321ms    put t1/1-2 v87
+@0/6480.513ms    put t1/1-2 v86
+@0/6787.728ms    start store-2
+@0/8541.765ms    append 43 to lists/3 and lists/5
+@0/8571.332ms    put t1/2-5 v120
+@0/10844.91ms    kill store-3
+@0/10847.203ms   append 53 to lists/5 and lists/6
+@0/11361.312ms   merge t1/2-2
+@0/11446.279ms   power-loss coordinator-1 keeps random
+@0/11494.061ms   merge lists/6
+@0/11597.41ms    get t1/2-3
+@0/11632.048ms   start coordinator-1
+@0/11632.048ms   start store-3
+@0/11693.614ms   power-loss coordinator-1 keeps random
+@0/11693.614ms   power-loss coordinator-2 keeps none
+@0/11693.614ms   power-loss coordinator-3 keeps random
+@0/11693.614ms   power-loss store-1 keeps random
+@0/12103.973ms   start coordinator-1
+@0/12103.973ms   start coordinator-2
+@0/13585.465ms   lose-disk store-2
+@0/15283.712ms   start store-2
+@0/25253.23ms    finish`,
+  },
+  {
+    name: 'a merged region is dropped after a store has lost its disk, and with it the merge',
+    cluster: 'seed 4\ncluster 3+3\nnetwork delay=0.2..2ms\ndisk sync=0ms',
+    done: { MergeRegion: 1 },
+    actions: `
+@0/132.942ms      schedulers
+@0/132.942ms      table t1 4
+@0/4410.539ms     kill store-3
+@0/11771.385ms    start store-3
+@0/11860.144ms    put t1/2-1 v162
+@0/12015.527ms    split t1/2-3
+@0/14477.933ms   kill leader of t1/3-4
+@0/14845.142ms   merge t1/3-2
+@0/15503.758ms   start store-1
+@0/15965.841ms   transfer t1/3-5 to store-1
+@0/15984.923ms   table t3 2
+@0/18250.238ms   disconnect coordinator-1 from coordinator-2
+@0/18250.238ms   disconnect coordinator-1 from coordinator-3
+@0/20295.208ms   lose-disk leader of t1/5-3
+@0/27218.473ms   drop t1
+@0/29139.355ms   finish`,
+  },
+  {
+    name: 'a region is dropped while a store is down that has split it a moment before',
+    done: { SplitRegion: 1 },
+    actions: `${split}
+@0/5513.4ms kill store-3
+@0/6000ms  drop t
+@0/8000ms  start store-3
+@0/9000ms  finish`,
+  },
+  {
+    name: 'a store loses its disk before the coordinators know of a split',
+    cluster: 'seed 720363\ncluster 3+3\nnetwork delay=0.2ms\ndisk sync=0..0.1ms',
+    done: { SplitRegion: 1 },
+    actions: `
+@330/5850.767ms    power-loss coordinator-1 keeps none
+@632/13438.308ms   table t5 1
+@777/14585.84ms    get t5/3-5
+@780/14633.618ms   put t5/3-3 v216 if v215
+@783/14635.203ms   put t5/3-3 v215 if ""
+@832/14854.111ms   split t5/3-3
+@850/14856.515ms   power-loss coordinator-3 keeps random
+@922/14878.395ms   put t5/3-3 v220
+@924/14878.958ms   put t5/3-3 v219
+@944/14880.32ms    put t5/3-3 v221
+@1039/15502.002ms  start coordinator-1
+@1089/16077.048ms  lose-disk store-2
+@1110/16249.789ms  start store-2
+@1110/32000ms finish`,
+  },
+  {
+    name: 'a store loses its disk after it has frozen a region for a merge',
+    cluster: 'seed 813074\ncluster 1+3\nnetwork delay=0.1ms\ndisk sync=0.1ms',
+    done: { MergeRegion: 1 },
+    actions: `
+@0/102.5ms        clock store-3 0.99
+@0/102.5ms        schedulers
+@0/102.5ms        table t1 4
+@0/634.28ms       split t1/0-3
+@0/1233.26ms      split t1/0-5
+@0/3333.214ms     power-loss coordinator-1 keeps none
+@0/3333.214ms     power-loss store-1 keeps random
+@0/6305.652ms     start coordinator-1
+@0/6305.652ms     start store-1
+@0/13798.636ms    put t1/3-2 v237 if ""
+@0/14353.434ms    split t1/3-4
+@0/15384.091ms    delay coordinator-1 to store-3 2595
+@0/15683.531ms    merge t1/4-1
+@0/18741.01ms     disconnect store-1 from coordinator-1
+@0/18741.01ms     disconnect store-1 from store-3
+@0/18741.01ms     disconnect store-2 from coordinator-1
+@0/18741.01ms     disconnect store-2 from store-3
+@0/21890.87ms     lose-disk leader of t1/6-4
+@0/22189.121ms    reconnect
+@0/23351.338ms    start store-1
+@0/31421.509ms    finish`,
+  },
+]
+
+it.each(scenarios)('$name', async ({ cluster = 'seed 1', actions, done }) => {
+  const report = await replayRun(parseRun(`dingo-lab 1\n${cluster}\n${actions}`))
+  expect(report.violation).toBeUndefined()
+  expect(report.done).toMatchObject(done)
+})
+
+it('a new region that could not start at first, because the disk was full, survives a power loss', async () => {
+  const actions = `${split}
+@0/6700ms  put t/z 2
+@0/7000ms  power-loss store-1 keeps none
+@0/7000ms  power-loss store-2 keeps none
+@0/7000ms  power-loss store-3 keeps none
+@0/9500ms  start store-1
+@0/9500ms  start store-2
+@0/9500ms  start store-3
+@0/16000ms finish`
+  const full = new Set<StoreNode>()
+  const report = await replayRun(parseRun(`dingo-lab 1\nseed 1\n${actions}`), {
+    onOpen: ({ role }) => {
+      if (!(role instanceof StoreNode)) return
+      const { storage } = role.meta
+      const makeDurable = storage.makeDurable.bind(storage)
+      storage.makeDurable = () => {
+        const isNew =
+          role.meta.find(1002) !== undefined && role.storage.engineOf(role.meta.find(1002)!).status(1002) === undefined
+        if (full.size === 3 || full.has(role) || !isNew) return makeDurable()
+        full.add(role)
+        return Promise.reject(new SandboxError('DISK_FULL', 'The disk is full.'))
+      }
+    },
+  })
+  expect(full.size).toBe(3)
+  expect(report.violation).toBeUndefined()
+})

@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest'
+import { verdictNameOf } from '../../../../src-main/tools/lab/common/lab-verdicts'
+import { verdictsEn } from '../../../../src-main/words/lab/verdicts-en'
+import { promiseChecks } from '../../../../src-main/tools/simulation/cluster/promises/promise-checks'
+import type { LoggedRequest } from '../../../../src-main/tools/simulation/cluster/clients/request-log'
+import { parseRun } from '../../../../src-main/tools/simulation/cluster/run-file'
+import type { ClusterReport } from '../../../../src-main/tools/simulation/cluster/simulate-cluster'
+import { replayRun } from '../../../../src-main/tools/simulation/cluster/simulate-cluster'
+import { unsupportedWords } from '../../../renderer/claims/lab/verdict-facts'
+import { coordinatorMutants } from './mutants/coordinator-mutants'
+import { dataMutants } from './mutants/data-mutants'
+import { loadMutants } from './mutants/load-mutants'
+import { movingMutants } from './mutants/moving-mutants'
+import type { ClusterMutant } from './mutants/mutant'
+import { promiseMutants } from './mutants/promise-mutants'
+import { regionMutants } from './mutants/region-mutants'
+import { requestMutants } from './mutants/request-mutants'
+import { transactionMutants } from './mutants/transaction-mutants'
+import { vectorMutants } from './mutants/vector-mutants'
+
+const MAX_SEEDS = 20
+
+const runOf = (actions: string, seed: number) => parseRun(`dingo-lab 1\nseed ${String(seed)}\n${actions}`)
+
+interface Hunt extends ClusterReport {
+  readonly requests: readonly LoggedRequest[]
+}
+
+/** The first run in which a check notices the mutant, or else the last run. */
+async function hunt({ actions, caughtBy, plant: onOpen }: ClusterMutant): Promise<Hunt> {
+  // Otherwise, few mutants would reach the checks that notice the harm.
+  const ignoredChecks = promiseChecks.some((check) => caughtBy.includes(check)) ? [] : promiseChecks
+  for (let seed = 1; ; seed += 1) {
+    let requests: Hunt['requests'] = []
+    const report = await replayRun(runOf(actions, seed), {
+      onOpen,
+      ignoredChecks,
+      onAction: (_action, { workload }) => {
+        requests = workload.log.requests
+      },
+    })
+    if (report.violation !== undefined || seed === MAX_SEEDS) return { ...report, requests }
+  }
+}
+
+describe('the checks of a cluster', () => {
+  const mutants = [
+    ...requestMutants,
+    ...dataMutants,
+    ...regionMutants,
+    ...movingMutants,
+    ...coordinatorMutants,
+    ...transactionMutants,
+    ...loadMutants,
+    ...promiseMutants,
+    ...vectorMutants,
+  ]
+
+  it.each(mutants)('notice that $name', async (mutant) => {
+    const { violation, requests } = await hunt(mutant)
+    expect(violation).toBeDefined()
+    expect(mutant.caughtBy, violation?.message).toContain(violation?.check)
+    const verdict = verdictsEn.broken[verdictNameOf(violation!)]
+    expect(unsupportedWords(verdict, requests), verdict).toEqual([])
+  })
+
+  // Several mutants can share a run.
+  it.each([...new Map(mutants.map((mutant) => [mutant.actions, mutant])).values()])(
+    'find nothing in the same run without the defect that $name',
+    async ({ actions }) => {
+      const { violation } = await replayRun(runOf(actions, 1))
+      expect(violation, actions).toBeUndefined()
+    },
+  )
+})

@@ -1,0 +1,139 @@
+import type { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { Random } from '../../../../src-main/base/env'
+import type { SimulatedClock, Simulation, SimulationEvent } from '../../../../src-main/base/env/simulated'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import type { ConfState } from '../../../../src-main/database/raft/core/model/conf-state'
+import { LEAVE_JOINT } from '../../../../src-main/database/raft/core/model/conf-change'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import { messagesOf } from '../../../../src-main/database/raft/node/heartbeat-batches'
+import { GROUP_START } from '../../../../src-main/database/raft/node/node-recovery'
+import { InProcessNetwork } from '../../../database/raft/support/in-process-transport'
+import type { FaultMix } from './fault-mix'
+import { GroupWatch } from '../../../../src-main/tools/simulation/group-watch'
+import { RunTrace } from '../../../../src-main/tools/simulation/run-trace'
+import type { Seams } from './seams'
+import { SimulatedMember } from './simulated-member'
+
+export interface SimulatedGroupOptions {
+  readonly seed: number
+  readonly mix: FaultMix
+  readonly seams: Seams
+  readonly print: ((line: string) => void) | undefined
+  /** The member's disk has no fault. */
+  readonly onFailure: (member: SimulatedMember, error: SandboxError) => void
+}
+
+/** After a failure or a requested power loss. */
+export const RESTART_DELAY_MS = 100
+
+/** Observed by all checkers. */
+export class SimulatedGroup {
+  readonly trace: RunTrace
+  readonly watch: GroupWatch
+  readonly network: InProcessNetwork
+  readonly members: readonly SimulatedMember[]
+  readonly random: Random
+  readonly #simulation: Simulation
+
+  constructor({ seed, mix, seams, print, onFailure }: SimulatedGroupOptions) {
+    const ids = Array.from({ length: mix.nodes }, (_, position) => position + 1)
+    const simulation = simulatedEnv({
+      seed,
+      diskLatency: mix.diskLatency,
+      trace: (event) => {
+        this.#traceDisk(event)
+      },
+    })
+    this.#simulation = simulation
+    this.random = simulation.random
+    this.trace = new RunTrace(simulation.clock, print)
+    this.watch = new GroupWatch({ start: GROUP_START, describeResult: JSON.stringify, trace: this.trace })
+    this.network = new InProcessNetwork(simulation.clock, simulation.random.fork('network'))
+    this.network.setAllLinks(mix.link)
+    this.network.trace = (event) => {
+      this.trace.message(event)
+      const { kind, from, to, message } = event
+      if (kind !== 'sent') return
+      if (message.kind === 'raft') this.watch.messageSent(from, to, message.message)
+      else if (message.kind === 'heartbeats') {
+        for (const each of messagesOf(from, to, message)) this.watch.messageSent(from, to, each.message)
+      }
+    }
+    const founders: ConfState = { ...NO_MEMBERS, voters: ids.slice(0, mix.founders) }
+    const parts = {
+      network: this.network,
+      watch: this.watch,
+      mix,
+      seams,
+      founders,
+      membersOf: this.membersOf.bind(this),
+    }
+    this.members = ids.map((id) => {
+      const drift = 1 + (2 * this.random.fraction() - 1) * mix.clockDrift
+      const machine = simulation.addNode(String(id), { rate: drift })
+      return new SimulatedMember(id, machine, {
+        ...parts,
+        onFailure: (member, error) => {
+          this.#memberFailed(member, error, onFailure)
+        },
+      })
+    })
+  }
+
+  get clock(): SimulatedClock {
+    return this.#simulation.clock
+  }
+
+  startAll(): void {
+    for (const member of this.members) member.start()
+  }
+
+  /** For one that does not end automatically. */
+  leaveJoint(): void {
+    for (const { working } of this.members) {
+      if (working?.node.isLeader !== true) continue
+      const { votersOutgoing, autoLeave } = working.node.confState
+      if (votersOutgoing.length > 0 && !autoLeave) void working.node.proposeMembershipChange(LEAVE_JOINT)
+    }
+  }
+
+  get currentMembers(): readonly SimulatedMember[] {
+    const leader = this.members.find(({ working }) => working?.node.isLeader === true)?.working?.node
+    return leader === undefined ? [] : this.membersOf(leader.confState)
+  }
+
+  /** One member leads, all others follow it, and all have applied the whole log. */
+  hasConverged(): boolean {
+    const leader = this.members.find(({ working }) => working?.node.isLeader === true)?.working?.node
+    if (leader === undefined || leader.confState.votersOutgoing.length > 0) return false
+    const { applied, term, confState } = leader
+    if (this.watch.group.node(leader.id).log?.lastIndex !== applied.index || applied.term !== term) return false
+    return this.membersOf(confState).every(({ working }) => {
+      if (working === undefined) return false
+      const { node } = working
+      return node.leader === leader.id && node.applied.index === applied.index
+    })
+  }
+
+  /** Includes learners. */
+  membersOf({ voters, learners }: ConfState): readonly SimulatedMember[] {
+    return this.members.filter(({ id }) => voters.includes(id) || learners.includes(id))
+  }
+
+  /** As a supervisor would. The failure is a violation unless the disk had a fault. */
+  #memberFailed(
+    member: SimulatedMember,
+    error: SandboxError,
+    onFailure: (member: SimulatedMember, error: SandboxError) => void,
+  ): void {
+    this.trace.event('failed', member.id, 0)
+    if (!member.hasFaultyDisk) onFailure(member, error)
+    this.clock.setTimer(RESTART_DELAY_MS, () => {
+      member.start()
+    })
+  }
+
+  #traceDisk({ node, event }: SimulationEvent): void {
+    this.trace.disk(node, event)
+  }
+}

@@ -1,0 +1,43 @@
+import { illegal, unknownOutput } from '../../../../src-main/tools/simulation/linearizability/model'
+import type { SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
+import type { ClientOperation } from '../../../../src-main/tools/simulation/linearizability/operation'
+
+const endOf = (operation: ClientOperation<unknown, unknown>) =>
+  operation.outcome === 'known' ? operation.returnedAt : Infinity
+
+/** Whether the order respects real time: no operation comes after one that was called after its return. */
+export function keepsToRealTime(order: ReadonlyArray<ClientOperation<unknown, unknown>>): boolean {
+  return order.every((later, index) => order.slice(0, index).every((earlier) => endOf(later) >= earlier.calledAt))
+}
+
+/** Whether the model gives the recorded answers in this order. */
+export function isExplained<State, Input, Output>(
+  model: SequentialModel<State, Input, Output>,
+  order: ReadonlyArray<ClientOperation<Input, Output>>,
+): boolean {
+  let state = model.init()
+  for (const operation of order) {
+    const output = operation.outcome === 'known' ? operation.output : unknownOutput
+    const next = model.step(state, operation.input, output)
+    if (next === illegal) return false
+    state = next
+  }
+  return true
+}
+
+/**
+ * Implements the definition directly: looks for an order of some operations, including all required ones, that respects
+ * real time and that the model explains. Tries all orders, so use it for a few operations only.
+ */
+export function isLinearizableByDefinition<State, Input, Output>(
+  model: SequentialModel<State, Input, Output>,
+  operations: ReadonlyArray<ClientOperation<Input, Output>>,
+  isRequired: (operation: ClientOperation<Input, Output>) => boolean = ({ outcome }) => outcome === 'known',
+): boolean {
+  const extend = (order: ReadonlyArray<ClientOperation<Input, Output>>): boolean => {
+    if (!keepsToRealTime(order) || !isExplained(model, order)) return false
+    if (operations.every((operation) => order.includes(operation) || !isRequired(operation))) return true
+    return operations.some((operation) => !order.includes(operation) && extend([...order, operation]))
+  }
+  return extend([])
+}

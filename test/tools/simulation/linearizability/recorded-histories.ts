@@ -1,0 +1,99 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { dirname, join, sep } from 'node:path'
+import { performance } from 'node:perf_hooks'
+import { checkHistory } from '../../../../src-main/tools/simulation/linearizability/check'
+import type { LinearizabilityResult } from '../../../../src-main/tools/simulation/linearizability/check'
+import { unknownOutput } from '../../../../src-main/tools/simulation/linearizability/model'
+import type { SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
+import { appendMapModel } from '../../../../src-main/tools/simulation/linearizability/models/append-map'
+import { registerModel } from './models/register'
+import type { ClientOperation } from '../../../../src-main/tools/simulation/linearizability/operation'
+import { parseAppendMapLog } from './append-map-log'
+import { parseJepsenLog } from './jepsen-log'
+
+/** Recorded histories, relative to the project's root. They are not part of the project. */
+export const defaultDirectory = join('..', 'shared', 'conformance', 'linearizability')
+
+const timeLimitMs = 10_000
+
+export interface HistoryReport {
+  /** Relative to the directory, with `/`. */
+  readonly file: string
+  readonly durationMs: number
+  /** Undefined if the verdict matches. */
+  readonly difference: string | undefined
+}
+
+/**
+ * Checks all histories of a directory. `verdicts.tsv` lists each file with its verdict; the folder's name selects the
+ * format. Reports files that are missing on either side.
+ *
+ * @returns undefined if the directory does not exist
+ */
+export function replayDirectory(directory: string): HistoryReport[] | undefined {
+  if (!existsSync(directory)) return undefined
+  const verdicts = readVerdicts(join(directory, 'verdicts.tsv'))
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .map((file) => file.split(sep).join('/'))
+    .filter((file) => file.includes('/') && /\.(log|txt)$/.test(file))
+  return [...new Set([...verdicts.keys(), ...files])]
+    .sort()
+    .map((file) => replayFile(directory, file, verdicts.get(file)))
+}
+
+function readVerdicts(path: string): Map<string, string> {
+  // Without the list, every file counts as missing in it.
+  if (!existsSync(path)) return new Map([['verdicts.tsv', 'present']])
+  const lines = readFileSync(path, 'utf8')
+    .split('\n')
+    .map((line) => line.trim().split('\t'))
+  return new Map(lines.flatMap(([file = '', verdict = '']) => (file === '' ? [] : [[file, verdict]])))
+}
+
+function replayFile(directory: string, file: string, expected: string | undefined): HistoryReport {
+  const startMs = performance.now()
+  const difference = differenceOf(directory, file, expected)
+  return { file, durationMs: performance.now() - startMs, difference }
+}
+
+function differenceOf(directory: string, file: string, expected: string | undefined): string | undefined {
+  if (expected === undefined) return 'missing in verdicts.tsv'
+  try {
+    const text = readFileSync(join(directory, file), 'utf8')
+    switch (dirname(file)) {
+      case 'jepsen':
+        return differenceFrom(expected, registerModel, parseJepsenLog(text))
+      case 'kv':
+        return differenceFrom(expected, appendMapModel, parseAppendMapLog(text))
+      default:
+        return `unknown format: ${dirname(file)}`
+    }
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error)
+  }
+}
+
+function differenceFrom<State, Input, Output>(
+  expected: string,
+  model: SequentialModel<State, Input, Output>,
+  operations: ReadonlyArray<ClientOperation<Input, Output>>,
+): string | undefined {
+  if (operations.length === 0) return 'contains no operation'
+  const time = { limitMs: timeLimitMs, monotonicMs: () => performance.now() }
+  const result = checkHistory(model, operations, { time })
+  if (result.verdict === expected) return undefined
+  return `expected ${expected}, found ${result.verdict}${explain(model, result)}`
+}
+
+/** Describes the first partition that is not linearizable. */
+function explain<State, Input, Output>(
+  model: SequentialModel<State, Input, Output>,
+  result: LinearizabilityResult<Input, Output>,
+): string {
+  const failed = result.partitions.find(({ verdict }) => verdict === 'not-linearizable')
+  if (failed?.verdict !== 'not-linearizable') return ''
+  const { blocked, linearization, operations } = failed
+  const output = blocked.outcome === 'known' ? blocked.output : unknownOutput
+  const placed = `${String(linearization.length)} of ${String(operations.length)} operations`
+  return `: after ${placed}, client ${blocked.client} has ${model.describeOperation(blocked.input, output)}`
+}

@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest'
+import { findWrongAnswer } from '../../../../src-main/tools/own-raft/checks/request-watch'
+import { checkHistory, SearchReserve } from '../../../../src-main/tools/simulation/linearizability/check'
+import { appendMapModel } from '../../../../src-main/tools/simulation/linearizability/models/append-map'
+
+const MEMORY_BYTES = 200_000
+
+/** Overlapping puts, then a read that returns two of their values, which is impossible. */
+function impossibleRead(key: string, puts: number) {
+  const write = { outcome: 'known', output: true, calledAt: 1, returnedAt: 2 } as const
+  const read = { outcome: 'known', output: '<0><1>', calledAt: 3, returnedAt: 4 } as const
+  return [
+    ...Array.from({ length: puts }, (_, id) => {
+      return { ...write, client: String(id), input: { kind: 'put', key, value: `<${String(id)}>` } as const }
+    }),
+    { ...read, client: String(puts), input: { kind: 'get', key, value: '' } as const },
+  ]
+}
+
+/** The number of steps of the model for this many hard keys, and the verdict of an easy key after them. */
+function checkKeys(count: number) {
+  let steps = 0
+  const step: typeof appendMapModel.step = (state, input, output) => {
+    steps += 1
+    return appendMapModel.step(state, input, output)
+  }
+  const hard = Array.from({ length: count }, (_, key) => impossibleRead(String(key), 22)).flat()
+  const history = [...hard, ...impossibleRead('easy', 3)]
+  const { partitions } = checkHistory({ ...appendMapModel, step }, history, { memoryBytes: MEMORY_BYTES })
+  return { steps, last: partitions.at(-1)?.verdict }
+}
+
+it('does not give each of many hard keys the whole budget, and still judges an easy key after them', () => {
+  const many = checkKeys(40)
+  expect(many.steps).toBeLessThan(10 * checkKeys(1).steps)
+  expect(many.last).toBe('not-linearizable')
+})
+
+it('shares a reserve between the checks of a log or a run of a Raft', () => {
+  const requests = impossibleRead('x', 22).map(({ client, input, calledAt, returnedAt, output }) => ({
+    command: { id: Number(client), op: input.kind, key: input.key, value: input.value },
+    node: 'S1',
+    askedAt: calledAt,
+    answer: { at: returnedAt, node: 'S1', isRefusal: false, value: String(output) },
+  }))
+  const reserve = new SearchReserve(MEMORY_BYTES / 2)
+  findWrongAnswer(requests, { memoryBytes: MEMORY_BYTES, reserve })
+  expect(reserve.leftBytes).toBe(0)
+})

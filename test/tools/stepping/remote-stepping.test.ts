@@ -1,0 +1,131 @@
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { AddressMap } from '../../../src-main/database/rpc/address-map'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { StepService } from '../../../src-main/database/rpc/generated/sandbox/step_pb'
+import { grpcTransport } from '../../../src-main/database/rpc/grpc/grpc-transport'
+import type { RemoteStepping } from '../../../src-main/tools/stepping/remote-stepping'
+import { openRemoteStepping } from '../../../src-main/tools/stepping/remote-stepping'
+import { RealCluster, until } from '../../database/cluster/real-cluster'
+import { keyOf, putJson } from '../../support/raft-region'
+import { SteppedCluster } from '../../support/stepped-cluster'
+import { newBreakpoint } from '../../database/tracing/tracing-harness'
+import { STEP_PROTOCOL } from '../../../src-main/database/cluster/node/step/step-service'
+
+let cluster: SteppedCluster
+beforeEach(async () => {
+  cluster = await SteppedCluster.withRegion()
+})
+
+const describeKey = (key: Uint8Array) => Promise.resolve(new TextDecoder().decode(key))
+const transport = () => cluster.simulated.network.transport('another program')
+
+function openRemote(): Promise<RemoteStepping> {
+  const { env, host } = cluster
+  const { coordinators } = host.addresses()
+  return cluster.run(openRemoteStepping(env, transport(), { coordinators, nodes: host.nodes(), describeKey }))
+}
+
+it('sends no secret of this account to a node that announces the address of one of its nodes', async () => {
+  const find = vi.fn(() => Promise.resolve(undefined))
+  const { coordinators, stores } = cluster.host.addresses()
+  const nodes = [{ nodeId: 1, name: 'store-1', serverAddress: '10.0.0.1:20001' }]
+  const addressMap = new AddressMap([{ from: '10.0.0.1:20001', to: stores[0] ?? '' }])
+  const env = { ...cluster.env, secrets: { create: vi.fn(), find } }
+  const remote = await cluster.run(
+    openRemoteStepping(env, transport(), { coordinators, nodes, addressMap, describeKey }),
+  )
+  expect(find.mock.calls).toEqual([[stores[0]]])
+  await cluster.run(remote.close())
+})
+
+function openStream() {
+  const [address = ''] = cluster.host.addresses().stores
+  return transport().openStream(address, StepService.method.control, 1 << 20)
+}
+
+describe('tracing through StepService', () => {
+  it('traces and pauses a request of another program over gRPC, with its data', async () => {
+    const real = new RealCluster({ isolation: 'inline', engine: 'memory', topology: { coordinators: 1, stores: 1 } })
+    try {
+      await real.start()
+      await real.createRegion()
+      const { env, host } = real
+      const { coordinators } = host.addresses()
+      const remote = await openRemoteStepping(env, grpcTransport, { coordinators, nodes: host.nodes(), describeKey })
+      const { controller } = remote.stepping
+      controller.watch()
+      await controller.addBreakpoint(newBreakpoint({ stage: 'raftNode.commit' }))
+      const request = { operation: 'KvPut' as const, json: putJson('remote', 'value of it') }
+      const { traceId } = await controller.run(request, { step: false })
+      await until(() => controller.state.pauses.length > 0)
+      const [pause] = controller.state.pauses
+      expect(pause).toMatchObject({ stage: 'raftNode.commit', traceId })
+      expect(controller.state.isFrozen).toBe(true)
+      await controller.step(pause?.pauseId ?? '', 'continue')
+      await until(() => controller.trace(traceId).summary.state === 'done')
+      const record = () => controller.trace(traceId).stages.find(({ stage }) => stage === 'log.record')
+      await until(() => (record()?.endedAtMs ?? 0) > 0)
+      const data = [...(record()?.before ?? []), ...(record()?.after ?? [])]
+      expect(data.some(({ bytes }) => Buffer.from(bytes).includes('value of it'))).toBe(true)
+      await remote.close()
+    } finally {
+      await real.remove()
+    }
+  })
+
+  it('accepts one remote client at a time', async () => {
+    await openRemote()
+    await expect(openRemote()).rejects.toMatchObject({ code: 'TRACING_BUSY' })
+  })
+
+  it('refuses a remote client while the program of the nodes pauses requests, and returns control afterwards', async () => {
+    const { breakpointId } = await cluster.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
+    await expect(openRemote()).rejects.toMatchObject({ code: 'TRACING_BUSY', details: { by: 'host' } })
+    await cluster.controller.removeBreakpoint(breakpointId)
+    const remote = await openRemote()
+    await cluster.controller.addBreakpoint(newBreakpoint({ stage: 'service.respond' }))
+    await cluster.run(remote.close())
+    const traceId = await cluster.tracePut('back', '1')
+    expect((await cluster.nextPause(traceId)).stage).toBe('service.respond')
+  })
+
+  it('resumes paused requests when the stream ends', async () => {
+    const { stepping, close } = await openRemote()
+    stepping.controller.watch()
+    await cluster.run(stepping.controller.addBreakpoint(newBreakpoint({ stage: 'rawEngine.write' })))
+    const put = cluster.client.kv.put(keyOf('held'), new TextEncoder().encode('1'))
+    await cluster.until(() => stepping.controller.state.pauses.length > 0)
+    await cluster.run(close())
+    await cluster.run(put)
+    expect(await cluster.get('held')).toBe('1')
+  })
+
+  it('accepts another client when the connection of the first one breaks', async () => {
+    const stream = openStream()
+    let isWelcome = false
+    stream.listen({ frame: () => (isWelcome = true), ended: () => undefined })
+    // The handshake: field 1.
+    stream.write(Uint8Array.of(0x08, STEP_PROTOCOL))
+    await cluster.until(() => isWelcome)
+    await expect(openRemote()).rejects.toMatchObject({ code: 'TRACING_BUSY' })
+    // As when the client is killed.
+    stream.close(new SandboxError('CANCELLED', 'The program is gone.'))
+    await cluster.simulated.simulation.clock.advance(10)
+    await openRemote()
+  })
+
+  it('rejects invalid commands, and continues to serve other clients', async () => {
+    const stream = openStream()
+    const frames: string[] = []
+    let isOver = false
+    stream.listen({
+      frame: (bytes) => frames.push(Buffer.from(bytes).toString()),
+      ended: () => (isOver = true),
+    })
+    const json = '{"kind":"configure"}'
+    stream.write(Uint8Array.of(0x12, json.length + 4, 0x08, 0x01, 0x12, json.length, ...Buffer.from(json)))
+    await cluster.until(() => isOver)
+    expect(frames.join()).toContain('The field \\"breakpoints\\" of the tracing command is missing')
+    await openRemote()
+  })
+})

@@ -1,0 +1,30 @@
+import { spawn } from 'node:child_process'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { processEngineModule } from '../../../src-main/database/raw-engines/process/process-engine-module'
+import { startedProcesses } from '../../../src-main/base/env/real'
+import { fromPs } from '../../../src-main/base/env/real/processes/started-processes'
+import { runOn, testedModule } from './support/run-on'
+import { english } from '../../../src-main/words/text'
+
+const code = join(import.meta.dirname, 'leaking-engine.mjs')
+
+it.runIf(process.platform === 'linux')('finds the leaks of an engine that is an executable', async () => {
+  const engine = await testedModule(processEngineModule([process.execPath, code]))
+  const { findings } = await runOn({ ...engine, usesDisk: false }, 'resources', [1], { isExecutable: true })
+  expect(findings.map(({ title }) => english(title))).toEqual([
+    expect.stringContaining('The number of open files grows'),
+    expect.stringContaining('The engine needs more and more memory'),
+  ])
+})
+
+it.skipIf(process.platform === 'win32')('measures the processes that this one has started', async () => {
+  const child = spawn(process.execPath, ['-e', 'globalThis.kept = Buffer.alloc(1e8, 1); setInterval(() => {}, 1e6)'])
+  try {
+    for (const measure of [startedProcesses, fromPs]) {
+      await expect.poll(async () => (await measure())?.memoryBytes).toBeGreaterThan(1e8)
+    }
+  } finally {
+    child.kill('SIGKILL')
+  }
+})

@@ -1,0 +1,119 @@
+import { readFile } from 'node:fs/promises'
+import { describe, expect, it } from 'vitest'
+import { findingText, saveFinding } from '../../../src-main/app/cli/engine/findings'
+import type { EngineModule } from '../../../src-main/database/raw-engines/module/storage-engine'
+import { parseOperations } from '../../../src-main/database/raw-engines/operations/operation-text'
+import type { RawEngine } from '../../../src-main/database/raw-engines/raw-engine'
+import { explainFinding } from '../../../src-main/tools/workbench/common/finding-steps'
+import { english } from '../../../src-main/words/text'
+import { fileTask } from '../../../src-main/tools/workbench/finding-file'
+import { replay } from '../../../src-main/tools/workbench/replay/replay'
+import type { TaskContext } from '../../../src-main/tools/workbench/task'
+import type { Finding } from '../../../src-main/tools/workbench/run-events'
+import type { TestedEngine } from '../../../src-main/tools/workbench/runs/run'
+import { runOn, testedMemoryEngine, testedModule } from './support/run-on'
+
+/** The example engine after one change of its code. */
+async function changedExample(before: string, after: string): Promise<TestedEngine> {
+  const code = (await readFile('resources/engines/my-engine.mjs', 'utf8')).replace(before, after)
+  const address = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`
+  return testedModule(((await import(address)) as { default: EngineModule }).default)
+}
+
+const printed = (findings: readonly Finding[]) =>
+  findings.flatMap((finding) => findingText(finding).split('\n')).flatMap((line) => line.trim() || [])
+
+describe('an engine that saves on sync only if the batch has a put', () => {
+  const engine = () => changedExample('if (sync) await', "if (sync && batch.some(({ kind }) => kind === 'put')) await")
+
+  it('breaks a rule with operations, and with figures that have names', async () => {
+    const rule = 'figures: has its data on disk after a flush'
+    expect(printed((await runOn(await engine(), 'conformance', [], { rule })).findings)).toEqual([
+      rule,
+      'open',
+      "put default 'a' '1'",
+      'flush',
+      'read its properties',
+      'expected more than 0 bytes on disk',
+      'got      0 bytes on disk',
+    ])
+  })
+
+  it('saves the steps of a broken rule as comments, so that a replay still repeats the rule', async () => {
+    const rule = 'figures: has its data on disk after a flush'
+    const { findings } = await runOn(await engine(), 'conformance', [], { rule })
+    let saved = ''
+    const createFile = async (_path: string, bytes: Uint8Array) => void (saved = new TextDecoder().decode(bytes))
+    const ignore = async () => undefined
+    await saveFinding({ createFile, replaceFile: ignore, replaceFolder: ignore }, 'conformance', findings[0]!, String)
+    expect(saved).toContain("#   open\n#   put default 'a' '1'\n#   flush\n")
+    expect(fileTask(saved).run).toMatchObject({ kind: 'repeat', rule, operations: undefined })
+  })
+
+  it('loses a row in a replay that kills it, as in the test that has found that', async () => {
+    const findings: Finding[] = []
+    const list = parseOperations("# dingo-sandbox operations 1\nput default 'a' 'x'\nsync\nkill\nget default 'a'")
+    const context: Partial<TaskContext> = {
+      engine: await engine(),
+      doing: () => undefined,
+      progress: () => undefined,
+      report: (finding) => void findings.push(finding),
+    }
+    await replay(list, false)(context as TaskContext)
+    expect(findings).toMatchObject([{ expected: "'x'", actual: 'nothing' }])
+  })
+
+  it.each([1, 2])('needs only one power loss to lose data, with seed %i', async (seed) => {
+    const { findings } = await runOn(await engine(), 'power-loss', [seed], { tickMs: 1 })
+    expect(findings[0]?.shortened?.left).toBeGreaterThan(0)
+    expect(printed(findings).filter((line) => /power was lost|was stopped/.test(line))).toHaveLength(1)
+  })
+})
+
+it('lists a second power loss, and the writes before it, in the order in which they happened', async () => {
+  const engine = await changedExample(
+    'if (sync) await',
+    'if (sync && !batch.some(({ key }) => key?.[1] === 0x32)) await',
+  )
+  const operations = parseOperations("# dingo-sandbox operations 1\nput default 'a' 'x'; sync")
+  const { findings } = await runOn(engine, 'power-loss', [1], { operations })
+  expect(printed(findings).slice(1, 10)).toEqual([
+    "put default 'a' 'x'; sync",
+    expect.stringMatching(/^The (?:power was lost|engine was stopped)/),
+    'open',
+    "put default 'a1' '1'*300",
+    "put default 'a2' '2'*600; sync",
+    "put default 'a3' '3'*900",
+    'The power was lost again',
+    'open, and read all rows',
+    expect.stringMatching(/^expected /),
+  ])
+})
+
+describe('the rules of conformance', () => {
+  async function brokenBy(change: (engine: RawEngine) => void): Promise<readonly Finding[]> {
+    const sound = await testedMemoryEngine()
+    const open: TestedEngine['open'] = async (options) => {
+      const engine = await sound.open(options)
+      change(engine)
+      return engine
+    }
+    return (await runOn({ ...sound, open }, 'conformance', [])).findings
+  }
+
+  it.each<[string, (engine: RawEngine) => void]>([
+    ['ignores writes', (engine) => (engine.write = () => Promise.resolve())],
+    ['refuses writes', (engine) => (engine.write = () => Promise.reject(new Error('No.')))],
+  ])('have a few operations, and two different answers in plain words, if an engine %s', async (_name, change) => {
+    const findings = await brokenBy(change)
+    expect(findings.length).toBeGreaterThan(40)
+    for (const finding of findings) {
+      const { steps, expected = '', actual = '' } = explainFinding(finding)
+      const said = findingText(finding)
+      expect(steps.length, said).toBeGreaterThan(1)
+      expect(steps.length, said).toBeLessThanOrEqual(14)
+      expect(english(expected), said).not.toBe(english(actual))
+      expect(`${english(expected)}\n${english(actual)}`, said).not.toMatch(/^\d*$|to be|promise|undefined|\[object/m)
+    }
+  })
+})

@@ -1,0 +1,87 @@
+import { expect, it } from 'vitest'
+import { copyBytes } from '../../../src-main/base/bytes/bytes'
+import { english } from '../../../src-main/words/text'
+import type { EngineModule, StorageEngine } from '../../../src-main/database/raw-engines/module/storage-engine'
+import { entriesOf, SortedTree } from '../../../src-main/database/raw-engines/memory/sorted-tree'
+import { runOn, testedModule } from './support/run-on'
+
+const RECORD_BYTES = 20
+
+/**
+ * Appends all changes to a file, and begins a new one when enough of it is garbage. Has no method `compact`, and forgets all
+ * data when it closes.
+ *
+ * @param garbageIn bytes that a change of a value with this length wastes
+ */
+const logWithout = (garbageIn: (bytes: number) => number, mostGarbage = 256 * 1024): EngineModule => ({
+  name: 'log',
+  async open({ directory, columnFamilies, disk }) {
+    const data = new Map(columnFamilies.map((name) => [name, new SortedTree()]))
+    for (const { name } of await disk.list(directory)) await disk.remove(`${directory}/${name}`)
+    let [files, end, garbage] = [0, 0, 0]
+    const create = () => disk.open(`${directory}/log-${String((files += 1))}`, { mode: 'create' })
+    let file = await create()
+    const treeOf = (name: string) => data.get(name) as SortedTree
+    const engine: StorageEngine = {
+      capabilities: { syncWrites: false },
+      get: (family, key) => Promise.resolve(treeOf(family).get(key)?.slice()),
+      async write(batch) {
+        for (const change of batch) {
+          if (change.kind === 'delete-range') throw new Error('Ranges are resolved.')
+          const tree = treeOf(change.columnFamily)
+          garbage += garbageIn(tree.get(change.key)?.length ?? 0)
+          const value = change.kind === 'put' ? change.value : new Uint8Array()
+          if (change.kind === 'put') tree.put(copyBytes(change.key), copyBytes(value))
+          else tree.delete(change.key)
+          end += RECORD_BYTES + value.length
+        }
+        // Nothing reads the files, so they need only their size.
+        await file.truncate(end)
+        if (garbage < mostGarbage) return
+        const old = file
+        file = await create()
+        ;[end, garbage] = [0, 0]
+        await old.close()
+        await disk.remove(old.path)
+      },
+      scan: ({ columnFamily, start, end: last, reverse, limit }) => {
+        const entries = [...entriesOf(treeOf(columnFamily).freeze(), { start, end: last }, reverse)].slice(0, limit)
+        return Promise.resolve(entries.map(({ key, value }) => ({ key: copyBytes(key), value: copyBytes(value) })))
+      },
+      close: () => file.close(),
+    }
+    return engine
+  },
+})
+
+it.each([
+  ['counts all garbage', (bytes: number) => RECORD_BYTES + bytes, []],
+  ['counts only the bytes of values', (bytes: number) => bytes, ['does not free the space of empty values']],
+  ['counts nothing', () => 0, ['does not free the space of overwritten values']],
+])('judges an engine without `compact` that %s', async (_, garbageIn, expected) => {
+  const engine = await testedModule(logWithout(garbageIn))
+  const { findings } = await runOn(engine, 'resources', [1], { measuresMemory: false })
+  expect(findings.map(({ title }) => english(title))).toEqual(expected.map((part) => expect.stringContaining(part)))
+})
+
+it.each([
+  ['accepts an executable whose compaction leaves a log of limited size', 20 * 1024 * 1024, []],
+  ['finds a log that grows despite compactions', Infinity, ['Compaction does not free the space']],
+])('%s', async (_, logBytes, expected) => {
+  const log = logWithout((bytes) => (bytes > 0 ? bytes : RECORD_BYTES), logBytes)
+  const compacting: EngineModule = {
+    name: 'keeps its log',
+    async open(options) {
+      const engine = (await log.open(options)) as StorageEngine
+      const table = await options.disk.open(`${options.directory}/table`, { mode: 'create' })
+      const close = async () => {
+        await table.close()
+        await engine.close()
+      }
+      return { ...engine, compact: () => table.write(0, Uint8Array.of(1)), close }
+    },
+  }
+  const engine = await testedModule(compacting)
+  const { findings } = await runOn(engine, 'resources', [1], { measuresMemory: false, isExecutable: true })
+  expect(findings.map(({ title }) => english(title))).toEqual(expected.map((part) => expect.stringContaining(part)))
+})

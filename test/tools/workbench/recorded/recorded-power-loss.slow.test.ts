@@ -1,0 +1,114 @@
+import { spawnSync } from 'node:child_process'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import type { RawEngineSpec } from '../../../../src-main/database/cluster/engines/user-engine'
+import type { FileSystem } from '../../../../src-main/base/env/common/file-systems'
+import type { EngineRunner } from '../../../../src-main/tools/workbench/process/run-engine-work'
+import { straceProblem } from '../../../../src-main/tools/workbench/recording/strace-problem'
+import type { RunResult } from '../../../../src-main/tools/workbench/run-events'
+import { engineProcesses } from '../../../support/engine-processes'
+import { english } from '../../../../src-main/words/text'
+
+/** A wrapper, such as that of pyenv, would take most of the time. */
+const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim()
+
+const operations = `# dingo-sandbox operations 1
+put default 'a' '1'; sync
+reopen
+put default 'a' '2'
+`
+
+let processes: EngineRunner
+beforeAll(async () => {
+  processes = await engineProcesses()
+})
+
+const moduleAt = (name: string, defect = ''): RawEngineSpec => ({
+  module: join(import.meta.dirname, name),
+  settings: { python, ...(defect !== '' && { defect }) },
+})
+
+const lose = (engine: RawEngineSpec, fileSystem?: FileSystem): Promise<RunResult> =>
+  processes.runEngine({
+    engine,
+    run: { kind: 'repeat', run: 'power-loss', operations, rule: undefined },
+    fileSystem,
+    seed: 1,
+    timeMs: 0,
+    onEvent: () => undefined,
+  })
+
+describe('power losses of an engine that accesses its files directly', () => {
+  beforeEach(async (context) => {
+    const problem = await straceProblem()
+    if (problem !== undefined) context.skip(english(problem))
+    if (!python) context.skip('there is no python3')
+  })
+
+  it.each([
+    ['log-engine.mjs', 'the log is not synced'],
+    ['log-engine.mjs', 'the rename comes before the sync'],
+    ['level-binding.mjs', 'sync is ignored'],
+  ])('show a defect of %s: %s', async (engine, defect) => {
+    const { findings } = await lose(moduleAt(engine, defect))
+    expect(findings).toHaveLength(1)
+    expect(findings[0]?.details?.map(english).join('\n')).toMatch(/The power was lost .*\nNot yet synced: \/engine\//)
+  })
+
+  it('name the system calls that were lost, and keep the files that the engine then found', async () => {
+    const [finding] = (await lose(moduleAt('log-engine.mjs', 'the log is not synced'))).findings
+    const lost = finding?.remains?.calls.filter(({ fate }) => fate === 'lost').map(({ call }) => call)
+    expect(lost).toContainEqual(expect.stringMatching(/^write\("log[^"]*", length=\d+, offset=0\)$/))
+    expect(finding?.remains?.files).toContainEqual({ path: expect.stringMatching(/^log/) as string, bytes: 0 })
+  })
+
+  it('blame a directory that is not synced only on the strict file system, and name the missing fsync', async () => {
+    const engine = moduleAt('log-engine.mjs', 'the directory is not synced')
+    expect((await lose(engine)).findings).toEqual([])
+    const { findings } = await lose(engine, 'strict')
+    expect(findings).toHaveLength(1)
+    expect(findings[0]?.details?.map(english).join('\n')).toMatch(
+      /Not yet synced: \/engine\/.*\nThis needs --file-system strict.*\nMissing: fsync of the directory \/engine\/data,/,
+    )
+  })
+
+  it('show a defect of a recovery that another power loss interrupts', async () => {
+    const { findings } = await lose(moduleAt('log-engine.mjs', 'recovery removes the old files first'))
+    expect(findings).toHaveLength(1)
+    expect(findings[0]?.details?.map(english).join('\n')).toContain('during the recovery')
+  })
+
+  it.each<[string, RawEngineSpec]>([
+    ...['log-engine.mjs', 'level-binding.mjs', 'classic-level.mjs'].map((name): [string, RawEngineSpec] => [
+      name,
+      moduleAt(name),
+    ]),
+    ['rocksdb', 'rocksdb'],
+  ])('show no defect of %s', async (_, engine) => {
+    const { findings, checks, notes, skipped } = await lose(engine)
+    expect({ findings, skipped }).toEqual({ findings: [] })
+    expect(checks).toBeGreaterThan(0)
+    expect(notes.map(english)).toEqual([expect.stringMatching(/^Tried [\d,]+ of [\d,]+ power losses\.$/)])
+  })
+
+  it('show no defect of level after random operations', async () => {
+    const observed = await processes.observeEngine({ engine: 'level', onEvent: () => undefined })
+    const work = { engine: 'level', observed, run: 'power-loss', seed: 1, timeMs: 0, onEvent: () => undefined } as const
+    expect(await processes.runEngine(work)).toMatchObject({ findings: [], skipped: undefined })
+  })
+})
+
+describe('without strace', () => {
+  it('the run is skipped, and says what to install', async () => {
+    const path = process.env['PATH']
+    process.env['PATH'] = tmpdir()
+    try {
+      expect(english((await lose('level')).skipped ?? '')).toMatch(
+        process.platform === 'linux' ? /apt-get install strace/ : /Linux/,
+      )
+    } finally {
+      process.env['PATH'] = path
+    }
+  })
+})

@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest'
+import { parseOperations } from '../../../../src-main/database/raw-engines/operations/operation-text'
+import { explainFinding } from '../../../../src-main/tools/workbench/common/finding-steps'
+import { english } from '../../../../src-main/words/text'
+import type { RunName } from '../../../../src-main/tools/workbench/run-events'
+import { createTranslator } from '../../../support/translator'
+import { textWords } from '../../../../src-renderer/services/text-words'
+import { plantedDefects } from '../planted/defects'
+import { lsmEngine } from '../planted/lsm-engine'
+import { runOn, testedModule } from './run-on'
+
+const chinese = createTranslator('zh-CN').global.t
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+/** Tried first, to save time. After a change of the random operations, others may show the defect. */
+const firstSeeds: Partial<Readonly<Record<string, number>>> = {
+  'the length of a value has 24 bits': 2,
+  'an empty synchronous write is ignored': 7,
+  'the log is removed before the manifest is durable': 6,
+  'a torn log leaves half a batch': 7,
+  'flush resolves too early': 9,
+  'writes continue after a failed sync': 3,
+  'compaction loses what is flushed meanwhile': 3,
+}
+
+/**
+ * Adds a test for each planted defect that one of these runs must find.
+ *
+ * @param tickMs of the clock: more give fewer attempts to shorten the operations
+ * @returns how many operations each finding needs, when the tests have run
+ */
+export function refuseDefects(runs: readonly RunName[], tickMs: number): readonly number[] {
+  const operationsLeft: number[] = []
+  const defects = Object.entries(plantedDefects).filter(([, run]) => runs.includes(run))
+
+  describe('a raw engine with a planted defect', () => {
+    it.each(defects)('is refused: %s (%s)', async (defect, run) => {
+      const engine = await testedModule(lsmEngine, { defect })
+      const measuresMemory = defect === 'flushed entries stay in memory'
+      const { findings } = await runOn(engine, run, [firstSeeds[defect] ?? 1, ...SEEDS], { tickMs, measuresMemory })
+      expect(findings).not.toEqual([])
+      for (const finding of findings) {
+        const { steps, expected, actual } = explainFinding(finding)
+        expect([expected, actual]).not.toContain(undefined)
+        // The operations alone do not show what a fault or many rounds have done.
+        if (['power-loss', 'disk-faults', 'corruption', 'resources'].includes(run))
+          expect(steps.length).toBeGreaterThan(1)
+      }
+      for (const { operations, seed = 0, title, rule } of findings) {
+        const isOwnMessage = english(title).startsWith('“')
+        if (rule === undefined && !isOwnMessage) expect(textWords(chinese, title)).toMatch(/\p{Script=Han}/u)
+        if (operations === undefined) continue
+        const list = parseOperations(operations)
+        operationsLeft.push(list.operations.length)
+        if (run === 'concurrency') {
+          expect(operations).toContain(`\n${english(title).replace(/^.*?: /, '')}  # wrong answer\n`)
+        }
+        // As `engine replay` does with the saved file.
+        expect((await runOn(engine, run, [seed], { operations: list })).findings).toMatchObject([{ title }])
+      }
+    })
+  })
+  return operationsLeft
+}

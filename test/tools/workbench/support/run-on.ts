@@ -1,0 +1,127 @@
+import type { OperationList } from '../../../../src-main/database/raw-engines/operations/operation'
+import type { FileSystem } from '../../../../src-main/base/env/common/file-systems'
+import type { TextValue } from '../../../../src-main/words/text'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { EngineModule } from '../../../../src-main/database/raw-engines/module/storage-engine'
+import { openModuleEngine } from '../../../../src-main/database/raw-engines/module/open-module-engine'
+import { RawMemEngine } from '../../../../src-main/database/raw-engines/memory/raw-mem-engine'
+import { RealClock } from '../../../../src-main/base/env'
+import { RealDisk } from '../../../../src-main/base/env/real'
+import { memoryUsage } from '../../../../src-main/base/env/real/memory-usage'
+import type { Finding, RunName } from '../../../../src-main/tools/workbench/run-events'
+import { observeEngine } from '../../../../src-main/tools/workbench/observe-engine'
+import { runs } from '../../../../src-main/tools/workbench/runs/all-runs'
+import { resourcesRun } from '../../../../src-main/tools/workbench/runs/resources'
+import { explainingStrict } from '../../../../src-main/tools/workbench/runs/strict-findings'
+import type { TestedEngine } from '../../../../src-main/tools/workbench/runs/run'
+
+const machineDisk = new RealDisk()
+
+/** Its time passes with each look at it, so that a busy machine has time for as many attempts as any other. */
+export class CountingClock extends RealClock {
+  readonly #tickMs: number
+  #nowMs = 0
+
+  constructor(tickMs: number) {
+    super()
+    this.#tickMs = tickMs
+  }
+
+  override monotonicMs(): number {
+    this.#nowMs += this.#tickMs
+    return this.#nowMs
+  }
+}
+
+export const testedModule = (
+  module: EngineModule,
+  settings: Readonly<Record<string, string>> = {},
+): Promise<TestedEngine> =>
+  observeEngine(
+    ({ disk = machineDisk, ...options }) => openModuleEngine(module, { ...options, disk, settings }),
+    '/observed',
+  )
+
+export const testedMemoryEngine = (writeAheadLog = false): Promise<TestedEngine> =>
+  observeEngine(
+    ({ directory, disk = machineDisk, columnFamilies }) =>
+      RawMemEngine.open({ columnFamilies, storage: { disk, directory, writeAheadLog } }),
+    '/observed',
+  )
+
+/** In this process. */
+export async function runOn(
+  engine: TestedEngine,
+  name: RunName,
+  seeds: Iterable<number>,
+  {
+    operations,
+    rule,
+    fileSystem = 'ext4',
+    isExecutable = false,
+    limitMs,
+    isShortening = false,
+    isThorough = false,
+    tickMs = 500,
+    measuresMemory = true,
+  }: {
+    operations?: OperationList
+    rule?: string
+    fileSystem?: FileSystem
+    isExecutable?: boolean
+    limitMs?: number
+    isShortening?: boolean
+    isThorough?: boolean
+    /** Of the clock. There are 10 s for attempts to shorten the operations, and each looks at the clock. */
+    tickMs?: number
+    /** In the run `resources`; a browser does not. It takes seconds to collect the garbage of a process that tests share. */
+    measuresMemory?: boolean
+  } = {},
+): Promise<{
+  readonly findings: readonly Finding[]
+  readonly checks: number
+  readonly notes: readonly TextValue[]
+  readonly skipped: TextValue | undefined
+}> {
+  const findings: Finding[] = []
+  const noted = new Map<string, TextValue>()
+  const directory = (await mkdtemp(join(tmpdir(), 'workbench-'))).replaceAll('\\', '/')
+  try {
+    const clock = new CountingClock(tickMs)
+    const run = name === 'resources' && !measuresMemory ? resourcesRun(undefined) : runs[name]
+    const outcome = await explainingStrict(run)({
+      engine,
+      isExecutable,
+      fileSystem,
+      env: { clock, disk: machineDisk, memory: memoryUsage },
+      stopwatch: clock,
+      seeds: () => seeds,
+      remainingMs: () => Infinity,
+      limitMs,
+      isShortening,
+      isThorough,
+      operations,
+      rule,
+      record: () => Promise.reject(new Error('These engines are tested on simulated disks.')),
+      trace: () => {
+        throw new Error('These engines are tested on simulated disks.')
+      },
+      directory: () => mkdtemp(`${directory}/`),
+      doing: () => undefined,
+      progress: () => undefined,
+      note: (note) => {
+        if (!noted.has(note.id)) noted.set(note.id, note)
+      },
+      report: (finding) => {
+        findings.push(finding)
+      },
+    })
+    if ('skipped' in outcome) return { findings, checks: 0, notes: [], skipped: outcome.skipped }
+    const { checks, notes = [] } = outcome
+    return { findings, checks, notes: [...notes, ...noted.values()], skipped: undefined }
+  } finally {
+    await rm(directory, { recursive: true })
+  }
+}
