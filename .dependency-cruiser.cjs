@@ -150,7 +150,14 @@ module.exports = {
   forbidden: [
     ...tableRules,
     ...orderRules('src-main', groups),
-    ...orderRules('src-renderer', ['ui', 'services', 'screens', 'shell']),
+    ...orderRules('src-renderer', ['ui', 'services', 'parts', 'screens', 'shell']),
+    {
+      name: 'screens-do-not-import-each-other',
+      severity: 'error',
+      comment: 'Move what several screens share to parts/',
+      from: { path: '^src-renderer/screens/([^/]+)/' },
+      to: { path: '^src-renderer/screens/', pathNot: '^src-renderer/screens/$1/' },
+    },
     {
       name: 'pure-layers-get-no-env',
       severity: 'error',
@@ -197,7 +204,10 @@ module.exports = {
       name: 'only-two-files-of-the-page-start-workers',
       severity: 'error',
       comment: 'All other code reaches the program through the API',
-      from: { path: '^src-renderer/', pathNot: '^src-renderer/services/(program-in-tab|engine-frame)\\.ts$' },
+      from: {
+        path: '^src-renderer/',
+        pathNot: '^src-renderer/services/connection/(program-in-tab|engine-frame)\\.ts$',
+      },
       to: { path: '^src-main/app/browser/', pathNot: [...common, '/raft-messages\\.ts$'] },
     },
     {

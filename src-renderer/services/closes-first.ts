@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useSessionStore } from './session-store'
+import { useSessionStore } from './stores/session-store'
 
 /** Says what happens to the open cluster of this program when another one opens. Undefined without one. */
 export function useClosesFirst(): ComputedRef<string | undefined> {

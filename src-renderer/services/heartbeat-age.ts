@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { formatCount, formatDurationMs } from '../ui/format'
-import { useSessionStore } from './session-store'
+import { useSessionStore } from './stores/session-store'
 
 /** Usual heartbeats are younger than this. */
 const FRESH_MS = 3_000

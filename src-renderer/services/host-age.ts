@@ -4,9 +4,9 @@ import type { ComputedRef, MaybeRefOrGetter, Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatCount, formatDateTime, formatDurationMs } from '../ui/format'
 import { onShownAgain, useInView } from '../ui/in-view'
-import { useMetricsStore } from './metrics-store'
-import { useOverviewStore } from './overview-store'
-import { useSessionStore } from './session-store'
+import { useMetricsStore } from './stores/metrics-store'
+import { useOverviewStore } from './stores/overview-store'
+import { useSessionStore } from './stores/session-store'
 
 /** The server's last known wall time in ms; 0 if unknown. Pages have no other clock. */
 export function useHostNowMs(): ComputedRef<number> {

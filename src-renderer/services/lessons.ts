@@ -4,10 +4,10 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { LessonProgress, LessonSummary, LessonText } from '../../src-main/tools/lessons/lesson'
 import type { LabChallenge } from '../../src-main/tools/lab/common/lab-challenges'
-import { useApiClient } from './api-client'
+import { useApiClient } from './connection/api-client'
 import { runAction } from './commands/run-command'
-import { useLessonStore } from './lesson-store'
-import { useSessionStore } from './session-store'
+import { useLessonStore } from './stores/lesson-store'
+import { useSessionStore } from './stores/session-store'
 
 /** Returns the text of a lesson in the user's language. */
 export function useLessonText(): (text: LessonText) => string {

@@ -7,7 +7,7 @@ import type {
 } from '../../src-main/database/tracing/breakpoint'
 import type { BreakpointView } from '../../src-main/database/tracing/breakpoint'
 import type { OperationName } from '../../src-main/database/tracing/common/stages'
-import { useApiClient } from './api-client'
+import { useApiClient } from './connection/api-client'
 
 /** A breakpoint before the server assigns its id. */
 export type BreakpointDraft = Omit<Breakpoint, 'breakpointId'>

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useSessionStore } from '../services/session-store'
-import { useWorkspacesStore } from '../services/workspaces-store'
-import ScreenFrame from '../services/ScreenFrame.vue'
+import { useSessionStore } from '../services/stores/session-store'
+import { useWorkspacesStore } from '../services/stores/workspaces-store'
+import ScreenFrame from '../parts/frame/ScreenFrame.vue'
 import ActionButton from '../ui/ActionButton.vue'
 import EmptyState from '../ui/EmptyState.vue'
-import ErrorCard from '../services/ErrorCard.vue'
+import ErrorCard from '../parts/notices/ErrorCard.vue'
 import LoadingNote from '../ui/LoadingNote.vue'
 import { runCommand } from '../services/commands/run-command'
-import { useProgressText } from '../services/progress-text'
+import { useProgressText } from '../services/words/progress-text'
 import type { Screen } from './screens'
 
 /** In place of a screen that shows a cluster. */

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useConnectionStore } from '../services/connection-store'
-import { nextWithoutProgram } from '../services/error-words'
+import { useConnectionStore } from '../services/connection/connection-store'
+import { nextWithoutProgram } from '../services/words/error-words'
 import ActionButton from '../ui/ActionButton.vue'
 
 const { t } = useI18n()

@@ -2,7 +2,7 @@
 import { onActivated, onDeactivated, provide, ref, shallowReactive } from 'vue'
 import { routeLocationKey } from 'vue-router'
 import type { RouteLocationNormalizedLoaded } from 'vue-router'
-import FailureBoundary from '../services/FailureBoundary.vue'
+import FailureBoundary from '../parts/frame/FailureBoundary.vue'
 import { screenInViewKey } from '../services/screen-in-view'
 
 /** Gives a kept screen its own route, so that it ignores the selection of the visible one. */

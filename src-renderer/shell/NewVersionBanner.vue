@@ -2,8 +2,8 @@
 import { X } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOfflineCopy } from '../services/offline-copy'
-import { useSessionStore } from '../services/session-store'
+import { useOfflineCopy } from './offline-copy'
+import { useSessionStore } from '../services/stores/session-store'
 import ActionButton from '../ui/ActionButton.vue'
 import IconButton from '../ui/IconButton.vue'
 

@@ -3,12 +3,12 @@ import { X } from '@lucide/vue'
 import { useTimeoutFn } from '@vueuse/core'
 import { watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import AdviceText from '../services/AdviceText.vue'
+import AdviceText from '../parts/notices/AdviceText.vue'
 import ActionButton from '../ui/ActionButton.vue'
-import ErrorCard from '../services/ErrorCard.vue'
+import ErrorCard from '../parts/notices/ErrorCard.vue'
 import IconButton from '../ui/IconButton.vue'
 import { notice } from '../services/notice'
-import { useSessionStore } from '../services/session-store'
+import { useSessionStore } from '../services/stores/session-store'
 
 /** Disappears after a while, when there is a newer one, and when the cluster changes. */
 const SHOWN_MS = 6_000

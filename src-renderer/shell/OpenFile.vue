@@ -12,15 +12,15 @@ import {
 } from '../../src-main/app/session/common/file-kind'
 import { quoted } from '../../src-main/base/strings/shell-words'
 import type { OpenedItem } from '../../src-main/app/session/file-opener'
-import { useApiClient } from '../services/api-client'
+import { useApiClient } from '../services/connection/api-client'
 import { provideCommands } from '../services/commands/command-registry'
 import { onWebsite } from '../services/commands/platform'
 import { runAction } from '../services/commands/run-command'
 import { notice } from '../services/notice'
 import { codeKind, isJavaScriptModule, openedCode } from '../services/opened-code'
-import { useSessionStore } from '../services/session-store'
-import { useSystemStore } from '../services/system-store'
-import { mayDiscardAll } from '../ui/unsaved-input'
+import { useSessionStore } from '../services/stores/session-store'
+import { useSystemStore } from '../services/stores/system-store'
+import { mayDiscardAll } from '../ui/fields/unsaved-input'
 
 /** Opens files that the user chooses or drops on the page, and shows those that the user opens from the desktop. */
 const { t } = useI18n()

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { RouterView, useRoute } from 'vue-router'
-import { useSessionStore } from '../services/session-store'
+import { useSessionStore } from '../services/stores/session-store'
 import ClusterNeeded from './ClusterNeeded.vue'
 import KeptScreen from './KeptScreen.vue'
 import LabGuard from './lab/LabGuard.vue'

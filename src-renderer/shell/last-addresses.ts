@@ -1,7 +1,7 @@
 import { ref, shallowReactive, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { SessionView } from '../../src-main/app/session/session-view'
-import { useSessionStore } from '../services/session-store'
+import { useSessionStore } from '../services/stores/session-store'
 import { screenFor, screenOf } from './screens'
 import type { Screen } from './screens'
 

@@ -1,6 +1,6 @@
 import { watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
-import { useSessionStore } from '../services/session-store'
+import { useSessionStore } from '../services/stores/session-store'
 import { screenFor, screenOf } from './screens'
 
 /** Old links and other windows can lead to a screen that the open cluster does not have. */

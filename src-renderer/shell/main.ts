@@ -1,5 +1,5 @@
 import { onWebsite } from '../services/commands/platform'
-import { connectProgram } from '../services/program'
+import { connectProgram } from '../services/connection/program'
 import '../ui/tokens.css'
 import '../ui/base.css'
 import '../ui/words.css'

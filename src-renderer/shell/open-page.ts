@@ -9,12 +9,12 @@ import { createTranslator, loadLanguage, resolveLanguage } from '../services/i18
 import { createPageRouter } from './page-router'
 import { routes } from './screens'
 import { ThemeSwitch } from './theme'
-import { useConnectionStore } from '../services/connection-store'
-import { createApiClient, apiClientKey } from '../services/api-client'
-import type { ProgramConnection } from '../services/program'
+import { useConnectionStore } from '../services/connection/connection-store'
+import { createApiClient, apiClientKey } from '../services/connection/api-client'
+import type { ProgramConnection } from '../services/connection/program'
 import { runAction } from '../services/commands/run-command'
-import { reportFailure } from '../services/report-failure'
-import { usePreferencesStore } from '../services/preferences-store'
+import { reportFailure } from '../services/connection/report-failure'
+import { usePreferencesStore } from '../services/stores/preferences-store'
 
 /** Call it when the address contains no code for signing in any more, because the router reads it. */
 export async function openPage(program: ProgramConnection): Promise<void> {

@@ -73,6 +73,12 @@ test.each([
     'src-main/database/coordinator/target.ts',
     'layer-store',
   ],
+  [
+    'a screen must not import another',
+    'src-renderer/screens/data/user.ts',
+    'src-renderer/screens/live/target.ts',
+    'screens-do-not-import-each-other',
+  ],
   ['rpc must not import a node', 'src-main/database/rpc/user.ts', 'src-main/database/store/target.ts', 'layer-rpc'],
   ['api must not import an engine', 'src-main/app/api/user.ts', 'src-main/database/raw-engines/target.ts', 'layer-api'],
   [

@@ -4,7 +4,7 @@ import type { Clock } from '../../base/env/time/clock'
 import type { MenuLanguage } from './menu/labels'
 import { labels } from './menu/labels'
 
-/** The page prevents this event if the user has typed something that is not saved (src-renderer/ui/unsaved-input.ts). */
+/** The page prevents this event if the user has typed something that is not saved (src-renderer/ui/fields/unsaved-input.ts). */
 const MAY_UNLOAD = "window.dispatchEvent(new Event('beforeunload', { cancelable: true }))"
 /** The page asks. One without our code does not prevent the event. */
 const MAY_CHANGE_CLUSTER = `new Promise((answer) => {

@@ -5,8 +5,8 @@ import { useI18n } from 'vue-i18n'
 import type { ConnectionSettings } from '../../../src-main/app/session/connections/connection'
 import ActionButton from '../../ui/ActionButton.vue'
 import IconButton from '../../ui/IconButton.vue'
-import TextField from '../../ui/TextField.vue'
-import { useUnsavedInput } from '../../ui/unsaved-input'
+import TextField from '../../ui/fields/TextField.vue'
+import { useUnsavedInput } from '../../ui/fields/unsaved-input'
 import { withRule } from './connection-draft'
 
 /** Where to reach nodes whose announced addresses lead nowhere from here. */

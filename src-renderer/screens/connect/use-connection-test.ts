@@ -3,7 +3,7 @@ import type { Unsubscribable } from '@trpc/server/observable'
 import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import type { ConnectionSettings, ConnectionTestStep } from '../../../src-main/app/session/connections/connection'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
-import { toApiError, useApiClient } from '../../services/api-client'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
 import type { TestStepName } from '../../../src-main/app/session/common/connection-test-steps'
 
 /** The test waits this long after a change, because the user may still be typing. */

@@ -5,7 +5,7 @@ import type { RowTable, RowView } from '../../../src-main/tools/inspection/keys/
 import type { CellProblem } from '../../../src-main/database/model/rows/cells'
 import { cellText, isUnreadable } from '../../../src-main/database/model/rows/cells'
 import ActionButton from '../../ui/ActionButton.vue'
-import { typeInRows } from './list-columns'
+import { typeInRows } from '../../parts/tables/list-columns'
 
 /** The selected row by column. */
 const { row, table, isLoading } = defineProps<{ row: RowView; table: RowTable; isLoading: boolean }>()

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import ErrorCard from '../../services/ErrorCard.vue'
-import { useJobCount } from '../../services/job-count'
-import { useSessionStore } from '../../services/session-store'
-import StoreBadge from '../../services/StoreBadge.vue'
-import { useTableJobsStore } from '../../services/table-jobs-store'
+import ErrorCard from '../../parts/notices/ErrorCard.vue'
+import { useJobCount } from './job-count'
+import { useSessionStore } from '../../services/stores/session-store'
+import StoreBadge from '../../parts/nodes/StoreBadge.vue'
+import { useTableJobsStore } from '../../services/stores/table-jobs-store'
 import ActionButton from '../../ui/ActionButton.vue'
-import ModalDialog from '../../ui/ModalDialog.vue'
+import ModalDialog from '../../ui/overlays/ModalDialog.vue'
 import StatusBadge from '../../ui/StatusBadge.vue'
 
 /** Follows the deletion that the user has confirmed, until the table counts as deleted. */

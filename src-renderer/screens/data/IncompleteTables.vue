@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useTablesStore } from '../../services/tables-store'
+import { useTablesStore } from '../../services/stores/tables-store'
 import { formatCount } from '../../ui/format'
 
 /** One line if tables of the SQL layer may be missing from the list. */

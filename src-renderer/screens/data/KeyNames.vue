@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import type { KeyView } from '../../../src-main/tools/inspection/keys/key-view'
 import { formatCount } from '../../ui/format'
-import { keyName } from './key-ranges'
+import { keyName } from '../../parts/tables/key-ranges'
 
 /** The first keys of several rows, and how many follow. */
 defineProps<{ keys: readonly KeyView[] }>()

@@ -2,13 +2,13 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { PartitionView } from '../../../src-main/tools/inspection/tables/table-answers'
-import { useOverviewStore } from '../../services/overview-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
 import { useReportedFigures } from '../../services/reported-figures'
-import { useSessionStore } from '../../services/session-store'
-import DataGrid from '../../ui/DataGrid.vue'
-import type { GridColumn } from '../../ui/data-grid'
-import EntityChip from '../../services/EntityChip.vue'
-import StoreBadge from '../../services/StoreBadge.vue'
+import { useSessionStore } from '../../services/stores/session-store'
+import DataGrid from '../../ui/grid/DataGrid.vue'
+import type { GridColumn } from '../../ui/grid/data-grid'
+import EntityChip from '../../parts/frame/EntityChip.vue'
+import StoreBadge from '../../parts/nodes/StoreBadge.vue'
 
 /** The partitions come in key order. */
 const { partitions } = defineProps<{ partitions: readonly PartitionView[] }>()

@@ -5,9 +5,9 @@ import { RouterLink } from 'vue-router'
 import type { TableDetail } from '../../../src-main/tools/inspection/tables/table-answers'
 import ActionButton from '../../ui/ActionButton.vue'
 import { formatCount } from '../../ui/format'
-import JsonView from '../../ui/JsonView.vue'
+import JsonView from '../../ui/values/JsonView.vue'
 import ColumnTable from './ColumnTable.vue'
-import DeleteTableDialog from './DeleteTableDialog.vue'
+import DeleteTableDialog from '../../parts/tables/DeleteTableDialog.vue'
 import PartitionGrid from './PartitionGrid.vue'
 
 /** The slot describes a vector table, which has no columns. */

@@ -2,11 +2,11 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { tableLabel } from '../../../src-main/tools/inspection/common/table-label'
-import { useColourExample } from '../../services/colour-example'
+import { useColourExample } from '../../parts/tables/colour-example'
 import { runAction } from '../../services/commands/run-command'
-import { useTablesStore } from '../../services/tables-store'
-import DropdownMenu from '../../ui/DropdownMenu.vue'
-import type { MenuItem } from '../../ui/menu-item'
+import { useTablesStore } from '../../services/stores/tables-store'
+import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
+import type { MenuItem } from '../../ui/overlays/menu-item'
 import { useDataAddress } from './data-address'
 
 /** Replaces the list of tables in a narrow window. */

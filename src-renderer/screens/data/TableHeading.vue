@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import SegmentedControl from '../../ui/SegmentedControl.vue'
+import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 import type { DataView } from './data-address'
 
 /** The name and size of the open table, and the choice of its views. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { Palette } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { useColourExample } from '../../services/colour-example'
+import { useColourExample } from '../../parts/tables/colour-example'
 import { runAction } from '../../services/commands/run-command'
 import ActionButton from '../../ui/ActionButton.vue'
 

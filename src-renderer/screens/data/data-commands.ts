@@ -1,10 +1,10 @@
 import type { Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { provideCommands } from '../../services/commands/command-registry'
-import { useSessionStore } from '../../services/session-store'
+import { useSessionStore } from '../../services/stores/session-store'
 import { formatCount } from '../../ui/format'
-import { isOfSql } from './key-ranges'
-import type { RowSelection } from './use-row-selection'
+import { isOfSql } from '../../parts/tables/key-ranges'
+import type { RowSelection } from './rows/use-row-selection'
 
 interface DataActions {
   readonly canWrite: Readonly<Ref<boolean>>

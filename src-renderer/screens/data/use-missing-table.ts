@@ -1,11 +1,11 @@
 import type { Ref } from 'vue'
 import { computed, watch } from 'vue'
-import { useKeyLineStore } from '../../services/key-line-store'
-import { useRowStore } from '../../services/row-store'
-import { useTableJobsStore } from '../../services/table-jobs-store'
-import { useTablesStore } from '../../services/tables-store'
+import { useKeyLineStore } from '../../parts/tables/key-line-store'
+import { useRowStore } from '../../parts/tables/row-store'
+import { useTableJobsStore } from '../../services/stores/table-jobs-store'
+import { useTablesStore } from '../../services/stores/tables-store'
 import type { useDataAddress } from './data-address'
-import { tableIdOf } from './key-ranges'
+import { tableIdOf } from '../../parts/tables/key-ranges'
 
 /**
  * Opens the table of an address that has only a key or a region, or nothing.

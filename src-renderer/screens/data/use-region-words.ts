@@ -1,11 +1,11 @@
 import { useI18n } from 'vue-i18n'
 import { roleOfStore } from '../../../src-main/database/model/store'
-import { useOverviewStore } from '../../services/overview-store'
-import type { RegionRows } from '../../services/rows-store'
-import { useRowsStore } from '../../services/rows-store'
-import { useSessionStore } from '../../services/session-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import type { RegionRows } from '../../parts/tables/rows-store'
+import { useRowsStore } from '../../parts/tables/rows-store'
+import { useSessionStore } from '../../services/stores/session-store'
 import { formatCount } from '../../ui/format'
-import type { Regions } from './use-regions'
+import type { Regions } from '../../parts/tables/use-regions'
 
 /** The texts about regions in the list of rows. */
 export function useRegionWords(regions: () => Regions) {

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { LabBranch } from '../../../src-main/tools/lab/lab-view'
 import { isSolved, labChallenges, openingOf, verdictOn } from '../../../src-main/tools/lab/common/lab-challenges'
 import { verdictNameOf } from '../../../src-main/tools/lab/common/lab-verdicts'
-import { useLabStore } from '../../services/lab-store'
+import { useLabStore } from '../../services/stores/lab-store'
 import ActionButton from '../../ui/ActionButton.vue'
 
 /** The task of the open run, and the answer to the try that is shown. */

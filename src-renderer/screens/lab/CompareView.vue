@@ -4,9 +4,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
 import StoreMark from '../../ui/StoreMark.vue'
-import { logColumns } from '../live/log-columns'
-import LogEntries from '../live/LogEntries.vue'
-import type { StageStore } from '../live/stage-view'
+import { logColumns } from '../../parts/stage/log-columns'
+import LogEntries from '../../parts/stage/LogEntries.vue'
+import type { StageStore } from '../../parts/stage/stage-view'
 
 /** Two lines for each store, one for each branch. Only what differs has colour. */
 const { sides } = defineProps<{

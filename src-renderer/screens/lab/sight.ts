@@ -1,8 +1,8 @@
 import type { LabBranch } from '../../../src-main/tools/lab/lab-view'
 import { ruleOf } from '../../../src-main/tools/lab/common/lab-rules'
 import type { Sight } from '../../../src-main/tools/lab/common/links'
-import type { RunNews } from './run-picture'
-import { placeAfter } from './run-picture'
+import type { RunNews } from '../../parts/own-raft/run-picture'
+import { placeAfter } from '../../parts/own-raft/run-picture'
 
 // Another version counts events differently, so links also say what the headline showed. The names are a part of links that users
 // keep: do not change them.

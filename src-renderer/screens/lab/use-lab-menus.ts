@@ -4,9 +4,9 @@ import { useRouter } from 'vue-router'
 import type { RunTitle } from '../../../src-main/app/session/lab/lab-state'
 import { RAFT_RUN_PATH } from '../../../src-main/tools/lab/common/links'
 import { runAction } from '../../services/commands/run-command'
-import { useLabStore } from '../../services/lab-store'
-import { useRaftRunStore } from '../../services/raft-run-store'
-import type { MenuItem } from '../../ui/menu-item'
+import { useLabStore } from '../../services/stores/lab-store'
+import { useRaftRunStore } from '../../parts/own-raft/raft-run-store'
+import type { MenuItem } from '../../ui/overlays/menu-item'
 
 const bugs = ['early-answers', 'early-results', 'long-leases', 'double-writes', 'lost-vectors'] as const
 

@@ -6,9 +6,9 @@ import { riskOf, verdictNameOf } from '../../../src-main/tools/lab/common/lab-ve
 import { ownNodeNames } from '../../../src-main/database/model/node-names'
 import { splitWords } from '../../../src-main/tools/simulation/common/statements'
 import { nameNodes } from '../../../src-main/words/name-nodes'
-import { textWords } from '../../services/text-words'
-import { useLiveWords } from '../live/live-words'
-import type { RunNews } from './run-picture'
+import { textWords } from '../../services/words/text-words'
+import { useLiveWords } from '../../parts/stage/live-words'
+import type { RunNews } from '../../parts/own-raft/run-picture'
 
 const namedActions = [
   ...(['put', 'get', 'delete', 'insert', 'scan', 'table', 'drop', 'kill', 'start', 'stop', 'pause', 'resume'] as const),

@@ -2,11 +2,11 @@
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RankedVector, RecordedSearch } from '../../../src-main/database/model/watched-search'
-import NearestTable from '../data/watch/NearestTable.vue'
-import { momentsOfSearch } from '../data/watch/search-moments'
-import SearchPicture from '../data/watch/SearchPicture.vue'
-import SearchPlayer from '../data/watch/SearchPlayer.vue'
-import { useWatchWords } from '../data/watch/watch-words'
+import NearestTable from '../../parts/vector-search/NearestTable.vue'
+import { momentsOfSearch } from '../../parts/vector-search/search-moments'
+import SearchPicture from '../../parts/vector-search/SearchPicture.vue'
+import SearchPlayer from '../../parts/vector-search/SearchPlayer.vue'
+import { useWatchWords } from '../../parts/vector-search/watch-words'
 
 /** A search of a lesson's colours. Its steps are hidden until the user has guessed. */
 const { search, isCompared, hasSteps } = defineProps<{

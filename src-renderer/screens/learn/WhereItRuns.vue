@@ -3,11 +3,11 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { KEPT_FILES } from '../../../src-main/app/browser/common/website'
 import { runAction } from '../../services/commands/run-command'
-import { errorWords } from '../../services/error-words'
-import { useSessionStore } from '../../services/session-store'
-import { useSystemStore } from '../../services/system-store'
+import { errorWords } from '../../services/words/error-words'
+import { useSessionStore } from '../../services/stores/session-store'
+import { useSystemStore } from '../../services/stores/system-store'
 import ActionButton from '../../ui/ActionButton.vue'
-import ConfirmDialog from '../../ui/ConfirmDialog.vue'
+import ConfirmDialog from '../../ui/overlays/ConfirmDialog.vue'
 
 /** On the website: that the cluster runs in the tab, or why it ends with it. */
 const { t } = useI18n()

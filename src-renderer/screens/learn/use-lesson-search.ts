@@ -1,8 +1,8 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { vectorOfColour } from '../../../src-main/database/client/common/colour-vector'
-import { useLessonStore } from '../../services/lesson-store'
-import { useWatchedSearch } from '../data/watch/use-watched-search'
+import { useLessonStore } from '../../services/stores/lesson-store'
+import { useWatchedSearch } from '../../parts/vector-search/use-watched-search'
 
 /** Records the search that the lesson shows now. `note` says why there is no record yet; it is undefined if the lesson failed before its search. */
 export function useLessonSearch(isInView: () => boolean) {

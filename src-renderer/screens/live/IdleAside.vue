@@ -1,6 +1,6 @@
 <script setup lang="ts">
-import type { MenuItem } from '../../ui/menu-item'
-import SuggestionList from './SuggestionList.vue'
+import type { MenuItem } from '../../ui/overlays/menu-item'
+import SuggestionList from '../../parts/stage/SuggestionList.vue'
 
 /** Without a request: what the picture shows, and what to try. The slot is for details of it. */
 defineProps<{ title: string; text: string; suggestions: readonly MenuItem[] }>()

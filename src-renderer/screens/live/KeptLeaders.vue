@@ -5,9 +5,9 @@ import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { maxOf, minOf } from '../../../src-main/base/collections'
 import { LEAST_DIFFERENCE } from '../../../src-main/database/model/scheduling'
-import { useApiClient } from '../../services/api-client'
-import { LatestRequest } from '../../services/latest-request'
-import { useOverviewStore } from '../../services/overview-store'
+import { useApiClient } from '../../services/connection/api-client'
+import { LatestRequest } from '../../services/connection/latest-request'
+import { useOverviewStore } from '../../services/stores/overview-store'
 import { useInView } from '../../ui/in-view'
 
 /** Says that the coordinators would move leaders now if the user were not watching. */

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { watch } from 'vue'
 import { useRouter } from 'vue-router'
-import { useKeyLineStore } from '../../services/key-line-store'
-import { useOverviewStore } from '../../services/overview-store'
-import RangeBar from '../data/RangeBar.vue'
-import { useRegions } from '../data/use-regions'
+import { useKeyLineStore } from '../../parts/tables/key-line-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import RangeBar from '../../parts/tables/RangeBar.vue'
+import { useRegions } from '../../parts/tables/use-regions'
 
 /** The regions of a table, for lessons about splits. */
 const { tableId } = defineProps<{ tableId: number | undefined }>()

@@ -3,10 +3,10 @@ import { Timer } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RequestTimes } from '../../../src-main/database/tracing/common/request-times'
-import { useLiveStore } from '../../services/live-store'
-import TimeBar from '../../services/TimeBar.vue'
+import { useLiveStore } from '../../services/live/live-store'
+import TimeBar from '../../parts/requests/TimeBar.vue'
 import ActionButton from '../../ui/ActionButton.vue'
-import type { MenuItem } from '../../ui/menu-item'
+import type { MenuItem } from '../../ui/overlays/menu-item'
 
 /** Where the time of the shown request went. One that was paused has no bar, so `again` sends one at full speed. */
 const { times } = defineProps<{ times: RequestTimes; again: MenuItem | undefined }>()

@@ -2,13 +2,13 @@
 import { HardDrive, Power, Unplug } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import AddStoreButton from '../../services/AddStoreButton.vue'
-import { useNodeControlStore } from '../../services/node-control-store'
-import { useSessionStore } from '../../services/session-store'
+import AddStoreButton from '../../parts/nodes/AddStoreButton.vue'
+import { useNodeControlStore } from '../../services/stores/node-control-store'
+import { useSessionStore } from '../../services/stores/session-store'
 import { useStoreFaults } from '../../services/store-faults'
-import WriteLoadMenu from '../../services/WriteLoadMenu.vue'
+import WriteLoadMenu from '../../parts/requests/WriteLoadMenu.vue'
 import ActionButton from '../../ui/ActionButton.vue'
-import DropdownMenu from '../../ui/DropdownMenu.vue'
+import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
 
 /** Breaks the cluster, and repairs it. */
 const {

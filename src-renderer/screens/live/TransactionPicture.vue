@@ -6,7 +6,7 @@ import { RouterLink } from 'vue-router'
 import StoreMark from '../../ui/StoreMark.vue'
 import VoteChips from '../../ui/VoteChips.vue'
 import type { TransactionView } from './use-transaction'
-import YouCard from './YouCard.vue'
+import YouCard from '../../parts/stage/YouCard.vue'
 
 /** The rows of a transaction: old and new value, and the lock. Below, what other clients read at each stage. */
 const { title, cards, keys, columns, state } = defineProps<{

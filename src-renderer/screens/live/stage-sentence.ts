@@ -3,10 +3,10 @@ import { keepingOf } from '../../../src-main/database/tracing/common/request-eng
 import type { Messages } from '../../../src-main/words/messages'
 import type { TextId } from '../../../src-main/words/text'
 import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
-import { nodeLabel } from '../../services/node-label'
-import { useOverviewStore } from '../../services/overview-store'
-import { useSessionStore } from '../../services/session-store'
-import { useEngineName } from '../workbench/engine-name'
+import { nodeLabel } from '../../services/words/node-label'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import { useEngineName } from '../../parts/nodes/engine-name'
 
 type OtherSentence = keyof Messages['stageSentence']['instead']
 

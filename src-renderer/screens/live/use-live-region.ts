@@ -2,10 +2,10 @@ import type { ComputedRef } from 'vue'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useRoute } from 'vue-router'
 import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
-import { useLessonStore } from '../../services/lesson-store'
-import { useOverviewStore } from '../../services/overview-store'
+import { useLessonStore } from '../../services/stores/lesson-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
 import { idInAddress } from '../../services/address-number'
-import { useRegionNames } from '../regions/use-region-names'
+import { useRegionNames } from '../../parts/regions/use-region-names'
 
 /** Live begins with a region of this table. */
 const EXAMPLE_TABLE = 'people'

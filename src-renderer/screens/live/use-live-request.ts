@@ -5,12 +5,12 @@ import type { MessageAction } from '../../../src-main/database/tracing/breakpoin
 import type { InsideStops } from '../../../src-main/database/tracing/common/inside-stops'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { idInAddress } from '../../services/address-number'
-import { toApiError, useApiClient } from '../../services/api-client'
-import { useLiveStore } from '../../services/live-store'
-import { useOverviewStore } from '../../services/overview-store'
-import { requestMoment } from '../../services/request-moment'
-import type { RequestMoment } from '../../services/request-moment'
-import { useTracingStore } from '../../services/tracing-store'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { useLiveStore } from '../../services/live/live-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { requestMoment } from '../../services/live/request-moment'
+import type { RequestMoment } from '../../services/live/request-moment'
+import { useTracingStore } from '../../services/stores/tracing-store'
 
 /** The controls of the request that Live shows. Their promises never reject; a failure appears in `error`. */
 export interface LiveRequest {

@@ -2,8 +2,8 @@ import type { Ref } from 'vue'
 import { watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import { isChange } from '../../../src-main/database/tracing/common/change-steps'
-import { useLessonStore } from '../../services/lesson-store'
-import { useTracingStore } from '../../services/tracing-store'
+import { useLessonStore } from '../../services/stores/lesson-store'
+import { useTracingStore } from '../../services/stores/tracing-store'
 import type { LiveRegion } from './use-live-region'
 
 /**

@@ -1,8 +1,8 @@
 import { useI18n } from 'vue-i18n'
 import { tableJobKindOf } from '../../../src-main/database/tracing/common/table-steps'
-import type { RequestMoment } from '../../services/request-moment'
-import { hasEnded } from '../../services/request-moment'
-import { useLiveWords } from './live-words'
+import type { RequestMoment } from '../../services/live/request-moment'
+import { hasEnded } from '../../services/live/request-moment'
+import { useLiveWords } from '../../parts/stage/live-words'
 
 /** Returns the sentences of Live's header about a table that is created or deleted. Each is undefined for other requests. */
 export function useTableJobWords() {

@@ -2,9 +2,9 @@ import type { Ref } from 'vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isRead } from '../../../src-main/database/tracing/common/request-steps'
-import type { RequestMoment } from '../../services/request-moment'
-import { useSessionStore } from '../../services/session-store'
-import type { MenuItem } from '../../ui/menu-item'
+import type { RequestMoment } from '../../services/live/request-moment'
+import { useSessionStore } from '../../services/stores/session-store'
+import type { MenuItem } from '../../ui/overlays/menu-item'
 import type { useRowActions } from './use-row-actions'
 
 /**

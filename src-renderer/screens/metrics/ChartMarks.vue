@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useEventWords } from '../../services/events/event-words'
-import type { ListedEvent } from '../../services/events/list-events'
+import { useEventWords } from '../../parts/events/event-words'
+import type { ListedEvent } from '../../parts/events/list-events'
 import { formatTime } from '../../ui/format'
 import { groupMarks, labelSides } from './chart-marks'
 import type { Period } from './cost'

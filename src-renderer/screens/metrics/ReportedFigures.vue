@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
 import { useReportedFigures } from '../../services/reported-figures'
-import { useOverviewStore } from '../../services/overview-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
 import { formatCount, formatShare } from '../../ui/format'
 import LoadingNote from '../../ui/LoadingNote.vue'
 

@@ -3,11 +3,11 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { MethodRequests, NodeRequests } from '../../../src-main/tools/inspection/metrics/brpc-metrics'
 import Card from '../../ui/Card.vue'
-import DataGrid from '../../ui/DataGrid.vue'
-import type { GridColumn } from '../../ui/data-grid'
+import DataGrid from '../../ui/grid/DataGrid.vue'
+import type { GridColumn } from '../../ui/grid/data-grid'
 import { formatCount, formatDurationMs } from '../../ui/format'
-import { figureColumn, shortGridHeightPx } from '../../ui/short-grid'
-import { useOverviewStore } from '../../services/overview-store'
+import { figureColumn, shortGridHeightPx } from '../../ui/grid/short-grid'
+import { useOverviewStore } from '../../services/stores/overview-store'
 
 /** By node and method, the most requests first. */
 const { nodes } = defineProps<{ nodes: readonly NodeRequests[] }>()

@@ -1,7 +1,7 @@
 import { maxOf } from '../../../src-main/base/collections'
 import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
 import type { HistoryEvent, HistoryEventKind } from '../../../src-main/app/session/cluster-history'
-import type { ListedEvent } from '../../services/events/list-events'
+import type { ListedEvent } from '../../parts/events/list-events'
 import { totalsOf } from './cluster-totals'
 
 /** Wall time in ms. */

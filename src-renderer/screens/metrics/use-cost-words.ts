@@ -1,8 +1,8 @@
 import { useI18n } from 'vue-i18n'
 import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
-import { nodeLabel } from '../../services/node-label'
-import { useOverviewStore } from '../../services/overview-store'
-import { useTracingStore } from '../../services/tracing-store'
+import { nodeLabel } from '../../services/words/node-label'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useTracingStore } from '../../services/stores/tracing-store'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import type { Cost, DisturbingChange, PeriodFigures, Phase } from './cost'
 

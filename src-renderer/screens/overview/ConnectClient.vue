@@ -2,9 +2,9 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { onWebsite } from '../../services/commands/platform'
-import { useSessionStore } from '../../services/session-store'
+import { useSessionStore } from '../../services/stores/session-store'
 import CopyButton from '../../ui/CopyButton.vue'
-import SegmentedControl from '../../ui/SegmentedControl.vue'
+import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 
 /** Shows how another program reaches the cluster. */
 const { addresses } = defineProps<{

@@ -10,8 +10,8 @@ import {
   isChangeFinding,
   isFailure,
 } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
-import { useLastHourStore } from '../../services/last-hour-store'
-import { useSessionStore } from '../../services/session-store'
+import { useLastHourStore } from '../../services/stores/last-hour-store'
+import { useSessionStore } from '../../services/stores/session-store'
 import { formatTime } from '../../ui/format'
 import { inLines } from './in-lines'
 import type { HourRow } from './use-hour-rows'

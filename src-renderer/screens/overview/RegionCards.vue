@@ -5,9 +5,9 @@ import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { groupBy } from '../../../src-main/base/collections'
-import { useRegionKeysText } from '../../services/region-keys-text'
-import StoreBadge from '../../services/StoreBadge.vue'
-import type { ClusterPicture, PictureRegion } from '../cluster/cluster-picture'
+import { useRegionKeysText } from '../../parts/regions/region-keys-text'
+import StoreBadge from '../../parts/nodes/StoreBadge.vue'
+import type { ClusterPicture, PictureRegion } from '../../parts/nodes/cluster-picture'
 
 /** The regions of a small cluster by table, each with its keys and its replicas. */
 const { picture, storeId } = defineProps<{

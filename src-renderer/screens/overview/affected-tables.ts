@@ -4,7 +4,7 @@ import type { RegionTile } from '../../../src-main/tools/inspection/regions/regi
 import type { RemoteOverview } from '../../../src-main/tools/inspection/health/remote-overview'
 import { squareStates } from '../../../src-main/database/model/region-choices'
 import type { DifferenceKind } from '../../../src-main/tools/inspection/comparison/common/region-differences'
-import { useRegionKeysText } from '../../services/region-keys-text'
+import { useRegionKeysText } from '../../parts/regions/region-keys-text'
 import { formatList } from '../../ui/format'
 
 export interface AffectedTable {

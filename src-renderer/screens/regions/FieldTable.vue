@@ -4,8 +4,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ReplicaView } from '../../../src-main/tools/inspection/regions/region-detail'
 import { isMissing } from '../../../src-main/tools/inspection/regions/common/region-metadata'
-import EntityChip from '../../services/EntityChip.vue'
-import StoreBadge from '../../services/StoreBadge.vue'
+import EntityChip from '../../parts/frame/EntityChip.vue'
+import StoreBadge from '../../parts/nodes/StoreBadge.vue'
 import type { FieldRow } from './field-row'
 
 /** Fields of a region, with a column for each node. Only differences have colour. */

@@ -3,13 +3,13 @@ import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
-import { useOverviewStore } from '../../services/overview-store'
-import StoreBadge from '../../services/StoreBadge.vue'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import StoreBadge from '../../parts/nodes/StoreBadge.vue'
 import { formatCount } from '../../ui/format'
 import { moveFocusInList } from '../../ui/move-focus'
 import type { RegionTab } from './region-view'
 import { regionTabAddress } from './region-view'
-import { useRegionNames } from './use-region-names'
+import { useRegionNames } from '../../parts/regions/use-region-names'
 
 /** All regions by table, each with its leader. One stop of the Tab key. */
 const { selectedId } = defineProps<{

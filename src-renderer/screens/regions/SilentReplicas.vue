@@ -2,11 +2,11 @@
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import type { ReplicaView } from '../../../src-main/tools/inspection/regions/region-detail'
-import { errorWords } from '../../services/error-words'
-import EntityChip from '../../services/EntityChip.vue'
-import { useOverviewStore } from '../../services/overview-store'
-import { useProblemWords } from '../../services/problem-words'
-import { useSessionStore } from '../../services/session-store'
+import { errorWords } from '../../services/words/error-words'
+import EntityChip from '../../parts/frame/EntityChip.vue'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useProblemWords } from '../../parts/problems/problem-words'
+import { useSessionStore } from '../../services/stores/session-store'
 
 defineProps<{ replicas: ReadonlyArray<Pick<ReplicaView, 'storeId' | 'error'>> }>()
 

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOverviewStore } from '../../services/overview-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
 
 /** For a filter. Says which stores do not answer. */
 export function useStoreOptions() {

@@ -3,9 +3,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ColumnFamilyView } from '../../../src-main/tools/inspection/engines/engine'
 import Card from '../../ui/Card.vue'
-import DataGrid from '../../ui/DataGrid.vue'
-import type { GridColumn } from '../../ui/data-grid'
-import { figureColumn, shortGridHeightPx } from '../../ui/short-grid'
+import DataGrid from '../../ui/grid/DataGrid.vue'
+import type { GridColumn } from '../../ui/grid/data-grid'
+import { figureColumn, shortGridHeightPx } from '../../ui/grid/short-grid'
 import { useEngineFigures } from './engine-figures'
 
 const { families, chosen } = defineProps<{

@@ -3,9 +3,9 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { compareBytes } from '../../../src-main/base/bytes/bytes'
 import type { ColumnFamilyView, TableFileView } from '../../../src-main/tools/inspection/engines/engine'
-import DataGrid from '../../ui/DataGrid.vue'
-import type { GridColumn, GridSort } from '../../ui/data-grid'
-import { shortGridHeightPx } from '../../ui/short-grid'
+import DataGrid from '../../ui/grid/DataGrid.vue'
+import type { GridColumn, GridSort } from '../../ui/grid/data-grid'
+import { shortGridHeightPx } from '../../ui/grid/short-grid'
 import { useEngineFigures } from './engine-figures'
 
 /** The same files as in the picture. */

@@ -3,7 +3,7 @@ import { Search, X } from '@lucide/vue'
 import { useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { provideCommands } from '../../services/commands/command-registry'
-import { onEscape } from '../../ui/escape'
+import { onEscape } from '../../ui/overlays/escape'
 import IconButton from '../../ui/IconButton.vue'
 
 const { text } = defineProps<{

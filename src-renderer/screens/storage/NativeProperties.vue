@@ -2,7 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Card from '../../ui/Card.vue'
-import TextField from '../../ui/TextField.vue'
+import TextField from '../../ui/fields/TextField.vue'
 
 const { properties } = defineProps<{ properties: Readonly<Record<string, string>> }>()
 

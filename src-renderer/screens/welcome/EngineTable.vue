@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RawEngineStatus } from '../../../src-main/database/cluster/engines/raw-engine-registry'
 import Card from '../../ui/Card.vue'
-import ErrorCard from '../../services/ErrorCard.vue'
+import ErrorCard from '../../parts/notices/ErrorCard.vue'
 import StatusBadge from '../../ui/StatusBadge.vue'
 
 const { engines } = defineProps<{ engines: readonly RawEngineStatus[] }>()

@@ -1,4 +1,4 @@
-import type { SystemInfo } from '../../services/api-client'
+import type { SystemInfo } from '../../services/connection/api-client'
 
 /** For bug reports, always in English. */
 export function systemReport({ program, host, runtime, workspaceDirectory, engines }: SystemInfo): string {

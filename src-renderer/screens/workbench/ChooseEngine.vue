@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import AdviceText from '../../services/AdviceText.vue'
+import AdviceText from '../../parts/notices/AdviceText.vue'
 import { inBrowser, onWebsite } from '../../services/commands/platform'
 import ActionButton from '../../ui/ActionButton.vue'
 

@@ -6,7 +6,7 @@ import { useI18n } from 'vue-i18n'
 import { runAction } from '../../services/commands/run-command'
 import type { CodeKind } from '../../services/opened-code'
 import { openedCode } from '../../services/opened-code'
-import { createCodeEditor, showCodeLine } from '../../ui/code-editor'
+import { createCodeEditor, showCodeLine } from '../../ui/fields/code-editor'
 
 /** The code of the example, in a browser tab. Each change is saved and tested. */
 const { kind, name, read, change } = defineProps<{

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { FileSystem } from '../../../src-main/base/env/common/file-systems'
 import { fileSystems } from '../../../src-main/base/env/common/file-systems'
-import SegmentedControl from '../../ui/SegmentedControl.vue'
+import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 
 defineProps<{ chosen: FileSystem }>()
 const emit = defineEmits<{ choose: [fileSystem: FileSystem] }>()

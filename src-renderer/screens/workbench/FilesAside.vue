@@ -2,9 +2,9 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatBytes } from '../../ui/format'
-import type { CaseStep } from './case-steps'
-import { filesOf } from './case-steps'
-import { byteChips } from './byte-chips'
+import type { CaseStep } from './findings/case-steps'
+import { filesOf } from './findings/case-steps'
+import { byteChips } from './findings/byte-chips'
 import FileCard from './FileCard.vue'
 import type { TextBytes } from './operation-text'
 

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { PastResults } from '../../../src-main/app/session/workbench/engine-history'
 import type { RunView } from '../../../src-main/app/session/workbench/workbench-view'
 import { formatDay } from '../../ui/format'
-import { useCaseWords } from './use-case-words'
+import { useCaseWords } from './findings/use-case-words'
 
 /** Bugs that are new or fixed since the last time. */
 const { runs, before } = defineProps<{ runs: readonly RunView[]; before: PastResults }>()

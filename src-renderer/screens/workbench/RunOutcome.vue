@@ -4,7 +4,7 @@ import type { TextValue } from '../../../src-main/words/text'
 import type { RunName } from '../../../src-main/tools/workbench/run-events'
 import type { RunView } from '../../../src-main/app/session/workbench/workbench-view'
 import { onWebsite } from '../../services/commands/platform'
-import AdviceText from '../../services/AdviceText.vue'
+import AdviceText from '../../parts/notices/AdviceText.vue'
 import { formatCount, formatDurationMs, formatList } from '../../ui/format'
 import { useEngineWords } from './use-engine-words'
 

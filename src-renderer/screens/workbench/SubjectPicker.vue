@@ -4,9 +4,9 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { WorkbenchSubject } from '../../../src-main/database/cluster/engines/user-engine'
 import { inBrowser, onWebsite } from '../../services/commands/platform'
-import DropdownMenu from '../../ui/DropdownMenu.vue'
-import type { MenuItem } from '../../ui/menu-item'
-import SegmentedControl from '../../ui/SegmentedControl.vue'
+import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
+import type { MenuItem } from '../../ui/overlays/menu-item'
+import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 
 /** In the title row: whether an engine or a Raft is tested, and which. */
 const { subject, choices } = defineProps<{

@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import type { TextValue } from '../../../src-main/words/text'
 import { rulesZhCN } from '../../../src-main/words/workbench/rules-zh-cn'
-import { textWords } from '../../services/text-words'
+import { textWords } from '../../services/words/text-words'
 
 /** Returns the reports of tests in the language of the page, including the titles of rules. The engine's own words stay as they are. */
 export function useEngineWords(): (said: TextValue) => string {

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { fileKind } from '../../../src-main/app/session/common/file-kind'
 import { damagedLink, unpackLinked } from '../../../src-main/tools/lab/common/links'
-import { ReportedError, useApiClient } from '../../services/api-client'
+import { ReportedError, useApiClient } from '../../services/connection/api-client'
 import { runAction } from '../../services/commands/run-command'
 
 /** Shows the operations of a link like those of a file: they run only after the user has chosen an engine. */

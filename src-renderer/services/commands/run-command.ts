@@ -1,4 +1,4 @@
-import { toApiError } from '../api-client'
+import { toApiError } from '../connection/api-client'
 import { notice } from '../notice'
 import { findCommand } from './command-registry'
 

@@ -4,7 +4,7 @@ import type { LanguagePreference } from '../../../src-main/app/session/common/pr
 import { en } from '../../../src-main/words/en'
 import type { Messages } from '../../../src-main/words/messages'
 import { missingFile } from '../../../src-main/app/browser/common/website'
-import { ReportedError } from '../api-client'
+import { ReportedError } from '../connection/api-client'
 
 export type Language = 'en' | 'zh-CN'
 

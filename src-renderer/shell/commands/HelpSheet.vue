@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import ModalDialog from '../../ui/ModalDialog.vue'
+import ModalDialog from '../../ui/overlays/ModalDialog.vue'
 import { allCommands } from '../../services/commands/command-registry'
 import { showBinding } from '../../services/commands/key-binding'
 import { keyBindingsOf } from '../../services/commands/keyboard'

@@ -4,7 +4,7 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
-import { errorWords } from '../../services/error-words'
+import { errorWords } from '../../services/words/error-words'
 import { notice } from '../../services/notice'
 import LoadingNote from '../../ui/LoadingNote.vue'
 

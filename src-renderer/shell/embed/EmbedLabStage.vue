@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import type { useLabStage } from '../../screens/lab/use-lab-stage'
-import LiveStage from '../../screens/live/LiveStage.vue'
+import LiveStage from '../../parts/stage/LiveStage.vue'
 import EmbedStage from './EmbedStage.vue'
 
 defineProps<{ stage: ReturnType<typeof useLabStage> }>()

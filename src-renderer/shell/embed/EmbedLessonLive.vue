@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { watch } from 'vue'
 import LessonRanges from '../../screens/live/LessonRanges.vue'
-import LiveStage from '../../screens/live/LiveStage.vue'
+import LiveStage from '../../parts/stage/LiveStage.vue'
 import TransactionPicture from '../../screens/live/TransactionPicture.vue'
 import { useLiveRegion } from '../../screens/live/use-live-region'
 import { useLiveRequest } from '../../screens/live/use-live-request'
 import { useStageView } from '../../screens/live/use-stage-view'
 import { useTransaction } from '../../screens/live/use-transaction'
 import { useVote } from '../../screens/live/use-vote'
-import { useLessonStore } from '../../services/lesson-store'
-import { useLiveStore } from '../../services/live-store'
+import { useLessonStore } from '../../services/stores/lesson-store'
+import { useLiveStore } from '../../services/live/live-store'
 import EmbedScaled from './EmbedScaled.vue'
 import EmbedStage from './EmbedStage.vue'
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useLessonSearch } from '../../screens/learn/use-lesson-search'
-import ErrorCard from '../../services/ErrorCard.vue'
-import { useLessonStore } from '../../services/lesson-store'
+import ErrorCard from '../../parts/notices/ErrorCard.vue'
+import { useLessonStore } from '../../services/stores/lesson-store'
 import LoadingNote from '../../ui/LoadingNote.vue'
 import EmbedLessonWalk from './EmbedLessonWalk.vue'
 

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
-import { momentsOfSearch } from '../../screens/data/watch/search-moments'
-import { useWatchWords } from '../../screens/data/watch/watch-words'
+import { momentsOfSearch } from '../../parts/vector-search/search-moments'
+import { useWatchWords } from '../../parts/vector-search/watch-words'
 import EmbedSearchPicture from './EmbedSearchPicture.vue'
 import EmbedSteps from './EmbedSteps.vue'
 

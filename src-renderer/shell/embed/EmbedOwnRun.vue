@@ -5,8 +5,8 @@ import type { RaftRecording } from '../../../src-main/tools/own-raft/story/raft-
 import { unpackLinked } from '../../../src-main/tools/lab/common/links'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
-import { lastPosition } from '../../services/raft-branch'
-import { readLinkedRaft } from '../../services/raft-link'
+import { lastPosition } from '../../parts/own-raft/raft-branch'
+import { readLinkedRaft } from '../../parts/own-raft/raft-link'
 import EmbedFrame from './EmbedFrame.vue'
 import EmbedRaft from './EmbedRaft.vue'
 

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useLabAddress } from '../../screens/lab/use-lab-address'
 import { useLabScene } from '../../screens/lab/use-lab-scene'
-import { useLabStore } from '../../services/lab-store'
+import { useLabStore } from '../../services/stores/lab-store'
 import EmbedFrame from './EmbedFrame.vue'
 import EmbedLabStage from './EmbedLabStage.vue'
 import EmbedSteps from './EmbedSteps.vue'

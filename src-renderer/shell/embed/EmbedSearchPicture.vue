@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
-import type { SearchMoment } from '../../screens/data/watch/search-moments'
-import SearchPicture from '../../screens/data/watch/SearchPicture.vue'
-import type { WatchWords } from '../../screens/data/watch/watch-words'
+import type { SearchMoment } from '../../parts/vector-search/search-moments'
+import SearchPicture from '../../parts/vector-search/SearchPicture.vue'
+import type { WatchWords } from '../../parts/vector-search/watch-words'
 
 defineProps<{ search: RecordedSearch; moments: readonly SearchMoment[]; at: number; words: WatchWords }>()
 </script>

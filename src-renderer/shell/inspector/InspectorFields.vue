@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { entityWord } from '../../services/entity'
-import EntityChip from '../../services/EntityChip.vue'
-import KeyText from '../../ui/KeyText.vue'
+import EntityChip from '../../parts/frame/EntityChip.vue'
+import KeyText from '../../ui/values/KeyText.vue'
 import type { InspectorField } from './inspector-field'
 
 defineProps<{ fields: readonly InspectorField[] }>()

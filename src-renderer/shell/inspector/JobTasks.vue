@@ -2,8 +2,8 @@
 import { Check, Circle } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import type { JobDetail } from '../../../src-main/tools/inspection/regions/region-jobs'
-import EntityChip from '../../services/EntityChip.vue'
-import { useOverviewStore } from '../../services/overview-store'
+import EntityChip from '../../parts/frame/EntityChip.vue'
+import { useOverviewStore } from '../../services/stores/overview-store'
 
 /** Tasks run one after the other. */
 const { job } = defineProps<{ job: JobDetail }>()

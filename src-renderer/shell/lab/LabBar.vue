@@ -6,8 +6,8 @@ import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import TimeBar from '../../screens/lab/TimeBar.vue'
 import { runAction } from '../../services/commands/run-command'
-import { useLabStore } from '../../services/lab-store'
-import { useSessionStore } from '../../services/session-store'
+import { useLabStore } from '../../services/stores/lab-store'
+import { useSessionStore } from '../../services/stores/session-store'
 import { formatDurationMs } from '../../ui/format'
 
 /** Under the screens that show a simulated cluster: moves them to another event. */

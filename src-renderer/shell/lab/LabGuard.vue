@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { useApiClient } from '../../services/api-client'
+import { useApiClient } from '../../services/connection/api-client'
 import { runAction } from '../../services/commands/run-command'
 import ActionButton from '../../ui/ActionButton.vue'
 import CrashGuard from '../CrashGuard.vue'

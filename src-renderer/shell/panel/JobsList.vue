@@ -2,11 +2,11 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
-import { useTableJobsStore } from '../../services/table-jobs-store'
-import DataGrid from '../../ui/DataGrid.vue'
-import type { GridColumn } from '../../ui/data-grid'
-import EntityChip from '../../services/EntityChip.vue'
-import { useOverviewStore } from '../../services/overview-store'
+import { useTableJobsStore } from '../../services/stores/table-jobs-store'
+import DataGrid from '../../ui/grid/DataGrid.vue'
+import type { GridColumn } from '../../ui/grid/data-grid'
+import EntityChip from '../../parts/frame/EntityChip.vue'
+import { useOverviewStore } from '../../services/stores/overview-store'
 import { formatDurationMs, formatTime } from '../../ui/format'
 
 const { t, locale } = useI18n()

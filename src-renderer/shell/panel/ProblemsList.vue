@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import AdviceText from '../../services/AdviceText.vue'
+import AdviceText from '../../parts/notices/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import { formatTime } from '../../ui/format'
 import type { Problem } from './use-problems'

@@ -2,11 +2,11 @@
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
-import { toApiError } from '../../services/api-client'
-import { useRemoteConnectionsStore } from '../../services/remote-connections-store'
+import { toApiError } from '../../services/connection/api-client'
+import { useRemoteConnectionsStore } from '../../services/stores/remote-connections-store'
 import ActionButton from '../../ui/ActionButton.vue'
-import ModalDialog from '../../ui/ModalDialog.vue'
-import TextField from '../../ui/TextField.vue'
+import ModalDialog from '../../ui/overlays/ModalDialog.vue'
+import TextField from '../../ui/fields/TextField.vue'
 
 /** Asks for the cluster's name before this program may change it. */
 const { name } = defineProps<{ name: string }>()

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useSessionStore } from '../../services/session-store'
+import { useSessionStore } from '../../services/stores/session-store'
 import type { Screen } from '../screens'
 import { isScreenFor, screens } from '../screens'
 import type { SearchPlace } from './places'

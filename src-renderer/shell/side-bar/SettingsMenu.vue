@@ -5,8 +5,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import type { LanguagePreference, ThemePreference } from '../../../src-main/app/session/common/preference-choices'
-import { usePreferencesStore } from '../../services/preferences-store'
-import SegmentedControl from '../../ui/SegmentedControl.vue'
+import { usePreferencesStore } from '../../services/stores/preferences-store'
+import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 
 const { t } = useI18n()
 const preferences = usePreferencesStore()

@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useRoute } from 'vue-router'
 import type { PausedOperation } from '../../../src-main/database/tracing/tracing-views'
-import { useTracingStore } from '../../services/tracing-store'
+import { useTracingStore } from '../../services/stores/tracing-store'
 
 /** The paused operation for shortcuts: on Live the selected one, elsewhere the latest. */
 export function usePausedOperation(): ComputedRef<PausedOperation | undefined> {

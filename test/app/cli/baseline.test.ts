@@ -4,7 +4,7 @@ import { doRaftJob } from '../../../src-main/tools/own-raft/raft-job'
 import { linkedAddress, unpackLinked } from '../../../src-main/tools/lab/common/links'
 import { text } from '../../../src-main/words/text'
 import type { Finding } from '../../../src-main/tools/workbench/run-events'
-import { readLinkedRaft } from '../../../src-renderer/services/raft-link'
+import { readLinkedRaft } from '../../../src-renderer/parts/own-raft/raft-link'
 import { changedCode, templateCode, withNodes } from '../../tools/own-raft/template'
 import { CommandLine } from './support'
 

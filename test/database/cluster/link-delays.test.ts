@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { linkDelays } from '../../../src-renderer/screens/live/link-delays'
+import { linkDelays } from '../../../src-renderer/parts/stage/link-delays'
 import { TestCluster } from '../../support/test-cluster'
 
 /** A cluster of which all links are slow, after the leader of its region was killed. */

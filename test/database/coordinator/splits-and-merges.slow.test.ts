@@ -6,7 +6,7 @@ import { MetaService } from '../../../src-main/database/rpc/generated/dingodb/me
 import { responseError } from '../../../src-main/database/rpc/errors/response-error'
 import { noBytes } from '../../../src-main/base/bytes/bytes'
 import { createTranslator } from '../../support/translator'
-import { textWords } from '../../../src-renderer/services/text-words'
+import { textWords } from '../../../src-renderer/services/words/text-words'
 import type { FakeStore } from './support/fake-store'
 import { keyIn, MovingRegions } from './support/moving-regions'
 import { createTable, tableRange, untilReady } from './support/table-requests'

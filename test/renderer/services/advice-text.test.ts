@@ -1,6 +1,6 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import AdviceText from '../../../src-renderer/services/AdviceText.vue'
+import AdviceText from '../../../src-renderer/parts/notices/AdviceText.vue'
 import { commandPieces } from '../../../src-renderer/ui/command-pieces'
 import { FakeApi } from '../support/fake-api'
 import { messages } from '../../support/translator'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { errorWords, isLesson } from '../../../src-renderer/services/error-words'
-import type { UnwordedCode } from '../../../src-renderer/services/error-words'
+import { errorWords, isLesson } from '../../../src-renderer/services/words/error-words'
+import type { UnwordedCode } from '../../../src-renderer/services/words/error-words'
 import { createTranslator } from '../../support/translator'
 import { errorCodes } from '../../../src-main/base/errors/error-codes'
 import type { ErrorCode } from '../../../src-main/base/errors/error-codes'

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { defineComponent, h, ref } from 'vue'
-import ScreenFrame from '../../../src-renderer/services/ScreenFrame.vue'
+import ScreenFrame from '../../../src-renderer/parts/frame/ScreenFrame.vue'
 import { FakeApi } from '../support/fake-api'
 
 let api: FakeApi

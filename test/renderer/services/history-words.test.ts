@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ComposerTranslation } from 'vue-i18n'
-import { historySentence } from '../../../src-renderer/services/history-words'
+import { historySentence } from '../../../src-renderer/services/words/history-words'
 import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
 import { createTranslator } from '../../support/translator'
 import type { Language } from '../../../src-renderer/services/i18n/i18n'

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { HourEvent } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
 import { hourEventKinds } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
 import { english } from '../../../src-main/words/text'
-import { eventLabel } from '../../../src-renderer/services/last-hour-words'
+import { eventLabel } from '../../../src-renderer/services/words/last-hour-words'
 import { someHourEvent } from '../support/hour-event'
 
 const label = (given: Partial<HourEvent>) => english(eventLabel(someHourEvent(given)))

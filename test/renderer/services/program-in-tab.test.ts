@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { CarriedRequest } from '../../../src-main/app/browser/messages'
-import { startInTab } from '../../../src-renderer/services/program-in-tab'
+import { startInTab } from '../../../src-renderer/services/connection/program-in-tab'
 
 afterEach(() => vi.restoreAllMocks())
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { CrashMark } from '../../../src-renderer/services/crash-mark'
-import { useRaftCourseStore } from '../../../src-renderer/services/raft-course-store'
+import { useRaftCourseStore } from '../../../src-renderer/parts/own-raft/raft-course-store'
 import { createTestPinia, disposeTestPinia } from '../support/test-pinia'
 
 it('withholds code that has crashed the page only until the learner changes it, also before its test begins', () => {

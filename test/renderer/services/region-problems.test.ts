@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { RegionDifference } from '../../../src-main/tools/inspection/comparison/common/region-differences'
-import { regionProblems } from '../../../src-renderer/services/region-problems'
+import { regionProblems } from '../../../src-renderer/parts/regions/region-problems'
 import { someDetail, someFields } from '../screens/regions/some-detail'
 
 describe('problems of a region', () => {

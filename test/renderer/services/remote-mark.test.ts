@@ -1,8 +1,8 @@
 import { mount } from '@vue/test-utils'
 import { expect, it, vi } from 'vitest'
 import { provideCommands } from '../../../src-renderer/services/commands/command-registry'
-import RemoteMark from '../../../src-renderer/services/RemoteMark.vue'
-import { useSessionStore } from '../../../src-renderer/services/session-store'
+import RemoteMark from '../../../src-renderer/parts/frame/RemoteMark.vue'
+import { useSessionStore } from '../../../src-renderer/services/stores/session-store'
 import { FakeApi } from '../support/fake-api'
 import { remoteSession } from '../support/remote-session'
 

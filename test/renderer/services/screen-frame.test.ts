@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import ScreenFrame from '../../../src-renderer/services/ScreenFrame.vue'
+import ScreenFrame from '../../../src-renderer/parts/frame/ScreenFrame.vue'
 import { FakeApi } from '../support/fake-api'
 
 it('closes its drawer by Escape, unless something inside has used the key', async () => {

@@ -6,7 +6,7 @@ import { compareBytes } from '../../../src-main/base/bytes/bytes'
 import { encodeRowKey } from '../../../src-main/database/model/rows/encode-row'
 import { rowFormatOf } from '../../../src-main/database/model/rows/row-columns'
 import { TimeZone } from '../../../src-main/database/model/rows/time-zone'
-import { plannedKeysOf, useTableDraftStore } from '../../../src-renderer/services/table-draft-store'
+import { plannedKeysOf, useTableDraftStore } from '../../../src-renderer/parts/requests/table-draft-store'
 import { FakeApi, apiError } from '../support/fake-api'
 
 let answer: Array<() => void>

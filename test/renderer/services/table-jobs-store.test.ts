@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { createApp } from 'vue'
 import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
-import { useTableJobsStore } from '../../../src-renderer/services/table-jobs-store'
+import { useTableJobsStore } from '../../../src-renderer/services/stores/table-jobs-store'
 import { FakeApi } from '../support/fake-api'
 
 const job = (jobId: string, state: TableJob['state']): TableJob => ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { text } from '../../../src-main/words/text'
 import { createTranslator } from '../../support/translator'
-import { textWords } from '../../../src-renderer/services/text-words'
+import { textWords } from '../../../src-renderer/services/words/text-words'
 
 const english = createTranslator('en').global.t
 const chinese = createTranslator('zh-CN').global.t

@@ -2,7 +2,7 @@ import { createApp } from 'vue'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { TracingState, StageNews, TraceView } from '../../../src-main/database/tracing/tracing-views'
 import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
-import { useTracingStore } from '../../../src-renderer/services/tracing-store'
+import { useTracingStore } from '../../../src-renderer/services/stores/tracing-store'
 import { FakeApi } from '../support/fake-api'
 
 let door: FakeApi

@@ -1,9 +1,9 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
-import { useSessionStore } from '../../../src-renderer/services/session-store'
-import WriteLoadMenu from '../../../src-renderer/services/WriteLoadMenu.vue'
-import DropdownMenu from '../../../src-renderer/ui/DropdownMenu.vue'
-import type { MenuItem } from '../../../src-renderer/ui/menu-item'
+import { useSessionStore } from '../../../src-renderer/services/stores/session-store'
+import WriteLoadMenu from '../../../src-renderer/parts/requests/WriteLoadMenu.vue'
+import DropdownMenu from '../../../src-renderer/ui/overlays/DropdownMenu.vue'
+import type { MenuItem } from '../../../src-renderer/ui/overlays/menu-item'
 import { someSession } from '../support/cluster-scene'
 import { FakeApi } from '../support/fake-api'
 

@@ -6,7 +6,7 @@ import type { Component } from 'vue'
 import WorkbenchScreen from '../../../src-renderer/screens/workbench/WorkbenchScreen.vue'
 import RaftBenchScreen from '../../../src-renderer/screens/workbench/raft/RaftBenchScreen.vue'
 import { CrashMark } from '../../../src-renderer/services/crash-mark'
-import { useWorkbenchStore } from '../../../src-renderer/services/workbench-store'
+import { useWorkbenchStore } from '../../../src-renderer/services/stores/workbench-store'
 import LabGuard from '../../../src-renderer/shell/lab/LabGuard.vue'
 import { FakeApi } from '../support/fake-api'
 

@@ -1,9 +1,9 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { defineComponent, h } from 'vue'
-import { fullDisks } from '../../../src-renderer/services/full-disks'
+import { fullDisks } from '../../../src-renderer/parts/problems/full-disks'
 import { useProblems } from '../../../src-renderer/shell/panel/use-problems'
-import { useOverviewStore } from '../../../src-renderer/services/overview-store'
+import { useOverviewStore } from '../../../src-renderer/services/stores/overview-store'
 import { FakeApi } from '../support/fake-api'
 import { someOverview } from '../support/cluster-scene'
 

@@ -7,7 +7,7 @@ import { text } from '../../../src-main/words/text'
 import OpenFile from '../../../src-renderer/shell/OpenFile.vue'
 import { notice } from '../../../src-renderer/services/notice'
 import { openedCode } from '../../../src-renderer/services/opened-code'
-import { useSystemStore } from '../../../src-renderer/services/system-store'
+import { useSystemStore } from '../../../src-renderer/services/stores/system-store'
 import { FakeApi, someInfo } from '../support/fake-api'
 
 let api: FakeApi

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import SavedClusters from '../../../src-renderer/shell/saved-clusters/SavedClusters.vue'
 import { runCommand } from '../../../src-renderer/services/commands/run-command'
 import { notice } from '../../../src-renderer/services/notice'
-import { useSessionStore } from '../../../src-renderer/services/session-store'
+import { useSessionStore } from '../../../src-renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '../support/fake-api'
 
 const missing = { storeIds: [20_003], regionIds: [1003, 1006], sqlTables: false }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { columnsInView } from '../../../src-renderer/ui/data-grid'
-import type { GridColumn } from '../../../src-renderer/ui/data-grid'
+import { columnsInView } from '../../../src-renderer/ui/grid/data-grid'
+import type { GridColumn } from '../../../src-renderer/ui/grid/data-grid'
 
 const column = (id: string, width: number, grow = false): GridColumn<string> => ({
   id,

@@ -1,9 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { nextTick } from 'vue'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import DataGrid from '../../../src-renderer/ui/DataGrid.vue'
-import { rowsAsText } from '../../../src-renderer/ui/data-grid'
-import type { GridColumn } from '../../../src-renderer/ui/data-grid'
+import DataGrid from '../../../src-renderer/ui/grid/DataGrid.vue'
+import { rowsAsText } from '../../../src-renderer/ui/grid/data-grid'
+import type { GridColumn } from '../../../src-renderer/ui/grid/data-grid'
 
 interface Row {
   readonly id: number

@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { nextTick } from 'vue'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import Tooltip from '../../../src-renderer/ui/Tooltip.vue'
+import Tooltip from '../../../src-renderer/ui/overlays/Tooltip.vue'
 
 afterEach(() => {
   document.body.innerHTML = ''

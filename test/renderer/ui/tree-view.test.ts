@@ -1,9 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { nextTick } from 'vue'
 import { describe, expect, it } from 'vitest'
-import TreeView from '../../../src-renderer/ui/TreeView.vue'
-import { jsonTree } from '../../../src-renderer/ui/json-tree'
-import type { TreeNode } from '../../../src-renderer/ui/tree'
+import TreeView from '../../../src-renderer/ui/values/TreeView.vue'
+import { jsonTree } from '../../../src-renderer/ui/values/json-tree'
+import type { TreeNode } from '../../../src-renderer/ui/values/tree'
 
 const nodes: readonly TreeNode[] = [
   { id: 'a', label: 'A', children: [{ id: 'a1', label: 'A1' }] },

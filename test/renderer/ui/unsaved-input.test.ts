@@ -3,14 +3,14 @@ import type { VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { defineComponent, effectScope, h, ref } from 'vue'
 import DiscardDialog from '../../../src-renderer/shell/DiscardDialog.vue'
-import ModalDialog from '../../../src-renderer/ui/ModalDialog.vue'
-import type { UnsavedInput } from '../../../src-renderer/ui/unsaved-input'
+import ModalDialog from '../../../src-renderer/ui/overlays/ModalDialog.vue'
+import type { UnsavedInput } from '../../../src-renderer/ui/fields/unsaved-input'
 import {
   discardQuestion,
   mayDiscardAll,
   protectStoredInput,
   useUnsavedInput,
-} from '../../../src-renderer/ui/unsaved-input'
+} from '../../../src-renderer/ui/fields/unsaved-input'
 import { FakeApi } from '../support/fake-api'
 
 const text = ref('')

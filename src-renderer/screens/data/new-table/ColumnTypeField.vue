@@ -2,7 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { offeredTypes, sizesOf } from '../../../../src-main/database/model/rows/column-types'
-import SearchableField from '../../../ui/SearchableField.vue'
+import SearchableField from '../../../ui/fields/SearchableField.vue'
 
 /** A type in a cell of a grid, and in the line below its length, or its precision and scale. */
 defineOptions({ inheritAttrs: false })

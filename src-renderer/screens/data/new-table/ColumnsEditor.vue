@@ -3,12 +3,12 @@ import { ArrowDown, ArrowUp, Trash2 } from '@lucide/vue'
 import { nextTick, useId, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { breaksSqlLayer } from '../../../../src-main/database/model/rows/row-columns'
-import type { DraftColumn } from '../../../services/table-draft-store'
-import { newColumn } from '../../../services/table-draft-store'
+import type { DraftColumn } from '../../../parts/requests/table-draft-store'
+import { newColumn } from '../../../parts/requests/table-draft-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import IconButton from '../../../ui/IconButton.vue'
 import ColumnTypeField from './ColumnTypeField.vue'
-import type { ProblemOf } from './draft-problems'
+import type { ProblemOf } from '../../../parts/tables/draft-problems'
 
 /** The order is also that of the key. Alt with arrow keys moves a column. */
 const { problemOf } = defineProps<{ problemOf: ProblemOf }>()

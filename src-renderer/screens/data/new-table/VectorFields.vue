@@ -2,9 +2,9 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MAX_VECTOR_DIMENSION } from '../../../../src-main/database/model/vector-index'
-import { useTableDraftStore } from '../../../services/table-draft-store'
-import ChoiceCards from '../../../ui/ChoiceCards.vue'
-import NumberField from '../../../ui/NumberField.vue'
+import { useTableDraftStore } from '../../../parts/requests/table-draft-store'
+import ChoiceCards from '../../../ui/fields/ChoiceCards.vue'
+import NumberField from '../../../ui/fields/NumberField.vue'
 
 const { t } = useI18n()
 const store = useTableDraftStore()

@@ -2,8 +2,8 @@
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ActionButton from '../../../ui/ActionButton.vue'
-import ModalDialog from '../../../ui/ModalDialog.vue'
-import { protectStoredInput } from '../../../ui/unsaved-input'
+import ModalDialog from '../../../ui/overlays/ModalDialog.vue'
+import { protectStoredInput } from '../../../ui/fields/unsaved-input'
 
 /**
  * The dialog of an import or export. If the user closes it while the work runs, a card takes its place, and stays until the user

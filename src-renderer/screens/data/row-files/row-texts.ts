@@ -12,8 +12,8 @@ import type { Cell } from '../../../../src-main/database/model/rows/cells'
 import { rowFormatOf } from '../../../../src-main/database/model/rows/row-columns'
 import { TimeZone } from '../../../../src-main/database/model/rows/time-zone'
 import { USER_KEY_AT } from '../../../../src-main/database/model/keys/store-key'
-import { useApiClient } from '../../../services/api-client'
-import { isWhole, rawKey } from '../../../services/row-store'
+import { useApiClient } from '../../../services/connection/api-client'
+import { isWhole, rawKey } from '../../../parts/tables/row-store'
 import { fileNameOf } from '../file-name'
 
 /** @param table undefined for keys and values */

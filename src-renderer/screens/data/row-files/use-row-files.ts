@@ -9,7 +9,7 @@ import type { PageCommand } from '../../../services/commands/command'
 import { provideCommands } from '../../../services/commands/command-registry'
 import { runCommand } from '../../../services/commands/run-command'
 import { useCopyLoaded } from '../../../services/copy-loaded'
-import type { MenuItem } from '../../../ui/menu-item'
+import type { MenuItem } from '../../../ui/overlays/menu-item'
 import { saveFile } from '../../../ui/save-file'
 import { fileTableOfNode, rowFileName, rowFileTypes, useRowTexts } from './row-texts'
 

@@ -12,7 +12,7 @@ import type { RowValue } from '../../../../src-main/database/model/rows/cells'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { text } from '../../../../src-main/words/text'
-import { toApiError, useApiClient } from '../../../services/api-client'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
 import { useRowMeter } from './use-row-meter'
 
 export interface RefusedLine {

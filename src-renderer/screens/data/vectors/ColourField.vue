@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import FieldFrame from '../../../ui/FieldFrame.vue'
+import FieldFrame from '../../../ui/fields/FieldFrame.vue'
 
 /** `#rrggbb` */
 const colour = defineModel<string>({ required: true })

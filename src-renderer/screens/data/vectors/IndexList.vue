@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { KeySegment } from '../../../../src-main/tools/inspection/keys/key-line'
-import EntityChip from '../../../services/EntityChip.vue'
-import IndexState from '../../../services/IndexState.vue'
-import StoreBadge from '../../../services/StoreBadge.vue'
-import type { Regions } from '../use-regions'
+import EntityChip from '../../../parts/frame/EntityChip.vue'
+import IndexState from '../../../parts/regions/IndexState.vue'
+import StoreBadge from '../../../parts/nodes/StoreBadge.vue'
+import type { Regions } from '../../../parts/tables/use-regions'
 
 /** Regions with their ids, their leaders and the state of their indexes. */
 defineProps<{ regions: Regions; segments: readonly KeySegment[] }>()

@@ -3,7 +3,7 @@ import type { VectorIndexDefinition } from '../../../../src-main/database/model/
 import { isBinaryIndex } from '../../../../src-main/database/model/vector-index'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { textWords } from '../../../services/text-words'
+import { textWords } from '../../../services/words/text-words'
 import { formatCount } from '../../../ui/format'
 
 /** Words for the definition of a vector table, and for what is typed into its forms. */

@@ -2,7 +2,7 @@
 import { computed, ref, useId, watch } from 'vue'
 import type { RecordedSearch } from '../../../../src-main/database/model/watched-search'
 import { WATCH_LIMITS } from '../../../../src-main/database/model/watched-search'
-import type { WatchWords } from './watch-words'
+import type { WatchWords } from '../../../parts/vector-search/watch-words'
 
 /** Makes a search narrower or wider, and shows its work beside that of comparing with all. The slot is below the slider. */
 const { search, words } = defineProps<{

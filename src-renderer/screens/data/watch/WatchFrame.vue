@@ -3,9 +3,9 @@ import { ChevronLeft, CodeXml, Link } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import { onWebsite } from '../../../services/commands/platform'
 import { runCommand } from '../../../services/commands/run-command'
-import ScreenFrame from '../../../services/ScreenFrame.vue'
+import ScreenFrame from '../../../parts/frame/ScreenFrame.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
-import RunCommand from '../../lab/RunCommand.vue'
+import RunCommand from '../../../parts/notices/RunCommand.vue'
 import { useWatchAddress } from './watch-address'
 
 /** The frame of Data while a search is watched. */

@@ -1,7 +1,7 @@
 import type { Ref } from 'vue'
 import { computed } from 'vue'
 import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
-import { useTablesStore } from '../../../services/tables-store'
+import { useTablesStore } from '../../../services/stores/tables-store'
 import { searchSubjectOf } from '../vectors/use-vector-search'
 import { useVectorWords } from '../vectors/use-vector-words'
 import { FIRST_COLOUR, useVectorAddress } from '../vectors/vector-address'

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftBranch } from '../../../services/raft-branch'
-import { lastPosition } from '../../../services/raft-branch'
-import { useRaftRunStore } from '../../../services/raft-run-store'
+import type { RaftBranch } from '../../../parts/own-raft/raft-branch'
+import { lastPosition } from '../../../parts/own-raft/raft-branch'
+import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
 import ActionButton from '../../../ui/ActionButton.vue'
-import CheckField from '../../../ui/CheckField.vue'
-import DropdownMenu from '../../../ui/DropdownMenu.vue'
-import SelectField from '../../../ui/SelectField.vue'
-import TextField from '../../../ui/TextField.vue'
+import CheckField from '../../../ui/fields/CheckField.vue'
+import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
+import SelectField from '../../../ui/fields/SelectField.vue'
+import TextField from '../../../ui/fields/TextField.vue'
 import type { RaftHand } from './use-raft-hand'
 
 /** Does something to a user's Raft at the cursor. */

@@ -5,11 +5,11 @@ import type { ShownState } from '../../../../src-main/tools/own-raft/node-interf
 import type { RaftRecording } from '../../../../src-main/tools/own-raft/story/raft-recording'
 import type { RaftCheck } from '../../../../src-main/tools/own-raft/common/raft-checks'
 import { raftChecks } from '../../../../src-main/tools/own-raft/common/raft-checks'
-import { REPAIR_STEP } from '../../../services/raft-branch'
-import { textWords } from '../../../services/text-words'
+import { REPAIR_STEP } from '../../../parts/own-raft/raft-branch'
+import { textWords } from '../../../services/words/text-words'
 import ActionButton from '../../../ui/ActionButton.vue'
 import BrokenRule from '../BrokenRule.vue'
-import RuleList from '../RuleList.vue'
+import RuleList from '../tabs/RuleList.vue'
 
 /** The rule that a run of a user's Raft breaks, those that hold, and those that could not be checked. */
 const { recording, ignored, canFinish } = defineProps<{

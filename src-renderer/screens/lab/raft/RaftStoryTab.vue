@@ -2,12 +2,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { runAction } from '../../../services/commands/run-command'
-import type { RaftBranch } from '../../../services/raft-branch'
-import { useRaftRunStore } from '../../../services/raft-run-store'
+import type { RaftBranch } from '../../../parts/own-raft/raft-branch'
+import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
 import ActionButton from '../../../ui/ActionButton.vue'
-import { lineOfPlace } from './raft-picture'
-import RaftAdviceCard from './RaftAdviceCard.vue'
-import RaftSentences from './RaftSentences.vue'
+import { lineOfPlace } from '../../../parts/own-raft/raft-picture'
+import RaftAdviceCard from '../../../parts/own-raft/RaftAdviceCard.vue'
+import RaftSentences from '../../../parts/own-raft/RaftSentences.vue'
 
 /** What happened in a run of a user's Raft, and what to change. */
 const { branch } = defineProps<{ branch: RaftBranch }>()

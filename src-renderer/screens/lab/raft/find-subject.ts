@@ -5,11 +5,11 @@ import {
   runnableCourseCode,
   shownCourseCode,
 } from '../../../../src-main/tools/own-raft/common/course/course-code'
-import { useRaftBenchStore } from '../../../services/raft-bench-store'
-import { useRaftCourseStore } from '../../../services/raft-course-store'
-import type { SubjectSource, RaftSubject } from '../../../services/raft-run-store'
-import { useRaftTestsStore } from '../../../services/raft-tests-store'
-import { typedRaftRunner } from '../../../services/typed-raft'
+import { useRaftBenchStore } from '../../../services/stores/raft-bench-store'
+import { useRaftCourseStore } from '../../../parts/own-raft/raft-course-store'
+import type { SubjectSource, RaftSubject } from '../../../parts/own-raft/raft-run-store'
+import { useRaftTestsStore } from '../../../parts/own-raft/raft-tests-store'
+import { typedRaftRunner } from '../../../parts/own-raft/typed-raft'
 
 /** The subject of a run after a reload. Undefined if the Workbench has another Raft by now. */
 export async function findSubject(source: SubjectSource, router: Router): Promise<RaftSubject | undefined> {

@@ -1,8 +1,8 @@
 import { computed } from 'vue'
 import type { PackedRaftLog } from '../../../../src-main/tools/own-raft/log/pack-raft-log'
-import { useApiClient } from '../../../services/api-client'
-import { useRaftRunStore } from '../../../services/raft-run-store'
-import { unpackRaftLog } from '../../../services/unpack-raft-log'
+import { useApiClient } from '../../../services/connection/api-client'
+import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
+import { unpackRaftLog } from './unpack-raft-log'
 
 /** Opens the log or run that the program has read from a file. */
 export function useRaftFile() {

@@ -5,14 +5,14 @@ import type { ClientCommand } from '../../../../src-main/tools/own-raft/node-int
 import type { TextValue } from '../../../../src-main/words/text'
 import { text } from '../../../../src-main/words/text'
 import { runAction } from '../../../services/commands/run-command'
-import type { RaftChange } from '../../../services/raft-branch'
-import { cutLinksAt, lastPosition, REPAIR_STEP } from '../../../services/raft-branch'
-import { useRaftRunStore } from '../../../services/raft-run-store'
-import { textWords } from '../../../services/text-words'
-import type { MenuItem } from '../../../ui/menu-item'
+import type { RaftChange } from '../../../parts/own-raft/raft-branch'
+import { cutLinksAt, lastPosition, REPAIR_STEP } from '../../../parts/own-raft/raft-branch'
+import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
+import { textWords } from '../../../services/words/text-words'
+import type { MenuItem } from '../../../ui/overlays/menu-item'
 import type { Playback } from '../use-playback'
-import type { RaftStageHand } from './raft-hand'
-import { leaderAt } from './raft-picture'
+import type { RaftStageHand } from '../../../parts/own-raft/raft-hand'
+import { leaderAt } from '../../../parts/own-raft/raft-picture'
 
 /** Breaking a run of a user's Raft by hand, at the cursor. */
 export function useRaftHand(playback: Playback) {

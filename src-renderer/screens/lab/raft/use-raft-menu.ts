@@ -2,9 +2,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { runAction } from '../../../services/commands/run-command'
-import { useRaftRunStore } from '../../../services/raft-run-store'
-import { textWords } from '../../../services/text-words'
-import type { MenuItem } from '../../../ui/menu-item'
+import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
+import { textWords } from '../../../services/words/text-words'
+import type { MenuItem } from '../../../ui/overlays/menu-item'
 import { saveFile } from '../../../ui/save-file'
 
 /** The menus of a run of a user's Raft. @param openText asks the user for the text of a run */

@@ -1,11 +1,11 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RaftBranch } from '../../../services/raft-branch'
-import { lastPosition } from '../../../services/raft-branch'
-import { useRaftRunStore } from '../../../services/raft-run-store'
-import { textWords } from '../../../services/text-words'
+import type { RaftBranch } from '../../../parts/own-raft/raft-branch'
+import { lastPosition } from '../../../parts/own-raft/raft-branch'
+import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
+import { textWords } from '../../../services/words/text-words'
 import { formatCount } from '../../../ui/format'
-import { leaderAt, powerChanges } from './raft-picture'
+import { leaderAt, powerChanges } from '../../../parts/own-raft/raft-picture'
 
 /** The texts above the stage of a user's Raft. */
 export function useRaftRunWords() {

@@ -1,12 +1,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { storeNumber } from '../../../../src-main/database/model/node-number'
-import type { RaftBranch } from '../../../services/raft-branch'
-import { lastPosition } from '../../../services/raft-branch'
-import { useRaftRunStore } from '../../../services/raft-run-store'
-import { textWords } from '../../../services/text-words'
+import type { RaftBranch } from '../../../parts/own-raft/raft-branch'
+import { lastPosition } from '../../../parts/own-raft/raft-branch'
+import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
+import { textWords } from '../../../services/words/text-words'
 import type { TimeBarBranch, TimeBarWords } from '../time-bar-branch'
-import { powerChanges, raftTracks } from './raft-picture'
+import { powerChanges, raftTracks } from '../../../parts/own-raft/raft-picture'
 
 /** The properties of the time bar for the open run of a user's Raft. Its events are positions. */
 export function useRaftTimeBar() {

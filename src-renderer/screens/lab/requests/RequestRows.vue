@@ -2,7 +2,7 @@
 import { computed, shallowRef, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TextValue } from '../../../../src-main/words/text'
-import { textWords } from '../../../services/text-words'
+import { textWords } from '../../../services/words/text-words'
 import type { TimeAxis } from '../time-axis'
 import type { PlacedSpan } from './place-requests'
 import { barAt, faultWords, placeRequests } from './place-requests'

@@ -5,8 +5,8 @@ import { printableLine } from '../../../../src-main/base/strings/visible-text'
 import type { TextValue } from '../../../../src-main/words/text'
 import { text } from '../../../../src-main/words/text'
 import type { LoggedRequest } from '../../../../src-main/tools/simulation/cluster/clients/request-log'
-import type { RaftBranch } from '../../../services/raft-branch'
-import { powerChanges } from '../raft/raft-picture'
+import type { RaftBranch } from '../../../parts/own-raft/raft-branch'
+import { powerChanges } from '../../../parts/own-raft/raft-picture'
 import type { EventSpan } from '../time-axis'
 
 /** More clients share the last row. */

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { CourseBodies, PartPlace } from '../../../../src-main/tools/own-raft/common/course/course-code'
 import { COURSE_FILE } from '../../../../src-main/tools/own-raft/common/course/course-code'
 import type { CoursePart } from '../../../../src-main/tools/own-raft/common/course/course-steps'
-import { createCodeEditor, showCodeLine } from '../../../ui/code-editor'
+import { createCodeEditor, showCodeLine } from '../../../ui/fields/code-editor'
 import type { LineNote } from './course-editing'
 import { courseEditing, ownParts, showNotes } from './course-editing'
 

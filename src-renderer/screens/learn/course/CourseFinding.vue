@@ -3,12 +3,12 @@ import { useScroll } from '@vueuse/core'
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RaftRecording } from '../../../../src-main/tools/own-raft/story/raft-recording'
-import { textWords } from '../../../services/text-words'
+import { textWords } from '../../../services/words/text-words'
 import ActionButton from '../../../ui/ActionButton.vue'
-import { hasLogEntries } from '../../lab/raft/raft-picture'
-import RaftLogLegend from '../../lab/raft/RaftLogLegend.vue'
-import RaftSentences from '../../lab/raft/RaftSentences.vue'
-import RaftStage from '../../lab/raft/RaftStage.vue'
+import { hasLogEntries } from '../../../parts/own-raft/raft-picture'
+import RaftLogLegend from '../../../parts/own-raft/RaftLogLegend.vue'
+import RaftSentences from '../../../parts/own-raft/RaftSentences.vue'
+import RaftStage from '../../../parts/own-raft/RaftStage.vue'
 
 /** A run that fails, as a picture and as sentences. It begins at its end. */
 const { recording } = defineProps<{ recording: RaftRecording }>()

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RaftSearchProgress } from '../../../../src-main/tools/own-raft/search/search-raft'
-import { textWords } from '../../../services/text-words'
+import { textWords } from '../../../services/words/text-words'
 import ActionButton from '../../../ui/ActionButton.vue'
 import CourseFinding from './CourseFinding.vue'
 import type { CourseOutcome } from './use-course-test'

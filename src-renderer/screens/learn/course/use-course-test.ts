@@ -6,8 +6,8 @@ import type { RaftSearchProgress } from '../../../../src-main/tools/own-raft/sea
 import { COURSE_FILE } from '../../../../src-main/tools/own-raft/common/course/course-code'
 import { courseJob } from '../../../../src-main/tools/own-raft/common/course/course-steps'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { useRaftCourseStore } from '../../../services/raft-course-store'
-import { typedRaftRunner } from '../../../services/typed-raft'
+import { useRaftCourseStore } from '../../../parts/own-raft/raft-course-store'
+import { typedRaftRunner } from '../../../parts/own-raft/typed-raft'
 
 /** Of one version of the code. It has a result or an error. */
 export interface CourseOutcome {

@@ -3,10 +3,10 @@ import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { withoutFolders } from '../../../../src-main/base/strings/command-name'
 import type { StageCode } from '../../../../src-main/app/browser/common/stage-code'
-import { useApiClient } from '../../../services/api-client'
+import { useApiClient } from '../../../services/connection/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import CopyButton from '../../../ui/CopyButton.vue'
-import ModalDialog from '../../../ui/ModalDialog.vue'
+import ModalDialog from '../../../ui/overlays/ModalDialog.vue'
 import CodeLines from './CodeLines.vue'
 
 /** The lines around a marked one. A click shows the whole function. */

@@ -6,11 +6,11 @@ import type { ShortEntry } from '../../../../src-main/tools/inspection/regions/l
 import type { RegionInStore } from '../../../../src-main/tools/inspection/engines/store-contents'
 import { nearbyRegions } from '../../../../src-main/database/cluster/common/nearby-regions'
 import { rowOfKeyText } from '../../../../src-main/database/model/keys/store-key'
-import { hasData, hasRow, useEntryWords } from '../../../services/entry-words'
-import { useRowTextStore } from '../../../services/row-text-store'
-import StoreBadge from '../../../services/StoreBadge.vue'
-import { shortenedValue } from '../live-words'
-import { tracedKeyOf, writtenValueOf } from '../read-answer'
+import { hasData, hasRow, useEntryWords } from '../../../services/words/entry-words'
+import { useRowTextStore } from '../../../parts/stage/row-text-store'
+import StoreBadge from '../../../parts/nodes/StoreBadge.vue'
+import { shortenedValue } from '../../../parts/stage/live-words'
+import { tracedKeyOf, writtenValueOf } from '../../../parts/stage/read-answer'
 import type { InsideView } from './use-inside-view'
 
 /** The regions in RaftNodeManager, each with the end of its own log. */

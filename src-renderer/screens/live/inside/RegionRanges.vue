@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionInStore } from '../../../../src-main/tools/inspection/engines/store-contents'
 import { nearbyRegions } from '../../../../src-main/database/cluster/common/nearby-regions'
-import { useRegionKeysText } from '../../../services/region-keys-text'
+import { useRegionKeysText } from '../../../parts/regions/region-keys-text'
 import type { EnginePart } from './store-parts'
 import type { InsideView } from './use-inside-view'
 

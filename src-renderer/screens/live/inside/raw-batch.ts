@@ -3,7 +3,7 @@ import { decodeGroups, encodedLengthAt } from '../../../../src-main/database/mod
 import { USER_KEY_AT } from '../../../../src-main/database/model/keys/store-key'
 import { textOfBytes } from '../../../../src-main/base/strings/visible-text'
 import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
-import { decodeWireFormat } from '../../data/protobuf-wire'
+import { decodeWireFormat } from '../../../parts/tables/protobuf-wire'
 
 /** One operation of a batch, by what it means. */
 export interface BatchOperation {

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TableForm } from '../../../services/table-draft-store'
-import { formProblems } from '../../../services/table-draft-store'
-import TextField from '../../../ui/TextField.vue'
-import { problemsByPath } from '../../data/new-table/draft-problems'
-import EngineCards from '../../data/new-table/EngineCards.vue'
-import RegionFields from '../../data/new-table/RegionFields.vue'
-import { useReplicaCounts } from '../../data/new-table/use-replica-counts'
+import type { TableForm } from '../../../parts/requests/table-draft-store'
+import { formProblems } from '../../../parts/requests/table-draft-store'
+import TextField from '../../../ui/fields/TextField.vue'
+import { problemsByPath } from '../../../parts/tables/draft-problems'
+import EngineCards from '../../../parts/tables/EngineCards.vue'
+import RegionFields from '../../../parts/tables/RegionFields.vue'
+import { useReplicaCounts } from '../../../parts/tables/use-replica-counts'
 
 /** The fields of the form on Data that change the steps of a creation: name, regions and engine. */
 const form = defineModel<TableForm>({ required: true })

@@ -1,6 +1,6 @@
-import { ReportedError, useApiClient } from '../../../services/api-client'
-import { useTableCreation } from '../../../services/table-creation'
-import { useTablesStore } from '../../../services/tables-store'
+import { ReportedError, useApiClient } from '../../../services/connection/api-client'
+import { useTableCreation } from '../../../parts/requests/table-creation'
+import { useTablesStore } from '../../../services/stores/tables-store'
 
 const NAME = 'bank'
 /** The two accounts are in different regions. */

@@ -5,8 +5,8 @@ import { rangeContains } from '../../../../src-main/database/model/key-range'
 import type { RowColumn } from '../../../../src-main/database/model/rows/row-columns'
 import { isTransactionalKey } from '../../../../src-main/database/model/keys/store-key'
 import { firstIf } from '../../../../src-main/base/collections'
-import { useApiClient } from '../../../services/api-client'
-import { LatestRequest } from '../../../services/latest-request'
+import { useApiClient } from '../../../services/connection/api-client'
+import { LatestRequest } from '../../../services/connection/latest-request'
 
 /** The table of a region, as a form needs it. */
 export interface RegionTable {

@@ -1,8 +1,8 @@
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import type { TableNode } from '../../../../src-main/tools/inspection/tables/table-answers'
-import { useStepRequests } from '../../../services/step-request'
-import { descriptionOf, formProblems, freshForm } from '../../../services/table-draft-store'
-import { useTablesStore } from '../../../services/tables-store'
+import { useStepRequests } from '../../../parts/requests/step-request'
+import { descriptionOf, formProblems, freshForm } from '../../../parts/requests/table-draft-store'
+import { useTablesStore } from '../../../services/stores/tables-store'
 
 const EXAMPLE_NAME = 'books'
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { useLiveStore } from '../../../services/live-store'
+import { useLiveStore } from '../../../services/live/live-store'
 import EmptyState from '../../../ui/EmptyState.vue'
 import StageList from './StageList.vue'
 

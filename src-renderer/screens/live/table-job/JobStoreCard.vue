@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import DropdownMenu from '../../../ui/DropdownMenu.vue'
+import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
 import { storeHue } from '../../../ui/store-hue'
 import type { JobStoreView } from './job-view'
 import JobFacts from './JobFacts.vue'

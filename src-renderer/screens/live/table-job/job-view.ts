@@ -1,5 +1,5 @@
 import type { StepProgress } from '../../../../src-main/database/tracing/common/table-job'
-import type { MenuItem } from '../../../ui/menu-item'
+import type { MenuItem } from '../../../ui/overlays/menu-item'
 
 /** One of the seven steps of a store, or one of the checks of its first step. */
 export interface JobLine {

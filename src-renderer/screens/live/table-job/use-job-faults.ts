@@ -5,11 +5,11 @@ import type {
   TableJobView,
 } from '../../../../src-main/database/tracing/common/table-job'
 import type { ReplicaStepKind } from '../../../../src-main/database/tracing/common/table-steps'
-import { useLiveStore } from '../../../services/live-store'
-import type { NodeAction } from '../../../services/node-control-store'
-import { useNodeControlStore } from '../../../services/node-control-store'
-import type { MenuItem } from '../../../ui/menu-item'
-import { useLiveWords } from '../live-words'
+import { useLiveStore } from '../../../services/live/live-store'
+import type { NodeAction } from '../../../services/stores/node-control-store'
+import { useNodeControlStore } from '../../../services/stores/node-control-store'
+import type { MenuItem } from '../../../ui/overlays/menu-item'
+import { useLiveWords } from '../../../parts/stage/live-words'
 
 const hasDone = ({ steps }: TableJobReplica, step: ReplicaStepKind) =>
   steps.some(({ kind, progress }) => kind === step && progress === 'done')

@@ -5,9 +5,9 @@ import type {
   TableJobReplica,
   TableJobView,
 } from '../../../../src-main/database/tracing/common/table-job'
-import { useOverviewStore } from '../../../services/overview-store'
-import { useRegionKeysText } from '../../../services/region-keys-text'
-import { useLiveWords } from '../live-words'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { useRegionKeysText } from '../../../parts/regions/region-keys-text'
+import { useLiveWords } from '../../../parts/stage/live-words'
 import type {
   JobArrow,
   JobCoordinatorView,

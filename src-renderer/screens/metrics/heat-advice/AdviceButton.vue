@@ -5,13 +5,13 @@ import type { RegionDetail } from '../../../../src-main/tools/inspection/regions
 import type { HeatAdvice } from '../../../../src-main/tools/inspection/heat-map/common/heat-advice'
 import { hexToBytes } from '../../../../src-main/base/bytes/hex'
 import { USER_KEY_AT } from '../../../../src-main/database/model/keys/store-key'
-import { useApiClient } from '../../../services/api-client'
+import { useApiClient } from '../../../services/connection/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import ActionButton from '../../../ui/ActionButton.vue'
 import { useInView } from '../../../ui/in-view'
-import { useRegionChangeStore } from '../../regions/change/region-change-store'
-import ReplicaDialog from '../../regions/change/ReplicaDialog.vue'
-import SplitDialog from '../../regions/change/SplitDialog.vue'
+import { useRegionChangeStore } from '../../../parts/regions/region-change-store'
+import ReplicaDialog from '../../../parts/regions/ReplicaDialog.vue'
+import SplitDialog from '../../../parts/regions/SplitDialog.vue'
 
 /** Opens the dialog of the advised change, filled in. */
 const { advice } = defineProps<{ advice: HeatAdvice | undefined }>()

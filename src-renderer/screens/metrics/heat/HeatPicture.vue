@@ -3,7 +3,7 @@ import { useDevicePixelRatio, useElementSize, useMutationObserver } from '@vueus
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { HeatMark, HeatSpotQuery } from '../../../../src-main/database/model/heat-map'
-import type { ListedEvent } from '../../../services/events/list-events'
+import type { ListedEvent } from '../../../parts/events/list-events'
 import { formatTime } from '../../../ui/format'
 import ChartMarks from '../ChartMarks.vue'
 import type { HeatBox, HeatLayout } from './heat-layout'

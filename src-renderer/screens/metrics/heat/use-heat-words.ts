@@ -1,8 +1,8 @@
 import { useI18n } from 'vue-i18n'
 import type { HeatGroup, HeatMap, HeatMark, HeatMeasure } from '../../../../src-main/database/model/heat-map'
 import { decisionSentence } from '../../../../src-main/words/decisions'
-import { useOverviewStore } from '../../../services/overview-store'
-import { useRegionKeysText } from '../../../services/region-keys-text'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { useRegionKeysText } from '../../../parts/regions/region-keys-text'
 import { formatCount, formatFigure } from '../../../ui/format'
 
 /** Names the parts of a heat map. */

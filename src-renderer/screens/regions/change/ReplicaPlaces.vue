@@ -2,11 +2,11 @@
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
-import { useOverviewStore } from '../../../services/overview-store'
-import { onEscape } from '../../../ui/escape'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { onEscape } from '../../../ui/overlays/escape'
 import { useOneTabStop } from '../../../ui/move-focus'
 import StoreMark from '../../../ui/StoreMark.vue'
-import ReplicaDialog from './ReplicaDialog.vue'
+import ReplicaDialog from '../../../parts/regions/ReplicaDialog.vue'
 
 /** All stores, with the replicas of one region. A replica can be dragged to a store without one, or moved there by keyboard. */
 const { detail } = defineProps<{ detail: RegionDetail }>()

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { toApiError, useApiClient } from '../../../services/api-client'
-import { useComparisonStore } from '../../../services/comparison-store'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { useComparisonStore } from '../../../parts/problems/comparison-store'
 import { notice } from '../../../services/notice'
 import ActionButton from '../../../ui/ActionButton.vue'
-import ConfirmDialog from '../../../ui/ConfirmDialog.vue'
+import ConfirmDialog from '../../../ui/overlays/ConfirmDialog.vue'
 
 /** Drops a region that a split has left behind. */
 const { regionId } = defineProps<{ regionId: number }>()

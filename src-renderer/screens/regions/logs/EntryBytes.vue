@@ -2,14 +2,14 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RaftLogEntryDetail } from '../../../../src-main/tools/inspection/regions/raft-log'
-import { useApiClient } from '../../../services/api-client'
-import ErrorCard from '../../../services/ErrorCard.vue'
-import { LatestRequest } from '../../../services/latest-request'
+import { useApiClient } from '../../../services/connection/api-client'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { LatestRequest } from '../../../services/connection/latest-request'
 import { formatBytes } from '../../../ui/format'
-import HexView from '../../../ui/HexView.vue'
-import JsonView from '../../../ui/JsonView.vue'
+import HexView from '../../../ui/values/HexView.vue'
+import JsonView from '../../../ui/values/JsonView.vue'
 import LoadingNote from '../../../ui/LoadingNote.vue'
-import SegmentedControl from '../../../ui/SegmentedControl.vue'
+import SegmentedControl from '../../../ui/fields/SegmentedControl.vue'
 
 /** An entry as a command, as bytes, and as its record on disk. */
 const { regionId, storeId, index } = defineProps<{ regionId: number; storeId: number; index: number }>()

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useEntryWords } from '../../../services/entry-words'
-import DataGrid from '../../../ui/DataGrid.vue'
-import type { GridColumn } from '../../../ui/data-grid'
+import { useEntryWords } from '../../../services/words/entry-words'
+import DataGrid from '../../../ui/grid/DataGrid.vue'
+import type { GridColumn } from '../../../ui/grid/data-grid'
 import { formatCount } from '../../../ui/format'
 import { indexesOf } from './compare-logs'
 import type { ReplicaWithLog } from './compare-logs'

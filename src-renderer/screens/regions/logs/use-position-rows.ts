@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { RegionDetail, ReplicaView } from '../../../../src-main/tools/inspection/regions/region-detail'
 import type { FollowerView, ReplicaRaft } from '../../../../src-main/tools/inspection/regions/replica-raft'
 import { maxOf } from '../../../../src-main/base/collections'
-import { useOverviewStore } from '../../../services/overview-store'
+import { useOverviewStore } from '../../../services/stores/overview-store'
 import { formatCount } from '../../../ui/format'
 import type { FieldRow } from '../field-row'
 

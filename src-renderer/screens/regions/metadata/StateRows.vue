@@ -3,10 +3,10 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionDetail, StateMachineView } from '../../../../src-main/tools/inspection/regions/region-detail'
 import type { RegionMetadata } from '../../../../src-main/tools/inspection/regions/common/region-metadata'
-import EntityChip from '../../../services/EntityChip.vue'
+import EntityChip from '../../../parts/frame/EntityChip.vue'
 import type { Entity } from '../../../services/entity'
 import { entityWord } from '../../../services/entity'
-import { useOverviewStore } from '../../../services/overview-store'
+import { useOverviewStore } from '../../../services/stores/overview-store'
 import { useViewSwitch } from './use-view-switch'
 
 /** The state of a region in the coordinators and on each store. Each node is shown beside its state. */

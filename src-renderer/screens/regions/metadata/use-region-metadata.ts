@@ -9,11 +9,11 @@ import type {
 import { regionMetadata } from '../../../../src-main/tools/inspection/regions/common/region-metadata'
 import type { TextValue } from '../../../../src-main/words/text'
 import { useHeartbeatAge } from '../../../services/heartbeat-age'
-import { useOverviewStore } from '../../../services/overview-store'
-import { useRegionKeysText } from '../../../services/region-keys-text'
-import { useSessionStore } from '../../../services/session-store'
-import { textWords } from '../../../services/text-words'
-import { useEngineName } from '../../workbench/engine-name'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { useRegionKeysText } from '../../../parts/regions/region-keys-text'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { textWords } from '../../../services/words/text-words'
+import { useEngineName } from '../../../parts/nodes/engine-name'
 import type { FieldRow } from '../field-row'
 
 /** Returns how the window writes the stores, the range and the raw engine of a region. */

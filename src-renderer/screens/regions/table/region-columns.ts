@@ -3,7 +3,7 @@ import type { ReplicaRaft } from '../../../../src-main/tools/inspection/regions/
 import { epochText } from '../../../../src-main/database/model/epoch'
 import type { RegionSortField } from '../../../../src-main/database/model/region-choices'
 import type { en } from '../../../../src-main/words/regions/en'
-import { regionEndText } from '../../../services/region-keys-text'
+import { regionEndText } from '../../../parts/regions/region-keys-text'
 import type { ColumnSet } from './region-query'
 
 /** Each column has a tooltip under `hint` in words/regions. */

@@ -1,6 +1,6 @@
 import type { LocationQuery, LocationQueryRaw } from 'vue-router'
 import { regionConcerns, regionGroupings, regionSortFields } from '../../../../src-main/database/model/region-choices'
-import type { RegionCriteria } from '../../../services/region-rows-store'
+import type { RegionCriteria } from '../region-rows-store'
 import { numberInAddress } from '../../../services/address-number'
 
 export const columnSets = ['basics', 'raft', 'metrics', 'all'] as const

@@ -2,7 +2,7 @@
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import type { RaftChoice } from '../../../../src-main/app/session/workbench/raft-bench'
-import AdviceText from '../../../services/AdviceText.vue'
+import AdviceText from '../../../parts/notices/AdviceText.vue'
 import { inBrowser, onWebsite } from '../../../services/commands/platform'
 import ActionButton from '../../../ui/ActionButton.vue'
 

@@ -1,7 +1,7 @@
 import { flushPromises } from '@vue/test-utils'
 import { nextTick } from 'vue'
 import type { LabView } from '../../../../src-main/app/session/lab/lab-state'
-import { useLabStore } from '../../../../src-renderer/services/lab-store'
+import { useLabStore } from '../../../../src-renderer/services/stores/lab-store'
 import { createTranslator } from '../../../support/translator'
 import { FakeApi } from '../../support/fake-api'
 import type { ClaimCheck, Said } from '../claim'

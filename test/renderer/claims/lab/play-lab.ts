@@ -1,6 +1,6 @@
 import { flushPromises } from '@vue/test-utils'
 import { nextTick } from 'vue'
-import BranchesTab from '../../../../src-renderer/screens/lab/BranchesTab.vue'
+import BranchesTab from '../../../../src-renderer/screens/lab/tabs/BranchesTab.vue'
 import TimeBar from '../../../../src-renderer/screens/lab/TimeBar.vue'
 import type { BranchDifference } from '../../../../src-renderer/screens/lab/use-comparison'
 import type { TrueRun } from '../true-run'

@@ -1,4 +1,4 @@
-import type { StageMessageView } from '../../../../src-renderer/screens/live/stage-view'
+import type { StageMessageView } from '../../../../src-renderer/parts/stage/stage-view'
 import type { Place, Sentence, Sentences } from '../sentences'
 import { idOf } from '../truth'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { clusterPicture } from '../../../../src-renderer/screens/cluster/cluster-picture'
-import { actionRefusalOf } from '../../../../src-renderer/screens/cluster/node-actions'
+import { clusterPicture } from '../../../../src-renderer/parts/nodes/cluster-picture'
+import { actionRefusalOf } from '../../../../src-renderer/parts/nodes/node-actions'
 import { someOverview, someSession, someTile } from '../../support/cluster-scene'
 
 describe('cluster picture', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { jsonTokens } from '../../../../src-renderer/screens/data/json-tokens'
-import { rangesInRegions } from '../../../../src-renderer/screens/data/key-ranges'
-import { countRows } from '../../../../src-renderer/screens/data/row-lines'
-import type { RegionRows } from '../../../../src-renderer/services/rows-store'
+import { jsonTokens } from '../../../../src-renderer/screens/data/values/json-tokens'
+import { rangesInRegions } from '../../../../src-renderer/parts/tables/key-ranges'
+import { countRows } from '../../../../src-renderer/screens/data/rows/row-lines'
+import type { RegionRows } from '../../../../src-renderer/parts/tables/rows-store'
 import { keyBytes, pair, segment } from '../../support/key-views'
 
 const regionRows = (regionId: number, rows: number, isRead: boolean): RegionRows => ({

@@ -6,7 +6,7 @@ import { colourRows } from '../../../../src-main/database/client/common/colour-r
 import { COLOUR_INDEX } from '../../../../src-main/database/client/common/colour-vector'
 import { bytesToHex } from '../../../../src-main/base/bytes/hex'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
-import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { keyBytes, pair, segment } from '../../support/key-views'

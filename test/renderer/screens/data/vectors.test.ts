@@ -7,7 +7,7 @@ import { COLOUR_INDEX } from '../../../../src-main/database/client/common/colour
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { notice } from '../../../../src-renderer/services/notice'
-import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import { apiError, closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { segment } from '../../support/key-views'

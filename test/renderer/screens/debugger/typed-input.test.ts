@@ -3,24 +3,24 @@ import { describe, expect, it } from 'vitest'
 import type { TypedBytes } from '../../../../src-main/tools/inspection/keys/keyspace'
 import { encodeKey } from '../../../../src-main/database/engine/mvcc/version-codec'
 import { requestJson, toBase64 } from '../../../../src-main/tools/stepping/common/composed-request'
-import { placeInCondition } from '../../../../src-renderer/screens/debugger/breakpoints/condition-problem'
+import { placeInCondition } from '../../../../src-renderer/parts/debugger/breakpoints/condition-problem'
 import {
   draftOfForm,
   emptyBreakpointForm,
   formOfBreakpoint,
   breakpointProblems,
-} from '../../../../src-renderer/screens/debugger/breakpoints/breakpoint-draft'
+} from '../../../../src-renderer/parts/debugger/breakpoints/breakpoint-draft'
 import {
   formOfKeys,
   keysOfForm,
   keyScopeText,
   WHOLE_KEYS,
-} from '../../../../src-renderer/screens/debugger/breakpoints/key-scope'
-import { fieldChanges } from '../../../../src-renderer/screens/debugger/variables/json-changes'
-import { jsonTree } from '../../../../src-renderer/ui/json-tree'
-import { keyMarks, storedForm } from '../../../../src-renderer/screens/debugger/variables/key-marks'
-import { tracedKey } from '../../../../src-renderer/screens/debugger/variables/traced-key'
-import { inputOfBytes } from '../../../../src-renderer/ui/typed-bytes'
+} from '../../../../src-renderer/parts/debugger/breakpoints/key-scope'
+import { fieldChanges } from '../../../../src-renderer/parts/debugger/variables/json-changes'
+import { jsonTree } from '../../../../src-renderer/ui/values/json-tree'
+import { keyMarks, storedForm } from '../../../../src-renderer/parts/debugger/variables/key-marks'
+import { tracedKey } from '../../../../src-renderer/parts/debugger/variables/traced-key'
+import { inputOfBytes } from '../../../../src-renderer/ui/fields/typed-bytes'
 import { datum, SomeTrace } from './some-trace'
 
 const bytes = (text: string) => new TextEncoder().encode(text)

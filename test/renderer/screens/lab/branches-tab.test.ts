@@ -3,9 +3,9 @@ import { expect, it } from 'vitest'
 import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
 import type { LabView } from '../../../../src-main/app/session/lab/lab-state'
 import { actionForms } from '../../../../src-main/tools/simulation/cluster/actions'
-import BranchesTab from '../../../../src-renderer/screens/lab/BranchesTab.vue'
+import BranchesTab from '../../../../src-renderer/screens/lab/tabs/BranchesTab.vue'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
-import { useLabStore } from '../../../../src-renderer/services/lab-store'
+import { useLabStore } from '../../../../src-renderer/services/stores/lab-store'
 import { FakeApi } from '../../support/fake-api'
 
 const branch = (name: string, parent?: string): LabBranch => ({

@@ -7,7 +7,7 @@ import { RaftLogFile } from '../../../../src-main/tools/own-raft/log/raft-log-fi
 import { readRaftLog } from '../../../../src-main/tools/own-raft/log/read-raft-log'
 import RaftRunScreen from '../../../../src-renderer/screens/lab/raft/RaftRunScreen.vue'
 import RunMenu from '../../../../src-renderer/screens/lab/RunMenu.vue'
-import { unpackRaftLog } from '../../../../src-renderer/services/unpack-raft-log'
+import { unpackRaftLog } from '../../../../src-renderer/screens/lab/raft/unpack-raft-log'
 import { FakeApi } from '../../support/fake-api'
 
 const entries = (...terms: readonly number[]) => terms.map((term) => ({ term }))

@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
-import RulesTab from '../../../../src-renderer/screens/lab/RulesTab.vue'
+import RulesTab from '../../../../src-renderer/screens/lab/tabs/RulesTab.vue'
 import { FakeApi } from '../../support/fake-api'
 
 it('ticks only the rules that were checked, and offers the final check', async () => {

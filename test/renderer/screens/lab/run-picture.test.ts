@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
 import type { RecordedCluster, RecordedMessage } from '../../../../src-main/tools/lab/recording'
-import { lastAt, newsOf, RegionTimeline, trackOf } from '../../../../src-renderer/screens/lab/run-picture'
+import { lastAt, newsOf, RegionTimeline, trackOf } from '../../../../src-renderer/parts/own-raft/run-picture'
 import { replica } from './recorded-replica'
 
 const message = (sentAt: number, arrivedAt: number | undefined): RecordedMessage => ({

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
-import type { RunNews } from '../../../../src-renderer/screens/lab/run-picture'
+import type { RunNews } from '../../../../src-renderer/parts/own-raft/run-picture'
 import { findSight, sightAt } from '../../../../src-renderer/screens/lab/sight'
 import { replica } from './recorded-replica'
 

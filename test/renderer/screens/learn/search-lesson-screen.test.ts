@@ -5,7 +5,7 @@ import type { LessonProgress, LessonWatch } from '../../../../src-main/tools/les
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import SearchLessonScreen from '../../../../src-renderer/screens/learn/SearchLessonScreen.vue'
 import { findCommand } from '../../../../src-renderer/services/commands/command-registry'
-import { useLessonStore } from '../../../../src-renderer/services/lesson-store'
+import { useLessonStore } from '../../../../src-renderer/services/stores/lesson-store'
 import EmbedLessonSearch from '../../../../src-renderer/shell/embed/EmbedLessonSearch.vue'
 import { FakeApi } from '../../support/fake-api'
 import { colourSearch } from '../data/watch/some-searches'

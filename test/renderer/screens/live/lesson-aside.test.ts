@@ -2,8 +2,8 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { h, KeepAlive, shallowReactive } from 'vue'
 import type { LessonProgress } from '../../../../src-main/tools/lessons/lesson'
-import LessonAside from '../../../../src-renderer/screens/live/LessonAside.vue'
-import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import LessonAside from '../../../../src-renderer/parts/lessons/LessonAside.vue'
+import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '../../support/fake-api'
 
 const same = (text: string) => ({ en: text, zh: text })

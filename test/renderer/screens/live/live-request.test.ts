@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { ref } from 'vue'
 import type { TracingState } from '../../../../src-main/database/tracing/tracing-views'
 import { useLiveRequest } from '../../../../src-renderer/screens/live/use-live-request'
-import { useTracingStore } from '../../../../src-renderer/services/tracing-store'
+import { useTracingStore } from '../../../../src-renderer/services/stores/tracing-store'
 import { apiError, FakeApi } from '../../support/fake-api'
 
 let api: FakeApi

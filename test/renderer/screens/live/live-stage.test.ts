@@ -1,8 +1,8 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it, vi } from 'vitest'
 import type { ReplicaMoment } from '../../../../src-main/tools/inspection/regions/live-region'
-import LiveStage from '../../../../src-renderer/screens/live/LiveStage.vue'
-import type { StageStore } from '../../../../src-renderer/screens/live/stage-view'
+import LiveStage from '../../../../src-renderer/parts/stage/LiveStage.vue'
+import type { StageStore } from '../../../../src-renderer/parts/stage/stage-view'
 import { FakeApi } from '../../support/fake-api'
 
 const store = (ordinal: number): StageStore => ({

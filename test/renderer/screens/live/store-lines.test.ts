@@ -1,9 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import type { ReplicaMoment } from '../../../../src-main/tools/inspection/regions/live-region'
-import { useStage } from '../../../../src-renderer/screens/live/use-stage'
-import type { VoteRound } from '../../../../src-renderer/screens/live/vote-round'
-import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
+import { useStage } from '../../../../src-renderer/parts/stage/use-stage'
+import type { VoteRound } from '../../../../src-renderer/parts/stage/vote-round'
+import { useOverviewStore } from '../../../../src-renderer/services/stores/overview-store'
 import { someOverview, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { ReplicaEvent, ReplicaMoment } from '../../../../src-main/tools/inspection/regions/live-region'
-import type { Moment } from '../../../../src-renderer/services/moment'
-import { voteRoundAt } from '../../../../src-renderer/screens/live/vote-round'
+import type { Moment } from '../../../../src-renderer/services/live/moment'
+import { voteRoundAt } from '../../../../src-renderer/parts/stage/vote-round'
 
 const [S2, S3, S4] = [20_002, 20_003, 20_004]
 const asks = (term: number, isPreVote = false): ReplicaEvent => ({ kind: 'votes-requested', term, isPreVote })

@@ -4,13 +4,13 @@ import type { HeatMap, HeatSpot } from '../../../../src-main/database/model/heat
 import BusyKeys from '../../../../src-renderer/screens/metrics/heat/BusyKeys.vue'
 import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat/heat-layout'
 import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat/heat-scale'
-import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
+import { useOverviewStore } from '../../../../src-renderer/services/stores/overview-store'
 import { someHeatTotals } from '../../../support/some-heat-totals'
 import { someOverview, someSession } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
-import { useHistoryStore } from '../../../../src-renderer/services/history-store'
+import { useHistoryStore } from '../../../../src-renderer/services/stores/history-store'
 import { someSplit } from '../../support/region-changes'
-import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 
 const hex = (number: number) => number.toString(16).padStart(4, '0')
 const rowsOf = (count: number) =>

@@ -5,8 +5,8 @@ import type { RegionDifference } from '../../../../src-main/tools/inspection/com
 import { groupDifferences } from '../../../../src-main/tools/inspection/comparison/common/region-differences'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import RegionTable from '../../../../src-renderer/screens/regions/table/RegionTable.vue'
-import { useComparisonStore } from '../../../../src-renderer/services/comparison-store'
-import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { useComparisonStore } from '../../../../src-renderer/parts/problems/comparison-store'
+import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import { apiError, closedSession, FakeApi } from '../../support/fake-api'
 import { somePage } from './some-regions'
 

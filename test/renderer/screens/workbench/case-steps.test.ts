@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { text } from '../../../../src-main/words/text'
-import { caseSteps } from '../../../../src-renderer/screens/workbench/case-steps'
+import { caseSteps } from '../../../../src-renderer/screens/workbench/findings/case-steps'
 
 it('marks the parallel operation that got a wrong answer, which need not be the last one', () => {
   const operations = "put default 'a' 'x'\nget default 'a'  # wrong answer\nflush\n"

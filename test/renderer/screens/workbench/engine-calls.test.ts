@@ -5,9 +5,9 @@ import type { EngineCallView } from '../../../../src-main/tools/inspection/engin
 import type { RecordingView } from '../../../../src-main/app/session/workbench/call-recorder'
 import type { WorkbenchView } from '../../../../src-main/app/session/workbench/workbench-view'
 import WorkbenchScreen from '../../../../src-renderer/screens/workbench/WorkbenchScreen.vue'
-import { useEngineCallsStore } from '../../../../src-renderer/services/engine-calls-store'
+import { useEngineCallsStore } from '../../../../src-renderer/services/stores/engine-calls-store'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
-import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import { someSession } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
 

@@ -4,7 +4,7 @@ import { explainFinding } from '../../../../src-main/tools/workbench/common/find
 import { english } from '../../../../src-main/words/text'
 import type { RunName } from '../../../../src-main/tools/workbench/run-events'
 import { createTranslator } from '../../../support/translator'
-import { textWords } from '../../../../src-renderer/services/text-words'
+import { textWords } from '../../../../src-renderer/services/words/text-words'
 import { plantedDefects } from '../planted/defects'
 import { lsmEngine } from '../planted/lsm-engine'
 import { runOn, testedModule } from './run-on'

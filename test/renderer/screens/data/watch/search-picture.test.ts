@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { distanceScale } from '../../../../../src-renderer/screens/data/watch/distance-scale'
-import { labelBoxOf, placeLabels } from '../../../../../src-renderer/screens/data/watch/label-places'
-import { layOutSearch, pixelsBetween } from '../../../../../src-renderer/screens/data/watch/search-layout'
-import { momentsOfSearch, phasesOfSearch } from '../../../../../src-renderer/screens/data/watch/search-moments'
-import { sceneOfSearch } from '../../../../../src-renderer/screens/data/watch/search-scene'
+import { distanceScale } from '../../../../../src-renderer/parts/vector-search/distance-scale'
+import { labelBoxOf, placeLabels } from '../../../../../src-renderer/parts/vector-search/label-places'
+import { layOutSearch, pixelsBetween } from '../../../../../src-renderer/parts/vector-search/search-layout'
+import { momentsOfSearch, phasesOfSearch } from '../../../../../src-renderer/parts/vector-search/search-moments'
+import { sceneOfSearch } from '../../../../../src-renderer/parts/vector-search/search-scene'
 import { colourSearch, randomSearch } from './some-searches'
 
 const hnsw = { nlinks: 2, efConstruction: 8 }

@@ -1,0 +1,104 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { TraceSummary } from '../../../src-main/database/tracing/tracing-views'
+import { runAction } from '../../services/commands/run-command'
+import { useSteppingActions } from '../../services/tracing-control'
+import { useTracingStore } from '../../services/stores/tracing-store'
+import DataGrid from '../../ui/grid/DataGrid.vue'
+import type { GridColumn } from '../../ui/grid/data-grid'
+import EmptyState from '../../ui/EmptyState.vue'
+import { formatCount, formatDurationMs, formatTime } from '../../ui/format'
+
+const { traces } = defineProps<{ traces: readonly TraceSummary[]; traceId: string | undefined }>()
+const emit = defineEmits<{ choose: [traceId: string] }>()
+
+const { t, locale } = useI18n()
+const tracing = useTracingStore()
+const actions = useSteppingActions()
+const isRecording = computed(() => (tracing.state?.rule.oneIn ?? 0) > 0)
+const record = (isOn: boolean) =>
+  runAction(t('tracing.traces.record'), () =>
+    actions.setRule({ oneIn: isOn ? 1 : 0, regionId: undefined, keys: undefined, operation: undefined }),
+  )
+const ROW_PX = 44
+const what = ({ operation, key }: TraceSummary) => [operation ?? t('tracing.headline.unknown'), key].join(' ')
+
+function how({ durationMs, stageCount, startedAtMs }: TraceSummary): string {
+  const facts = [
+    durationMs === undefined ? undefined : formatDurationMs(durationMs, locale.value),
+    t('tracing.headline.stages', { count: formatCount(stageCount, locale.value) }, stageCount),
+    formatTime(startedAtMs, locale.value),
+  ]
+  return facts.filter((fact) => fact !== undefined).join(' · ')
+}
+const columns = computed<Array<GridColumn<TraceSummary>>>(() => [
+  {
+    id: 'trace',
+    title: t('tracing.traces.count', { count: formatCount(traces.length, locale.value) }),
+    width: 160,
+    grow: true,
+    text: (trace) => [what(trace), t(`tracing.state.${trace.state}`), how(trace)].join(', '),
+  },
+])
+</script>
+
+<template>
+  <div class="traces column">
+    <label class="row gap-2 small">
+      <input type="checkbox" :checked="isRecording" @change="record(!isRecording)" />
+      {{ t('tracing.traces.record') }}
+    </label>
+    <EmptyState v-if="traces.length === 0" :title="t('tracing.traces.none')" :text="t('tracing.traces.noneText')" />
+    <div v-else class="grid">
+      <DataGrid
+        :rows="traces"
+        :columns
+        :row-height="ROW_PX"
+        :row-key="(trace) => trace.traceId"
+        :selected-key="traceId"
+        :label="t('tracing.traces.label')"
+        @select="emit('choose', $event.traceId)"
+        @open="emit('choose', $event.traceId)"
+      >
+        <template #cell-trace="{ row }">
+          <span class="trace stack shrinkable">
+            <span class="mono one-line small">{{ what(row) }}</span>
+            <span class="one-line small quiet"
+              ><span :class="row.state">{{ t(`tracing.state.${row.state}`) }}</span> {{ how(row) }}</span
+            >
+          </span>
+        </template>
+      </DataGrid>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.traces {
+  flex: 1;
+  min-height: 0;
+}
+
+label {
+  min-height: 32px;
+}
+
+.grid {
+  flex: 1;
+  min-height: 120px;
+}
+
+.trace {
+  line-height: 18px;
+}
+
+.held {
+  color: var(--color-done-by-person);
+}
+
+.failed,
+.unknown {
+  color: var(--color-alarm);
+}
+</style>

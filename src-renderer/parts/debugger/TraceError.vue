@@ -1,0 +1,43 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { errorWords, isLesson } from '../../services/words/error-words'
+import ErrorCard from '../notices/ErrorCard.vue'
+import { useOverviewStore } from '../../services/stores/overview-store'
+
+/** Normal protocol errors look less alarming. */
+const { error } = defineProps<{ error: SerializedSandboxError }>()
+
+const { t } = useI18n()
+const overview = useOverviewStore()
+const words = computed(() => errorWords(t, error, overview.names))
+</script>
+
+<template>
+  <article v-if="isLesson(error)" class="tracing-error lesson">
+    <strong>{{ words.what }}</strong> <code class="small quiet">{{ error.code }}</code>
+    <p>{{ words.why }}</p>
+    <p>{{ words.next }}</p>
+    <slot />
+  </article>
+  <ErrorCard v-else class="tracing-error" :error><slot /></ErrorCard>
+</template>
+
+<style scoped>
+.tracing-error {
+  margin: var(--space-2) var(--space-3);
+}
+
+.lesson {
+  padding: var(--space-2) var(--space-3);
+  border: 1px solid var(--color-line);
+  border-left: 3px solid var(--color-accent);
+  border-radius: var(--radius);
+}
+
+p {
+  max-width: 80ch;
+  overflow-wrap: anywhere;
+}
+</style>

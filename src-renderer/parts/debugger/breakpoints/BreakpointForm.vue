@@ -1,0 +1,224 @@
+<script setup lang="ts">
+import { watchDebounced } from '@vueuse/core'
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ConditionProblem } from '../../../../src-main/database/tracing/condition'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { TypedBytes } from '../../../../src-main/tools/inspection/keys/keyspace'
+import type { BreakpointView } from '../../../../src-main/database/tracing/breakpoint'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { useSteppingActions } from '../../../services/tracing-control'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import CheckField from '../../../ui/fields/CheckField.vue'
+import ModalDialog from '../../../ui/overlays/ModalDialog.vue'
+import NumberField from '../../../ui/fields/NumberField.vue'
+import SelectField from '../../../ui/fields/SelectField.vue'
+import TextField from '../../../ui/fields/TextField.vue'
+import { useUnsavedInput } from '../../../ui/fields/unsaved-input'
+import TraceError from '../TraceError.vue'
+import { allOperations, messageStages, breakpointMessageTypes } from '../stage-catalogue'
+import { regionOperationOf } from '../../../../src-main/database/tracing/common/stages'
+import {
+  ANY_NODE,
+  draftOfForm,
+  emptyBreakpointForm,
+  formOfBreakpoint,
+  breakpointProblems,
+  offeredStages,
+} from './breakpoint-draft'
+import { keysOfForm } from './key-scope'
+import KeyScopeFields from './KeyScopeFields.vue'
+import { placeInCondition } from './condition-problem'
+
+/** The server checks the condition while the user types. */
+const { breakpoint } = defineProps<{
+  /** Undefined to create one. */
+  breakpoint: BreakpointView | undefined
+}>()
+const open = defineModel<boolean>('open', { required: true })
+const emit = defineEmits<{
+  /** Saving failed after the form was closed. */
+  refused: [error: SerializedSandboxError]
+}>()
+
+const { t } = useI18n()
+const { tracing: api, keyspace } = useApiClient()
+const overview = useOverviewStore()
+const actions = useSteppingActions()
+const form = ref(emptyBreakpointForm())
+useUnsavedInput(() => form.value, open)
+const error = shallowRef<SerializedSandboxError>()
+const conditionProblem = shallowRef<ConditionProblem>()
+/** A table that no longer exists. */
+const missingTable = ref<number>()
+const conditionRequest = new LatestRequest()
+const saveRequest = new LatestRequest()
+let isSaving = false
+
+watch(open, (isOpen) => {
+  saveRequest.forget()
+  isSaving = false
+  if (!isOpen) return
+  form.value = breakpoint === undefined ? emptyBreakpointForm() : formOfBreakpoint(breakpoint)
+  error.value = undefined
+  conditionProblem.value = undefined
+  missingTable.value = undefined
+})
+
+watchDebounced(
+  () => form.value.condition,
+  async (condition) => {
+    const isLatest = conditionRequest.ask()
+    try {
+      const problem = await api.checkCondition.query({ condition })
+      if (isLatest()) conditionProblem.value = problem
+    } catch {
+      // Saving reports errors.
+      if (isLatest()) conditionProblem.value = undefined
+    }
+  },
+  { debounce: 150 },
+)
+
+const any = computed(() => ({ value: '', label: t('tracing.breakpoint.any') }))
+const same = (names: readonly string[]) => names.map((name) => ({ value: name, label: name }))
+const stages = computed(() => [any.value, ...same(offeredStages(form.value))])
+const operations = computed(() => [any.value, ...same(allOperations)])
+const operationHint = computed(() => {
+  const { operation } = form.value
+  const regionOperation = operation === '' ? undefined : regionOperationOf[operation]
+  return regionOperation && t('tracing.breakpoint.endsAtCoordinators', { operation: regionOperation })
+})
+const messages = computed(() => [any.value, ...same(breakpointMessageTypes)])
+const nodes = computed(() => [
+  { value: ANY_NODE, label: t('tracing.breakpoint.any') },
+  { value: 0, label: t('tracing.client') },
+  ...(overview.overview?.stores ?? []).map(({ storeId, name }) => ({ value: storeId, label: name })),
+  ...(overview.overview?.coordinators ?? []).map(({ nodeId }, at) => ({ value: nodeId, label: `C${at + 1}` })),
+])
+const takesMessages = computed(() => {
+  const { stage } = form.value
+  return (stage === '' ? offeredStages(form.value) : [stage]).some((each) => messageStages.includes(each))
+})
+const problems = computed(() => breakpointProblems(form.value))
+const conditionError = computed(() => {
+  const problem = conditionProblem.value
+  return problem && t(`tracing.breakpoint.expected.${problem.expected}`, { column: problem.at + 1 })
+})
+const marked = computed(
+  () => conditionProblem.value && placeInCondition(form.value.condition, conditionProblem.value.at),
+)
+
+const prefixesOf = (tableId: number, text: TypedBytes) => keyspace.prefixes.query({ tableId, text })
+
+async function save(): Promise<void> {
+  if (problems.value.size > 0 || isSaving) return
+  isSaving = true
+  const isLatest = saveRequest.ask()
+  // Copied, because the form may change before the answer comes.
+  const [asked, changed, hasMessages] = [{ ...form.value }, breakpoint, takesMessages.value]
+  try {
+    const draft = draftOfForm(asked, await keysOfForm(asked, prefixesOf))
+    const sent = hasMessages ? draft : { ...draft, messageType: undefined }
+    if (changed === undefined) await actions.addBreakpoint(sent)
+    else await actions.changeBreakpoint({ ...sent, breakpointId: changed.breakpointId })
+    if (isLatest()) open.value = false
+  } catch (thrown) {
+    const problem = toApiError(thrown)
+    if (!isLatest()) emit('refused', problem)
+    else if (problem.code === 'CLIENT_NOT_FOUND') missingTable.value = asked.tableId
+    else error.value = problem
+  } finally {
+    if (isLatest()) isSaving = false
+  }
+}
+</script>
+
+<template>
+  <ModalDialog v-model:open="open" :title="breakpoint ? t('tracing.breakpoint.change') : t('tracing.breakpoint.new')">
+    <form id="breakpoint-form" class="stack gap-3" @submit.prevent="save">
+      <SelectField
+        v-model="form.operation"
+        :label="t('tracing.breakpoint.operation')"
+        :options="operations"
+        :hint="operationHint"
+      />
+      <SelectField
+        v-model="form.stage"
+        :label="t('tracing.breakpoint.stage')"
+        :options="stages"
+        :error="problems.has('stage') ? t('tracing.breakpoint.neverThere', form) : undefined"
+      />
+      <SelectField v-model="form.nodeId" :label="t('tracing.breakpoint.node')" :options="nodes" />
+      <NumberField
+        v-model="form.regionId"
+        :label="t('tracing.breakpoint.region')"
+        :hint="t('tracing.breakpoint.empty')"
+        :error="problems.has('regionId') ? t('tracing.breakpoint.wrongId') : undefined"
+        :min="1"
+      />
+      <KeyScopeFields
+        v-model:table-id="form.tableId"
+        v-model:prefix="form.prefix"
+        :missing="missingTable === form.tableId"
+      />
+      <SelectField
+        v-model="form.messageType"
+        :label="t('tracing.breakpoint.message')"
+        :options="messages"
+        :disabled="!takesMessages"
+        :hint="t('tracing.breakpoint.messageHint')"
+      />
+      <div class="whole">
+        <TextField
+          v-model="form.condition"
+          mono
+          :label="t('tracing.breakpoint.condition')"
+          :hint="t('tracing.breakpoint.conditionHint')"
+          :error="conditionError"
+        />
+        <p v-if="marked" class="place mono small breaks" aria-hidden="true">
+          {{ marked.before }}<mark class="alarm">{{ marked.at }}</mark>{{ marked.after }}
+        </p>
+      </div>
+      <NumberField
+        v-model="form.hitCount"
+        :label="t('tracing.breakpoint.hitCount')"
+        :hint="t('tracing.breakpoint.hitCountHint')"
+        :error="problems.has('hitCount') ? t('tracing.breakpoint.wrongCount') : undefined"
+        :min="1"
+      />
+      <CheckField v-model="form.isEnabled" :label="t('tracing.breakpoint.enabled')" />
+    </form>
+    <TraceError v-if="error" :error />
+    <template #footer>
+      <ActionButton @click="open = false">{{ t('action.cancel') }}</ActionButton>
+      <ActionButton primary type="submit" form="breakpoint-form" :disabled="conditionProblem !== undefined">{{
+        t('tracing.breakpoint.set')
+      }}</ActionButton>
+    </template>
+  </ModalDialog>
+</template>
+
+<style scoped>
+form {
+  grid-template-columns: 1fr 1fr;
+  align-items: start;
+}
+
+.whole {
+  grid-column: 1 / -1;
+}
+
+.place {
+  padding: var(--space-1) var(--space-2);
+  white-space: pre-wrap;
+}
+
+mark {
+  background: var(--color-alarm-surface);
+  text-decoration: underline wavy;
+}
+</style>

@@ -1,0 +1,149 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef } from 'vue'
+import { Pencil, Trash2 } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { BreakpointView } from '../../../../src-main/database/tracing/breakpoint'
+import { toApiError } from '../../../services/connection/api-client'
+import { useSteppingActions } from '../../../services/tracing-control'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
+import { formatCount } from '../../../ui/format'
+import IconButton from '../../../ui/IconButton.vue'
+import { nodeLabel } from '../../../services/words/node-label'
+import TraceError from '../TraceError.vue'
+import BreakpointForm from './BreakpointForm.vue'
+import { breakpointOf } from './breakpoint-draft'
+import { keyScopeText } from './key-scope'
+
+const { breakpoints } = defineProps<{ breakpoints: readonly BreakpointView[] }>()
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const actions = useSteppingActions()
+/** Null for a new one, undefined if the form is closed. */
+const edited = shallowRef<BreakpointView | null>()
+const isFormOpen = computed({
+  get: () => edited.value !== undefined,
+  set: (isOpen) => {
+    if (!isOpen) edited.value = undefined
+  },
+})
+const error = shallowRef<SerializedSandboxError>()
+const busy = ref<string>()
+
+/** `log.sync · S2 · R80001`. */
+function wordsOf(breakpoint: BreakpointView): string {
+  const parts = [
+    breakpoint.stage ?? t('tracing.breakpoint.anyStage'),
+    breakpoint.nodeId === undefined
+      ? undefined
+      : (nodeLabel(breakpoint.nodeId, overview.overview) ?? t('tracing.client')),
+    breakpoint.regionId === undefined ? undefined : `R${breakpoint.regionId}`,
+    breakpoint.operation,
+    breakpoint.messageType,
+    breakpoint.keys && keyScopeText(breakpoint.keys),
+    breakpoint.condition === '' ? undefined : breakpoint.condition,
+  ]
+  return parts.filter((part) => part !== undefined).join('\u00a0· ')
+}
+
+async function act(breakpoint: BreakpointView, action: () => Promise<unknown>): Promise<void> {
+  busy.value = breakpoint.breakpointId
+  try {
+    await action()
+    error.value = undefined
+  } catch (thrown) {
+    error.value = toApiError(thrown)
+  } finally {
+    busy.value = undefined
+  }
+}
+const enable = (breakpoint: BreakpointView) =>
+  act(breakpoint, () => actions.changeBreakpoint({ ...breakpointOf(breakpoint), isEnabled: !breakpoint.isEnabled }))
+const remove = (breakpoint: BreakpointView) => act(breakpoint, () => actions.removeBreakpoint(breakpoint.breakpointId))
+</script>
+
+<template>
+  <div class="breakpoints scroll full-height">
+    <div class="line row spread small quiet">
+      <span>{{ t('tracing.breakpoints.count', { count: formatCount(breakpoints.length, locale) }) }}</span>
+      <ActionButton quiet @click="edited = null">{{ t('tracing.breakpoints.add') }}</ActionButton>
+    </div>
+    <TraceError v-if="error" :error />
+    <EmptyState
+      v-if="breakpoints.length === 0"
+      :title="t('tracing.breakpoints.none')"
+      :text="t('tracing.breakpoints.noneText')"
+    >
+      <ActionButton @click="edited = null">{{ t('tracing.breakpoints.add') }}</ActionButton>
+    </EmptyState>
+    <ul :aria-label="t('tracing.breakpoints.label')">
+      <li
+        v-for="breakpoint in breakpoints"
+        :key="breakpoint.breakpointId"
+        class="row gap-2"
+        :class="{ off: !breakpoint.isEnabled }"
+      >
+        <input
+          class="rigid"
+          type="checkbox"
+          :checked="breakpoint.isEnabled"
+          :disabled="busy === breakpoint.breakpointId"
+          :aria-label="t('tracing.breakpoints.enable', { breakpoint: wordsOf(breakpoint) })"
+          @change="enable(breakpoint)"
+        />
+        <span class="words mono grow small breaks">{{ wordsOf(breakpoint) }}</span>
+        <span class="hits nowrap">{{
+          breakpoint.hitCount > 1
+            ? t('tracing.breakpoints.hitsOf', { hits: formatCount(breakpoint.hits, locale), from: breakpoint.hitCount })
+            : t('tracing.breakpoints.hits', { hits: formatCount(breakpoint.hits, locale) })
+        }}</span>
+        <IconButton
+          :label="t('tracing.breakpoints.edit', { breakpoint: wordsOf(breakpoint) })"
+          :icon="Pencil"
+          @click="edited = breakpoint"
+        />
+        <IconButton
+          :label="t('tracing.breakpoints.remove', { breakpoint: wordsOf(breakpoint) })"
+          :icon="Trash2"
+          @click="remove(breakpoint)"
+        />
+      </li>
+    </ul>
+    <BreakpointForm v-model:open="isFormOpen" :breakpoint="edited ?? undefined" @refused="error = $event" />
+  </div>
+</template>
+
+<style scoped>
+.breakpoints {
+  min-height: 0;
+}
+
+.line {
+  min-height: 32px;
+}
+
+li {
+  min-height: 28px;
+}
+
+li:hover {
+  background: var(--color-hover);
+}
+
+input {
+  margin: 0;
+  accent-color: var(--color-done-by-person);
+}
+
+.off .words,
+.hits {
+  color: var(--color-text-muted);
+}
+
+.hits {
+  font-size: max(11px, var(--text-least));
+}
+</style>

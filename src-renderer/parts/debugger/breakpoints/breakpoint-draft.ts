@@ -1,0 +1,114 @@
+import type { Breakpoint, BreakpointView, KeyScope } from '../../../../src-main/database/tracing/breakpoint'
+import type { OperationName, StageName } from '../../../../src-main/database/tracing/common/stages'
+import { stageNames, stagesOfOperation } from '../../../../src-main/database/tracing/common/stages'
+import type { BreakpointDraft } from '../../../services/tracing-control'
+import { NO_INPUT } from '../../../ui/fields/typed-bytes'
+import { allOperations } from '../stage-catalogue'
+import { formOfKeys, isWrongHex, WHOLE_KEYS } from './key-scope'
+import type { KeyScopeForm } from './key-scope'
+
+/** Empty fields match everything. */
+export interface BreakpointForm extends KeyScopeForm {
+  stage: StageName | ''
+  /** {@link ANY_NODE} for any. */
+  nodeId: number
+  regionId: number | undefined
+  operation: OperationName | ''
+  messageType: string
+  condition: string
+  hitCount: number | undefined
+  isEnabled: boolean
+}
+
+export const ANY_NODE = -1
+
+export function emptyBreakpointForm(): BreakpointForm {
+  return {
+    stage: '',
+    nodeId: ANY_NODE,
+    regionId: undefined,
+    operation: '',
+    tableId: WHOLE_KEYS,
+    prefix: NO_INPUT,
+    messageType: '',
+    condition: '',
+    hitCount: 1,
+    isEnabled: true,
+  }
+}
+
+export function formOfBreakpoint(breakpoint: Breakpoint): BreakpointForm {
+  return {
+    stage: breakpoint.stage ?? '',
+    nodeId: breakpoint.nodeId ?? ANY_NODE,
+    regionId: breakpoint.regionId,
+    operation: breakpoint.operation ?? '',
+    ...formOfKeys(breakpoint.keys),
+    messageType: breakpoint.messageType ?? '',
+    condition: breakpoint.condition,
+    hitCount: breakpoint.hitCount,
+    isEnabled: breakpoint.isEnabled,
+  }
+}
+
+const isCount = (value: number | undefined) => value !== undefined && Number.isInteger(value) && value >= 1
+
+type GateField = 'stage' | 'regionId' | 'prefix' | 'hitCount'
+
+/** The invalid fields of the form, except the condition, which the server checks. */
+export function breakpointProblems(form: BreakpointForm): ReadonlySet<GateField> {
+  const problems = new Set<GateField>()
+  if (form.stage !== '' && form.operation !== '' && !stagesOfOperation[form.operation].has(form.stage)) {
+    problems.add('stage')
+  }
+  if (form.regionId !== undefined && !isCount(form.regionId)) problems.add('regionId')
+  if (isWrongHex(form)) problems.add('prefix')
+  if (!isCount(form.hitCount)) problems.add('hitCount')
+  return problems
+}
+
+/** The operation's stages, and the selected one even if it does not fit, so that the form can report it. */
+export function offeredStages({ stage, operation }: BreakpointForm): readonly StageName[] {
+  if (operation === '') return stageNames
+  const stages = [...stagesOfOperation[operation]]
+  return stage === '' || stages.includes(stage) ? stages : [...stages, stage]
+}
+
+/** @param keys the result of {@link keysOfForm} */
+export function draftOfForm(form: BreakpointForm, keys: KeyScope | undefined): BreakpointDraft {
+  return {
+    isEnabled: form.isEnabled,
+    stage: form.stage === '' ? undefined : form.stage,
+    nodeId: form.nodeId === ANY_NODE ? undefined : form.nodeId,
+    regionId: form.regionId,
+    operation: allOperations.find((name) => name === form.operation),
+    keys,
+    messageType: form.messageType === '' ? undefined : form.messageType,
+    condition: form.condition.trim(),
+    hitCount: form.hitCount ?? 1,
+  }
+}
+
+/** Removes the hit counter. */
+export function breakpointOf({ hits: _hits, ...breakpoint }: BreakpointView): Breakpoint {
+  return breakpoint
+}
+
+/** The breakpoint that F9 toggles has a stage, a node and no other criteria. */
+export function plainBreakpointAt(
+  breakpoints: readonly BreakpointView[],
+  stage: StageName,
+  nodeId: number,
+): BreakpointView | undefined {
+  return breakpoints.find(
+    (breakpoint) =>
+      breakpoint.stage === stage &&
+      breakpoint.nodeId === nodeId &&
+      breakpoint.regionId === undefined &&
+      breakpoint.operation === undefined &&
+      breakpoint.keys === undefined &&
+      breakpoint.messageType === undefined &&
+      breakpoint.condition === '' &&
+      breakpoint.hitCount === 1,
+  )
+}

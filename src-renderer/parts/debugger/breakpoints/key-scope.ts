@@ -1,0 +1,49 @@
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { noBytes } from '../../../../src-main/base/bytes/bytes'
+import type { TableKeyPrefixes, TypedBytes } from '../../../../src-main/tools/inspection/keys/keyspace'
+import type { KeyScope } from '../../../../src-main/database/tracing/breakpoint'
+import { textOfBytes } from '../../../../src-main/base/strings/visible-text'
+import type { BytesInput } from '../../../ui/fields/typed-bytes'
+import { bytesOfInput, inputOfBytes, NO_INPUT, typedOfInput } from '../../../ui/fields/typed-bytes'
+
+export interface KeyScopeForm {
+  /** {@link WHOLE_KEYS} for raw keys. */
+  tableId: number
+  /** Empty for all keys. */
+  prefix: BytesInput
+}
+
+export const WHOLE_KEYS = 0
+
+export function formOfKeys(keys: KeyScope | undefined): KeyScopeForm {
+  if (keys?.table !== undefined) return { tableId: keys.table.tableId, prefix: inputOfBytes(keys.table.prefix) }
+  const [prefix] = keys?.prefixes ?? []
+  return { tableId: WHOLE_KEYS, prefix: prefix === undefined ? NO_INPUT : inputOfBytes(prefix) }
+}
+
+export function isWrongHex({ prefix }: KeyScopeForm): boolean {
+  return bytesOfInput(prefix) === undefined
+}
+
+/**
+ * Converts a valid form to key prefixes; undefined for all keys.
+ *
+ * @param prefixesOf returns a table's encoded prefixes; its errors are passed on
+ */
+export async function keysOfForm(
+  { tableId, prefix }: KeyScopeForm,
+  prefixesOf: (tableId: number, typed: TypedBytes) => Promise<TableKeyPrefixes>,
+): Promise<KeyScope | undefined> {
+  const bytes = bytesOfInput(prefix) ?? noBytes
+  if (tableId !== WHOLE_KEYS) {
+    const { tableName, prefixes } = await prefixesOf(tableId, typedOfInput(prefix))
+    return { prefixes, table: { tableId, name: tableName, prefix: bytes } }
+  }
+  return bytes.length === 0 ? undefined : { prefixes: [bytes], table: undefined }
+}
+
+/** `users/k1…`, `0x7200…`. */
+export function keyScopeText({ prefixes, table }: KeyScope): string {
+  if (table !== undefined) return `${table.name}/${textOfBytes(table.prefix)}…`
+  return prefixes.map((prefix) => `0x${bytesToHex(prefix)}…`).join(' ')
+}

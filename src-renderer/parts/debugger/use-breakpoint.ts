@@ -1,0 +1,43 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
+import { provideCommands } from '../../services/commands/command-registry'
+import { useSteppingActions } from '../../services/tracing-control'
+import { useTracingStore } from '../../services/stores/tracing-store'
+import { plainBreakpointAt } from './breakpoints/breakpoint-draft'
+
+/** Returns the breakpoint that pauses every request at this stage on its node, if there is one. */
+export function useBreakpointAt(stage: () => StageEvent | undefined) {
+  const tracing = useTracingStore()
+  return computed(() => {
+    const event = stage()
+    return event && plainBreakpointAt(tracing.state?.breakpoints ?? [], event.stage, event.nodeId)
+  })
+}
+
+/** Provides F9, which sets and removes the breakpoint at a stage. */
+export function provideBreakpointCommand(stage: () => StageEvent | undefined): void {
+  const { t } = useI18n()
+  const actions = useSteppingActions()
+  const known = useBreakpointAt(stage)
+
+  async function toggle(): Promise<void> {
+    const event = stage()
+    if (event === undefined) return
+    if (known.value !== undefined) return actions.removeBreakpoint(known.value.breakpointId)
+    const { stage: name, nodeId } = event
+    const anything = { regionId: undefined, operation: undefined, keys: undefined, messageType: undefined }
+    await actions.addBreakpoint({ isEnabled: true, stage: name, nodeId, ...anything, condition: '', hitCount: 1 })
+  }
+
+  provideCommands([
+    {
+      id: 'tracing.breakpoint',
+      title: () => t('tracing.command.breakpoint'),
+      group: 'run',
+      keys: ['F9'],
+      unavailable: () => (stage() === undefined ? t('tracing.reason.noStage') : undefined),
+      run: toggle,
+    },
+  ])
+}

@@ -1,0 +1,33 @@
+import { computed, watch } from 'vue'
+import { stageId } from '../../../src-main/database/tracing/common/trace-order'
+import { useLiveStore } from '../../services/live/live-store'
+import { useLastInView } from '../../ui/in-view'
+import { useDebuggerAddress } from './debugger-address'
+
+/**
+ * Returns the request of the shown moment, the stage that the user has `selected` in it, and the `stage` to explain:
+ * the selected one, or else that of the moment.
+ */
+export function useSelectedStage() {
+  const live = useLiveStore()
+  const address = useDebuggerAddress()
+  const request = computed(() => live.shown?.request)
+  const selected = computed(() => request.value?.stages.find((event) => stageId(event) === address.stageId.value))
+  const stage = computed(() => selected.value ?? request.value?.stage)
+  /** Selects the stage with this id; undefined returns to the stage of the moment. */
+  const select = (id: string | undefined) => address.go({ stage: id, side: undefined }, 'replace')
+  return { request, selected, stage, select }
+}
+
+/** Ends the user's selection of a stage when the request takes a step. Only the screen calls this. */
+export function endSelectionAtNextStep(): void {
+  const { request } = useSelectedStage()
+  const address = useDebuggerAddress()
+  watch(
+    useLastInView(() => request.value),
+    (now, before) => {
+      const hasMoved = now?.summary.traceId === before?.summary.traceId && now?.stage !== before?.stage
+      if (hasMoved && address.stageId.value !== undefined) void address.go({ stage: undefined }, 'replace')
+    },
+  )
+}

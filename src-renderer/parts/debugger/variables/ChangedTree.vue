@@ -1,0 +1,61 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { idsDownTo } from '../../../ui/values/json-tree'
+import type { JsonNode } from '../../../ui/values/json-tree'
+import TreeView from '../../../ui/values/TreeView.vue'
+import { visibleLines } from '../../../ui/values/tree'
+import { fieldChanges } from './json-changes'
+
+const { tree, before, label } = defineProps<{
+  tree: JsonNode
+  before: readonly JsonNode[]
+  label: string
+}>()
+
+const { t } = useI18n()
+const ROW_PX = 22
+const MAX_ROWS = 18
+/** The levels expanded at first. */
+const DEPTH = 3
+const expanded = ref<readonly string[]>([])
+watch(
+  () => tree,
+  (next) => (expanded.value = idsDownTo(next, DEPTH)),
+  { immediate: true },
+)
+const changes = computed(() => fieldChanges(before, tree))
+const nodes = computed(() => tree.children ?? [tree])
+const lines = computed(() => visibleLines(nodes.value, new Set(expanded.value)).length)
+</script>
+
+<template>
+  <div :style="{ height: `${Math.min(lines, MAX_ROWS) * ROW_PX}px` }">
+    <TreeView v-model:expanded="expanded" :nodes :label :row-height="ROW_PX">
+      <template #node="{ node }">
+        <span class="mono line" :class="changes.get(node.id)">
+          <span v-if="node.name !== undefined" class="name">{{ node.name }}: </span>
+          <span :class="node.kind">{{ node.value }}</span>
+        </span>
+        <span v-if="changes.has(node.id)" class="mark quiet">{{
+          changes.get(node.id) === 'new' ? t('tracing.datum.new') : t('tracing.datum.changed')
+        }}</span>
+      </template>
+    </TreeView>
+  </div>
+</template>
+
+<style scoped src="../../../ui/values/json-lines.css"></style>
+<style scoped>
+.changed,
+.new {
+  padding: 0 2px;
+  border-radius: 2px;
+  background: var(--color-term-2);
+}
+
+.mark {
+  margin-left: var(--space-2);
+  font-size: max(11px, var(--text-least));
+}
+</style>

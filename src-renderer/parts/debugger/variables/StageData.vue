@@ -1,0 +1,54 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import { jsonTree } from '../../../ui/values/json-tree'
+import StageDatumView from './StageDatumView.vue'
+import { tracedKey } from './traced-key'
+import { useStageDetail } from './use-stage-detail'
+
+/** The data of a stage before and after its work, as fields or bytes. */
+const { stage, stages } = defineProps<{
+  stage: StageEvent | undefined
+  /** All stages of the request. */
+  stages: readonly StageEvent[]
+}>()
+
+const { t } = useI18n()
+const detail = useStageDetail(() => stage)
+/** The request's key, which is highlighted in the data. */
+const key = computed(() => tracedKey(stages))
+const treesBefore = computed(() =>
+  (detail.value?.before ?? []).flatMap(({ json }) => {
+    const tree = json === undefined ? undefined : jsonTree(json)
+    return tree === undefined ? [] : [tree]
+  }),
+)
+const sections = computed(() =>
+  (['before', 'after'] as const)
+    .map((id) => ({ id, data: detail.value?.[id] ?? [] }))
+    .filter(({ data }) => data.length > 0),
+)
+</script>
+
+<template>
+  <section class="variables stack gap-3" :aria-label="t('tracing.variables.label')">
+    <p v-if="sections.length === 0">{{ t('live.noData') }}</p>
+    <div v-for="{ id, data } in sections" :key="id" class="shrinkable">
+      <h3 class="small quiet">{{ t(`tracing.variables.${id}`, { count: data.length }) }}</h3>
+      <StageDatumView
+        v-for="(datum, at) in data"
+        :key="`${stage?.nodeId}.${stage?.sequence}-${id}-${at}`"
+        :datum
+        :traced-key="key"
+        :before="id === 'after' ? treesBefore : []"
+      />
+    </div>
+  </section>
+</template>
+
+<style scoped>
+h3 {
+  padding-bottom: var(--space-1);
+}
+</style>

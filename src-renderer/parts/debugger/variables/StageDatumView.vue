@@ -1,0 +1,124 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import type { StageDatum } from '../../../../src-main/database/tracing/stage-event'
+import CopyButton from '../../../ui/CopyButton.vue'
+import { formatBytes, formatCount } from '../../../ui/format'
+import HexView from '../../../ui/values/HexView.vue'
+import type { JsonNode } from '../../../ui/values/json-tree'
+import { jsonTree } from '../../../ui/values/json-tree'
+import SegmentedControl from '../../../ui/fields/SegmentedControl.vue'
+import ChangedTree from './ChangedTree.vue'
+import { keyMarks } from './key-marks'
+
+const { datum, tracedKey, before } = defineProps<{
+  datum: StageDatum
+  tracedKey: Uint8Array | undefined
+  /** The data to compare with; empty for none. */
+  before: readonly JsonNode[]
+}>()
+
+const { t, locale } = useI18n()
+const wanted = ref<'tree' | 'bytes'>('tree')
+const tree = computed(() => (datum.json === undefined ? undefined : jsonTree(datum.json)))
+const hasTree = computed(() => datum.json !== undefined)
+const hasBytes = computed(() => datum.bytes.length > 0)
+const shown = computed(() => (wanted.value === 'tree' && hasTree.value ? 'tree' : hasBytes.value ? 'bytes' : 'tree'))
+const options = computed(() => [
+  { value: 'tree' as const, label: t('tracing.datum.tree') },
+  { value: 'bytes' as const, label: t('tracing.datum.bytes') },
+])
+const marks = computed(() => keyMarks(datum.bytes, tracedKey))
+/** `KvPutRequest`. */
+const type = computed(() => datum.type.split('.').at(-1) ?? datum.type)
+const isPlain = computed(() => tree.value === undefined || tree.value.children === undefined)
+const text = computed(() => (shown.value === 'tree' ? (datum.json ?? '') : bytesToHex(datum.bytes)))
+</script>
+
+<template>
+  <article class="datum">
+    <header class="row wrap">
+      <strong>{{ datum.name }}</strong>
+      <code v-if="type !== datum.name" class="small quiet" :title="datum.type">{{ type }}</code>
+      <span v-if="datum.length > 0" class="quiet small">{{ formatBytes(datum.length, locale) }}</span>
+      <span v-if="marks.length > 0" class="key">{{ t('tracing.datum.hasKey') }}</span>
+      <span class="tools row at-end">
+        <SegmentedControl
+          v-if="hasTree && hasBytes"
+          v-model="wanted"
+          :label="t('tracing.datum.showAs', { name: datum.name })"
+          :options
+        />
+        <CopyButton :text :label="t('action.copy')" :done-label="t('action.copied')" :description="datum.name" />
+      </span>
+    </header>
+    <template v-if="shown === 'bytes'">
+      <p v-if="datum.bytes.length < datum.length" class="quiet cut small">
+        {{
+          t('tracing.datum.cut', {
+            shown: formatCount(datum.bytes.length, locale),
+            all: formatCount(datum.length, locale),
+          })
+        }}
+      </p>
+      <HexView
+        class="hex"
+        :bytes="datum.bytes"
+        :parts="marks"
+        :label="t('tracing.datum.bytesOf', { name: datum.name })"
+        :most-rows="10"
+      />
+    </template>
+    <pre v-else-if="isPlain" class="mono scroll small breaks copyable" tabindex="0" :aria-label="datum.name">{{
+      tree?.value ?? datum.json ?? '–'
+    }}</pre>
+    <ChangedTree v-else-if="tree" :tree :before :label="datum.name" />
+  </article>
+</template>
+
+<style scoped>
+.tools > button {
+  font-size: var(--text-small);
+}
+
+.datum {
+  padding-bottom: var(--space-2);
+}
+
+.datum + .datum {
+  padding-top: var(--space-1);
+  border-top: 1px solid var(--color-line);
+}
+
+header {
+  gap: var(--space-1) var(--space-2);
+  min-height: 28px;
+}
+
+.key {
+  padding: 0 var(--space-1);
+  border-radius: 3px;
+  background: var(--color-part-user);
+  font-size: max(11px, var(--text-least));
+  line-height: 16px;
+}
+
+.tools :deep(.label) {
+  position: absolute;
+  clip-path: inset(50%);
+}
+
+.cut {
+  padding: var(--space-1) 0;
+}
+
+.hex {
+  overflow-x: auto;
+}
+
+pre {
+  max-height: 160px;
+  white-space: pre-wrap;
+}
+</style>

@@ -1,0 +1,126 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
+import { nameNodes } from '../../../../src-main/words/name-nodes'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import { runCommand } from '../../../services/commands/run-command'
+import type { Entity } from '../../../services/entity'
+import EntityChip from '../../frame/EntityChip.vue'
+import { nodeLabel } from '../../../services/words/node-label'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import type { RequestMoment } from '../../../services/live/request-moment'
+import { textWords } from '../../../services/words/text-words'
+import { useTracingStore } from '../../../services/stores/tracing-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import { formatStageMs, stageSpans } from '../stage-times'
+import TraceError from '../TraceError.vue'
+import { useBreakpointAt } from '../use-breakpoint'
+
+/** Says why a stage happens, where and when, and offers a breakpoint at it. */
+const { stage, request } = defineProps<{ stage: StageEvent; request: RequestMoment; title: string }>()
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const breakpoint = useBreakpointAt(() => stage)
+const tracing = useTracingStore()
+const span = computed(() => stageSpans(request, tracing.state?.frozenTimes ?? [])(stage))
+const isPaused = computed(() => request.pausedIds.includes(stageId(stage)))
+const isFromPeer = computed(() => stage.stage === 'raft.receive' || stage.stage === 'coordinator.applyReport')
+const label = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('tracing.client')
+
+function entityOf(nodeId: number): Entity {
+  const isCoordinator = overview.overview?.coordinators.some((coordinator) => coordinator.nodeId === nodeId) === true
+  return isCoordinator ? { kind: 'coordinator', nodeId } : { kind: 'store', storeId: nodeId }
+}
+const entry = computed(() => {
+  if (stage.entry === undefined || stage.nodeId === 0) return undefined
+  const { regionId, term, index } = stage.entry
+  return {
+    entity: { kind: 'entry', regionId, storeId: stage.nodeId, index } as const,
+    label: t('live.fact.entryText', { index, term }),
+  }
+})
+</script>
+
+<template>
+  <section class="stage-facts stack">
+    <h2>{{ title }}</h2>
+    <p class="copyable breaks">{{ textWords(t, nameNodes(stage.cause, label)) }}</p>
+    <TraceError v-if="stage.error" :error="stage.error" />
+    <dl>
+      <dt>{{ t('live.fact.stage') }}</dt>
+      <dd class="mono breaks">{{ stage.stage }}</dd>
+      <dt>{{ t('live.fact.node') }}</dt>
+      <dd>
+        <EntityChip v-if="stage.nodeId !== 0" :entity="entityOf(stage.nodeId)" />
+        <template v-else>{{ t('tracing.client') }}</template>
+        <template v-if="stage.peerId !== undefined">
+          <span aria-hidden="true">{{ isFromPeer ? '←' : '→' }}</span>
+          <span class="unseen">{{ isFromPeer ? t('tracing.fact.from') : t('tracing.fact.to') }}</span>
+          <EntityChip :entity="entityOf(stage.peerId)" />
+        </template>
+      </dd>
+      <template v-if="stage.regionId !== undefined && stage.regionId > 0">
+        <dt>{{ t('tracing.fact.region') }}</dt>
+        <dd><EntityChip :entity="{ kind: 'region', regionId: stage.regionId }" /></dd>
+      </template>
+      <template v-if="entry">
+        <dt>{{ t('live.fact.entry') }}</dt>
+        <dd><EntityChip :entity="entry.entity" :label="entry.label" /></dd>
+      </template>
+      <template v-if="!isPaused">
+        <dt>{{ t('tracing.fact.began') }}</dt>
+        <dd>{{ formatStageMs(span.fromMs, locale) }}</dd>
+        <dt>{{ t('tracing.fact.took') }}</dt>
+        <dd>{{ formatStageMs(span.toMs - span.fromMs, locale) }}</dd>
+      </template>
+      <template v-if="stage.fate">
+        <dt>{{ t('tracing.fact.message') }}</dt>
+        <dd class="by-person">{{ t(`tracing.fate.${stage.fate}`) }}</dd>
+      </template>
+    </dl>
+    <ActionButton :aria-pressed="breakpoint !== undefined" @click="runCommand('tracing.breakpoint')">{{
+      t(breakpoint ? 'tracing.variables.removeBreakpoint' : 'tracing.variables.setBreakpoint')
+    }}</ActionButton>
+  </section>
+</template>
+
+<style scoped>
+.stage-facts {
+  gap: 14px;
+  justify-items: start;
+}
+
+h2 {
+  font-size: var(--text-large);
+  font-weight: 620;
+  line-height: 21px;
+}
+
+p {
+  line-height: 21px;
+}
+
+dl {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: 5px 16px;
+  font-size: 12.5px;
+}
+
+dt {
+  color: var(--color-text-muted);
+}
+
+dd {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 0 6px;
+}
+
+.by-person {
+  color: var(--color-done-by-person);
+}
+</style>

@@ -1,0 +1,32 @@
+import { computed, shallowRef, watch } from 'vue'
+import type { ComputedRef } from 'vue'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
+import type { StageDatum, StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import { useApiClient } from '../../../services/connection/api-client'
+import { LatestRequest } from '../../../services/connection/latest-request'
+
+const isWhole = ({ bytes, length }: StageDatum) => bytes.length >= length
+
+/** Loads a stage's whole data, and returns the shortened data until then. */
+export function useStageDetail(known: () => StageEvent | undefined): ComputedRef<StageEvent | undefined> {
+  const { tracing } = useApiClient()
+  const latestRequest = new LatestRequest()
+  const whole = shallowRef<{ readonly of: StageEvent; readonly event: StageEvent }>()
+
+  watch(
+    known,
+    (event) => {
+      latestRequest.forget()
+      if (event?.traceId === undefined || [...event.before, ...event.after].every(isWhole)) return
+      // After an error, the shortened data stays. The shell reports a lost server.
+      const request = tracing.stage.query({ traceId: event.traceId, stageId: stageId(event) })
+      void latestRequest.load(request, (answer) => (whole.value = { of: event, event: answer }))
+    },
+    { immediate: true },
+  )
+
+  return computed(() => {
+    const event = known()
+    return whole.value !== undefined && whole.value.of === event ? whole.value.event : event
+  })
+}

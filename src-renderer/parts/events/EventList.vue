@@ -1,0 +1,245 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ActionButton from '../../ui/ActionButton.vue'
+import { formatDateTime, formatDay } from '../../ui/format'
+import type { Entity } from '../../services/entity'
+import EntityChip from '../frame/EntityChip.vue'
+import { errorWords } from '../../services/words/error-words'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { textWords } from '../../services/words/text-words'
+import type { ListedEvent } from './list-events'
+import { COORDINATORS } from './list-events'
+import { eventIcon } from './event-icon'
+import { useEventWords } from './event-words'
+import { useEvents } from './use-events'
+
+/** The events of the cluster, or those of one region, table or node, newest first. The slot replaces the links of an event. */
+const props = defineProps<{
+  regionId?: number | undefined
+  tableId?: number | undefined
+  nodeId?: number | undefined
+  /** Leaves out events before this wall time in ms. */
+  sinceMs?: number | undefined
+  /** Leaves out events after this wall time in ms. */
+  untilMs?: number | undefined
+  /** Shows only this many events, each on one line, and without links. */
+  latest?: number | undefined
+  /** Draws a timeline with icons, for a list that has a screen to itself. */
+  roomy?: boolean
+}>()
+
+const PAGE = 50
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const sentenceOf = useEventWords()
+const { events, error } = useEvents(() => props)
+const pages = ref(1)
+
+const past = computed(() =>
+  events.value.filter(({ atMs = 0 }) => atMs >= (props.sinceMs ?? 0) && atMs <= (props.untilMs ?? Infinity)),
+)
+const shown = computed(() => past.value.slice(0, props.latest ?? pages.value * PAGE))
+const olderCount = computed(() => Math.min(PAGE, past.value.length - shown.value.length))
+
+const timeOf = (atMs: number | undefined) =>
+  atMs === undefined ? '–' : formatDay(atMs, overview.overview?.takenAtMs ?? atMs, locale.value)
+
+/** The region or node of an event, unless the whole list is about it. */
+function subjectOf({ regionIds, nodeIds }: ListedEvent): Entity | undefined {
+  const regionId = regionIds.find((id) => id !== COORDINATORS && id !== props.regionId)
+  if (regionId !== undefined && regionIds.length <= 2) return { kind: 'region', regionId }
+  const [nodeId, ...others] = nodeIds
+  if (nodeId === undefined || nodeId === props.nodeId || others.length > 0) return undefined
+  return overview.storesById.has(nodeId) ? { kind: 'store', storeId: nodeId } : coordinatorOf(nodeId)
+}
+
+const coordinatorOf = (nodeId: number): Entity | undefined =>
+  overview.overview?.coordinators.some((each) => each.nodeId === nodeId) ? { kind: 'coordinator', nodeId } : undefined
+
+const rows = computed(() =>
+  shown.value.map((event) => ({
+    event,
+    sentence: sentenceOf(event, props.regionId),
+    subject: subjectOf(event),
+    change: event.source === 'change' ? event.change : undefined,
+  })),
+)
+</script>
+
+<template>
+  <div class="event-list" :class="{ brief: latest !== undefined, roomy }">
+    <p v-if="error && latest === undefined" class="quiet" role="status">
+      {{ t('history.list.unread', { why: errorWords(t, error).what }) }}
+    </p>
+    <p v-else-if="rows.length === 0 && latest === undefined" class="quiet">
+      {{ t(sinceMs === undefined ? 'history.list.none' : 'history.list.noneThen') }}
+    </p>
+    <ol :aria-label="t('history.list.title')">
+      <li v-for="{ event, sentence, subject, change } in rows" :key="event.id" :class="event.tone">
+        <time
+          class="numbers quiet"
+          :title="event.atMs === undefined ? undefined : formatDateTime(event.atMs, locale)"
+          >{{ timeOf(event.atMs) }}</time
+        >
+        <i aria-hidden="true"><component :is="eventIcon(event)" v-if="roomy" :size="15" /></i>
+        <div class="what">
+          <span class="sentence" :class="{ 'one-line': latest !== undefined }" :title="latest ? sentence : undefined">
+            {{ sentence }}
+            <small v-if="change && change.state !== 'done'" class="quiet">
+              · {{ t(`history.list.${change.state}`) }}
+              <template v-if="change.error">· {{ textWords(t, change.error) }}</template>
+            </small>
+          </span>
+          <span v-if="latest === undefined" class="links row">
+            <slot :event>
+              <EntityChip
+                v-if="change?.jobId"
+                :entity="{ kind: 'job', jobId: change.jobId }"
+                :label="t('history.list.job', { job: change.jobId })"
+              />
+              <EntityChip v-if="subject" :entity="subject" />
+            </slot>
+          </span>
+        </div>
+      </li>
+    </ol>
+    <ActionButton v-if="olderCount > 0 && latest === undefined" quiet @click="pages += 1">{{
+      t('history.list.more', { count: olderCount }, olderCount)
+    }}</ActionButton>
+  </div>
+</template>
+
+<style scoped>
+.event-list {
+  container-type: inline-size;
+}
+
+p {
+  padding: var(--space-2) 0;
+}
+
+ol {
+  max-width: 1040px;
+}
+
+li {
+  display: grid;
+  grid-template-columns: minmax(7ch, max-content) 7px minmax(0, 1fr) max-content;
+  column-gap: var(--space-3);
+  align-items: start;
+  padding: 5px 0;
+  line-height: 20px;
+}
+
+li + li {
+  border-top: 1px solid var(--color-line);
+}
+
+i {
+  height: 7px;
+  margin-top: 7px;
+  border-radius: 50%;
+  background: var(--color-line-strong);
+}
+
+.what {
+  display: contents;
+}
+
+.sentence {
+  overflow-wrap: anywhere;
+}
+
+.links {
+  justify-content: end;
+  gap: var(--space-1);
+}
+
+.user i {
+  background: var(--color-done-by-person);
+}
+
+.brief .user {
+  color: var(--color-done-by-person);
+}
+
+.alarm i {
+  background: var(--color-alarm);
+}
+
+.brief li {
+  padding: 2px 0;
+  border: 0;
+}
+
+.brief li + li:not(.user) {
+  color: var(--color-text-muted);
+}
+
+.roomy li {
+  grid-template-columns: minmax(7ch, max-content) 30px minmax(0, 1fr);
+  position: relative;
+  padding: 10px 0;
+  border: 0;
+}
+
+.roomy time,
+.roomy .what {
+  padding-top: 5px;
+}
+
+.roomy .what {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1) var(--space-3);
+}
+
+.roomy i {
+  display: grid;
+  place-items: center;
+  height: 30px;
+  margin: 0;
+  background: var(--color-hover);
+  color: var(--color-text-muted);
+}
+
+.roomy .user i {
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+}
+
+.roomy .alarm i {
+  background: var(--color-alarm-surface);
+  color: var(--color-alarm);
+}
+
+/* The line to the next icon. */
+.roomy li:not(:last-child) i::after {
+  content: '';
+  position: absolute;
+  top: 42px;
+  bottom: -8px;
+  border-left: 2px solid var(--color-line);
+}
+
+/* The sentence gets the whole width, below its time. */
+@container (max-width: 440px) {
+  .event-list:not(.brief, .roomy) li {
+    align-items: center;
+  }
+
+  .event-list:not(.brief) i {
+    margin-top: 0;
+  }
+
+  .event-list:not(.brief) .sentence {
+    grid-area: 2 / 1 / auto / -1;
+  }
+
+  .links {
+    grid-column: 4;
+  }
+}
+</style>

@@ -1,0 +1,92 @@
+import { useI18n } from 'vue-i18n'
+import type { RegionHistoryEvent } from '../../../src-main/tools/inspection/regions/region-history'
+import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
+import { decisionSentence } from '../../../src-main/words/decisions'
+import { formatList } from '../../ui/format'
+import { entityLabel } from '../../services/words/entity-label'
+import { useHistoryWords } from '../../services/words/history-words'
+import { eventLabel } from '../../services/words/last-hour-words'
+import { nodeLabel } from '../../services/words/node-label'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { textWords } from '../../services/words/text-words'
+import type { ListedEvent } from './list-events'
+import { COORDINATORS } from './list-events'
+import type { SeenEvent } from './seen-events'
+
+const electionSteps: Partial<Record<HistoryEvent['kind'], 'elected' | 'candidate' | 'lost'>> = {
+  'leader-elected': 'elected',
+  'election-started': 'candidate',
+  'leader-lost': 'lost',
+}
+
+/** Returns a function that puts an event into one sentence, without a full stop. */
+export function useEventWords() {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  const historyWords = useHistoryWords()
+  const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? ''
+
+  function historyText(event: HistoryEvent, shownRegionId: number | undefined): string {
+    const step = electionSteps[event.kind]
+    const [region, ...others] = event.regions
+    if (step === undefined || region === undefined || others.length > 0 || region.regionId === shownRegionId) {
+      return historyWords(event)
+    }
+    const group = region.regionId === COORDINATORS ? 'coordinators' : 'region'
+    return t(`history.${step}.${group}`, {
+      node: nameOf(event.nodeId ?? 0),
+      region: region.regionId,
+      term: region.term,
+    })
+  }
+
+  function changeText({ kind, state, before, after, key, decision, ...change }: RegionHistoryEvent): string {
+    if (decision !== undefined) {
+      // Without a job, the sentence says what is to be done, not what was done.
+      const told = state === 'done' ? decision : { ...decision, jobId: 0 }
+      return decisionSentence(told, locale.value.startsWith('zh') ? 'zhCN' : 'en', nameOf).replace(/[.。]$/, '')
+    }
+    const only = (storeIds: readonly number[], others: readonly number[]) =>
+      formatList(storeIds.filter((id) => !others.includes(id)).map(nameOf), locale.value)
+    const parameters = {
+      region: before.regionIds[0] ?? change.regionId,
+      regions: formatList(after.regionIds.map(String), locale.value),
+      from: only(before.storeIds, after.storeIds),
+      to: only(after.storeIds, before.storeIds),
+      key: key ?? '',
+    }
+    if (state !== 'done') return t(`history.attempt.${kind}`, parameters)
+    // For a change without a job, only the result is known.
+    if (change.jobId === 0) return t(`history.change.${kind}`, parameters)
+    if (kind === 'split' || kind === 'merge') return t(`history.change.${kind}Into`, parameters)
+    if (kind === 'move' || kind === 'leader') return t(`history.change.${kind}From`, parameters)
+    return t(`history.change.${kind}`, parameters)
+  }
+
+  function seenText({ what, entity }: SeenEvent): string {
+    const name = entity === undefined ? '' : entityLabel(entity, overview.overview)
+    switch (what.kind) {
+      case 'phase':
+        return t(`event.phase.${what.phase}`)
+      case 'warning':
+        return overview.names.inText(what.message)
+      case 'regionLeader':
+        return what.term === undefined
+          ? t('event.regionLeaderWithoutTerm', { region: name, store: nameOf(what.storeId) })
+          : t('event.regionLeader', { region: name, store: nameOf(what.storeId), term: what.term })
+      case 'manyRegions':
+        return t('event.manyRegions', { count: what.count })
+      default:
+        return t(`event.${what.kind}`, { name })
+    }
+  }
+
+  /** @param shownRegionId the region that the screen is about, which elections then do not name */
+  return (event: ListedEvent, shownRegionId?: number): string => {
+    if (event.source === 'history') return historyText(event.history, shownRegionId)
+    if (event.source === 'hour') return textWords(t, eventLabel(event.hour))
+    if (event.source === 'seen') return seenText(event.seen)
+    const what = changeText(event.change)
+    return event.tone === 'user' && event.change.state === 'done' ? t('history.change.asked', { what }) : what
+  }
+}

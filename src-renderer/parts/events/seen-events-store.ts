@@ -1,0 +1,73 @@
+import { defineStore } from 'pinia'
+import { shallowRef, watch } from 'vue'
+import { maxOf } from '../../../src-main/base/collections'
+import { useMetricsStore } from '../../services/stores/metrics-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import { isNewCluster, overviewEvents, sessionEvents, storeEvents } from './seen-events'
+import type { SeenEvent } from './seen-events'
+
+export interface LoggedEvent extends SeenEvent {
+  readonly number: number
+  /** Server's wall time in ms; undefined if unknown. */
+  readonly atMs: number | undefined
+}
+
+/** The oldest events are dropped. */
+const MAX_EVENTS = 500
+
+/** Events of the open cluster, or the last one. Derived from changes of session and overview, newest first. */
+export const useSeenEventsStore = defineStore('seenEvents', () => {
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const metrics = useMetricsStore()
+  const events = shallowRef<readonly LoggedEvent[]>([])
+  let lastNumber = 0
+
+  function latestTimeMs(): number | undefined {
+    const known = [
+      overview.overview?.takenAtMs,
+      metrics.samples.at(-1)?.atMs,
+      session.view?.warnings.at(-1)?.atMs,
+    ].filter((time) => time !== undefined)
+    return known.length === 0 ? undefined : maxOf(known)
+  }
+
+  function add(happened: readonly SeenEvent[]): void {
+    if (happened.length === 0) return
+    const atMs = latestTimeMs()
+    const logged = happened.map((each) => ({ ...each, number: (lastNumber += 1), atMs }))
+    events.value = [...logged.reverse(), ...events.value].slice(0, MAX_EVENTS)
+  }
+
+  /** The history of the program's own cluster has each node that stops or starts. */
+  function isNews({ what, entity }: SeenEvent): boolean {
+    if (entity?.kind !== 'store') return true
+    if (what.kind === 'storeAnswers') {
+      const last = events.value.find((each) => each.entity?.kind === 'store' && each.entity.storeId === entity.storeId)
+      return last?.what.kind === 'storeSilent'
+    }
+    const node = session.view?.nodes.find(({ nodeId }) => nodeId === entity.storeId)
+    return what.kind === 'storeJoined' || node?.state === 'running'
+  }
+
+  watch(
+    () => session.view,
+    (now, before) => {
+      if (now === undefined) return
+      if (before !== undefined && isNewCluster(before, now)) events.value = []
+      add(sessionEvents(before, now))
+    },
+    { flush: 'sync' },
+  )
+  watch(
+    () => overview.overview,
+    (now, before) => {
+      if (now === undefined || before === undefined) return
+      add(session.remote === undefined ? storeEvents(before, now).filter(isNews) : overviewEvents(before, now))
+    },
+    { flush: 'sync' },
+  )
+
+  return { events }
+})

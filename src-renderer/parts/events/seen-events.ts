@@ -1,0 +1,103 @@
+import { pushAll } from '../../../src-main/base/collections'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
+import type { SessionView } from '../../../src-main/app/session/session-view'
+import type { Entity } from '../../services/entity'
+
+/** An event that the page finds by comparing two states of the session, or two overviews. */
+export interface SeenEvent {
+  readonly what:
+    | { readonly kind: 'phase'; readonly phase: SessionView['phase'] }
+    | { readonly kind: 'warning'; readonly message: string }
+    | { readonly kind: 'coordinatorLeader' | 'noCoordinatorLeader' }
+    | { readonly kind: 'storeSilent' | 'storeAnswers' | 'storeJoined' }
+    | { readonly kind: 'regionLeader'; readonly storeId: number; readonly term: number | undefined }
+    | { readonly kind: 'regionNoLeader' | 'regionCreated' | 'regionGone' | 'regionMoved' }
+    | { readonly kind: 'manyRegions'; readonly count: number }
+  /** `alarm`: the user must act. */
+  readonly tone: 'plain' | 'alarm'
+  readonly entity: Entity | undefined
+}
+
+const event = (
+  what: SeenEvent['what'],
+  entity: Entity | undefined = undefined,
+  tone: SeenEvent['tone'] = 'plain',
+): SeenEvent => ({ what, tone, entity })
+
+/** More region changes become a single event. */
+const MAX_REGION_EVENTS = 24
+
+const clusterOf = ({ remote, workspace }: SessionView) =>
+  remote === undefined ? workspace?.directory : `${remote.connectionId} ${remote.savedAtMs ?? ''}`
+
+/** Whether a cluster was opened between the two. */
+export function isNewCluster(before: SessionView, now: SessionView): boolean {
+  // Its folder is not known at first.
+  if (before.phase === 'starting') return false
+  if (now.phase !== 'running') return now.phase === 'starting'
+  return before.phase !== 'running' || clusterOf(before) !== clusterOf(now)
+}
+
+export function sessionEvents(before: SessionView | undefined, now: SessionView): readonly SeenEvent[] {
+  const events: SeenEvent[] = []
+  if (before === undefined) return events
+  const isOtherCluster = isNewCluster(before, now)
+  // This program neither starts nor stops a remote cluster.
+  if (before.phase !== now.phase && (now.remote ?? before.remote) === undefined) {
+    const failed = now.phase === 'closed' && now.error !== undefined
+    events.push(event({ kind: 'phase', phase: now.phase }, undefined, failed ? 'alarm' : 'plain'))
+  }
+  const lastWarning = before.warnings.at(-1)?.atMs ?? -1
+  for (const { atMs, warning } of isOtherCluster ? [] : now.warnings) {
+    if (atMs > lastWarning) events.push(event({ kind: 'warning', message: warning.message }))
+  }
+  return events
+}
+
+/** Returns the changes of a remote or simulated cluster, whose nodes report no events to this program. */
+export function overviewEvents(before: ClusterOverview, now: ClusterOverview): readonly SeenEvent[] {
+  return [...coordinatorEvents(before, now), ...storeEvents(before, now), ...regionEvents(before, now)]
+}
+
+function coordinatorEvents(before: ClusterOverview, now: ClusterOverview): readonly SeenEvent[] {
+  const leaderOf = ({ coordinators }: ClusterOverview) => coordinators.find(({ isLeader }) => isLeader)?.nodeId
+  const [leaderBefore, leader] = [leaderOf(before), leaderOf(now)]
+  if (leader === leaderBefore) return []
+  if (leader === undefined) return [event({ kind: 'noCoordinatorLeader' }, undefined, 'alarm')]
+  return [event({ kind: 'coordinatorLeader' }, { kind: 'coordinator', nodeId: leader })]
+}
+
+/** Returns the stores that have joined, stopped answering, or answer again. */
+export function storeEvents(before: ClusterOverview, now: ClusterOverview): readonly SeenEvent[] {
+  const answered = new Map(before.stores.map(({ storeId, answers }) => [storeId, answers]))
+  return now.stores.flatMap(({ storeId, answers }) => {
+    const entity: Entity = { kind: 'store', storeId }
+    const answeredBefore = answered.get(storeId)
+    if (answeredBefore === undefined) return [event({ kind: 'storeJoined' }, entity)]
+    if (answeredBefore === answers) return []
+    return [event({ kind: answers ? 'storeAnswers' : 'storeSilent' }, entity, answers ? 'plain' : 'alarm')]
+  })
+}
+
+function regionEvents(before: ClusterOverview, now: ClusterOverview): readonly SeenEvent[] {
+  const tilesBefore = new Map(before.tiles.map((tile) => [tile.regionId, tile]))
+  const events: SeenEvent[] = []
+  for (const tile of now.tiles) {
+    pushAll(events, tileEvents(tilesBefore.get(tile.regionId), tile))
+    tilesBefore.delete(tile.regionId)
+  }
+  for (const { regionId } of tilesBefore.values())
+    events.push(event({ kind: 'regionGone' }, { kind: 'region', regionId }))
+  return events.length > MAX_REGION_EVENTS ? [event({ kind: 'manyRegions', count: events.length })] : events
+}
+
+function tileEvents(before: RegionTile | undefined, now: RegionTile): readonly SeenEvent[] {
+  const entity: Entity = { kind: 'region', regionId: now.regionId }
+  if (before === undefined) return [event({ kind: 'regionCreated' }, entity)]
+  if (before.leaderStoreId !== now.leaderStoreId) {
+    if (now.leaderStoreId === undefined) return [event({ kind: 'regionNoLeader' }, entity, 'alarm')]
+    return [event({ kind: 'regionLeader', storeId: now.leaderStoreId, term: now.term }, entity)]
+  }
+  return String(before.storeIds) === String(now.storeIds) ? [] : [event({ kind: 'regionMoved' }, entity)]
+}

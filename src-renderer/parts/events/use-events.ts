@@ -1,0 +1,103 @@
+import { useIntervalFn } from '@vueuse/core'
+import { computed, shallowRef, watch } from 'vue'
+import type { RegionHistoryEvent } from '../../../src-main/tools/inspection/regions/region-history'
+import { useInView } from '../../ui/in-view'
+import { useApiClient } from '../../services/connection/api-client'
+import { useHistoryStore } from '../../services/stores/history-store'
+import { useLastHourStore } from '../../services/stores/last-hour-store'
+import { LatestRequest } from '../../services/connection/latest-request'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import type { ListedEvent } from './list-events'
+import { listEvents, newRegionOf, withRegions } from './list-events'
+import { useSeenEventsStore } from './seen-events-store'
+
+/** While a job runs, or after a failure. */
+const READ_AGAIN_MS = 3_000
+
+/** Selects events. Without any field, it selects all of them. */
+export interface EventFilter {
+  /** Also selects the changes of the regions that it came from, and the faults of its stores. */
+  readonly regionId?: number | undefined
+  /** Also selects the faults of its stores. */
+  readonly tableId?: number | undefined
+  readonly nodeId?: number | undefined
+}
+
+/** Follows the events of the open cluster, newest first. `error` says why changes of regions may be missing. */
+export function useEvents(filter: () => EventFilter = () => ({})) {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const history = useHistoryStore()
+  const lastHour = useLastHourStore()
+  const seen = useSeenEventsStore()
+  const isInView = useInView()
+  const changes = shallowRef<readonly RegionHistoryEvent[]>([])
+  const request = new LatestRequest()
+
+  const regionId = computed(() => filter().regionId)
+  const tiles = computed(() => {
+    const { tableId } = filter()
+    return (overview.overview?.tiles ?? []).filter(
+      (tile) => (regionId.value ?? tile.regionId) === tile.regionId && (tableId ?? tile.tableId) === tile.tableId,
+    )
+  })
+
+  function read(): void {
+    if (!isInView.value || !session.isRunning) return
+    const input = regionId.value === undefined ? {} : { regionId: regionId.value }
+    void request.load(client.inspection.regionHistory.query(input), (answer) => (changes.value = answer))
+  }
+  /** Every finished change of a region changes this text. */
+  const layout = computed(() => {
+    const placed = tiles.value.map((tile) => [tile.regionId, tile.leaderStoreId, tile.term, tile.storeIds].join())
+    return [overview.overview?.regionCount, placed].join()
+  })
+  const subject = computed(() => [session.generation, regionId.value].join())
+  watch(subject, () => {
+    request.forget()
+    changes.value = []
+  })
+  watch([subject, layout, isInView, () => session.isRunning], read, { immediate: true })
+  useIntervalFn(() => {
+    const isOpen = request.error.value !== undefined || changes.value.some(({ state }) => state === 'running')
+    // A remote cluster would send all its jobs each time.
+    if (isOpen && session.remote === undefined && !request.isLoading.value) read()
+  }, READ_AGAIN_MS)
+
+  const all = computed(() =>
+    listEvents({
+      history: history.events,
+      changes: changes.value,
+      hour: lastHour.hour?.events,
+      seen: seen.events,
+      isSaved: session.isSaved,
+      hasFirstElections: regionId.value !== undefined,
+      isOwnCluster: session.remote === undefined,
+    }),
+  )
+
+  function ofRegions(events: readonly ListedEvent[]): readonly ListedEvent[] {
+    const regionIds = new Set(
+      regionId.value === undefined ? tiles.value.map((tile) => tile.regionId) : [regionId.value],
+    )
+    const storeIds = new Set(tiles.value.flatMap((tile) => tile.storeIds))
+    const isWanted = (id: number) => regionIds.has(id)
+    const sinceMs = changes.value.find((change) => newRegionOf(change) === (regionId.value ?? 0))?.atMs ?? 0
+    return events.flatMap((event) => {
+      // The program has selected these, together with those of the region's ancestors.
+      if (event.source === 'change' && regionId.value !== undefined) return event
+      if (event.regionIds.length > 0) return event.regionIds.some(isWanted) ? withRegions(event, isWanted) : []
+      return (event.atMs ?? 0) >= sinceMs && event.nodeIds.some((id) => storeIds.has(id)) ? event : []
+    })
+  }
+
+  const events = computed(() => {
+    const { tableId, nodeId } = filter()
+    const some = regionId.value === undefined && tableId === undefined ? all.value : ofRegions(all.value)
+    return nodeId === undefined ? some : some.filter(({ nodeIds }) => nodeIds.includes(nodeId))
+  })
+
+  return { events, error: request.error }
+}

@@ -1,0 +1,85 @@
+<script setup lang="ts">
+import { computed, onBeforeUnmount, useTemplateRef } from 'vue'
+import { useRoute, useRouter } from 'vue-router'
+import { entityAddress, entityWord } from '../../services/entity'
+import type { Entity } from '../../services/entity'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { entityLabel } from '../../services/words/entity-label'
+import { hideHoverCard, showHoverCard } from '../../services/hover-card'
+import StoreBadge from '../nodes/StoreBadge.vue'
+
+/** Hovering shows a card, clicking opens the inspector, Ctrl or Cmd + click the entity's screen. */
+const { entity, label = undefined } = defineProps<{
+  entity: Entity
+  label?: string | undefined
+}>()
+
+const router = useRouter()
+const route = useRoute()
+const overview = useOverviewStore()
+const link = useTemplateRef<HTMLElement>('link')
+
+const text = computed(() => label ?? entityLabel(entity, overview.overview))
+const address = computed(() => router.resolve(entityAddress(entity)).href)
+
+function press(event: MouseEvent): void {
+  // Do not select the surrounding row.
+  event.stopPropagation()
+  if (link.value) hideHoverCard(link.value)
+  if (event.ctrlKey || event.metaKey) void router.push(entityAddress(entity))
+  else void router.push({ path: route.path, query: { ...route.query, inspect: entityWord(entity) } })
+}
+
+onBeforeUnmount(() => {
+  if (link.value) hideHoverCard(link.value)
+})
+</script>
+
+<template>
+  <a
+    ref="link"
+    class="chip mono one-line inline-row small"
+    :class="entity.kind"
+    :href="address"
+    :aria-current="route.query['inspect'] === entityWord(entity) || undefined"
+    @click.prevent="press"
+    @dblclick.stop
+    @pointerenter="link && showHoverCard(entity, link)"
+    @pointerleave="link && hideHoverCard(link)"
+  >
+    <StoreBadge v-if="entity.kind === 'store' && label === undefined" :store-id="entity.storeId" />
+    <template v-else>{{ text }}</template>
+  </a>
+</template>
+
+<style scoped>
+.chip {
+  justify-self: start;
+  max-width: 100%;
+  height: 20px;
+  padding: 0 5px;
+  border: 1px solid var(--color-line);
+  border-radius: var(--radius-small);
+  background: var(--color-surface);
+  color: var(--color-text);
+  line-height: 18px;
+  text-decoration: none;
+  vertical-align: middle;
+  cursor: default;
+}
+
+.chip:has(> .store-mark) {
+  padding: 0;
+  overflow: visible;
+  border-color: transparent;
+  background: none;
+}
+
+.chip:hover {
+  border-color: var(--color-line-strong);
+}
+
+.chip[aria-current] {
+  border-color: var(--color-accent);
+}
+</style>

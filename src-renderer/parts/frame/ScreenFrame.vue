@@ -1,0 +1,221 @@
+<script setup lang="ts">
+import { useMediaQuery } from '@vueuse/core'
+import { PanelRight, Pause } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink } from 'vue-router'
+import { onEscape } from '../../ui/overlays/escape'
+import IconButton from '../../ui/IconButton.vue'
+import FailureBoundary from './FailureBoundary.vue'
+import { mayDiscardVisible } from '../../ui/fields/unsaved-input'
+import RemoteMark from './RemoteMark.vue'
+import { NARROW } from './narrow'
+import { useTracingStore } from '../../services/stores/tracing-store'
+
+/** The frame of every screen: title row, content, and a right column, which users open in small windows. */
+const {
+  title,
+  asideLabel = undefined,
+  asideWidth = 300,
+  flush = false,
+} = defineProps<{
+  title: string
+  /** Names the right column; needed with the slot `aside`. */
+  asideLabel?: string | undefined
+  /** In px. */
+  asideWidth?: 300 | 344 | 420 | 480
+  /** Without padding, for contents that scroll by themselves. */
+  flush?: boolean
+}>()
+/** Whether the right column of a small window is open. */
+const isDrawerOpen = defineModel<boolean>('drawer', { default: false })
+
+const { t } = useI18n()
+const tracing = useTracingStore()
+const isNarrow = useMediaQuery(NARROW)
+const isFrozen = computed(() => tracing.state?.isFrozen === true)
+const closeDrawer = onEscape(
+  () => isDrawerOpen.value,
+  () => void toggleDrawer(),
+)
+/** Opens or closes the drawer. Closing removes its content, so it asks about unsaved input first. */
+async function toggleDrawer(): Promise<void> {
+  if (!isDrawerOpen.value || (await mayDiscardVisible())) isDrawerOpen.value = !isDrawerOpen.value
+}
+</script>
+
+<template>
+  <section class="column shrinkable full-height" :aria-label="title" @keydown.esc="closeDrawer">
+    <header class="title-row row rigid">
+      <h1 class="nowrap">{{ title }}</h1>
+      <!-- Replaced on screens that do not show the open cluster. -->
+      <FailureBoundary>
+        <slot name="cluster"><RemoteMark /></slot>
+        <slot name="about" />
+      </FailureBoundary>
+      <span class="space" />
+      <RouterLink v-if="isFrozen" class="pill inline-row small nowrap medium" to="/live">
+        <Pause :size="12" :stroke-width="3" aria-hidden="true" /><span>{{ t('frame.paused') }}</span>
+      </RouterLink>
+      <FailureBoundary><slot name="commands" /></FailureBoundary>
+      <IconButton
+        v-if="$slots['aside'] && isNarrow"
+        class="opener"
+        :label="asideLabel ?? ''"
+        :icon="PanelRight"
+        :size="16"
+        :aria-expanded="isDrawerOpen"
+        @click="toggleDrawer"
+      />
+    </header>
+    <div class="body flex relative">
+      <div class="content grow scroll relative" :class="{ flush }">
+        <FailureBoundary><slot /></FailureBoundary>
+      </div>
+      <aside
+        v-if="$slots['aside'] && (!isNarrow || isDrawerOpen)"
+        class="rigid scroll relative"
+        :style="{ '--aside': `${asideWidth}px` }"
+        :aria-label="asideLabel"
+      >
+        <FailureBoundary><slot name="aside" /></FailureBoundary>
+      </aside>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+/* The window has no title bar of its own: this row moves it, and leaves room for its buttons. */
+.title-row {
+  flex-wrap: wrap;
+  gap: 6px 10px;
+  min-height: 52px;
+  padding: 6px calc(16px + var(--window-buttons)) 6px 24px;
+  -webkit-app-region: drag;
+}
+
+.title-row > :not(h1, .space) {
+  -webkit-app-region: no-drag;
+}
+
+h1 {
+  font-size: var(--text-large);
+  font-weight: 600;
+  letter-spacing: -0.005em;
+}
+
+.space {
+  flex: 1;
+}
+
+.pill {
+  gap: 6px;
+  height: 24px;
+  padding: 0 9px;
+  border-radius: 12px;
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+}
+
+.body {
+  flex: 1;
+  min-height: 0;
+}
+
+.content {
+  padding: var(--space-1) var(--space-6) var(--space-6);
+}
+
+.content.flush {
+  padding: 0;
+}
+
+aside {
+  width: var(--aside);
+  padding: 6px 24px 20px 0;
+}
+
+/* Otherwise the scrollbar touches the text of the right column. */
+@media (min-width: 920px), (orientation: landscape) {
+  .content:not(:last-child)::-webkit-scrollbar {
+    width: 24px;
+  }
+
+  .content:not(:last-child)::-webkit-scrollbar-thumb:vertical {
+    border-right-width: 15px;
+    border-radius: 6px 18px 18px 6px / 6px;
+  }
+}
+
+@media (min-width: 1800px) {
+  aside {
+    width: max(var(--aside), 360px);
+  }
+}
+
+/* The inspector takes the place of the right column, so that it covers no button of the content. */
+@media (min-width: 920px) {
+  .inspecting aside {
+    min-width: var(--inspector);
+  }
+
+  .inspecting .content:last-child {
+    margin-right: var(--inspector);
+  }
+}
+
+/* Only the sign, which keeps its name for screen readers. */
+@media (max-width: 799px) {
+  .pill span {
+    position: absolute;
+    clip-path: inset(50%);
+  }
+}
+
+/* Where it would leave too little room beside it, it is below the content. */
+@media (max-width: 919px) and (orientation: portrait) {
+  .body {
+    flex-direction: column;
+  }
+
+  aside {
+    width: auto;
+    height: 42%;
+    padding: 12px 24px 20px;
+    border-top: 1px solid var(--color-line);
+  }
+
+  .opener {
+    rotate: 90deg;
+  }
+}
+
+/* On a phone, in one line, after the button of the menu. */
+@media (max-width: 599px), (max-height: 479px) {
+  .title-row {
+    flex-wrap: nowrap;
+    margin: 0 var(--window-buttons) 0 calc(56px + env(titlebar-area-x, 0px));
+    padding: 6px 0;
+    overflow: auto hidden;
+    scrollbar-width: none;
+  }
+
+  .title-row :deep(> :not(.space)) {
+    flex: none;
+  }
+
+  .opener {
+    position: sticky;
+    right: 0;
+    background: var(--color-surface);
+  }
+
+  .content:not(.flush) {
+    padding: 4px 12px 24px;
+  }
+
+  aside {
+    padding: 12px 12px 16px;
+  }
+}
+</style>

@@ -1,0 +1,234 @@
+<script setup lang="ts">
+import { ChevronRight } from '@lucide/vue'
+import { computed, onDeactivated } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { LessonPart, LessonProgress } from '../../../src-main/tools/lessons/lesson'
+import { labChallenges } from '../../../src-main/tools/lab/common/lab-challenges'
+import { ownNodeNames } from '../../../src-main/database/model/node-names'
+import { useApiClient } from '../../services/connection/api-client'
+import { runAction } from '../../services/commands/run-command'
+import { errorWords } from '../../services/words/error-words'
+import { useLessonStore } from '../../services/stores/lesson-store'
+import { useAddStoresText, useLessonText, useOpenChallenge, useStartLesson } from '../../services/lessons'
+import ShareButtons from '../frame/ShareButtons.vue'
+import ActionButton from '../../ui/ActionButton.vue'
+import { useLessonSteps } from './use-lesson-steps'
+
+/** A lesson in four parts. The cluster shows whether a guess was right. */
+const { progress, canContinue = true } = defineProps<{
+  progress: LessonProgress
+  /** False while the picture shows an earlier moment. */
+  canContinue?: boolean
+  /** A button of the picture is the main one. */
+  isSecondary?: boolean
+}>()
+
+const parts: readonly LessonPart[] = ['see', 'guess', 'do', 'keep']
+
+const { t } = useI18n()
+const { lessons } = useApiClient()
+const store = useLessonStore()
+const nextLesson = computed(() => store.lessons.find(({ number }) => number > progress.number))
+/** The website lacks the lessons about files, and must not skip their numbers. */
+const shownNumber = computed(() => store.lessons.filter(({ number }) => number <= progress.number).length)
+/** 0 until the list has arrived. */
+const count = computed(() => store.lessons.length)
+const addStoresText = useAddStoresText()
+const { guess, isAsking, isReady, answer, proceed, ask } = useLessonSteps(
+  () => progress,
+  () => canContinue,
+)
+
+const textOf = useLessonText()
+const start = useStartLesson()
+const openChallenge = useOpenChallenge()
+const at = computed(() => parts.indexOf(progress.part))
+const toNext = computed(() => {
+  const { lessonId } = nextLesson.value ?? {}
+  const text = addStoresText(nextLesson.value) ?? t('live.lesson.nextLesson')
+  return lessonId === undefined ? undefined : { text, run: () => start(lessonId) }
+})
+/** The action of the large button. */
+const onward = computed<{ readonly text: string; readonly run: () => Promise<unknown> }>(() => {
+  if (progress.state === 'failed') return { text: t('live.lesson.again'), run: () => start(progress.lessonId) }
+  if (progress.state === 'done') {
+    return toNext.value ?? { text: t('learn.challenges'), run: () => openChallenge(labChallenges[0]) }
+  }
+  const text = progress.action ? textOf(progress.action) : t('live.lesson.continue')
+  return { text, run: proceed }
+})
+const canGoOn = computed(
+  () =>
+    progress.state === 'failed' ||
+    progress.state === 'done' ||
+    (isReady.value && (progress.question === undefined || guess.value !== undefined)),
+)
+if (store.lessons.length === 0) void runAction(t('screen.learn'), store.loadList)
+
+// Then the cluster is repaired.
+onDeactivated(() => {
+  if (['done', 'failed'].includes(progress.state) && !isAsking.value) void ask(() => lessons.stop.mutate())
+})
+</script>
+
+<template>
+  <div class="lesson column">
+    <header class="row spread quiet">
+      <span class="grow">{{ count === 0 ? '' : t('live.lesson.number', { number: shownNumber, count }) }}</span>
+      <ShareButtons />
+      <ActionButton quiet :disabled="isAsking" @click="ask(() => lessons.stop.mutate())">{{
+        t(progress.state === 'done' || progress.state === 'failed' ? 'live.lesson.close' : 'live.lesson.end')
+      }}</ActionButton>
+    </header>
+    <h2>{{ textOf(progress.title) }}</h2>
+    <ol class="stack">
+      <li
+        v-for="(part, position) in parts"
+        :key="part"
+        class="small quiet"
+        :class="{ done: position < at, now: position === at }"
+      >
+        {{ t(`live.lesson.${part}`) }}
+      </li>
+    </ol>
+    <p v-if="guess" class="because" role="status">
+      <strong>{{ t(guess.isRight ? 'live.lesson.right' : 'live.lesson.seeForYourself') }}</strong>
+      {{ textOf(guess.because) }}
+    </p>
+    <p aria-live="polite">
+      {{ progress.error ? errorWords(t, progress.error, ownNodeNames).why : textOf(progress.say) }}
+    </p>
+    <template v-if="progress.question && !guess">
+      <h3>{{ textOf(progress.question.text) }}</h3>
+      <div class="answers stack" role="group" :aria-label="textOf(progress.question.text)">
+        <button
+          v-for="{ text, isRight } in progress.question.answers"
+          :key="text.en"
+          type="button"
+          :disabled="!isReady"
+          @click="answer(isRight, progress.question.because)"
+        >
+          {{ textOf(text) }}
+        </button>
+      </div>
+    </template>
+    <footer class="stack gap-1">
+      <!-- Some lessons cannot succeed, for example with another raw engine. -->
+      <ActionButton v-if="progress.state === 'failed' && toNext" quiet :disabled="isAsking" @click="ask(toNext.run)">{{
+        toNext.text
+      }}</ActionButton>
+      <ActionButton :primary="!isSecondary" :disabled="isAsking || !canGoOn" @click="ask(onward.run)"
+        >{{ onward.text }}<ChevronRight :size="14" aria-hidden="true"
+      /></ActionButton>
+    </footer>
+  </div>
+</template>
+
+<style scoped>
+.lesson {
+  gap: 14px;
+  min-height: 100%;
+}
+
+header {
+  height: 20px;
+  margin-bottom: -10px;
+}
+
+header :deep(button:last-child) {
+  margin-right: -12px;
+}
+
+h2 {
+  font-size: 17px;
+  font-weight: 620;
+  line-height: 23px;
+}
+
+h3 {
+  font-size: var(--text-large);
+  font-weight: 620;
+  line-height: 21px;
+}
+
+p {
+  line-height: 21px;
+}
+
+ol {
+  grid-template-columns: repeat(4, 1fr);
+  gap: 5px;
+}
+
+li {
+  padding-top: 7px;
+  border-top: 3px solid var(--color-hover);
+  font-weight: 550;
+}
+
+.done {
+  border-color: var(--color-text);
+  color: var(--color-text);
+}
+
+.now {
+  border-color: var(--color-accent);
+  color: var(--color-accent);
+}
+
+.answers {
+  gap: 6px;
+}
+
+.answers button {
+  min-height: 38px;
+  padding: 8px 12px;
+  border-radius: 9px;
+  background: var(--color-canvas);
+  color: var(--color-text);
+  font-weight: 550;
+  text-align: start;
+}
+
+.answers button:hover {
+  background: var(--color-hover);
+}
+
+.because {
+  padding: 10px 12px;
+  border-radius: 9px;
+  background: var(--color-canvas);
+}
+
+strong {
+  font-weight: 620;
+}
+
+footer {
+  position: sticky;
+  bottom: 0;
+  margin-top: auto;
+  padding-top: var(--space-2);
+  background: var(--color-surface);
+}
+
+footer :deep(button) {
+  width: 100%;
+  justify-content: center;
+}
+
+@media (max-width: 599px), (max-height: 479px) {
+  .lesson {
+    gap: 9px;
+  }
+
+  li {
+    padding: 0;
+    font-size: 0;
+  }
+
+  .answers ~ footer:has(> :only-child:disabled) {
+    display: none;
+  }
+}
+</style>

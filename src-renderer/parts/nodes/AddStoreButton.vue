@@ -1,0 +1,18 @@
+<script setup lang="ts">
+import { Plus } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import ActionButton from '../../ui/ActionButton.vue'
+import { useNodeControlStore } from '../../services/stores/node-control-store'
+import { useSessionStore } from '../../services/stores/session-store'
+
+/** Nothing for a cluster that this program does not run. */
+const { t } = useI18n()
+const session = useSessionStore()
+const control = useNodeControlStore()
+</script>
+
+<template>
+  <ActionButton v-if="session.view?.capabilities.control" :disabled="control.isAddingStore" @click="control.addStore()">
+    <Plus :size="15" aria-hidden="true" />{{ t(control.isAddingStore ? 'cluster.store.adding' : 'cluster.store.add') }}
+  </ActionButton>
+</template>

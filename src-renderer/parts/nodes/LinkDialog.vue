@@ -1,0 +1,218 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute, useRouter } from 'vue-router'
+import { useNodeControlStore } from '../../services/stores/node-control-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import ActionButton from '../../ui/ActionButton.vue'
+import ModalDialog from '../../ui/overlays/ModalDialog.vue'
+import NumberField from '../../ui/fields/NumberField.vue'
+import SelectField from '../../ui/fields/SelectField.vue'
+import { formatCount, formatDurationMs } from '../../ui/format'
+import { useUnsavedInput } from '../../ui/fields/unsaved-input'
+import { allNodes } from './cluster-picture'
+import { allLinks, isCutAtAll, isLateAtAll } from './links'
+import { useClusterPicture } from './use-cluster-picture'
+
+/** The URL names the link: `link=20001-20002`. */
+const picture = useClusterPicture()
+
+/** Must match src-main/database/cluster/cluster-host.ts. */
+const MAX_DELAY_MS = 60_000
+
+const { t, locale } = useI18n()
+const route = useRoute()
+const router = useRouter()
+const session = useSessionStore()
+const control = useNodeControlStore()
+
+const wanted = computed(() => {
+  const word = route.query['link']
+  const [, first, second] = /^(\d{1,15})(?:-(\d{1,15}))?$/.exec(typeof word === 'string' ? word : '') ?? []
+  return first === undefined
+    ? undefined
+    : { first: Number(first), second: second === undefined ? undefined : Number(second) }
+})
+const isOpen = computed({
+  get: () => wanted.value !== undefined && session.view?.capabilities.control === true,
+  set: (open) => {
+    if (!open) close()
+  },
+})
+
+const one = ref<number>()
+const other = ref<number>()
+const way = ref<'both' | 'forth' | 'back'>('both')
+const delayMs = ref<number>()
+const isDelayTried = ref(false)
+const unsaved = useUnsavedInput(() => delayMs.value, isOpen)
+const nodes = computed(() => allNodes(picture.value))
+const nameOf = (nodeId: number | undefined) => nodes.value.find((node) => node.nodeId === nodeId)?.mark ?? ''
+
+watch(
+  wanted,
+  (link) => {
+    if (link === undefined) return
+    one.value = link.first
+    other.value = link.second ?? nodes.value.find(({ nodeId }) => nodeId !== link.first)?.nodeId
+    way.value = 'both'
+    delayMs.value = undefined
+    isDelayTried.value = false
+  },
+  { immediate: true },
+)
+
+const options = computed(() => nodes.value.map(({ nodeId, mark }) => ({ value: nodeId, label: mark })))
+const ends = computed(() =>
+  one.value === undefined || other.value === undefined || one.value === other.value
+    ? undefined
+    : ([one.value, other.value] as const),
+)
+const link = computed(() =>
+  ends.value ? allLinks(ends.value, session.view?.cutLinks ?? [], session.view?.delayedLinks ?? [])[0] : undefined,
+)
+const names = computed(() => ({ from: nameOf(one.value), to: nameOf(other.value) }))
+const stateWords = computed(() => {
+  if (link.value === undefined) return ''
+  const { isCutForth, isCutBack } = link.value
+  if (isCutForth && isCutBack) return t('cluster.link.isCutBoth')
+  const { from, to } = names.value
+  if (isCutForth) return t('cluster.link.isCutOneWay', { from, to })
+  if (isCutBack) return t('cluster.link.isCutOneWay', { from: to, to: from })
+  return isLateAtAll(link.value) ? '' : t('cluster.link.isWhole')
+})
+
+const delayWords = computed(() => {
+  const { delayForthMs = 0, delayBackMs = 0 } = link.value ?? {}
+  const { from, to } = names.value
+  const ways = [
+    { from, to, ms: delayForthMs },
+    { from: to, to: from, ms: delayBackMs },
+  ]
+  return ways
+    .filter(({ ms }) => ms > 0)
+    .map(({ ms, ...ends }) => t('cluster.link.isLate', { ...ends, delay: formatDurationMs(ms, locale.value) }))
+})
+const isDelayValid = computed(() => {
+  const ms = delayMs.value
+  return ms !== undefined && ms > 0 && ms <= MAX_DELAY_MS
+})
+const delayError = computed(() => {
+  const showsError = isDelayTried.value || delayMs.value !== undefined
+  return showsError && !isDelayValid.value
+    ? t('cluster.link.wrongDelay', { most: formatCount(MAX_DELAY_MS, locale.value) })
+    : undefined
+})
+
+function close(): void {
+  void router.replace({ path: route.path, query: { ...route.query, link: undefined } })
+}
+
+const directed = () => (way.value === 'back' && ends.value ? ([ends.value[1], ends.value[0]] as const) : ends.value)
+
+function delay(ms: number): void {
+  const between = directed()
+  if (between === undefined) return
+  void control.onDelay(ms, ...between, ms === 0 || way.value === 'both' ? 'both' : 'one-way')
+  unsaved.saved()
+  close()
+}
+
+function setDelay(): void {
+  isDelayTried.value = true
+  if (isDelayValid.value) delay(delayMs.value ?? 0)
+}
+
+function change(action: 'disconnectLink' | 'reconnectLink'): void {
+  const between = directed()
+  if (between === undefined) return
+  const [from, to] = between
+  void control.onLink(action, from, to, action === 'reconnectLink' || way.value === 'both' ? 'both' : 'one-way')
+  close()
+}
+</script>
+
+<template>
+  <ModalDialog v-model:open="isOpen" :title="t('cluster.link.title')">
+    <div class="ends stack gap-3">
+      <SelectField v-model="one" :label="t('cluster.link.one')" :options />
+      <SelectField
+        v-model="other"
+        :label="t('cluster.link.other')"
+        :options
+        :error="one === other ? t('cluster.link.sameEnds') : undefined"
+      />
+    </div>
+    <fieldset class="stack gap-1">
+      <legend class="quiet">{{ t('cluster.link.direction') }}</legend>
+      <label v-for="each in ['both', 'forth', 'back'] as const" :key="each" class="row gap-2">
+        <input v-model="way" type="radio" name="way" :value="each" /> {{ t(`cluster.link.${each}`, names) }}
+      </label>
+    </fieldset>
+    <form class="delay stack gap-2" @submit.prevent="setDelay">
+      <NumberField
+        v-model="delayMs"
+        :label="t('cluster.link.delay')"
+        :hint="t('cluster.link.delayHint')"
+        :error="delayError"
+        :min="1"
+        :max="MAX_DELAY_MS"
+        :step="50"
+        unit="ms"
+      />
+      <ActionButton type="submit" :disabled="!link">{{ t('cluster.link.setDelay') }}</ActionButton>
+      <ActionButton :disabled="!link || !isLateAtAll(link)" @click="delay(0)">{{
+        t('cluster.link.clearDelay')
+      }}</ActionButton>
+    </form>
+    <p v-if="stateWords" class="state" :class="{ cut: link && isCutAtAll(link) }">{{ stateWords }}</p>
+    <p v-for="words in delayWords" :key="words" class="cut">{{ words }}</p>
+    <p class="quiet">{{ t('cluster.link.note') }}</p>
+    <template #footer>
+      <ActionButton :disabled="!link || !isCutAtAll(link)" @click="change('reconnectLink')">
+        {{ t('cluster.link.heal') }}
+      </ActionButton>
+      <ActionButton danger :disabled="!link" @click="change('disconnectLink')">{{
+        t('cluster.link.cut')
+      }}</ActionButton>
+    </template>
+  </ModalDialog>
+</template>
+
+<style scoped>
+.ends {
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+}
+
+fieldset {
+  margin: var(--space-4) 0;
+}
+
+legend {
+  margin-bottom: var(--space-1);
+}
+
+label {
+  min-height: 24px;
+}
+
+input {
+  margin: 0;
+  accent-color: var(--color-accent);
+}
+
+.delay {
+  grid-template-columns: minmax(0, 1fr) auto auto;
+  align-items: start;
+  margin-bottom: var(--space-4);
+}
+
+/* Align with the field, below its label. */
+.delay > button {
+  margin-top: 24px;
+}
+
+.cut {
+  color: var(--color-done-by-person);
+}
+</style>

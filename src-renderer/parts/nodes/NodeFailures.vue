@@ -1,0 +1,39 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { ownNodeNames } from '../../../src-main/database/model/node-names'
+import { shortNodeName } from '../../../src-main/database/model/node-number'
+import { useNodeControlStore } from '../../services/stores/node-control-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import { textWords } from '../../services/words/text-words'
+import ActionButton from '../../ui/ActionButton.vue'
+import ErrorCard from '../notices/ErrorCard.vue'
+
+const { t } = useI18n()
+const session = useSessionStore()
+const control = useNodeControlStore()
+
+const failures = computed(() =>
+  (session.view?.nodes ?? []).flatMap((node) =>
+    node.state === 'failed' && node.lastError !== undefined ? [{ node, error: node.lastError }] : [],
+  ),
+)
+</script>
+
+<template>
+  <section v-if="failures.length > 0" class="stack gap-2" :aria-label="t('cluster.failures')">
+    <ErrorCard
+      v-for="{ node, error } in failures"
+      :key="node.nodeId"
+      :words="{
+        what: t('cluster.failed', { node: shortNodeName(node.name) }),
+        where: `${shortNodeName(node.name)}, ${node.serverAddress}`,
+        why: ownNodeNames.inText(textWords(t, error.text ?? error.message)),
+        next: t('cluster.failedNext', { folder: node.directory }),
+      }"
+      :error
+    >
+      <ActionButton @click="control.onNode('start', node.nodeId)">{{ t('cluster.action.start') }}</ActionButton>
+    </ErrorCard>
+  </section>
+</template>

@@ -1,0 +1,74 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
+import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
+import StoreMark from '../../ui/StoreMark.vue'
+import { useEngineNodes } from './engine-nodes'
+
+/** The first stores are buttons; the menu has the others, and the coordinators, which also have an engine. */
+const MAX_BUTTONS = 8
+
+const nodeId = defineModel<number | undefined>({ required: true })
+
+const { t } = useI18n()
+const { stores, coordinators } = useEngineNodes()
+
+const buttons = computed(() =>
+  stores.value.slice(0, MAX_BUTTONS).map((store) => ({ ...store, value: String(store.nodeId) })),
+)
+const chosen = computed({
+  get: () => String(nodeId.value ?? ''),
+  set: (id) => (nodeId.value = Number(id)),
+})
+const others = computed(() =>
+  [
+    ...stores.value.slice(MAX_BUTTONS),
+    ...coordinators.value.map((node) => ({ ...node, label: t('storage.coordinator', { name: node.label }) })),
+  ].map(({ nodeId: id, label }) => ({ id: String(id), label, run: () => (nodeId.value = id) })),
+)
+const menuLabel = computed(() => others.value.find(({ id }) => id === chosen.value)?.label ?? t('storage.others'))
+</script>
+
+<template>
+  <SegmentedControl v-model="chosen" class="stores" :label="t('storage.nodes')" :options="buttons">
+    <template #option="{ option }">
+      <StoreMark
+        :ordinal="option.ordinal"
+        :class="{ down: option.isDown }"
+        :title="option.isDown ? t('storage.notRunning', { node: option.label }) : undefined"
+      />
+    </template>
+  </SegmentedControl>
+  <span v-if="others.length > 0" class="others"><DropdownMenu :label="menuLabel" :items="others" /></span>
+</template>
+
+<style scoped>
+.stores {
+  margin-left: 6px;
+}
+
+.stores :deep(label) {
+  padding: 0 5px;
+}
+
+/* Only the chosen store has its colour. */
+.stores :deep(label:not(.chosen) .store-mark) {
+  background: none;
+  box-shadow: none;
+  color: inherit;
+}
+
+.down {
+  --hue: var(--color-stale) !important;
+  --hue-soft: var(--color-hover) !important;
+
+  color: var(--color-text-muted);
+  text-decoration: line-through;
+}
+
+.others :deep(.menu-button) {
+  background: none;
+  color: var(--color-text-muted);
+}
+</style>

@@ -1,0 +1,103 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
+import type { PageCommand } from '../../services/commands/command'
+import { provideCommands } from '../../services/commands/command-registry'
+import { useLiveStore } from '../../services/live/live-store'
+import { useNodeControlStore } from '../../services/stores/node-control-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import { idInAddress } from '../../services/address-number'
+import { allNodes } from './cluster-picture'
+import { useClusterPicture } from './use-cluster-picture'
+import { useInspection } from './use-inspection'
+import { useNodeMenu } from './use-node-menu'
+
+/** Registers commands for links and leaders of the inspected entity. */
+export function useClusterCommands(): void {
+  const { t } = useI18n()
+  const route = useRoute()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const control = useNodeControlStore()
+  const live = useLiveStore()
+  const { inspectedNodeId, inspectedRegionId } = useInspection()
+  const picture = useClusterPicture()
+  const { openLink } = useNodeMenu()
+
+  const node = computed(() => allNodes(picture.value).find(({ nodeId }) => nodeId === inspectedNodeId.value))
+  /** The inspected region, or else the one that Regions or Live shows. */
+  const chosenRegionId = computed(
+    () => inspectedRegionId.value ?? (route.name === 'region' ? idInAddress(route.params['regionId']) : live.regionId),
+  )
+  const leaderOfRegion = computed(
+    () => overview.overview?.tiles.find(({ regionId }) => regionId === chosenRegionId.value)?.leaderStoreId,
+  )
+  const leaderOfCoordinators = computed(() => picture.value.coordinators.find(({ isLeader }) => isLeader))
+
+  const withoutCluster = () =>
+    session.view?.capabilities.control === true ? undefined : t('cluster.command.noCluster')
+
+  const linkCommand = (
+    id: string,
+    title: 'disconnectLink' | 'delayLink' | 'reconnectLink',
+    needsCut: boolean,
+  ): PageCommand => ({
+    id,
+    title: () => t(`cluster.command.${title}`),
+    group: 'cluster',
+    unavailable: () => {
+      const faultyLinks = [...(session.view?.cutLinks ?? []), ...(session.view?.delayedLinks ?? [])]
+      return (
+        withoutCluster() ??
+        (node.value === undefined ? t('cluster.command.chooseNode') : undefined) ??
+        (needsCut && !faultyLinks.some(({ from, to }) => from === inspectedNodeId.value || to === inspectedNodeId.value)
+          ? t('cluster.refusal.noCutLink')
+          : undefined)
+      )
+    },
+    run: () => {
+      if (inspectedNodeId.value !== undefined) openLink(inspectedNodeId.value)
+    },
+  })
+
+  provideCommands(
+    [
+      linkCommand('cluster.disconnectLink', 'disconnectLink', false),
+      linkCommand('cluster.delayLink', 'delayLink', false),
+      linkCommand('cluster.reconnectLink', 'reconnectLink', true),
+      {
+        id: 'cluster.addStore',
+        title: () => t('cluster.store.add'),
+        group: 'cluster',
+        unavailable: () => withoutCluster() ?? (control.isAddingStore ? t('cluster.store.adding') : undefined),
+        run: control.addStore,
+      },
+      {
+        id: 'cluster.killLeader',
+        title: () => t('cluster.command.killLeader'),
+        group: 'cluster',
+        isHarmful: true,
+        isOnScreen: () => true,
+        unavailable: () =>
+          withoutCluster() ??
+          (chosenRegionId.value === undefined ? t('cluster.command.chooseRegion') : undefined) ??
+          (leaderOfRegion.value === undefined ? t('cluster.command.noLeader') : undefined),
+        run: () => (leaderOfRegion.value === undefined ? undefined : control.onNode('kill', leaderOfRegion.value)),
+      },
+      {
+        id: 'cluster.killCoordinatorLeader',
+        title: () => t('cluster.command.killCoordinatorLeader'),
+        group: 'cluster',
+        isHarmful: true,
+        unavailable: () =>
+          withoutCluster() ?? (leaderOfCoordinators.value === undefined ? t('cluster.command.noLeader') : undefined),
+        run: () =>
+          leaderOfCoordinators.value === undefined
+            ? undefined
+            : control.onNode('kill', leaderOfCoordinators.value.nodeId),
+      },
+    ],
+    () => session.remote === undefined,
+  )
+}

@@ -1,0 +1,34 @@
+import { computed } from 'vue'
+import { storeNumber } from '../../../src-main/database/model/node-number'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+
+/** The nodes of the cluster with their names. Those of a cluster of this program are known before they answer. */
+export function useEngineNodes() {
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const named = (role: 'store' | 'coordinator', letter: string) =>
+    (session.view?.nodes ?? [])
+      .filter((node) => node.role === role)
+      .sort((one, other) => one.nodeId - other.nodeId)
+      .map(({ nodeId, state }, at) => {
+        const ordinal = role === 'store' ? storeNumber(nodeId) : at + 1
+        const isDown = !['running', 'starting'].includes(state)
+        return { nodeId, role, ordinal, label: `${letter}${String(ordinal)}`, isDown }
+      })
+  const stores = computed(() =>
+    session.remote === undefined
+      ? named('store', 'S')
+      : (overview.overview?.stores ?? []).map(({ storeId, ordinal, name, answers }) => ({
+          ...{ nodeId: storeId, role: 'store' as const, ordinal, label: name, isDown: !answers },
+        })),
+  )
+  const coordinators = computed(() =>
+    session.remote === undefined
+      ? named('coordinator', 'C')
+      : (overview.overview?.coordinators ?? []).map(({ nodeId, answers }, at) => ({
+          ...{ nodeId, role: 'coordinator' as const, ordinal: at + 1, label: `C${String(at + 1)}`, isDown: !answers },
+        })),
+  )
+  return { stores, coordinators }
+}

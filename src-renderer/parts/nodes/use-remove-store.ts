@@ -1,0 +1,64 @@
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { useApiClient } from '../../services/connection/api-client'
+import { runAction } from '../../services/commands/run-command'
+import { useNodeControlStore } from '../../services/stores/node-control-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import type { MenuItem } from '../../ui/overlays/menu-item'
+
+/**
+ * Menu items that drain or remove a store. Draining shows its progress on the screen Regions. {@link RemoveStoreDialog} asks
+ * before it removes a store.
+ */
+export function useRemoveStore() {
+  const { t } = useI18n()
+  const router = useRouter()
+  const client = useApiClient()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const control = useNodeControlStore()
+
+  function generalRefusal(): string | undefined {
+    const { capabilities, topology } = session.view ?? {}
+    if (capabilities?.control !== true) return t('cluster.refusal.notOurs')
+    return topology?.stores === 1 ? t('cluster.refusal.onlyStore') : undefined
+  }
+
+  function refusalOf(storeId: number): string | undefined {
+    const general = generalRefusal()
+    if (general !== undefined) return general
+    const { nodes = [] } = session.view ?? {}
+    const replicas = overview.storesById.get(storeId)?.regionCount ?? 0
+    const isUp = nodes.some(({ nodeId, state }) => nodeId === storeId && (state === 'running' || state === 'paused'))
+    // Only a store that is down may be lost for good.
+    return isUp && replicas > 0 ? t('cluster.refusal.hasReplicas', { count: replicas }, replicas) : undefined
+  }
+
+  const removeItem = (storeId: number): MenuItem => ({
+    id: 'remove',
+    label: t('cluster.action.remove'),
+    danger: true,
+    disabledReason: refusalOf(storeId),
+    run: () => (control.storeToRemove = storeId),
+  })
+
+  function drainItem(storeId: number): MenuItem {
+    const isLeaving = overview.storesById.get(storeId)?.isLeaving ?? false
+    const label = t(isLeaving ? 'cluster.action.keep' : 'cluster.action.drain')
+    return {
+      id: 'drain',
+      label,
+      separated: true,
+      disabledReason: generalRefusal(),
+      run: () =>
+        void runAction(label, async () => {
+          await client.scheduling.setLeaving.mutate({ storeId, isLeaving: !isLeaving })
+          void overview.load()
+          if (!isLeaving) await router.push('/regions?view=scheduling')
+        }),
+    }
+  }
+
+  return { drainItem, removeItem }
+}

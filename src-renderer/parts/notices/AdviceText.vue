@@ -1,0 +1,60 @@
+<script setup lang="ts">
+import { Check, Copy } from '@lucide/vue'
+import { ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { commandPieces, commandWords } from '../../ui/command-pieces'
+import { copyText } from '../../ui/copy-text'
+import IconButton from '../../ui/IconButton.vue'
+
+/** A text whose commands are shown as code, each with a button that copies it. */
+defineProps<{ text: string }>()
+
+const { t } = useI18n()
+const copied = ref<string>()
+</script>
+
+<template>
+  <template v-for="(piece, place) in commandPieces(text)" :key="place">
+    <span v-if="piece.kind === 'command'" class="command inline-row gap-1">
+      <code class="shrinkable copyable"
+        ><template v-for="(word, at) in commandWords(piece.text)" :key="at"
+          >{{ at > 0 ? ' ' : '' }}<span class="word breaks">{{ word }}</span></template
+        ></code
+      >
+      <IconButton
+        :label="copied === piece.text ? t('action.copied') : t('action.copyCommand')"
+        :icon="copied === piece.text ? Check : Copy"
+        :size="13"
+        @click="copied = copyText(piece.text) ? piece.text : undefined"
+        @blur="copied = undefined"
+      />
+    </span>
+    <code v-else-if="piece.kind === 'option'" class="nowrap">{{ piece.text }}</code>
+    <template v-else>{{ piece.text }}</template>
+  </template>
+</template>
+
+<style scoped>
+.command {
+  /* The full stop after it stays in its line. */
+  max-width: calc(100% - 1em);
+  margin: 2px 0;
+  padding: 1px 2px 1px var(--space-2);
+  border: 1px solid var(--color-line);
+  border-radius: var(--radius);
+  background: var(--color-canvas);
+  color: var(--color-text);
+  font-weight: 400;
+  text-align: start;
+}
+
+code {
+  font-size: var(--text-small);
+}
+
+/* Breaks only if it is longer than a whole line. */
+.word {
+  display: inline-block;
+  max-width: 100%;
+}
+</style>

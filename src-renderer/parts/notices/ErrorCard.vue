@@ -1,0 +1,79 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import AdviceText from './AdviceText.vue'
+import ActionButton from '../../ui/ActionButton.vue'
+import CopyButton from '../../ui/CopyButton.vue'
+import { errorAsText } from '../../ui/error-text'
+import type { ErrorWords } from '../../services/words/error-words'
+import { errorWords } from '../../services/words/error-words'
+import { useOverviewStore } from '../../services/stores/overview-store'
+
+/** The slot has the buttons for the next step. */
+const {
+  error,
+  words = undefined,
+  retry = undefined,
+} = defineProps<{
+  error: SerializedSandboxError
+  /** In place of those for the code. */
+  words?: ErrorWords | undefined
+  /** If set, the card has a button that calls it. */
+  retry?: (() => unknown) | undefined
+}>()
+
+const { t } = useI18n()
+const overview = useOverviewStore()
+const shown = computed(() => words ?? errorWords(t, error, overview.names))
+</script>
+
+<template>
+  <article class="error-card">
+    <header class="row gap-2 wrap">
+      <strong class="alarm">{{ shown.what }}</strong>
+      <code class="small quiet">{{ error.code }}</code>
+      <CopyButton :text="errorAsText(error)" :label="t('error.copyDetails')" :done-label="t('action.copied')" />
+    </header>
+    <dl>
+      <div v-for="part in ['where', 'why', 'next'] as const" :key="part" class="stack gap-3">
+        <dt class="quiet">{{ t(`error.${part}`) }}</dt>
+        <dd class="breaks copyable"><AdviceText :text="shown[part]" /></dd>
+      </div>
+    </dl>
+    <footer v-if="retry || $slots['default']" class="flex gap-2">
+      <ActionButton v-if="retry" @click="retry?.()">{{ t('action.retry') }}</ActionButton>
+      <slot />
+    </footer>
+  </article>
+</template>
+
+<style scoped>
+.error-card {
+  padding: var(--space-2) var(--space-2) var(--space-3) var(--space-4);
+  border: 1px solid var(--color-alarm-line);
+  border-radius: var(--radius);
+  background: var(--color-alarm-surface);
+}
+
+header {
+  min-height: 28px;
+}
+
+header > :last-child {
+  margin-left: auto;
+}
+
+dl div {
+  grid-template-columns: 72px minmax(0, 1fr);
+  padding: 2px 0;
+}
+
+dd {
+  max-width: 88ch;
+}
+
+footer {
+  padding-top: var(--space-2);
+}
+</style>

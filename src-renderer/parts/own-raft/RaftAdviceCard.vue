@@ -1,0 +1,27 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { RaftAdvice } from '../../../src-main/tools/own-raft/story/raft-recording'
+import { textWords } from '../../services/words/text-words'
+
+/** "What to change". */
+defineProps<{ advice: RaftAdvice }>()
+
+const { t } = useI18n()
+</script>
+
+<template>
+  <section class="advice full-width">
+    <h3 class="heavy">{{ t('raftLab.whatToChange') }}</h3>
+    <p>{{ textWords(t, advice.text) }}</p>
+    <p class="small quiet">{{ t('raftLab.tried') }}</p>
+  </section>
+</template>
+
+<style scoped>
+section {
+  padding: 10px 12px;
+  border-radius: var(--radius-large);
+  background: var(--color-selected);
+  line-height: 19px;
+}
+</style>

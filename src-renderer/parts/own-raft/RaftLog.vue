@@ -1,0 +1,111 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ShownState } from '../../../src-main/tools/own-raft/node-interface'
+import { lastShownIndex } from '../../../src-main/tools/own-raft/common/shown-entries'
+
+/** The log that a node shows. Committed entries are filled. Equal indexes have equal places in all cards. */
+const { show, longest, room } = defineProps<{
+  show: ShownState
+  /** The last index of the longest log on the stage. */
+  longest: number
+  /** In px. */
+  room: number
+}>()
+
+/** In px, with the gap. */
+const TILE = 50
+const GAP = 4
+const EARLIER = 26
+
+const { t } = useI18n()
+const columns = computed(() => Math.max(1, Math.floor((longest * TILE > room ? room - EARLIER : room) / TILE)))
+const hidden = computed(() => Math.max(0, longest - columns.value))
+const earlier = computed(() => Math.min(hidden.value, lastShownIndex(show)))
+const start = computed(() => Math.max(hidden.value, show.snapshot?.index ?? 0))
+/** The snapshot is one tile, as wide as the visible entries that it replaces. */
+const snapshot = computed(() => {
+  const { index = 0, term = 0 } = show.snapshot ?? {}
+  const count = index - hidden.value
+  if (count <= 0) return undefined
+  return { index, term, title: t('raftLab.snapshotUpTo', { index, term }), width: `${String(count * TILE - GAP)}px` }
+})
+
+/** `x=a`, `x+a` or `read x` for the commands of our clients. */
+function shortCommand(command: unknown): string {
+  const { op, key, value = '' } = Object(command) as Readonly<Record<string, unknown>>
+  if (op === 'get' && typeof key === 'string') return t('raftLab.readEntry', { key })
+  const sign = op === 'put' ? '=' : op === 'append' ? '+' : undefined
+  if (sign !== undefined && typeof key === 'string' && typeof value === 'string') return key + sign + value
+  return typeof command === 'string' || typeof command === 'number' ? String(command) : command ? '…' : '–'
+}
+
+const tiles = computed(() =>
+  (show.log ?? []).slice(start.value - (show.snapshot?.index ?? 0)).map(({ term, command }, place) => {
+    const index = start.value + place + 1
+    const isCommitted = index <= (show.commitIndex ?? 0)
+    const values = { index, term, command: JSON.stringify(command ?? null) }
+    const title = t(isCommitted ? 'raftLab.committedEntry' : 'raftLab.entry', values)
+    return { index, term, isCommitted, title, text: shortCommand(command) }
+  }),
+)
+</script>
+
+<template>
+  <p v-if="lastShownIndex(show) === 0" class="empty small quiet">{{ t('raftLab.emptyLog') }}</p>
+  <ol v-else class="flex gap-1">
+    <li v-if="hidden > 0" class="earlier quiet" :title="t('raftLab.earlier', { count: earlier })">{{ earlier }} …</li>
+    <li v-if="snapshot" :style="{ width: snapshot.width }" :title="snapshot.title" :aria-label="snapshot.title">
+      <span class="entry committed stack" :class="{ odd: snapshot.term % 2 === 1 }">
+        <span class="one-line">{{ t('raftLab.snapshot') }}</span>
+        <span class="one-line">{{ t('raftLab.entryTerm', { term: snapshot.term }) }}</span>
+      </span>
+      <span class="quiet numbers">… {{ snapshot.index }}</span>
+    </li>
+    <li v-for="{ index, term, isCommitted, title, text } in tiles" :key="index" :title :aria-label="title">
+      <span class="entry stack" :class="{ committed: isCommitted, odd: term % 2 === 1 }">
+        <b class="one-line">{{ text }}</b>
+        <span class="one-line">{{ t('raftLab.entryTerm', { term }) }}</span>
+      </span>
+      <span class="quiet numbers">{{ index }}</span>
+    </li>
+  </ol>
+</template>
+
+<style scoped>
+li {
+  flex: none;
+  width: 46px;
+  font-size: max(10.5px, var(--text-least));
+  line-height: 15px;
+  text-align: center;
+}
+
+.earlier {
+  width: 22px;
+  line-height: 32px;
+  white-space: nowrap;
+}
+
+.entry {
+  align-content: center;
+  height: 32px;
+  border: 1.5px dashed var(--color-line-strong);
+  border-radius: 7px;
+  line-height: 13px;
+}
+
+b {
+  font-size: max(11.5px, var(--text-least));
+  font-weight: 620;
+}
+
+.committed {
+  border-style: solid;
+  background: var(--color-term-1);
+}
+
+.committed.odd {
+  background: var(--color-term-2);
+}
+</style>

@@ -1,0 +1,115 @@
+<script setup lang="ts">
+import type { ComponentPublicInstance } from 'vue'
+import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RaftMoment, RaftRecording, RecordedOutput } from '../../../src-main/tools/own-raft/story/raft-recording'
+import { textWords } from '../../services/words/text-words'
+import type { ListedSentence } from '../../ui/listed-sentence'
+import SentenceList from '../../ui/SentenceList.vue'
+import { placeAfter } from './run-picture'
+import { arrivingContent, foldedPositions, isDecisive, lineOfPlace } from './raft-picture'
+
+/** The steps of a run of a user's Raft as numbered sentences, and the broken rule. The slot stays visible below them. */
+const {
+  recording,
+  position,
+  code = undefined,
+  withCuts = false,
+} = defineProps<{
+  recording: RaftRecording
+  /** A place in `recording.moments`. */
+  position: number
+  /** Shows between which two outputs the power has failed. */
+  withCuts?: boolean
+  /** With which the run was recorded. Its lines are shown instead of those outputs. */
+  code?: string | undefined
+}>()
+const emit = defineEmits<{ seek: [position: number] }>()
+
+const BLOCK = 60
+
+const { t } = useI18n()
+/** The first positions of the groups of quiet steps that the user has opened. */
+const opened = ref(new Set<number>())
+watch(
+  () => recording,
+  () => opened.value.clear(),
+)
+const groups = computed(() => foldedPositions(recording).slice(1))
+/** The group that the cursor is in is open, too. */
+const entered = computed(() => groups.value.find((group) => group.indexOf(position) > 0))
+
+function codeLine({ line, place }: RecordedOutput) {
+  const number = lineOfPlace(place)
+  return { number, text: (number === undefined ? undefined : code?.split('\n')[number - 1]?.trim()) ?? line }
+}
+
+function codeAround({ cut }: RaftMoment): ListedSentence['code'] {
+  if (!withCuts || cut?.after === undefined) return undefined
+  return [...(cut.before ? [codeLine(cut.before)] : []), { text: `⚡ ${t('raftLab.powerCut')}` }, codeLine(cut.after)]
+}
+
+function sentencesAt(at: number, folded = 0): readonly ListedSentence[] {
+  const { moments, violation } = recording
+  const moment = moments[at]
+  if (moment === undefined) return []
+  const step = {
+    ...{ text: textWords(t, moment.text), position: at, number: moment.number, hint: moment.line },
+    ...{ isCause: isDecisive(recording, at), code: codeAround(moment) },
+    detail: folded > 0 ? t('raftLab.folded', { count: folded }) : undefined,
+    data: at === position ? arrivingContent(recording, at) : undefined,
+  }
+  if (violation?.at !== at) return [step]
+  const rule = violation.lesson === undefined ? t(`ownRaft.rule.${violation.check}`) : undefined
+  const broken = { text: textWords(t, violation.text), detail: rule }
+  return [...(at === 0 ? [] : [step]), { ...broken, position: at, isAlarm: true }]
+}
+
+/** Each with the number of steps that are folded into it. */
+const rows = computed(() =>
+  groups.value.flatMap((group): ReadonlyArray<readonly [at: number, folded: number]> => {
+    const [first = 0] = group
+    const isOpen = group === entered.value || opened.value.has(first)
+    return isOpen ? group.map((at) => [at, 0]) : [[first, group.length - 1]]
+  }),
+)
+/** A log has more rows than a page can draw. The list has the block of the cursor, and one on each side. */
+const firstRow = computed(() => {
+  const block = Math.floor(placeAfter(rows.value, position, ([at]) => at) / BLOCK)
+  return Math.max(0, Math.min((block - 1) * BLOCK, rows.value.length - 3 * BLOCK))
+})
+
+const sentences = computed(() => {
+  const { violation } = recording
+  const shown = rows.value.slice(firstRow.value, firstRow.value + 3 * BLOCK)
+  const listed = [...(violation?.at === 0 ? sentencesAt(0) : []), ...shown.flatMap((row) => sentencesAt(...row))]
+  if (violation === undefined || listed.at(-1)?.isAlarm === true) return listed
+  // A log continues after the broken rule, which stays visible below the list.
+  return [...listed, { text: t(`ownRaft.title.${violation.check}`), position: violation.at, isAlarm: true }]
+})
+
+const list = useTemplateRef<ComponentPublicInstance>('list')
+/** Only the list scrolls, not the screen around it. */
+function revealCursor(): void {
+  const scroller = (list.value?.$el as Element | undefined)?.querySelector('ol')
+  const row = [...(scroller?.querySelectorAll('[aria-current]') ?? [])].at(-1)?.getBoundingClientRect()
+  if (!scroller || row === undefined) return
+  const { top, bottom } = scroller.getBoundingClientRect()
+  scroller.scrollTop += Math.min(0, row.top - top) + Math.max(0, row.bottom - bottom)
+}
+onMounted(revealCursor)
+watch(() => [recording, position], revealCursor, { flush: 'post' })
+
+function choose(at: number): void {
+  if (groups.value.some((group) => group[0] === at && group.length > 1) && !opened.value.delete(at))
+    opened.value.add(at)
+  emit('seek', at)
+}
+</script>
+
+<template>
+  <SentenceList ref="list" :sentences :position :label="t('lab.tab.story')" @seek="choose">
+    <p v-if="recording.violation?.lesson" class="full-width">{{ textWords(t, recording.violation.lesson) }}</p>
+    <slot />
+  </SentenceList>
+</template>

@@ -1,0 +1,175 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RaftRecording, RecordedRaftNode } from '../../../src-main/tools/own-raft/story/raft-recording'
+import { maxOf } from '../../../src-main/base/collections'
+import { messageVerdict } from '../../../src-main/tools/own-raft/common/message-verdict'
+import { storeNumber } from '../../../src-main/database/model/node-number'
+import { lastShownIndex } from '../../../src-main/tools/own-raft/common/shown-entries'
+import { textWords } from '../../services/words/text-words'
+import LiveStage from '../stage/LiveStage.vue'
+import type { StageLink, StageMessageView, StageRequest, StageStore } from '../stage/stage-view'
+import type { StoreLine } from '../stage/StoreCard.vue'
+import RaftLog from './RaftLog.vue'
+import RaftLogLegend from './RaftLogLegend.vue'
+import type { RaftStageHand } from './raft-hand'
+import { hasArrived, hasLogEntries, messagesAt, raftNodeId, votesUntil } from './raft-picture'
+
+/** The nodes of a user's Raft at one position of a run, with their messages. */
+const {
+  recording,
+  position,
+  isCompact = false,
+  isFitted = false,
+  waitingFrom = undefined,
+  hand = undefined,
+} = defineProps<{
+  recording: RaftRecording
+  /** A place in `recording.moments`. */
+  position: number
+  /** Small cards without the client, as high as they need. Otherwise it fills its flex column. */
+  isCompact?: boolean
+  /** It shrinks instead of scrolling. */
+  isFitted?: boolean
+  /** Messages from this position on that never arrive are not lost yet. Default: the last position. */
+  waitingFrom?: number | undefined
+  /** Undefined if the run cannot be changed. */
+  hand?: RaftStageHand | undefined
+}>()
+
+/** Further messages are only an envelope. */
+const MOST_LABELS = { few: 4, many: 2 }
+
+const { t } = useI18n()
+const idOf = (name: string) => raftNodeId(recording, name)
+const nameOf = (storeId: number) => recording.names[storeNumber(storeId) - 1] ?? ''
+const hasMany = computed(() => recording.names.length > 3)
+const nodes = computed(() => recording.moments[position]?.nodes ?? [])
+const showOf = (storeId: number) => nodes.value[storeNumber(storeId) - 1]?.show ?? {}
+const longest = computed(() =>
+  maxOf(
+    nodes.value.map(({ show }) => lastShownIndex(show)),
+    0,
+  ),
+)
+/** In the whole run, so that the cards keep their size. */
+const hasEntries = computed(() => hasLogEntries(recording))
+
+function lineOf(name: string, { isRunning, show, timers }: RecordedRaftNode): StoreLine {
+  const { role, term, votedFor } = show
+  if (votedFor === undefined) {
+    return { text: isRunning && timers.length > 0 ? t('raftLab.timers', { names: timers.join(', ') }) : '' }
+  }
+  const votes = votesUntil(recording, position, term)
+  if (votes.filter(({ voter }) => voter === name).length > 1)
+    return { text: t('raftLab.votedTwice', { term }), mark: 'no' }
+  const voters = votes
+    .filter((vote) => vote.votedFor === name && hasArrived(recording, vote, position))
+    .map(({ voter }) => voter)
+  if ((role === 'leader' || role === 'candidate') && voters.length > 0) {
+    return { text: t('raftLab.votes', { nodes: voters.join(', ') }) }
+  }
+  return { text: votedFor === null ? '' : t('raftLab.votedFor', { node: votedFor }) }
+}
+
+const stores = computed(() =>
+  nodes.value.map((node, place): StageStore => {
+    const name = recording.names[place] ?? ''
+    const { isRunning, show } = node
+    // A log does not say why a node has stopped.
+    const down = recording.runText === undefined ? t('live.state.stopped') : t('lab.powerCut')
+    return {
+      storeId: idOf(name),
+      card: {
+        ...{ name, ordinal: place + 1, replica: undefined, shown: show, hasRaft: true, votes: undefined },
+        state: isRunning ? 'running' : 'killed',
+        reason: isRunning ? (show.role === undefined ? t('lab.noRole') : undefined) : down,
+        isTermNew: position > 0 && show.term !== recording.moments[position - 1]?.nodes[place]?.show.term,
+        line: lineOf(name, node),
+        actions: hand?.ofNode(name) ?? [],
+      },
+    }
+  }),
+)
+
+const pictured = computed(() => messagesAt(recording, position, waitingFrom ?? recording.moments.length - 1))
+const messages = computed(() =>
+  pictured.value.map(({ message, place, state, isRepeated, others }, rank): StageMessageView => {
+    const [from, to] = [idOf(message.from), idOf(message.to)]
+    const back = pictured.value.find((each) => each.message.from === message.to && each.message.to === message.from)
+    const isLost = state === 'lost'
+    const hasText = !isLost && rank < MOST_LABELS[hasMany.value ? 'many' : 'few']
+    const label = message.label === '' ? t('raftLab.message') : message.label
+    const text = (isRepeated ? t('raftLab.again', { label }) : label) + (others > 0 ? ` +${others}` : '')
+    return {
+      ...{ id: String(place), from, to, isLost, isKept: false },
+      // An answer must not cover the message that it answers.
+      share:
+        state === 'arrives' || back?.state === 'arrives'
+          ? 0.75
+          : (isLost || hasMany.value) && back === undefined
+            ? 0.5
+            : 0.25,
+      lane: back === undefined ? 0 : Math.sign(to - from),
+      hasArrived: state === 'arrives',
+      text: hasText ? text : '',
+      hint: isLost ? t('raftLab.lost', { message: message.line }) : message.line,
+      mark: isLost ? 'no' : ((hasText ? messageVerdict(message.line) : undefined) ?? 'request'),
+      actions: hand?.ofMessage(message) ?? [],
+    }
+  }),
+)
+
+const links = computed(() =>
+  recording.names.flatMap((one, place) =>
+    recording.names.slice(place + 1).map((other): StageLink => {
+      const [from, to] = [idOf(one), idOf(other)]
+      const isBusy = messages.value.some(
+        (each) => !each.isLost && [from, to].every((id) => id === each.from || id === each.to),
+      )
+      return { from, to, state: isBusy ? 'busy' : 'idle', label: '', actions: [], ...hand?.ofLink(one, other) }
+    }),
+  ),
+)
+
+/** The request that was asked or answered last. */
+const request = computed((): StageRequest | undefined => {
+  const asked = recording.requests.filter(({ askedAt }) => askedAt <= position)
+  const touchedAt = ({ askedAt, answer }: (typeof asked)[number]) =>
+    answer !== undefined && answer.at <= position ? answer.at : askedAt
+  const last = asked.toSorted((one, other) => touchedAt(one) - touchedAt(other)).at(-1)
+  if (last === undefined || isCompact) return undefined
+  const [text, storeId] = [textWords(t, last.text), idOf(last.node)]
+  const { answer, command, client } = last
+  const name = t('requestBars.client', { number: client })
+  if (answer === undefined || answer.at > position)
+    return { name, text, state: t('lab.answer.waiting'), calls: [{ storeId }] }
+  const { isRefusal, value, at } = answer
+  const done = command.op === 'get' ? t('lab.answer.read', { value: JSON.stringify(value) }) : t('lab.answer.written')
+  const calls = at === position ? [{ storeId, answer: { share: 1, isRefusal } }] : []
+  return { name, text, state: isRefusal ? t('raftLab.refused') : done, calls }
+})
+</script>
+
+<template>
+  <LiveStage
+    :label="t('raftLab.stage')"
+    :stores
+    :replicas="[]"
+    :links
+    :messages
+    :request
+    :own-index="undefined"
+    :is-splitting="false"
+    :has-straight-links="hasMany"
+    :is-read-only="hand === undefined"
+    :is-fitted
+    :compact-height="isCompact ? (hasEntries ? 120 : 76) : undefined"
+    @split="hand?.split($event.map(nameOf))"
+  >
+    <template #log="{ storeId, room }">
+      <RaftLog v-if="showOf(storeId).log && (hasEntries || !isCompact)" :show="showOf(storeId)" :longest :room />
+    </template>
+    <RaftLogLegend v-if="hasEntries" />
+  </LiveStage>
+</template>

@@ -1,0 +1,58 @@
+import { defineStore } from 'pinia'
+import { markRaw, shallowRef } from 'vue'
+import type { CourseBodies, CourseWork } from '../../../src-main/tools/own-raft/common/course/course-code'
+import { COURSE_END, courseSteps } from '../../../src-main/tools/own-raft/common/course/course-steps'
+import { CrashMark } from '../../services/crash-mark'
+
+const STORAGE_KEY = 'dingo-sandbox raft course'
+
+/** Other versions and pages of the same site may have written anything. */
+function readWork(): CourseWork | undefined {
+  try {
+    const { bodies, done } = JSON.parse(window.localStorage.getItem(STORAGE_KEY) ?? '') as Record<string, unknown>
+    const written = courseSteps.map(({ part }) => [part, (Object(bodies) as Record<string, unknown>)[part]] as const)
+    return {
+      bodies: Object.fromEntries(written.filter(([, body]) => typeof body === 'string')),
+      done: Array.from({ length: COURSE_END }, (_, place) => place + 1).filter(
+        (step) => Array.isArray(done) && done.includes(step),
+      ),
+    }
+  } catch {
+    // There is nothing yet, or the browser blocks its storage.
+    return undefined
+  }
+}
+
+/** The learner's code and progress in "Build your own Raft". It stays in the browser: the program never gets the code. */
+export const useRaftCourseStore = defineStore('raft-course', () => {
+  const work = shallowRef<CourseWork>(readWork() ?? { bodies: {}, done: [] })
+
+  const crashMark = markRaw(new CrashMark('course'))
+
+  function change(changed: (before: CourseWork) => CourseWork): void {
+    // Another tab may have saved other steps.
+    const stored = readWork() ?? work.value
+    work.value = changed(work.value)
+    try {
+      window.localStorage.setItem(STORAGE_KEY, JSON.stringify(changed(stored)))
+    } catch {
+      // The course works without it, until the page is closed.
+    }
+  }
+
+  return {
+    work,
+    /** It is set while the code is tested. */
+    crashMark,
+    write(bodies: CourseBodies): void {
+      // At once, and not when the test begins: the start of a cluster can recreate the screen in between.
+      crashMark.forget()
+      change((before) => ({ ...before, bodies: { ...before.bodies, ...bodies } }))
+    },
+    setDone: (step: number, isDone: boolean) =>
+      change((before) => ({
+        ...before,
+        done: [...before.done.filter((each) => each !== step), ...(isDone ? [step] : [])],
+      })),
+  }
+})

@@ -1,0 +1,26 @@
+import type { RunRaftJob } from '../../../src-main/tools/own-raft/raft-runner'
+import type { ApiClient } from '../../services/connection/api-client'
+import { ReportedError } from '../../services/connection/api-client'
+
+/** Does jobs with a Raft of the Workbench, in processes of the program. It throws API errors. */
+export const raftInProgram =
+  (client: ApiClient, raftId: string): RunRaftJob =>
+  async (job, { signal, onProgress, onOutput }) => {
+    const jobId = await client.raftBench.startJob.mutate({ raftId, job })
+    // Otherwise it only runs to its end.
+    const cancel = () => void client.raftBench.cancelJob.mutate({ jobId }).catch(() => undefined)
+    if (signal.aborted) cancel()
+    signal.addEventListener('abort', cancel)
+    try {
+      for (;;) {
+        const { progress, output, end } = await client.raftBench.followJob.mutate({ jobId })
+        if (signal.aborted) throw new ReportedError({ code: 'CANCELLED', message: 'It was interrupted.', details: {} })
+        if (output !== '') onOutput?.(output)
+        if (end !== undefined && 'result' in end) return end.result
+        if (end !== undefined) throw new ReportedError(end.error)
+        if (progress !== undefined) onProgress?.(progress)
+      }
+    } finally {
+      signal.removeEventListener('abort', cancel)
+    }
+  }

@@ -1,0 +1,58 @@
+import type { RaftJobResult } from '../../../src-main/tools/own-raft/raft-job'
+import type { RaftRecording } from '../../../src-main/tools/own-raft/story/raft-recording'
+import { damagedLink } from '../../../src-main/tools/lab/common/links'
+import type { TextValue } from '../../../src-main/words/text'
+import { english, readSentences } from '../../../src-main/words/text'
+import { readRaftRecording } from './read-raft-recording'
+
+/** A link to a run of a user's Raft has its picture, because the recipient does not have the code. */
+export interface LinkedRaftRun {
+  readonly title: string
+  readonly found: RaftJobResult['found'] | undefined
+  readonly recording: RaftRecording
+}
+
+const MOST_TITLE = 80
+/** Of a log: its moments, each with the entries of all nodes. JSON would repeat what they share. */
+const MOST_LOG_ITEMS = 20_000
+
+/** Sentences that are nested too deeply to be read from a link are written in English. */
+const readable = <Item extends { readonly text: TextValue }>(item: Item): Item =>
+  readSentences(item.text) === undefined ? { ...item, text: english(item.text) } : item
+
+const isLongLog = ({ runText, moments }: RaftRecording): boolean =>
+  runText === undefined &&
+  moments.reduce((sum, { nodes }) => nodes.reduce((all, { show }) => all + 1 + (show.log?.length ?? 0), sum), 0) >
+    MOST_LOG_ITEMS
+
+/** A copy that {@link readRaftRecording} accepts. @throws if it is too long */
+export function portableRecording(recording: RaftRecording): RaftRecording {
+  if (isLongLog(recording)) throw new RangeError('The log is too long for a link.')
+  const { moments, requests, violation, advice } = recording
+  return readRaftRecording({
+    ...{ ...recording, moments: moments.map(readable), requests: requests.map(readable) },
+    ...{ violation: violation && readable(violation), advice: advice && readable(advice) },
+  })
+}
+
+/** As JSON. Without stack traces and output, which can quote code and name the user's folders. */
+export function linkedRaftText({ title, found, recording }: LinkedRaftRun): string {
+  const violation = recording.violation && { ...recording.violation, output: undefined }
+  const linked = portableRecording({ ...recording, violation })
+  return JSON.stringify({ title: title.slice(0, MOST_TITLE), found, recording: linked })
+}
+
+/** @throws SandboxError LINK_INVALID */
+export function readLinkedRaft(json: string): LinkedRaftRun {
+  try {
+    const { title, found, recording } = JSON.parse(json) as Readonly<Record<string, unknown>>
+    const { afterMs, inRun, firstSteps } = Object(found) as NonNullable<LinkedRaftRun['found']>
+    return {
+      title: typeof title === 'string' ? title.slice(0, MOST_TITLE) : '',
+      found: [afterMs, inRun, firstSteps].every(Number.isFinite) ? { afterMs, inRun, firstSteps } : undefined,
+      recording: readRaftRecording(recording),
+    }
+  } catch (thrown) {
+    throw damagedLink(thrown)
+  }
+}

@@ -1,0 +1,246 @@
+import { defineStore } from 'pinia'
+import { computed, reactive, ref, shallowRef } from 'vue'
+import { useRouter } from 'vue-router'
+import type { ShownLogRun } from '../../../src-main/tools/own-raft/log/raft-log-file'
+import type { RaftJob, RaftJobResult } from '../../../src-main/tools/own-raft/raft-job'
+import type { RaftRecording } from '../../../src-main/tools/own-raft/story/raft-recording'
+import type { RunRaftJob } from '../../../src-main/tools/own-raft/raft-runner'
+import type { RaftSearchRules } from '../../../src-main/tools/own-raft/search/random-run'
+import { maxOf } from '../../../src-main/base/collections'
+import { RAFT_RUN_PATH } from '../../../src-main/tools/lab/common/links'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { isUnfitRun } from '../../../src-main/tools/own-raft/common/unfit-run'
+import type { TextValue } from '../../../src-main/words/text'
+import { english, text } from '../../../src-main/words/text'
+import { ReportedError } from '../../services/connection/api-client'
+import type { RaftBranch, RaftChange } from './raft-branch'
+import { changedBranch, changeJob, lastPosition, wholeBranch } from './raft-branch'
+
+/** Where the code of a subject is. Plain data, so that it survives a reload. */
+export type SubjectSource =
+  | { readonly kind: 'workbench'; readonly location: string }
+  | { readonly kind: 'course'; readonly step: number }
+
+/** Whose run the Lab shows. */
+export interface RaftSubject {
+  /** Such as `my-raft.mjs`. */
+  readonly title: string
+  readonly source?: SubjectSource | undefined
+  /** With the code as it is at each call. Undefined for a log or a link, which cannot be changed. */
+  readonly run?: RunRaftJob | undefined
+  readonly readCode?: (() => Promise<string>) | undefined
+  /** Shows a line of the code, from 1. */
+  readonly openLine?: ((line: number) => void) | undefined
+  /** Of the log of a real run, which the program keeps until the next one. */
+  readonly log?: OpenedLog | undefined
+}
+
+interface OpenedLog extends Pick<ShownLogRun, 'tests' | 'test'> {
+  readonly fileId: number
+  readonly events: number
+  readonly otherLines: number
+}
+
+export interface OpenedRaftRun {
+  readonly subject: RaftSubject
+  readonly recording: RaftRecording
+  readonly found?: RaftJobResult['found'] | undefined
+  /** Of the search. Replays use the same checks. */
+  readonly rules?: RaftSearchRules | undefined
+}
+
+const MAIN = 'main'
+const SEARCH_MS = 5_000
+
+/** The run of a user's Raft that the Lab shows, with its branches. Its actions throw what the subject's `run` throws. */
+export const useRaftRunStore = defineStore('raft-run', () => {
+  const router = useRouter()
+  const opened = shallowRef<Omit<OpenedRaftRun, 'recording'>>()
+  /** The last subject that was tested or run. A link does not replace it, so the user can try the link's run with it. */
+  const own = shallowRef<RaftSubject>()
+  const branches = shallowRef<readonly RaftBranch[]>([])
+  const shownName = ref(MAIN)
+  const position = ref(0)
+  /** What came of the last replay or search. */
+  const outcome = shallowRef<TextValue>()
+  const working = shallowRef<{ readonly kind: RaftJob['kind']; readonly stop: AbortController }>()
+  /** Kept while the user looks at other tabs. An empty `node` means the leader. */
+  const draft = reactive({ key: 'x', value: 'a', node: '', passesTime: false })
+  /** Each search tries new runs. */
+  let nextSeed = 1
+  const branch = computed(() => branches.value.find(({ name }) => name === shownName.value))
+
+  function goTo(next: number, name = shownName.value): void {
+    if (name !== shownName.value) outcome.value = undefined
+    shownName.value = name
+    position.value = Math.max(0, Math.min(next, branch.value ? lastPosition(branch.value.recording) : 0))
+  }
+
+  /** Replaces the open run, and stays on the screen. */
+  function show(run: Omit<OpenedRaftRun, 'recording'>, all: readonly RaftBranch[], name = MAIN): void {
+    working.value?.stop.abort()
+    opened.value = run
+    if (run.subject.run !== undefined) own.value = run.subject
+    branches.value = all
+    outcome.value = undefined
+    shownName.value = name
+    draft.passesTime = all[0]?.isByHand === true
+    draft.node = ''
+    goTo(branch.value?.recording.violation?.at ?? Infinity)
+  }
+
+  /** Gives a run that was restored after a reload its code again, unless another run is open by now. */
+  function attach(subject: RaftSubject, restored: typeof opened.value): void {
+    own.value ??= subject
+    if (restored !== undefined && restored === opened.value) opened.value = { ...restored, subject }
+  }
+
+  /** Without the code, the Lab shows the outputs instead of its lines. */
+  const codeOf = async (subject: RaftSubject | undefined) => subject?.readCode?.().catch(() => undefined)
+
+  async function showNew({ recording, ...run }: OpenedRaftRun, isByHand = false): Promise<void> {
+    const whole = wholeBranch(recording, await codeOf(run.subject))
+    show(run, [{ ...whole, name: MAIN, label: text('lab.main', {}), parent: undefined, isByHand }])
+  }
+
+  /** Goes to the Lab. */
+  async function open(run: OpenedRaftRun, isByHand = false): Promise<void> {
+    await showNew(run, isByHand)
+    await router.push(RAFT_RUN_PATH)
+  }
+
+  /** One job at a time. @returns undefined if it was stopped or replaced */
+  async function work(job: RaftJob, subject = opened.value?.subject): Promise<RaftJobResult | undefined> {
+    working.value?.stop.abort()
+    const stop = new AbortController()
+    working.value = { kind: job.kind, stop }
+    try {
+      const result = await subject?.run?.(job, { signal: stop.signal })
+      return stop.signal.aborted ? undefined : result
+    } catch (thrown) {
+      if (stop.signal.aborted) return undefined
+      throw thrown instanceof SandboxError ? new ReportedError(thrown.serialize()) : thrown
+    } finally {
+      if (working.value?.stop === stop) working.value = undefined
+    }
+  }
+
+  /** Goes to the Lab, with three nodes that have just started. */
+  async function openByHand(subject: RaftSubject): Promise<void> {
+    const { recording } = (await work({ kind: 'replay', run: 'raft run' }, subject)) ?? {}
+    if (recording !== undefined) await open({ subject, recording }, true)
+  }
+
+  /** Replays the text of a run with the user's own Raft. */
+  async function openText(run: string): Promise<void> {
+    const subject = own.value
+    if (subject === undefined) {
+      throw new ReportedError(new SandboxError('RAFT_CODE_MISSING', text('raftLab.noSubject')).serialize())
+    }
+    const { recording } = (await work({ kind: 'replay', run }, subject)) ?? {}
+    if (recording === undefined) return
+    await showNew({ subject, recording })
+    outcome.value = outcomeWithCode(text('raftLab.withCode'), recording)
+  }
+
+  async function replay(job: RaftJob) {
+    const [result, code] = await Promise.all([
+      work({ ...job, rules: opened.value?.rules }),
+      codeOf(opened.value?.subject),
+    ])
+    return result?.recording && { recording: result.recording, code }
+  }
+
+  function addBranch(added: Omit<RaftBranch, 'name'>): void {
+    const name = String(
+      maxOf(
+        branches.value.map((each) => Number(each.name) || 0),
+        0,
+      ) + 1,
+    )
+    branches.value = [...branches.value, { ...added, name }]
+    goTo(Infinity, name)
+  }
+
+  /** Does something at the cursor, and goes to the end of what comes of it. @returns whether it was done */
+  async function change(wanted: RaftChange): Promise<boolean> {
+    const [before, at] = [branch.value, position.value]
+    const replayed = before && (await replay(changeJob(before, at, wanted)))
+    if (before === undefined || replayed === undefined) return false
+    const changed = { ...changedBranch(before, at, wanted, replayed.recording), code: replayed.code }
+    outcome.value = undefined
+    if (before.isByHand && at === lastPosition(before.recording)) {
+      branches.value = branches.value.map((each) => (each === before ? { ...before, ...changed } : each))
+      goTo(Infinity, before.name)
+    } else addBranch({ ...changed, label: wanted.label, parent: before.name, from: at })
+    return true
+  }
+
+  /** Starts a branch with all other steps. @param step its number */
+  async function removeStep(step: number): Promise<void> {
+    const before = branch.value
+    const replayed = await replay({ kind: 'replay', run: before?.recording.runText ?? '', without: [step] })
+    if (before === undefined || replayed === undefined) return
+    const label = text('raftLab.without', { step })
+    addBranch({ ...wholeBranch(replayed.recording, replayed.code), label, parent: before.name, from: step - 1 })
+    outcome.value = outcomeOf(label, replayed.recording)
+  }
+
+  /** Replays the branch with the code as it is now. If anything differs, that is a new branch. */
+  async function runAgain(): Promise<void> {
+    const before = branch.value
+    const replayed = await replay({ kind: 'replay', run: before?.recording.runText ?? '' })
+    if (before === undefined || replayed === undefined) return
+    const { recording, code } = replayed
+    const label = text('raftLab.withCode')
+    const story = ({ moments, violation }: RaftRecording) =>
+      JSON.stringify([
+        moments.map((each) => [each.line, english(each.text), each.cut?.before?.place]),
+        violation?.check,
+      ])
+    if (story(recording) !== story(before.recording)) {
+      addBranch({ ...wholeBranch(recording, code), label, parent: before.name })
+    }
+    outcome.value = outcomeWithCode(label, recording)
+  }
+
+  /** Opens the shortest run that breaks a rule, if it finds one. */
+  async function search(): Promise<void> {
+    const run = opened.value
+    const result = await work({ kind: 'search', seed: nextSeed, timeMs: SEARCH_MS, rules: run?.rules })
+    if (run === undefined || result === undefined) return
+    const { recording, found, runs } = result
+    nextSeed += runs
+    if (recording === undefined) outcome.value = text('raftLab.noneFound', { count: runs })
+    else await showNew({ ...run, recording, found })
+  }
+
+  /** Those that start in it then start in its parent. */
+  function removeBranch({ name, parent, from }: RaftBranch): void {
+    branches.value = branches.value
+      .filter((each) => each.name !== name)
+      .map((each) => (each.parent === name ? { ...each, parent, from: Math.min(from, each.from) } : each))
+    goTo(Infinity, parent)
+  }
+
+  return {
+    ...{ opened, own, branches, branch, position, outcome, working, draft },
+    ...{ open, openByHand, openText, show, showNew, attach, goTo, change, removeStep, runAgain, search, removeBranch },
+  }
+})
+
+/** Other code may skip steps, and the remaining ones may be too few to break a rule. */
+function outcomeWithCode(how: TextValue, recording: RaftRecording): TextValue {
+  const { violation, skipped, steps } = recording
+  if (violation !== undefined || !isUnfitRun(recording)) return outcomeOf(how, recording)
+  return text('raftLab.unfit', { skipped, steps: skipped + steps })
+}
+
+/** @param how such as "Without step 2" */
+function outcomeOf(how: TextValue, { violation, skipped }: RaftRecording): TextValue {
+  const result =
+    violation === undefined
+      ? text('raftLab.passes', { how })
+      : text('raftLab.fails', { how, title: text(`ownRaft.title.${violation.check}`) })
+  return skipped === 0 ? result : [result, text('raftLab.skipped', { count: skipped })]
+}

@@ -1,0 +1,87 @@
+import { defineStore } from 'pinia'
+import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
+import { useRouter } from 'vue-router'
+import type { RunRaftJob } from '../../../src-main/tools/own-raft/raft-runner'
+import type { RaftChoice } from '../../../src-main/app/session/workbench/raft-bench'
+import { useApiClient } from '../../services/connection/api-client'
+import { inBrowser, onWebsite } from '../../services/commands/platform'
+import { runAction } from '../../services/commands/run-command'
+import { CrashMark } from '../../services/crash-mark'
+import { useRaftBenchStore } from '../../services/stores/raft-bench-store'
+import { raftInProgram } from './raft-in-program'
+import type { RaftSubject } from './raft-run-store'
+import { useRaftRunStore } from './raft-run-store'
+import { RaftTests } from './raft-tests'
+import { typedRaftRunner } from './typed-raft'
+
+/** A Raft that the user has chosen on the Workbench. */
+export interface BenchedRaft extends RaftChoice {
+  readonly tests: RaftTests
+  /** For the Lab. */
+  readonly subject: RaftSubject
+}
+
+/** Tests the chosen Raft whenever its code changes, also while the user looks at a finding in the Lab. */
+export const useRaftTestsStore = defineStore('raftTests', () => {
+  const client = useApiClient()
+  const router = useRouter()
+  const bench = useRaftBenchStore()
+  const lab = useRaftRunStore()
+  /** Each keeps its findings while another one is chosen. */
+  const known = new Map<string, BenchedRaft>()
+  const chosen = shallowRef<BenchedRaft>()
+  /** For the editor of the website, which resets it. */
+  const wantedLine = ref<number>()
+  const crashMark = new CrashMark('raft')
+
+  /** Only on the website does the code run in the page, and can crash it. */
+  function marked(run: RunRaftJob): RunRaftJob {
+    return (job, options) => crashMark.during(() => run(job, options))
+  }
+
+  function open(choice: RaftChoice): BenchedRaft {
+    const { raftId, title } = choice
+    const readCode = async () => (await client.raftBench.code.query({ raftId }))?.text
+    const readText = async () => (await readCode()) ?? ''
+    const run = onWebsite() ? marked(typedRaftRunner(readText, title)) : raftInProgram(client, raftId)
+    const inEditor = (line: number) => {
+      wantedLine.value = line
+      if (router.currentRoute.value.name !== 'workbench-raft') void router.push({ name: 'workbench-raft' })
+    }
+    const inFile = (line: number) => void runAction(title, () => client.raftBench.openCode.mutate({ raftId, line }))
+    const openLine = onWebsite() ? inEditor : inBrowser() || !choice.hasCode ? undefined : inFile
+    const source = { kind: 'workbench', location: choice.location } as const
+    const subject = { title, source, run, openLine, readCode: readText }
+    return { ...choice, subject, tests: new RaftTests({ run, readCode }) }
+  }
+
+  const revision = computed(() => bench.view?.revision)
+  watch(
+    revision,
+    () => {
+      const choice = bench.view?.raft
+      const isFirstChoice = chosen.value === undefined
+      chosen.value?.tests.stop()
+      chosen.value = choice && (known.get(choice.location) ?? open(choice))
+      if (chosen.value === undefined) return
+      known.set(chosen.value.location, chosen.value)
+      lab.own = chosen.value.subject
+      if (isFirstChoice && crashMark.isLeft.value) return
+      void chosen.value.tests.test()
+    },
+    { immediate: true },
+  )
+  onScopeDispose(() => chosen.value?.tests.stop())
+
+  return {
+    chosen,
+    wantedLine,
+    /** Whether the saved code waits for the user, because its last test did not finish. */
+    isWithheld: crashMark.isLeft,
+    /** All of them throw API errors. */
+    choose: (raftId: string) => client.raftBench.choose.mutate({ raftId }),
+    chooseFile: () => client.raftBench.chooseFile.mutate(),
+    /** Only in a browser tab. */
+    changeExample: (code?: string) => client.raftBench.changeExample.mutate({ code }),
+  }
+})

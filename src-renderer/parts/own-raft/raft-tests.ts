@@ -1,0 +1,196 @@
+import { timestamp } from '@vueuse/core'
+import { shallowRef } from 'vue'
+import type { RaftJob, RaftJobResult } from '../../../src-main/tools/own-raft/raft-job'
+import type { RaftRecording } from '../../../src-main/tools/own-raft/story/raft-recording'
+import type { RunRaftJob } from '../../../src-main/tools/own-raft/raft-runner'
+import type { RaftSearchProgress } from '../../../src-main/tools/own-raft/search/search-raft'
+import { impossibleRaftChecks } from '../../../src-main/tools/own-raft/common/impossible-checks'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { isUnfitRun } from '../../../src-main/tools/own-raft/common/unfit-run'
+import { toApiError } from '../../services/connection/api-client'
+
+type FailingRecording = RaftRecording & { readonly violation: NonNullable<RaftRecording['violation']> }
+
+/** A run that has broken a rule, with this code or an earlier one. */
+export interface RaftFinding {
+  /** From 1, in the order in which they were found. */
+  readonly id: number
+  /** `waiting`: not yet tried with the present code. `unproven`: it breaks no rule, but that shows nothing. */
+  readonly state: 'new' | 'failing' | 'fixed' | 'unproven' | 'waiting'
+  /** As it was found. A replay that fails earlier has fewer steps. */
+  readonly run: string
+  readonly found: RaftJobResult['found']
+  /** Of the last time that it failed. */
+  readonly recording: FailingRecording
+  /** With the present code, if it breaks no rule. */
+  readonly passing?: RaftRecording | undefined
+  /** The code that `recording` has the lines of. */
+  readonly code: string | undefined
+  /** The code's output in this run. */
+  readonly output: string
+}
+
+export interface RaftTestState {
+  readonly phase: 'replaying' | 'searching' | 'ended'
+  /** The newest first. */
+  readonly findings: readonly RaftFinding[]
+  /** Of all searches with the present code that have ended. */
+  readonly searched: { readonly runs: number; readonly tookMs: number }
+  readonly progress: RaftSearchProgress | undefined
+  /** 0 to 1, of the time of the search. */
+  readonly share: number
+  /** A run without faults, which has all that the nodes show. */
+  readonly healthy: RaftRecording | undefined
+  /** The code's output in that run. */
+  readonly output: string
+  /** Why the code cannot be tested, such as a syntax error. */
+  readonly error: SerializedSandboxError | undefined
+}
+
+export interface TestedRaft {
+  readonly run: RunRaftJob
+  /** Undefined for a compiled program. */
+  readonly readCode: () => Promise<string | undefined>
+}
+
+/** Of the search after each save, and of each further one. */
+const raftSearchMs = { first: 10_000, more: 60_000 } as const
+const HEALTHY_RUN = 'raft run\neverything is repaired'
+const MOST_FINDINGS = 12
+
+const untested: Omit<RaftTestState, 'findings'> = {
+  phase: 'replaying',
+  ...{ searched: { runs: 0, tookMs: 0 }, progress: undefined, share: 0 },
+  ...{ healthy: undefined, output: '', error: undefined },
+}
+
+const fails = (recording: RaftRecording | undefined): recording is FailingRecording =>
+  recording?.violation !== undefined
+/** One replay cannot show that a second one differs. */
+const needsSearch = ({ recording }: RaftFinding) => recording.violation.check === 'same-answers'
+export const isOpenFinding = ({ state }: RaftFinding): boolean => state === 'new' || state === 'failing'
+
+/** Tests one Raft, and keeps its findings from one version of its code to the next. Each method interrupts the last. */
+export class RaftTests {
+  readonly #raft: TestedRaft
+  readonly #state = shallowRef<RaftTestState>({ ...untested, findings: [] })
+  #stop = new AbortController()
+  #code: string | undefined
+  #lastId = 0
+  #searchMs = 0
+
+  constructor(raft: TestedRaft) {
+    this.#raft = raft
+  }
+
+  /** Reactive. */
+  get state(): RaftTestState {
+    return this.#state.value
+  }
+
+  /** Replays the earlier findings. If none of them fails, it searches for a new one. */
+  test(): Promise<void> {
+    const findings = this.state.findings.map((finding): RaftFinding => ({ ...finding, state: 'waiting' }))
+    return this.#work({ ...untested, findings }, async (signal) => {
+      const code = await this.#raft.readCode()
+      signal.throwIfAborted()
+      this.#code = code
+      for (const finding of findings) if (!needsSearch(finding)) await this.#replay(finding, signal)
+      // An endless loop would be waited for once more.
+      if (this.state.findings.some((each) => isOpenFinding(each) && each.recording.violation.isStuck)) return
+      const { recording, output } = await this.#do({ kind: 'replay', run: HEALTHY_RUN }, signal)
+      this.#change({ healthy: recording, output })
+      if (this.state.findings.some(isOpenFinding)) return
+      // A search would also wait for an endless loop. It shortens other failures.
+      if (recording?.violation?.isStuck !== true) await this.#search(raftSearchMs.first, signal)
+      if (fails(recording) && !this.state.findings.some(isOpenFinding)) this.#add(recording, undefined, output)
+    })
+  }
+
+  /** Continues with runs that this code has not had yet. */
+  searchMore(): Promise<void> {
+    return this.#work({ error: undefined }, (signal) => this.#search(raftSearchMs.more, signal))
+  }
+
+  /** The runs of an interrupted search count, unless it was shortening one that fails. */
+  stop(): void {
+    this.#stop.abort()
+    const { searched, progress, share } = this.state
+    const isCounted = progress !== undefined && progress.found === undefined
+    const more = isCounted ? { runs: progress.runs, tookMs: share * this.#searchMs } : { runs: 0, tookMs: 0 }
+    this.#change({ phase: 'ended', progress: undefined, searched: sum(searched, more) })
+  }
+
+  async #work(start: Partial<RaftTestState>, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    this.#stop.abort()
+    this.#stop = new AbortController()
+    const { signal } = this.#stop
+    this.#change(start)
+    try {
+      await work(signal)
+    } catch (thrown) {
+      if (!signal.aborted) this.#change({ error: toApiError(thrown) })
+    }
+    if (!signal.aborted) this.#change({ phase: 'ended', progress: undefined })
+  }
+
+  async #do(job: RaftJob, signal: AbortSignal, onProgress?: (progress: RaftSearchProgress) => void) {
+    let output = ''
+    const onOutput = (more: string) => void (output += more)
+    const result = await this.#raft.run(job, { signal, onOutput, onProgress })
+    signal.throwIfAborted()
+    return { ...result, output }
+  }
+
+  async #replay({ id, run, recording: before }: RaftFinding, signal: AbortSignal): Promise<void> {
+    const { recording, output } = await this.#do({ kind: 'replay', run }, signal)
+    const isUnproven =
+      recording && (isUnfitRun(recording) || impossibleRaftChecks(recording).has(before.violation.check))
+    this.#update(
+      id,
+      fails(recording)
+        ? { state: 'failing', recording, passing: undefined, code: this.#code, output }
+        : { state: isUnproven === true ? 'unproven' : 'fixed', passing: recording, output },
+    )
+  }
+
+  async #search(timeMs: number, signal: AbortSignal): Promise<void> {
+    const [{ searched }, startedMs] = [this.state, timestamp()]
+    this.#searchMs = timeMs
+    this.#change({ phase: 'searching', progress: undefined, share: 0 })
+    const result = await this.#do({ kind: 'search', seed: searched.runs + 1, timeMs }, signal, (progress) => {
+      if (!signal.aborted) this.#change({ progress, share: Math.min(1, (timestamp() - startedMs) / timeMs) })
+    })
+    const { recording, found } = result
+    this.#change({ searched: sum(searched, result), progress: undefined })
+    if (!fails(recording)) {
+      for (const finding of this.state.findings.filter(needsSearch)) this.#update(finding.id, { state: 'fixed' })
+      return
+    }
+    this.#add(recording, found, result.output)
+  }
+
+  /** It replaces a finding with the same steps, and one that only a search can confirm. */
+  #add(recording: FailingRecording, found: RaftFinding['found'], output: string): void {
+    this.#lastId += 1
+    const run = recording.runText ?? ''
+    const finding: RaftFinding = { id: this.#lastId, state: 'new', run, found, recording, code: this.#code, output }
+    const others = this.state.findings.filter(
+      (each) => each.run !== run && !(needsSearch(each) && needsSearch(finding)),
+    )
+    this.#change({ findings: [finding, ...others].slice(0, MOST_FINDINGS) })
+  }
+
+  #update(id: number, changes: Partial<RaftFinding>): void {
+    this.#change({ findings: this.state.findings.map((each) => (each.id === id ? { ...each, ...changes } : each)) })
+  }
+
+  #change(changes: Partial<RaftTestState>): void {
+    this.#state.value = { ...this.state, ...changes }
+  }
+}
+
+const sum = (first: RaftTestState['searched'], second: RaftTestState['searched']) => ({
+  runs: first.runs + second.runs,
+  tookMs: first.tookMs + second.tookMs,
+})

@@ -1,0 +1,48 @@
+import type { TypedRaftEvent, TypedRaftJob } from '../../../src-main/app/browser/raft-messages'
+import type { RunRaftJob } from '../../../src-main/tools/own-raft/raft-runner'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { missingFile } from '../../../src-main/app/browser/common/website'
+import { text } from '../../../src-main/words/text'
+
+let supervisor: Promise<MessagePort> | undefined
+
+function openSupervisor(): Promise<MessagePort> {
+  return (supervisor ??= import('../../services/connection/engine-frame')
+    .then(({ openRaftFrame }) => openRaftFrame())
+    .catch(() => {
+      supervisor = undefined
+      throw missingFile()
+    }))
+}
+
+/**
+ * Runs a Raft that the user has typed in the page, in a sandboxed frame. On no host does the program get the code. If the code
+ * does not load, the error's `details.line` is its line, if the browser reports it.
+ *
+ * @param readCode called for each job
+ */
+export function typedRaftRunner(readCode: () => string | Promise<string>, fileName = 'my-raft.mjs'): RunRaftJob {
+  return async (job, { signal, onProgress, onOutput }) => {
+    const [code, jobs] = await Promise.all([readCode(), openSupervisor()])
+    if (signal.aborted) throw new SandboxError('CANCELLED', text('ownRaft.interrupted'))
+    const { port1: port, port2 } = new MessageChannel()
+    // Reactive objects cannot be posted.
+    const plain = JSON.parse(JSON.stringify(job)) as typeof job
+    const message: TypedRaftJob = { raft: { code, fileName }, job: plain, port: port2 }
+    jobs.postMessage(message, [port2])
+    const cancel = () => port.postMessage('cancel')
+    signal.addEventListener('abort', cancel)
+    const last = await new Promise<Exclude<TypedRaftEvent, { kind: 'progress' }>>((resolve) => {
+      port.onmessage = ({ data }: MessageEvent<TypedRaftEvent>) => {
+        if (data.kind !== 'progress') resolve(data)
+        else if (!signal.aborted) onProgress?.(data.progress)
+      }
+    })
+    signal.removeEventListener('abort', cancel)
+    port.close()
+    if (signal.aborted) throw new SandboxError('CANCELLED', text('ownRaft.interrupted'))
+    if (last.printed !== '') onOutput?.(last.printed)
+    if (last.kind === 'refused') throw SandboxError.deserialize(last.error)
+    return last.result
+  }
+}

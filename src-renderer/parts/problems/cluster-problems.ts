@@ -1,0 +1,165 @@
+import { computed } from 'vue'
+import type { ComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ClusterCondition } from '../../../src-main/database/client/common/cluster-conditions'
+import { conditionWords } from '../../../src-main/database/client/common/cluster-conditions'
+import type { TextValue } from '../../../src-main/words/text'
+import { text } from '../../../src-main/words/text'
+import type { NodeProblem } from '../../../src-main/words/problems'
+import type { RegionConcern } from '../../../src-main/database/model/region-choices'
+import { regionConcerns } from '../../../src-main/database/model/region-choices'
+import type { FoundProblem } from '../../../src-main/tools/inspection/health/common/verdict'
+import { verdictOf } from '../../../src-main/tools/inspection/health/common/verdict'
+import { formatCount, formatDateTime, formatList, formatTime } from '../../ui/format'
+import { useComparisonStore } from './comparison-store'
+import { useNodeProblemTexts } from './node-problems'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import type { ClusterProblem, ProblemTexts } from './problem-words'
+import { useProblemHeadings } from './problem-words'
+import { useRemoteOverviewStore } from './remote-overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import { textWords } from '../../services/words/text-words'
+
+/** More rows are not named in a problem. */
+const MOST_ROWS = 3
+
+/** The verdict on the open cluster in the user's language, the most serious problem first. All screens show this list. */
+export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
+  const { t, locale } = useI18n()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const remoteOverview = useRemoteOverviewStore()
+  const comparison = useComparisonStore()
+  const { wordsOf, countWord } = useProblemHeadings()
+  const { ofStores, ofCoordinators } = useNodeProblemTexts()
+
+  const number = (count: number) => formatCount(count, locale.value)
+  const list = (names: readonly string[]) => formatList(names, locale.value)
+  const dateTime = (atMs: number) => formatDateTime(atMs, locale.value)
+  const linkTo = (count: number, query: string) => ({
+    label: t(count > 2 ? 'overview.show.all' : count === 2 ? 'overview.show.both' : 'overview.show.one', {
+      count: number(count),
+    }),
+    address: `/regions?${query}`,
+  })
+
+  const concerns = computed(() => overview.overview?.concerns)
+  /** Names of tables and numbers of replicas, if they are of the same moment. */
+  const details = computed(() => {
+    const known = remoteOverview.regions
+    const isSame = regionConcerns.every((concern) => known?.concerns[concern] === concerns.value?.[concern])
+    return isSame ? known : undefined
+  })
+
+  function effectOfLeaderless(): string | undefined {
+    if (details.value === undefined) return undefined
+    const { tableNames, moreTables, keyCount } = details.value.leaderless
+    const others = moreTables === 0 ? [] : [t('overview.map.others', { count: moreTables }, moreTables)]
+    const tables = list([...tableNames, ...others])
+    if (tables === '') return undefined
+    return keyCount
+      ? t('overview.leaderless.keys', { keys: number(keyCount), tables })
+      : t('overview.leaderless.tables', { tables })
+  }
+
+  function ofConcern(concern: RegionConcern, count: number): ProblemTexts {
+    const words = { ...wordsOf(concern, count), link: linkTo(count, `view=table&concern=${concern}`) }
+    if (concern === 'no-leader') return { ...words, effect: effectOfLeaderless() ?? words.effect }
+    const replicasLeft = concern === 'degraded' ? details.value?.degraded.replicasLeft : undefined
+    if (replicasLeft === undefined) return words
+    const replicasWord = t('regions.numbers').split(' ')[replicasLeft - 1] ?? replicasLeft
+    const replicas = t('overview.replicas', { count: replicasWord }, replicasLeft)
+    return { ...words, title: t('overview.degraded', { count: countWord(count), replicas }, count) }
+  }
+
+  const linesOf = (said: TextValue): readonly string[] =>
+    typeof said !== 'object' || 'id' in said ? [textWords(t, said)] : said.flatMap(linesOf)
+
+  function ofCondition(condition: ClusterCondition): ProblemTexts {
+    const { title, effect, advice } = conditionWords(condition, { time: dateTime, list })
+    const seen = overview.overview?.conditions.find(({ kind }) => kind === condition.kind)
+    const isWatched = seen !== undefined && !session.isSaved && session.remote !== undefined
+    const since = isWatched ? [text('conditions.seenSince', { time: formatTime(seen.seenSinceMs, locale.value) })] : []
+    const words = { title: textWords(t, title), effect: textWords(t, [...since, effect]), advice: textWords(t, advice) }
+    if (condition.kind !== 'switched-off') return words
+    return { ...words, lines: { effect: linesOf([effect, ...since]), advice: linesOf(advice) } }
+  }
+
+  function ofCluster(kind: NodeProblem, count: number): ProblemTexts {
+    const words = wordsOf(kind, count)
+    const link = { label: t('overview.locks'), address: '/data/all?view=locks' }
+    if (kind === 'deadlock') return { ...words, link }
+    if (kind !== 'old-locks' && kind !== 'locks-hold-gc') return words
+    const holders = comparison.comparison?.oldLocks ?? []
+    const since = t('overview.lockedSince', { time: dateTime(holders[0]?.startedAtMs ?? 0) })
+    const rows = holders.flatMap((holder) => holder.rows.map(({ key }) => key.text))
+    const named = rows.slice(0, MOST_ROWS).join(', ') + (rows.length > MOST_ROWS ? ', …' : '.')
+    return { ...words, effect: `${named} ${since} ${words.effect}`, link }
+  }
+
+  function textsOf(problem: FoundProblem): ProblemTexts {
+    const { count } = problem
+    switch (problem.about) {
+      case 'condition':
+        return ofCondition(problem.condition)
+      case 'stores':
+        return ofStores(problem.kind, problem.storeIds)
+      case 'coordinators':
+        return ofCoordinators(problem.kind, problem.addresses)
+      case 'concern':
+        return ofConcern(problem.kind, count)
+      case 'difference':
+        return {
+          ...wordsOf(problem.kind, count, problem.group),
+          link: linkTo(count, `view=compare&problem=${problem.kind}`),
+        }
+      case 'cluster':
+        return ofCluster(problem.kind, count)
+    }
+  }
+
+  function withNames(texts: ProblemTexts): ProblemTexts {
+    const { inText } = overview.names
+    const { title, effect, advice } = texts
+    return {
+      ...texts,
+      title: inText(title),
+      effect: inText(effect),
+      ...(advice !== undefined && { advice: inText(advice) }),
+    }
+  }
+
+  return computed(() => {
+    const known = overview.overview
+    if (known === undefined) return []
+    const isLocal = session.remote === undefined
+    const differForMs = known.takenAtMs - (overview.epochsDifferSinceMs ?? known.takenAtMs)
+    const problems = verdictOf({
+      overview: known,
+      comparison: isLocal ? undefined : comparison.comparison,
+      connectionError: session.remote?.error,
+      // The stores of a local cluster report a new epoch at once.
+      epochsDifferForMs: isLocal || session.neverChanges ? Infinity : differForMs,
+      version: session.remote?.version,
+      versions: comparison.comparison?.versions,
+    })
+    return problems
+      .filter((problem) => !isLocal || !isReportedBySession(problem))
+      .map((problem) => {
+        const { kind, severity, about } = problem
+        const texts = textsOf(problem)
+        return {
+          // The texts about locks contain the user's keys.
+          ...(about === 'cluster' ? texts : withNames(texts)),
+          id: `${severity} ${kind}`,
+          kind,
+          about,
+          tone: severity === 'error' ? 'alarm' : 'note',
+        }
+      })
+  })
+}
+
+/** The session knows more about the nodes of a local cluster, such as that the user has stopped one. */
+const isReportedBySession = ({ about, kind }: FoundProblem): boolean =>
+  about !== 'concern' && (about !== 'condition' || kind === 'node-failed' || kind === 'coordinator-outage')

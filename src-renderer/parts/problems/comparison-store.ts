@@ -1,0 +1,81 @@
+import { defineStore } from 'pinia'
+import { computed, shallowRef, watch } from 'vue'
+import type { ComparisonView } from '../../../src-main/tools/inspection/comparison/comparison-view'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { DifferenceKind } from '../../../src-main/tools/inspection/comparison/common/region-differences'
+import { useApiClient } from '../../services/connection/api-client'
+import { LatestRequest } from '../../services/connection/latest-request'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+
+/** Asking all stores about more regions would be a load for the network. */
+const MOST_REGIONS = 10_000
+const AUTOMATIC_INTERVAL_MS = 5 * 60_000
+
+/** Where the coordinators and the stores disagree. Compares remote clusters by itself. */
+export const useComparisonStore = defineStore('comparison', () => {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const comparison = shallowRef<ComparisonView>()
+  /** Whether it is an automatic one, which has not looked for vectors that an index lacks. */
+  const lacksCounts = shallowRef(false)
+  const latestRequest = new LatestRequest()
+  const { error, isLoading: isRunning } = latestRequest
+  const kindsByRegion = computed(() => {
+    const kinds = new Map<number, Set<DifferenceKind>>()
+    for (const { regionId, kind } of comparison.value?.differences ?? []) {
+      if (regionId !== undefined) kinds.set(regionId, (kinds.get(regionId) ?? new Set()).add(kind))
+    }
+    return kinds
+  })
+
+  /** Wall time of the overview for which the last automatic comparison began. */
+  let beganAtMs = -Infinity
+  let hasCounts = false
+
+  /** Keeps the last result until the next one, and after an error. */
+  async function compare(options: { readonly onlyMap: boolean; readonly withCounts?: true }): Promise<void> {
+    if (isRunning.value) return
+    await latestRequest.load(client.inspection.compare.query(options), (answer) => {
+      comparison.value = answer
+      hasCounts = options.withCounts === true
+      lacksCounts.value = options.withCounts === undefined && answer.uncountedIndexes !== undefined
+    })
+  }
+
+  /** For the user's own request: only then may stores count their vectors. */
+  const run = () => compare({ onlyMap: false, withCounts: true })
+
+  /** In a large cluster it asks no store, and keeps what the user has compared. */
+  async function runIfOld({ regionCount, takenAtMs }: ClusterOverview): Promise<void> {
+    const isLarge = regionCount > MOST_REGIONS
+    if (takenAtMs - beganAtMs < AUTOMATIC_INTERVAL_MS || (isLarge && comparison.value?.onlyMap === false)) return
+    // It would not find them again.
+    if (hasCounts && comparison.value?.groups.some(({ kind }) => kind === 'index-incomplete') === true) return
+    beganAtMs = takenAtMs
+    await compare({ onlyMap: isLarge })
+  }
+
+  /** After the user has ended it. */
+  function forgetTransaction(startTs: bigint): void {
+    const last = comparison.value
+    if (last === undefined) return
+    comparison.value = { ...last, oldLocks: last.oldLocks.filter((holder) => holder.startTs !== startTs) }
+  }
+
+  function clear(): void {
+    beganAtMs = -Infinity
+    latestRequest.forget()
+    comparison.value = undefined
+  }
+
+  watch(() => session.generation, clear, { flush: 'sync' })
+  // The server reads the overview every 5 to 10 s, and only for a visible window.
+  watch(
+    () => session.remote && overview.overview,
+    (known) => known && void runIfOld(known),
+    { immediate: true },
+  )
+  return { comparison, lacksCounts, error, isRunning, kindsByRegion, run, forgetTransaction }
+})

@@ -1,0 +1,17 @@
+import { useTimestamp } from '@vueuse/core'
+import { computed, ref, watch } from 'vue'
+import type { ComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { formatCount, formatDurationMs } from '../../ui/format'
+
+/** `4 s`, `3 min 5 s`: how long ago this page received the data. Counts every second. */
+export function useDataAge(data: () => unknown): ComputedRef<string> {
+  const { locale } = useI18n()
+  const nowMs = useTimestamp({ interval: 1_000 })
+  const receivedMs = ref(nowMs.value)
+  watch(data, () => (receivedMs.value = nowMs.value))
+  return computed(() => {
+    const seconds = Math.max(0, Math.round((nowMs.value - receivedMs.value) / 1_000))
+    return seconds < 60 ? `${formatCount(seconds, locale.value)} s` : formatDurationMs(seconds * 1_000, locale.value)
+  })
+}

@@ -1,0 +1,42 @@
+import { useI18n } from 'vue-i18n'
+import type { StoreView } from '../../../src-main/tools/inspection/health/overview'
+import { LOW_SPACE_BYTES } from '../../../src-main/tools/inspection/health/common/verdict'
+import { formatBytes, formatList } from '../../ui/format'
+import { useOverviewStore } from '../../services/stores/overview-store'
+
+export interface FullDisk {
+  readonly storeId: number
+  readonly name: string
+  readonly freeBytes: number
+  readonly totalBytes: number
+}
+
+/** The stores with little free space. Those that report no sizes are left out. */
+export function fullDisks(stores: readonly StoreView[]): readonly FullDisk[] {
+  return stores.flatMap(({ storeId, name, freeBytes, totalBytes }) =>
+    freeBytes === undefined || totalBytes === undefined || freeBytes >= LOW_SPACE_BYTES
+      ? []
+      : [{ storeId, name, freeBytes, totalBytes }],
+  )
+}
+
+/** Returns a function that describes the full disks of this computer's stores; undefined if there is none. */
+export function useFullDiskWords() {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  return () => {
+    const full = fullDisks(overview.overview?.stores ?? [])
+    const [first] = full
+    if (first === undefined) return undefined
+    const disks = full.map(({ name, freeBytes, totalBytes }) => {
+      const [free, total] = [freeBytes, totalBytes].map((bytes) => formatBytes(bytes, locale.value))
+      return t('problem.disk.free', { store: name, free, total })
+    })
+    return {
+      storeId: first.storeId,
+      title: t('problem.disk.what', { stores: full.map(({ name }) => name).join(', ') }),
+      why: t('problem.disk.why', { disks: formatList(disks, locale.value) }),
+      next: t('problem.disk.next'),
+    }
+  }
+}

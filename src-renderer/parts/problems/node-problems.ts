@@ -1,0 +1,98 @@
+import { useI18n } from 'vue-i18n'
+import type { StoreView } from '../../../src-main/tools/inspection/health/overview'
+import type { ProblemKind } from '../../../src-main/words/problems'
+import { formatCount, formatList, formatTime } from '../../ui/format'
+import { useHeartbeatAge } from '../../services/heartbeat-age'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import type { ProblemTexts } from './problem-words'
+import { useProblemHeadings } from './problem-words'
+import { textWords } from '../../services/words/text-words'
+
+/** The most nodes that a title names. */
+const MOST_NAMED = 3
+
+/** Returns functions that put the problems of stores and coordinators into words. */
+export function useNodeProblemTexts() {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  const heartbeatAge = useHeartbeatAge()
+  const { wordsOf } = useProblemHeadings()
+  const list = (names: readonly string[]) => formatList(names, locale.value)
+
+  function heartbeatOf({ heartbeatAgeMs, serverAddress }: StoreView): string {
+    const host = serverAddress.replace(/:\d+$/, '')
+    if (heartbeatAgeMs === undefined) return t('overview.silent.never', { host })
+    return t('overview.silent.text', { age: heartbeatAge(heartbeatAgeMs), host })
+  }
+
+  /** Since when it is silent, and which regions it led. */
+  function lastAnswerOf({ lastAnswer }: StoreView): string[] {
+    if (lastAnswer === undefined) return []
+    const { atMs, leaderCount, led } = lastAnswer
+    const since = t('overview.silent.lastAnswer', { time: formatTime(atMs, locale.value) })
+    if (leaderCount === 0) return [since]
+    const named = led.map(({ regionId: region, tableName: table }) =>
+      table === undefined ? String(region) : t('overview.silent.region', { region, table }),
+    )
+    const more = t('overview.silent.moreRegions', { count: formatCount(leaderCount - led.length, locale.value) })
+    const regions = list(leaderCount > led.length ? [...named, more] : named)
+    return [since, t('overview.silent.led', { count: formatCount(leaderCount, locale.value), regions }, leaderCount)]
+  }
+
+  function wordsOfStore(kind: ProblemKind, view: StoreView): ProblemTexts {
+    const { storeId: store, silence } = view
+    const { title, effect, advice } = wordsOf(kind)
+    const afterLastAnswer = (rest: string) => textWords(t, [...lastAnswerOf(view), rest])
+    if (kind === 'store-stopped') {
+      return { title: t('overview.silent.stopped', { store }), effect: afterLastAnswer(effect), advice }
+    }
+    if (kind === 'disk-full') {
+      const share = Math.floor(100 * (1 - (view.freeBytes ?? 0) / (view.totalBytes ?? 1)))
+      return { title: t('overview.fullDisk', { store, share }), effect, advice }
+    }
+    if (kind === 'store-not-reached') return { title: t('overview.unreached', { store }), effect, advice }
+    if (kind !== 'store-offline') return { title, effect: `${view.name}. ${effect}`, advice }
+    const silent = t('overview.silent.title', { store })
+    return {
+      title: silence ? t('overview.silent.how', { title: silent, how: t(`overview.silent.${silence}`) }) : silent,
+      effect: afterLastAnswer(heartbeatOf(view)),
+      advice: silence === 'timeout' ? t('overview.silent.timeoutAdvice') : advice,
+    }
+  }
+
+  function ofStores(kind: ProblemKind, storeIds: readonly number[]): ProblemTexts {
+    const affected = storeIds.flatMap((storeId) => overview.storesById.get(storeId) ?? [])
+    const words = wordsOf(kind, affected.length)
+    const [first, ...others] = affected
+    if (first !== undefined && others.length === 0) {
+      const { storeId, regionCount } = first
+      const label = t('overview.show.regions', { count: formatCount(regionCount, locale.value) }, regionCount)
+      return {
+        ...wordsOfStore(kind, first),
+        link: { label, address: `/regions?view=table&store=${storeId}` },
+      }
+    }
+    if (affected.length > MOST_NAMED || (kind !== 'store-offline' && kind !== 'store-stopped')) {
+      return { ...words, effect: `${list(affected.map(({ name }) => name))}. ${words.effect}` }
+    }
+    const stores = list(affected.map(({ storeId }) => String(storeId)))
+    const each = affected.flatMap((store) => (store.lastAnswer ? [`${store.name}:`, ...lastAnswerOf(store)] : []))
+    return { ...words, title: t('overview.silent.several', { stores }), effect: textWords(t, [words.effect, ...each]) }
+  }
+
+  function ofCoordinators(kind: ProblemKind, addresses: readonly string[]): ProblemTexts {
+    const all = overview.overview?.coordinators ?? []
+    const words = wordsOf(kind, addresses.length)
+    const address = all.find(({ isLeader }) => isLeader)?.serverAddress
+    const counts = { answering: all.length - addresses.length, count: all.length }
+    const leads = address === undefined ? [] : [t('overview.silent.leader', { address, ...counts })]
+    const effect = textWords(t, [...leads, words.effect])
+    const lostLeader = all.find(({ wasLeader }) => wasLeader)?.serverAddress
+    if (addresses.length === 1 && addresses[0] === lostLeader) {
+      return { ...words, effect, title: t('overview.silent.leadingCoordinator', { address: lostLeader }) }
+    }
+    return { ...words, effect: `${list(addresses)}. ${effect}` }
+  }
+
+  return { ofStores, ofCoordinators }
+}

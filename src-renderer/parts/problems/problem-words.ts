@@ -1,0 +1,84 @@
+import { useI18n } from 'vue-i18n'
+import type { FoundProblem } from '../../../src-main/tools/inspection/health/common/verdict'
+import { isIndexConcern } from '../../../src-main/database/model/region-choices'
+import type { ConditionKind, ProblemKind, Voter } from '../../../src-main/words/problems'
+import { leaderlessAdvice } from '../../../src-main/words/problems'
+import { formatCount, formatList } from '../../ui/format'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+
+export interface ClusterProblem {
+  readonly id: string
+  readonly kind: ProblemKind | ConditionKind
+  /** `alarm`: the user must act. */
+  readonly tone: 'alarm' | 'note'
+  readonly about: FoundProblem['about']
+  readonly title: string
+  readonly effect: string
+  readonly advice?: string
+  /** The sentences of effect and advice, if they are about several separate things. */
+  readonly lines?: { readonly effect: readonly string[]; readonly advice: readonly string[] }
+  readonly link?: { readonly label: string; readonly address: string }
+}
+
+/** The texts of a problem. */
+export type ProblemTexts = Pick<ClusterProblem, 'title' | 'effect' | 'advice' | 'lines' | 'link'>
+
+/** An affected replica, which the advice names. */
+export interface ProblemPlace {
+  readonly regionId?: number | undefined
+  readonly storeId?: number | undefined
+  /** Of a region without a leader. Default: the first such region of the cluster. */
+  readonly voters?: readonly Voter[] | undefined
+}
+
+/** Returns the title, effect and advice of a problem. `doctor` prints the same texts. */
+export function useProblemWords() {
+  const { t, locale } = useI18n()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+
+  function adviceFor(kind: ProblemKind, place: ProblemPlace): string {
+    const { regionId, voters } = place.voters === undefined ? (overview.overview?.leaderless ?? place) : place
+    if (kind === 'no-leader' && regionId !== undefined && voters !== undefined) {
+      const { advice, stores, storeText, parameters } = leaderlessAdvice(regionId, voters)
+      const named = stores.map(({ storeId, raftAddress }) =>
+        t(`problem.leaderless.${storeText}`, { store: storeId, address: raftAddress }),
+      )
+      return t(`problem.leaderless.${advice}`, { ...parameters, stores: formatList(named, locale.value) })
+    }
+    return t(`problem.${kind}.advice`, {
+      jobs: t('problem.place.jobs'),
+      route: t(session.isSaved ? 'problem.place.routeOfSaved' : 'problem.place.route'),
+      locks: t('problem.place.locks'),
+      drop: t('problem.place.drop'),
+      region: place.regionId ?? (isIndexConcern(kind) ? 'REGION' : ''),
+      store: place.storeId ?? '',
+    })
+  }
+
+  /** @param count of affected regions or nodes */
+  return (kind: ProblemKind, count = 1, place: ProblemPlace = {}) => {
+    const effect = t(`problem.${kind}.effect`)
+    const advice = overview.names.inText(adviceFor(kind, place))
+    return {
+      title: t(`problem.${kind}.title`, { count: formatCount(count, locale.value) }, count),
+      effect,
+      advice,
+      /** Effect and advice. */
+      text: [effect, advice].join(locale.value.startsWith('zh') ? '' : ' '),
+    }
+  }
+}
+
+/** As {@link useProblemWords}, for the list of problems, whose titles are sentences: "Two stores do not answer". */
+export function useProblemHeadings() {
+  const { t, locale } = useI18n()
+  const problemWords = useProblemWords()
+  const countWord = (count: number) => t('overview.numbers').split(' ')[count - 1] ?? formatCount(count, locale.value)
+  const wordsOf = (kind: ProblemKind, count = 1, place?: ProblemPlace) => {
+    const { effect, advice } = problemWords(kind, count, place)
+    return { effect, advice, title: t(`problem.${kind}.title`, { count: countWord(count) }, count) }
+  }
+  return { countWord, wordsOf }
+}

@@ -1,0 +1,68 @@
+<script setup lang="ts">
+import { ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { CancelPlan } from '../../../src-main/tools/inspection/changes/cancel-job'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { notice } from '../../services/notice'
+import { textWords } from '../../services/words/text-words'
+import ActionButton from '../../ui/ActionButton.vue'
+import CheckField from '../../ui/fields/CheckField.vue'
+import ModalDialog from '../../ui/overlays/ModalDialog.vue'
+import { useRegionChangeStore } from './region-change-store'
+
+/** Cancels a job. Asks first if that leaves something behind. */
+const { jobId } = defineProps<{ jobId: number }>()
+
+const { t } = useI18n()
+const client = useApiClient()
+const changes = useRegionChangeStore()
+const plan = shallowRef<CancelPlan>()
+const isOpen = ref(false)
+const isBusy = ref(false)
+const cleanUp = ref(true)
+
+async function attempt(work: () => Promise<void>): Promise<void> {
+  isBusy.value = true
+  try {
+    await work()
+  } catch (thrown) {
+    const error = toApiError(thrown)
+    const failure = error.details['isCancelled'] === true ? 'notCleanedUp' : 'notCancelled'
+    notice.value = { kind: 'error', title: t(`regions.change.progress.${failure}`), error }
+  } finally {
+    isBusy.value = false
+  }
+}
+
+async function cancel(): Promise<void> {
+  isOpen.value = false
+  const isWanted = cleanUp.value && plan.value?.orphanId !== undefined
+  changes.receive(await client.regions.cancel.mutate({ jobId, cleanUp: isWanted }))
+}
+
+async function ask(): Promise<void> {
+  plan.value = await client.regions.planCancel.query({ jobId })
+  if (plan.value.remains === undefined) await cancel()
+  else isOpen.value = true
+}
+</script>
+
+<template>
+  <div>
+    <ActionButton :disabled="isBusy" @click="attempt(ask)">{{ t('regions.change.progress.cancel') }}</ActionButton>
+    <ModalDialog v-model:open="isOpen" :title="t('regions.change.cancel.title')">
+      <div v-if="plan?.remains" class="stack gap-3">
+        <p>{{ textWords(t, plan.remains) }}</p>
+        <CheckField
+          v-if="plan.orphanId"
+          v-model="cleanUp"
+          :label="t('regions.change.cancel.cleanUp', { region: plan.orphanId })"
+        />
+      </div>
+      <template #footer>
+        <ActionButton @click="isOpen = false">{{ t('regions.change.cancel.keep') }}</ActionButton>
+        <ActionButton danger @click="attempt(cancel)">{{ t('regions.change.progress.cancel') }}</ActionButton>
+      </template>
+    </ModalDialog>
+  </div>
+</template>

@@ -1,0 +1,20 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { useSessionStore } from '../../services/stores/session-store'
+import ActionButton from '../../ui/ActionButton.vue'
+
+/** The buttons of a dialog that changes a region: at once, or step by step on Live. */
+const { confirmLabel, disabled = false } = defineProps<{ confirmLabel: string; disabled?: boolean }>()
+const emit = defineEmits<{ cancel: []; confirm: []; step: [] }>()
+
+const { t } = useI18n()
+const session = useSessionStore()
+</script>
+
+<template>
+  <ActionButton @click="emit('cancel')">{{ t('action.cancel') }}</ActionButton>
+  <ActionButton v-if="!session.view?.remote" :disabled @click="emit('step')">{{
+    t('regions.change.byStep')
+  }}</ActionButton>
+  <ActionButton primary :disabled @click="emit('confirm')">{{ confirmLabel }}</ActionButton>
+</template>

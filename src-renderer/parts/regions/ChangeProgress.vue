@@ -1,0 +1,119 @@
+<script setup lang="ts">
+import { Check, Circle, LoaderCircle, X } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionJob, RegionChangeStep } from '../../../src-main/tools/inspection/changes/region-change'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import { textWords } from '../../services/words/text-words'
+import { formatList } from '../../ui/format'
+import IconButton from '../../ui/IconButton.vue'
+import CancelChange from './CancelChange.vue'
+
+/** The steps of a change, with what the current one waits for. */
+const { change } = defineProps<{ change: RegionJob }>()
+const emit = defineEmits<{ dismiss: [] }>()
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const session = useSessionStore()
+const icons = { done: Check, running: LoaderCircle, waiting: Circle } as const
+const state = computed(() => {
+  if (!change.isFinished) return 'running'
+  return change.hasFailed ? 'failed' : 'done'
+})
+const kinds: Partial<Record<RegionChangeStep['kind'], 'split' | 'merge'>> = {
+  split: 'split',
+  freeze: 'merge',
+  merge: 'merge',
+}
+const title = computed(() => {
+  const first = change.steps.find(({ kind }) => kind in kinds)
+  const kind = (first && kinds[first.kind]) ?? 'replicas'
+  return t(`regions.change.progress.${kind}.${state.value}`, {
+    region: change.regionId,
+    other: first?.otherRegionId ?? '',
+  })
+})
+/** The stores that the current step needs, and that do not run. */
+const missing = computed(() => {
+  const isAway = (storeId: number) => {
+    if (session.remote !== undefined)
+      return (overview.storesById.get(storeId)?.state ?? 'STORE_NORMAL') !== 'STORE_NORMAL'
+    const state = session.view?.nodes.find(({ nodeId }) => nodeId === storeId)?.state
+    return state !== undefined && state !== 'running' && state !== 'starting'
+  }
+  const step = change.steps.find((each) => each.state === 'running')
+  const names = change.isFinished ? [] : (step?.storeIds ?? []).filter(isAway).map(overview.storeName)
+  return formatList(names, locale.value)
+})
+const namesOf = ({ regionId, otherRegionId, storeIds }: RegionChangeStep) => ({
+  region: regionId,
+  other: otherRegionId ?? '',
+  stores: formatList(storeIds.map(overview.storeName), locale.value),
+})
+</script>
+
+<template>
+  <section class="change" :aria-label="t('regions.change.progress.label')">
+    <header class="row spread">
+      <strong role="status">{{ title }}</strong>
+      <IconButton :icon="X" :label="t('action.close')" @click="emit('dismiss')" />
+    </header>
+    <ol class="stack gap-1">
+      <li v-for="(step, at) in change.steps" :key="at" class="flex gap-2" :class="step.state">
+        <component :is="icons[step.state]" :size="15" aria-hidden="true" />
+        <span>
+          {{ t(`regions.change.step.${step.kind}`, namesOf(step)) }}
+          <small v-if="step.state === 'running' && !change.isFinished" class="small">{{
+            t(`regions.change.wait.${step.kind}`, namesOf(step))
+          }}</small>
+        </span>
+      </li>
+    </ol>
+    <p v-if="missing" class="missing">{{ t('regions.change.progress.missing', { stores: missing }) }}</p>
+    <p v-else-if="change.error && state !== 'done'" class="error">
+      {{ t('regions.change.progress.error', { error: textWords(t, change.error) }) }}
+    </p>
+    <CancelChange v-if="!change.isFinished" :key="change.jobId" class="cancel" :job-id="change.jobId" />
+  </section>
+</template>
+
+<style scoped>
+.change {
+  margin-bottom: var(--space-4);
+  padding: var(--space-2) var(--space-3) var(--space-3) var(--space-4);
+  border-radius: var(--radius-panel);
+  background: var(--color-surface);
+  box-shadow: var(--shadow-panel);
+}
+
+header {
+  min-height: 28px;
+}
+
+li > svg {
+  flex: none;
+  margin-top: 3px;
+}
+
+.waiting,
+small,
+.error {
+  color: var(--color-text-muted);
+}
+
+small {
+  display: block;
+}
+
+.missing,
+.error {
+  padding-top: var(--space-2);
+  overflow-wrap: anywhere;
+}
+
+.cancel {
+  margin-top: var(--space-2);
+}
+</style>

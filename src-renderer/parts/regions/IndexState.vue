@@ -1,0 +1,20 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { IndexSummary } from '../../../src-main/database/model/index-summary'
+import { indexAnswers } from '../../../src-main/database/model/index-summary'
+import StatusBadge from '../../ui/StatusBadge.vue'
+import { useIndexWords } from '../../services/words/index-words'
+
+/** The state of a vector index in words, with a sign: `ready, 139 vectors`. */
+const { index } = defineProps<{ index: IndexSummary }>()
+
+const words = useIndexWords()
+const sign = computed(() => {
+  if (['failed', 'rebuild-failed', 'not-ready', 'incomplete'].includes(index.state)) return 'alarm'
+  return indexAnswers(index) ? 'ok' : 'waiting'
+})
+</script>
+
+<template>
+  <StatusBadge :state="sign" :title="index.failure">{{ words.state(index) }}</StatusBadge>
+</template>

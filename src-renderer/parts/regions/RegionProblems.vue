@@ -1,0 +1,63 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionDetail } from '../../../src-main/tools/inspection/regions/region-detail'
+import AdviceText from '../notices/AdviceText.vue'
+import { useComparisonStore } from '../problems/comparison-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import type { ProblemPlace } from '../problems/problem-words'
+import { useProblemWords } from '../problems/problem-words'
+import { regionProblems } from './region-problems'
+import StoreBadge from '../nodes/StoreBadge.vue'
+
+/** The problems of a region, each with its effect and advice. */
+const { detail } = defineProps<{ detail: RegionDetail }>()
+
+const { t } = useI18n()
+const comparison = useComparisonStore()
+const overview = useOverviewStore()
+const wordsOf = useProblemWords()
+const problems = computed(() => regionProblems(detail, comparison.comparison?.differences ?? []))
+const voters = computed(() =>
+  detail.replicas.flatMap(({ storeId, role }) => {
+    const { raftAddress, answers } = overview.storesById.get(storeId) ?? { raftAddress: '', answers: false }
+    return role === 'voter' ? [{ storeId, raftAddress, answers }] : []
+  }),
+)
+function placeOf([storeId]: Iterable<number>): ProblemPlace {
+  return { regionId: detail.row.regionId, storeId, voters: voters.value }
+}
+</script>
+
+<template>
+  <ul v-if="problems.size > 0" class="stack gap-2" :aria-label="t('regions.filters.concerns')">
+    <li v-for="[kind, storeIds] in problems" :key="kind">
+      <strong class="alarm">{{ t(`problem.${kind}.label`) }}</strong>
+      <StoreBadge v-for="storeId in storeIds" :key="storeId" :store-id />
+      <p><AdviceText :text="wordsOf(kind, 1, placeOf(storeIds)).text" /></p>
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+ul {
+  max-width: 90ch;
+  padding: 0 0 var(--space-3);
+}
+
+strong + .store-mark {
+  margin-left: var(--space-2);
+}
+
+.store-mark {
+  margin-right: 2px;
+}
+
+strong {
+  display: inline-block;
+}
+
+strong::first-letter {
+  text-transform: uppercase;
+}
+</style>

@@ -1,0 +1,111 @@
+<script setup lang="ts">
+import { ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { parseVectorId } from '../../../src-main/tools/inspection/row-files/common/vector-json'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { vectorIdOf } from '../../../src-main/database/model/keys/vector-key'
+import { useApiClient } from '../../services/connection/api-client'
+import { textWords } from '../../services/words/text-words'
+import BytesField from '../../ui/fields/BytesField.vue'
+import ModalDialog from '../../ui/overlays/ModalDialog.vue'
+import TextField from '../../ui/fields/TextField.vue'
+import { inputOfBytes, NO_INPUT, typedOfInput } from '../../ui/fields/typed-bytes'
+import { useUnsavedInput } from '../../ui/fields/unsaved-input'
+import ChangeButtons from './ChangeButtons.vue'
+import { useRegionChangeStore } from './region-change-store'
+
+const {
+  regionId,
+  hasTable,
+  hasIds,
+  suggested = undefined,
+} = defineProps<{
+  regionId: number
+  hasTable: boolean
+  hasIds?: boolean
+  /** The key that is filled in when the dialog opens. */
+  suggested?: Uint8Array | undefined
+}>()
+const open = defineModel<boolean>('open', { required: true })
+
+const { t } = useI18n()
+const client = useApiClient()
+const changes = useRegionChangeStore()
+const place = ref<'middle' | 'key'>('middle')
+const key = ref(NO_INPUT)
+const idProblem = ref<string>()
+useUnsavedInput(() => key.value.text, open)
+
+watch(open, (isOpen) => {
+  if (!isOpen) return
+  place.value = suggested === undefined ? 'middle' : 'key'
+  if (hasIds) enterId(suggested === undefined ? '' : String(vectorIdOf(suggested)))
+  else key.value = suggested === undefined ? NO_INPUT : inputOfBytes(suggested)
+})
+
+function enterId(text: string): void {
+  key.value = { form: 'text', text }
+  idProblem.value = undefined
+}
+
+function checkId(): boolean {
+  try {
+    enterId(String(parseVectorId(key.value.text.trim())))
+  } catch (thrown) {
+    idProblem.value = textWords(t, SandboxError.from(thrown).words)
+  }
+  return idProblem.value === undefined
+}
+
+function split(isStepped = false): void {
+  if (place.value === 'key' && (key.value.text === '' || (hasIds && !checkId()))) return
+  open.value = false
+  const input = place.value === 'middle' ? { regionId } : { regionId, key: typedOfInput(key.value) }
+  const failure = t('regions.change.failed.split')
+  if (isStepped) void changes.step(failure, { kind: 'split', ...input })
+  else void changes.begin(failure, () => client.regions.split.mutate(input))
+}
+</script>
+
+<template>
+  <ModalDialog v-model:open="open" :title="t('regions.change.split.title', { region: regionId })">
+    <form @submit.prevent="split()">
+      <p>{{ t('regions.change.split.text') }}</p>
+      <fieldset>
+        <legend class="unseen">{{ t('regions.change.split.where') }}</legend>
+        <label v-for="each in ['middle', 'key'] as const" :key="each">
+          <input v-model="place" type="radio" name="place" :value="each" />
+          {{ t(hasIds ? `regions.change.split.ofIds.${each}` : `regions.change.split.${each}`) }}
+        </label>
+      </fieldset>
+      <TextField
+        v-if="place === 'key' && hasIds"
+        :model-value="key.text"
+        :label="t('regions.change.split.ofIds.first')"
+        :hint="t('regions.change.split.ofIds.hint')"
+        :error="idProblem"
+        mono
+        required
+        @update:model-value="enterId"
+      />
+      <BytesField
+        v-else-if="place === 'key'"
+        v-model="key"
+        :label="t('regions.change.split.first')"
+        :hint="t(hasTable ? 'regions.change.split.tableHint' : 'regions.change.split.storeHint')"
+        required
+      />
+    </form>
+    <template #footer>
+      <ChangeButtons
+        :confirm-label="t('regions.change.split.confirm')"
+        :disabled="place === 'key' && key.text === ''"
+        @cancel="open = false"
+        @confirm="split()"
+        @step="split(true)"
+      />
+    </template>
+  </ModalDialog>
+</template>
+
+<style scoped src="../../screens/regions/change/change-form.css"></style>

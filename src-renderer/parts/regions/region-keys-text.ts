@@ -1,0 +1,34 @@
+import { useI18n } from 'vue-i18n'
+import type { RegionKeys } from '../../../src-main/tools/inspection/regions/region-keys'
+
+/** Returns a function that names the keys of a region: `before g`, and in sentences `keys before g`. */
+export function useRegionKeysText() {
+  const { t } = useI18n()
+  return function keysText(keys: NonNullable<RegionKeys>, form: 'short' | 'sentence'): string {
+    if ('hashPart' in keys) return t(`regionKeys.${form}.hash`, { part: keys.hashPart + 1, parts: keys.hashParts })
+    const { from, to, within } = keys
+    if (within !== undefined) return `${keysText({ from, to }, form)} (${keysText(within, 'short')})`
+    if (keys.areIds === true) {
+      if (to === '') return from === '' ? t('indexState.ids.all') : t('indexState.ids.from', { from })
+      if (from === '') return t('indexState.ids.before', { to })
+      return t('indexState.ids.between', { from, last: String(BigInt(to) - 1n) })
+    }
+    if (from === '') return to === '' ? t(`regionKeys.${form}.all`) : t(`regionKeys.${form}.before`, { to })
+    return to === '' ? t(`regionKeys.${form}.from`, { from }) : t(`regionKeys.${form}.between`, { from, to })
+  }
+}
+
+interface RegionEnds {
+  readonly tableName?: string | undefined
+  readonly keys: RegionKeys
+  readonly startKey: { readonly text: string }
+  readonly endKey: { readonly text: string }
+}
+
+/** Returns one end of a region with its table, such as `people/g` or `people/+∞`, also where a partition ends at `r/1002`. */
+export function regionEndText({ tableName, keys, startKey, endKey }: RegionEnds, end: 'from' | 'to'): string {
+  const { text } = end === 'from' ? startKey : endKey
+  if (tableName === undefined || keys === undefined || !/^[rwtx]\/\d+$/.test(text)) return text
+  const key = 'hashPart' in keys ? '' : keys[end]
+  return `${tableName}/${key || (end === 'from' ? '−∞' : '+∞')}`
+}

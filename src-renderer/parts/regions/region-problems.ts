@@ -1,0 +1,40 @@
+import type { RegionDetail, ReplicaFields } from '../../../src-main/tools/inspection/regions/region-detail'
+import type { RegionProblem } from '../../../src-main/words/problems'
+import type { RegionDifference } from '../../../src-main/tools/inspection/comparison/common/region-differences'
+import { isMissing } from '../../../src-main/tools/inspection/regions/common/region-metadata'
+import { useComparisonStore } from '../problems/comparison-store'
+
+const differ = (left: ReplicaFields, right: ReplicaFields, ...names: ReadonlyArray<keyof ReplicaFields>): boolean =>
+  names.some((name) => left[name] !== right[name])
+
+/** Problems of a region, with the stores that have them. @param differences that the last comparison has found */
+export function regionProblems(
+  { row, coordinator, replicas }: Pick<RegionDetail, 'row' | 'coordinator' | 'replicas'>,
+  differences: readonly RegionDifference[],
+): ReadonlyMap<RegionProblem, ReadonlySet<number>> {
+  const found = new Map<RegionProblem, Set<number>>(row.concerns.map((concern) => [concern, new Set()]))
+  const add = (kind: RegionProblem, storeId: number | undefined) => {
+    const storeIds = found.get(kind) ?? new Set()
+    found.set(kind, storeId === undefined ? storeIds : storeIds.add(storeId))
+  }
+  for (const replica of replicas) {
+    const { storeId, fields } = replica
+    if (isMissing(replica)) add('missing-replica', storeId)
+    if (fields === undefined) continue
+    // After a split or merge, the range follows from the epoch.
+    if (!differ(fields, coordinator, 'version') && differ(fields, coordinator, 'startKey', 'endKey')) {
+      add('other-range', storeId)
+    }
+    if (differ(fields, coordinator, 'confVersion', 'version')) add('other-epoch', storeId)
+  }
+  for (const { regionId, kind, storeId } of differences) if (regionId === row.regionId) add(kind, storeId)
+  return found
+}
+
+/** For lists of regions: the coordinators' view, and what the last comparison has found. */
+export function useRowProblems(): (
+  row: Pick<RegionDetail['row'], 'regionId' | 'concerns'>,
+) => readonly RegionProblem[] {
+  const comparison = useComparisonStore()
+  return ({ regionId, concerns }) => [...new Set([...concerns, ...(comparison.kindsByRegion.get(regionId) ?? [])])]
+}

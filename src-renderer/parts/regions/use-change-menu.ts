@@ -1,0 +1,70 @@
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionDetail } from '../../../src-main/tools/inspection/regions/region-detail'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import type { MenuItem } from '../../ui/overlays/menu-item'
+import { useRegionChangeStore } from './region-change-store'
+
+export const replicaActions = ['move', 'add', 'remove', 'lead'] as const
+export type ReplicaAction = (typeof replicaActions)[number]
+
+export type ChangeDialog =
+  | { readonly kind: 'split' }
+  | { readonly kind: 'merge'; readonly targetId: number }
+  | { readonly kind: 'replica'; readonly action: ReplicaAction }
+
+/** The menu that changes a region. Each item opens a dialog. */
+export function useChangeMenu(detail: () => RegionDetail) {
+  const { t } = useI18n()
+  const overview = useOverviewStore()
+  const changes = useRegionChangeStore()
+  const dialog = ref<ChangeDialog>()
+
+  const storesOf = (regionId: number | undefined): string =>
+    String([...(overview.overview?.tiles.find((tile) => tile.regionId === regionId)?.storeIds ?? [])].sort())
+
+  function mergeItem(side: 'left' | 'right', busy: string | undefined): MenuItem {
+    const { row, neighbours } = detail()
+    const targetId = neighbours[side]
+    const hasSameStores = storesOf(targetId) === storesOf(row.regionId)
+    const refusal =
+      targetId === undefined
+        ? t('regions.change.refusal.noNeighbour')
+        : hasSameStores
+          ? undefined
+          : t('regions.change.refusal.otherStores')
+    return {
+      id: `merge-${side}`,
+      label: t(`regions.change.menu.merge.${side}`),
+      disabledReason: busy ?? refusal,
+      run: () => (dialog.value = { kind: 'merge', targetId: targetId ?? 0 }),
+    }
+  }
+
+  const items = computed<readonly MenuItem[]>(() => {
+    const busy = changes.change?.isFinished === false ? t('regions.change.refusal.busy') : undefined
+    const isOnlyReplica = detail().replicas.length === 1
+    const refusals: Partial<Record<ReplicaAction, string>> = isOnlyReplica
+      ? { remove: t('regions.change.refusal.onlyReplica'), lead: t('regions.change.refusal.onlyReplica') }
+      : {}
+    return [
+      {
+        id: 'split',
+        label: t('regions.change.menu.split'),
+        disabledReason: busy,
+        run: () => (dialog.value = { kind: 'split' }),
+      },
+      mergeItem('left', busy),
+      mergeItem('right', busy),
+      ...replicaActions.map((action) => ({
+        id: action,
+        label: t(`regions.change.menu.${action}`),
+        separated: action === 'move' || action === 'lead',
+        disabledReason: busy ?? refusals[action],
+        run: () => (dialog.value = { kind: 'replica', action }),
+      })),
+    ]
+  })
+
+  return { items, dialog }
+}

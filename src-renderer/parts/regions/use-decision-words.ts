@@ -1,0 +1,18 @@
+import { useI18n } from 'vue-i18n'
+import type { DecisionView } from '../../../src-main/words/decisions'
+import { decisionReason, decisionSentence, decisionWords } from '../../../src-main/words/decisions'
+import { useOverviewStore } from '../../services/stores/overview-store'
+
+/** Puts the decisions of schedulers into words. The command line prints the same texts. */
+export function useDecisionWords() {
+  const { locale } = useI18n()
+  const overview = useOverviewStore()
+  const language = () => (locale.value.startsWith('zh') ? 'zhCN' : 'en')
+  return {
+    sentenceOf: (decision: DecisionView) => decisionSentence(decision, language(), overview.storeName),
+    /** `S1 had 4 leaders and S2 had 2` */
+    reasonOf: (decision: DecisionView) => decisionReason(decision, language(), overview.storeName),
+    /** Why no scheduler has anything to do. */
+    nothingMoves: (reason: 'calm' | 'resting' | 'off') => decisionWords[language()][reason],
+  }
+}

@@ -1,0 +1,29 @@
+import { shallowRef, watch } from 'vue'
+import type { DecisionView } from '../../../src-main/words/decisions'
+import { useApiClient } from '../../services/connection/api-client'
+import { useSessionStore } from '../../services/stores/session-store'
+
+/**
+ * Why the schedulers have split, merged or moved a region, oldest first.
+ *
+ * @param state of the region: they are read again when it changes
+ */
+export function useRegionDecisions(regionId: () => number | undefined, state: () => string) {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const decisions = shallowRef<readonly DecisionView[]>([])
+
+  watch(
+    [regionId, state],
+    async ([asked], [before]) => {
+      if (asked !== before) decisions.value = []
+      // A closing cluster changes the states of its regions, but no longer answers.
+      if (asked === undefined || session.view?.phase === 'closing') return
+      // Only clusters of this program have schedulers.
+      const answer = await client.scheduling.decisions.query({ regionId: asked }).catch(() => [])
+      if (asked === regionId()) decisions.value = answer
+    },
+    { immediate: true },
+  )
+  return decisions
+}

@@ -1,0 +1,72 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
+import type { RegionKeys } from '../../../src-main/tools/inspection/regions/region-keys'
+import { firstIf, groupBy } from '../../../src-main/base/collections'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useRegionKeysText } from './region-keys-text'
+
+interface Named {
+  readonly name: string
+  readonly tableName?: string | undefined
+  readonly regionId: number
+  readonly keys: RegionKeys
+}
+
+/** Regions are named after their keys: `before g`. */
+export function useRegionNames() {
+  const { t } = useI18n()
+  const overview = useOverviewStore()
+  const keysText = useRegionKeysText()
+
+  /** In the order of names; regions without a table come last. */
+  const tables = computed(() =>
+    [...groupBy(overview.overview?.tiles ?? [], ({ tableId }) => tableId)]
+      .map(([tableId, regions]: readonly [number | undefined, readonly RegionTile[]]) => ({
+        tableId,
+        name: tableId === undefined ? t('regions.withoutTable') : (regions[0]?.tableName ?? String(tableId)),
+        regions: byKey(regions),
+      }))
+      .sort((one, other) => (one.name < other.name ? -1 : 1))
+      .sort(firstIf(({ tableId }) => tableId !== undefined)),
+  )
+
+  /** `before g`, and in sentences `keys before g`. */
+  const keysOf = ({ keys, name, tableName, regionId }: Named, form: 'short' | 'sentence' = 'short'): string => {
+    if (keys !== undefined) return keysText(keys, form)
+    // DingoDB's names begin with the table's, and are long.
+    return tableName === undefined && name !== '' ? name : `R${regionId}`
+  }
+
+  /** `people, keys before g` */
+  function titleOf(region: Named & { readonly tableName: string | undefined }): string {
+    const keys = keysOf(region, 'sentence')
+    return region.tableName === undefined ? keys : t('regions.title', { table: region.tableName, keys })
+  }
+
+  /** `Region 80001: people, keys before g` */
+  function headingOf(region: Named & { readonly tableName: string | undefined }): string {
+    const about = region.keys === undefined ? (region.tableName ?? region.name) : titleOf(region)
+    return t('regions.heading', { region: region.regionId, about })
+  }
+
+  return { tables, keysOf, titleOf, headingOf }
+}
+
+/** In the order of ids, except that parts of a split region follow each other: the first part has a greater id. */
+function byKey(regions: readonly RegionTile[]): readonly RegionTile[] {
+  const startOf = ({ keys }: RegionTile) => (keys && 'from' in keys ? keys.from : '')
+  const endOf = ({ keys }: RegionTile) => (keys && 'to' in keys ? keys.to : '')
+  const starting = new Map(regions.map((region) => [startOf(region), region]))
+  const ends = new Set(regions.map(endOf))
+  const ordered = new Set<RegionTile>()
+  const follow = (first: RegionTile) => {
+    let next: RegionTile | undefined = first
+    while (next !== undefined && !ordered.has(next)) {
+      ordered.add(next)
+      next = endOf(next) === '' ? undefined : starting.get(endOf(next))
+    }
+  }
+  for (const region of regions) if (startOf(region) === '' || !ends.has(startOf(region))) follow(region)
+  return [...ordered, ...regions.filter((region) => !ordered.has(region))]
+}

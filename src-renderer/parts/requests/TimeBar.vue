@@ -1,0 +1,143 @@
+<script setup lang="ts">
+import { ChevronDown, Timer } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RequestTimes } from '../../../src-main/database/tracing/common/request-times'
+import {
+  engineStepText,
+  longestTimePart,
+  msFigure,
+  timeCallsNote,
+  timeParts,
+  timeSentence,
+} from '../../../src-main/database/tracing/common/request-times'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import StoreBadge from '../nodes/StoreBadge.vue'
+import { textWords } from '../../services/words/text-words'
+
+/** One line with the time of a request. It opens to show where the time went, between the slots `choice` and default. */
+const { times, name = undefined } = defineProps<{
+  times: RequestTimes
+  /** Identifies the request if the screen has made several. */
+  name?: string | undefined
+}>()
+const isOpen = defineModel<boolean>('open', { default: false })
+
+const { t } = useI18n()
+const overview = useOverviewStore()
+const parts = computed(() => timeParts(times))
+const longestId = computed(() => longestTimePart(times)?.id)
+const callsNote = computed(() => timeCallsNote(times))
+const msText = (ms: number) => `${msFigure(ms)} ms`
+const sentence = computed(() => textWords(t, timeSentence(times, overview.storeName)))
+</script>
+
+<template>
+  <details class="time-bar" :open="isOpen" @toggle="isOpen = ($event.target as HTMLDetailsElement).open">
+    <summary class="row gap-2" :title="t('timeBar.title')">
+      <Timer class="quiet rigid" :size="15" aria-hidden="true" />
+      <span class="one-line medium">{{ name ?? t('timeBar.title') }}</span>
+      <span class="at-end quiet numbers nowrap">{{ times.wasPaused ? '' : msText(times.totalMs) }}</span>
+      <ChevronDown class="opener quiet rigid" :size="14" aria-hidden="true" />
+    </summary>
+    <div class="breakdown stack gap-3">
+      <slot name="choice" />
+      <p class="sentence copyable">{{ sentence }}</p>
+      <template v-if="!times.wasPaused">
+        <ol v-if="parts.length > 0" class="stack gap-2 small" :aria-label="t('timeBar.parts')">
+          <li v-for="part in parts" :key="part.id" class="row wrap" :class="{ longest: part.id === longestId }">
+            <span class="grow row wrap gap-1"
+              >{{ textWords(t, part.name) }}
+              <template v-if="part.id === 'commit' && times.commitWaits.length > 0">
+                <span class="waited quiet">· {{ t('timeBar.waitedFor') }}</span>
+                <StoreBadge
+                  v-for="storeId in new Set(times.commitWaits.map((wait) => wait.storeId))"
+                  :key="storeId"
+                  :store-id
+                />
+              </template>
+            </span>
+            <span class="numbers nowrap">{{ msText(part.ms) }}</span>
+            <span class="track full-width"><i :style="{ width: `${(part.share * 100).toFixed(1)}%` }" /></span>
+          </li>
+        </ol>
+        <p v-if="callsNote" class="small quiet">{{ textWords(t, callsNote) }}</p>
+        <details v-if="times.engineSteps.length > 0" class="engine small">
+          <summary class="quiet">{{ t('timeBar.engine') }}</summary>
+          <ul class="stack gap-2 breaks copyable">
+            <li v-for="(step, at) in times.engineSteps" :key="at">{{ textWords(t, engineStepText(step)) }}</li>
+          </ul>
+          <p class="quiet">{{ t('timeBar.engineNote') }}</p>
+        </details>
+      </template>
+      <slot />
+    </div>
+  </details>
+</template>
+
+<style scoped>
+.time-bar {
+  min-width: 0;
+  border-radius: 10px;
+  background: var(--color-canvas);
+}
+
+summary {
+  cursor: pointer;
+}
+
+.time-bar > summary {
+  height: 36px;
+  padding: 0 var(--space-3);
+  border-radius: 10px;
+}
+
+.time-bar:not([open]) > summary:hover {
+  background: var(--color-hover);
+}
+
+[open] .opener {
+  rotate: 180deg;
+}
+
+.breakdown {
+  grid-template-columns: minmax(0, 1fr);
+  padding: 2px var(--space-3) 14px;
+}
+
+ol li {
+  gap: 2px var(--space-2);
+  color: var(--color-text-muted);
+}
+
+.track {
+  border-radius: 3px;
+  background: var(--color-line);
+}
+
+/* A part of 0.1 % stays visible. */
+.track i {
+  display: block;
+  min-width: 3px;
+  height: 5px;
+  border-radius: 3px;
+  background: var(--color-line-strong);
+}
+
+ol .longest {
+  color: var(--color-text);
+  font-weight: 600;
+}
+
+.longest i {
+  background: var(--color-done-by-person);
+}
+
+.waited {
+  font-weight: 400;
+}
+
+.engine > :not(summary) {
+  padding-top: var(--space-2);
+}
+</style>

@@ -1,0 +1,81 @@
+import type { KeyInput, WantedExpiry } from '../../../src-main/tools/inspection/keys/keyspace'
+import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
+import { compareBytes } from '../../../src-main/base/bytes/bytes'
+import {
+  deleteRequest,
+  getRequest,
+  putRequest,
+  replaceRequest,
+} from '../../../src-main/tools/stepping/common/composed-request'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { TableDescription } from '../../../src-main/database/model/rows/table-description'
+import { useApiClient } from '../../services/connection/api-client'
+import { useHostNowMs } from '../../services/host-age'
+import { useSteppingActions } from '../../services/tracing-control'
+
+/**
+ * Traced requests. They return the trace id at once, and throw API errors.
+ *
+ * @param step `each`: they pause at each stage; false: they run at full speed
+ */
+export function useStepRequests(step: 'each' | false = 'each') {
+  const { keyspace, tables, vectors } = useApiClient()
+  const actions = useSteppingActions()
+  const nowMs = useHostNowMs()
+
+  async function put(input: KeyInput, value: Uint8Array): Promise<string> {
+    const { bytes: key } = await keyspace.resolve.query({ key: input })
+    const { operation, json } = putRequest({ key, value })
+    return actions.run(operation, json, step)
+  }
+
+  /**
+   * As `keyspace.compareAndSet`. The store compares as well, because the value may change while the request is paused.
+   *
+   * @returns undefined if the present value is not `expected`
+   */
+  async function replace(
+    input: KeyInput,
+    expected: Uint8Array | undefined,
+    value: Uint8Array,
+    { timeToLiveMs, expiresAtMs }: WantedExpiry = {},
+  ): Promise<string | undefined> {
+    const { key, value: present } = await keyspace.value.query({ key: input })
+    const isExpected =
+      present === undefined || expected === undefined ? present === expected : compareBytes(present, expected) === 0
+    if (!isExpected) return undefined
+    const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
+    const atMs = expiresAtMs ?? (keepsExpiry ? await keyspace.expiry.query({ key: input }) : null) ?? undefined
+    const leftMs = atMs === undefined ? undefined : Math.max(1, Math.round(atMs - nowMs.value))
+    const request = replaceRequest({ key: key.bytes, value, expected, timeToLiveMs: timeToLiveMs ?? leftMs })
+    return actions.run(request.operation, request.json, step, atMs)
+  }
+
+  function get(key: Uint8Array): Promise<string> {
+    const { operation, json } = getRequest(key)
+    return actions.run(operation, json, step)
+  }
+
+  function remove(key: Uint8Array): Promise<string> {
+    const { operation, json } = deleteRequest(key)
+    return actions.run(operation, json, step)
+  }
+
+  /** Creates a table, and pauses at the first step regardless of `step`. */
+  const createTable = async (table: TableDescription): Promise<string> =>
+    traceIdOf(await tables.createInSteps.mutate(table))
+
+  /** Creates a vector table, and pauses at the first step regardless of `step`. */
+  const createVectorTable = async (table: Parameters<typeof vectors.create.mutate>[0]): Promise<string> =>
+    traceIdOf(await vectors.createInSteps.mutate(table))
+
+  /** Deletes a table or a vector table, and pauses at the first step regardless of `step`. */
+  const dropTable = async (tableId: number): Promise<string> => traceIdOf(await tables.dropInSteps.mutate({ tableId }))
+
+  return { put, replace, get, remove, createTable, createVectorTable, dropTable }
+}
+
+function traceIdOf({ traceId }: TableJob): string {
+  if (traceId === undefined) throw new SandboxError('INTERNAL', 'A job that runs step by step has no trace.')
+  return traceId
+}

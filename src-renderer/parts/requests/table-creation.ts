@@ -1,0 +1,38 @@
+import { until } from '@vueuse/core'
+import type { TableDescription } from '../../../src-main/database/model/rows/table-description'
+import { ReportedError, useApiClient } from '../../services/connection/api-client'
+import { useSessionStore } from '../../services/stores/session-store'
+import { useTableJobsStore } from '../../services/stores/table-jobs-store'
+import { useTablesStore } from '../../services/stores/tables-store'
+
+/** Creates example tables. Both functions throw CLIENT_CLOSED if the cluster closes meanwhile. */
+export function useTableCreation() {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const tables = useTablesStore()
+  const jobs = useTableJobsStore()
+
+  /** Waits for a job. The jobs of a closed cluster stop reporting. @param timeout in ms */
+  async function untilOver(table: string, isRunning: () => boolean, timeout?: number): Promise<void> {
+    const { generation } = session
+    const isClosed = () => !session.isRunning || session.generation !== generation
+    await until(() => isClosed() || !isRunning()).toBe(true, timeout === undefined ? {} : { timeout })
+    if (!isClosed()) return
+    const message = `The cluster was closed before the table ${table} was ready. Open it again, then repeat this.`
+    throw new ReportedError({ code: 'CLIENT_CLOSED', message, details: {} })
+  }
+
+  /** @returns the table's id, once it can be used. @throws API errors */
+  async function create(description: TableDescription): Promise<number> {
+    const { name } = description
+    const { jobId } = await client.tables.create.mutate(description)
+    await untilOver(name, () => (jobs.byId.get(jobId)?.state ?? 'running') === 'running')
+    const job = jobs.byId.get(jobId)
+    if (job?.error !== undefined) throw new ReportedError(job.error)
+    if (job?.tableId === undefined || job.state !== 'done') throw new Error(`The table ${name} was not created.`)
+    await tables.load()
+    return job.tableId
+  }
+
+  return { untilOver, create }
+}

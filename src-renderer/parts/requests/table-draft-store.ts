@@ -1,0 +1,295 @@
+import { cloneFnJSON } from '@vueuse/core'
+import { defineStore } from 'pinia'
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { compareBytes, noBytes } from '../../../src-main/base/bytes/bytes'
+import type { RegionKeys } from '../../../src-main/tools/inspection/regions/region-keys'
+import { MAX_VECTOR_DIMENSION } from '../../../src-main/database/model/vector-index'
+import { parseVectorId } from '../../../src-main/tools/inspection/row-files/common/vector-json'
+import type {
+  StorageEngineName,
+  TableDescription,
+  TableProblem,
+} from '../../../src-main/database/model/rows/table-description'
+import {
+  checkTable,
+  columnsOf,
+  DEFAULT_SCHEMA,
+  keyColumnsOf,
+  MAX_PARTITIONS,
+} from '../../../src-main/database/model/rows/table-description'
+import type { Messages } from '../../../src-main/words/messages'
+import { partitionBoundary } from '../../../src-main/database/model/rows/table-rows'
+import type { TablePreview } from '../../../src-main/tools/inspection/tables/table-answers'
+import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
+import { protectStoredInput } from '../../ui/fields/unsaved-input'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { LatestRequest } from '../../services/connection/latest-request'
+import { useTableJobsStore } from '../../services/stores/table-jobs-store'
+
+export interface DraftColumn {
+  /** Stable while rows move. */
+  readonly rowId: number
+  name: string
+  sqlType: string
+  nullable: boolean
+  isKey: boolean
+}
+
+/** Keeps the fields of all kinds of tables and partitioning, so that switching loses nothing. */
+export interface TableForm {
+  /** The kind of rows that the table will have. */
+  kind: 'keyValue' | 'sql' | 'vectors'
+  name: string
+  /** Vector tables are always split by range. */
+  partitioning: 'hash' | 'range'
+  /** The number of hash partitions. */
+  count: number
+  /** Where the table is split into regions, in any order: keys, values of the first key column, or ids of vectors. */
+  splitKeys: string[]
+  /** Vector tables always use Raft. */
+  engine: StorageEngineName
+  schema: string
+  /** It is undefined for the default, and counts only with Raft. */
+  replicas: number | undefined
+  /** Whether transactions write the rows. It does not apply to vector tables. */
+  isTransactional: boolean
+  columns: DraftColumn[]
+  /** This field and the next two apply only to vector tables. */
+  dimension: number | undefined
+  metric: 'l2' | 'inner-product' | 'cosine'
+  indexType: 'hnsw' | 'flat'
+}
+
+let rows = 0
+const rowId = () => (rows += 1)
+
+export function newColumn(name = '', sqlType = 'VARCHAR', isKey = false): DraftColumn {
+  return { rowId: rowId(), name, sqlType, nullable: !isKey, isKey }
+}
+
+/** Returns the form of a table with keys and values in one region. Only its name is missing. */
+export function freshForm(): TableForm {
+  return {
+    kind: 'keyValue',
+    name: '',
+    partitioning: 'range',
+    count: 3,
+    splitKeys: [],
+    engine: 'raft',
+    schema: DEFAULT_SCHEMA,
+    replicas: undefined,
+    isTransactional: false,
+    columns: [newColumn('id', 'BIGINT', true), newColumn('name', 'VARCHAR')],
+    dimension: 3,
+    metric: 'l2',
+    indexType: 'hnsw',
+  }
+}
+
+/** Returns the engine that the table will use. */
+export const engineOfForm = ({ kind, engine }: TableForm): StorageEngineName => (kind === 'vectors' ? 'raft' : engine)
+
+/** Returns whether the hash of a key will choose its region. */
+export const isByHash = ({ kind, partitioning }: TableForm): boolean => partitioning === 'hash' && kind !== 'vectors'
+
+/** Describes the table without the split keys that are impossible; {@link formProblems} reports those. */
+export function descriptionOf(form: TableForm): TableDescription {
+  const engine = engineOfForm(form)
+  const replicas = engine === 'raft' && form.replicas !== undefined ? orZero(form.replicas) : undefined
+  return {
+    ...withColumns(form),
+    schema: form.schema,
+    engine,
+    replicas,
+    partitions: isByHash(form) ? orZero(form.count) : { boundaries: boundariesOf(form).map(({ bytes }) => bytes) },
+    ...(form.isTransactional && form.kind !== 'vectors' && { namespace: 'x' }),
+  }
+}
+
+function withColumns({ kind, name, columns }: TableForm): TableDescription {
+  if (kind !== 'sql') return { name }
+  return {
+    name,
+    columns: columns.map((column) => ({ name: column.name, sqlType: column.sqlType, nullable: column.nullable })),
+    keyColumns: columns.filter(({ isKey }) => isKey).map((column) => column.name),
+  }
+}
+
+function vectorTableOf(form: TableForm) {
+  const { name, schema, replicas } = descriptionOf(form)
+  const boundaries = boundariesOf(form).map(({ text }) => parseVectorId(text))
+  return {
+    name,
+    schema,
+    replicas,
+    boundaries,
+    dimension: form.dimension ?? 0,
+    metric: form.metric,
+    type: form.indexType,
+  }
+}
+
+/** Returns the possible split keys in the order of the rows. Of `7` and `07` for a number, only one remains. */
+function boundariesOf(form: TableForm): ReadonlyArray<{ readonly text: string; readonly bytes: Uint8Array }> {
+  const sorted = form.splitKeys
+    .flatMap((text) => {
+      const bytes = boundaryOf(form, text)
+      return bytes === undefined ? [] : { text, bytes }
+    })
+    .sort((one, other) => compareBytes(one.bytes, other.bytes))
+  return sorted.filter(({ bytes }, at) => compareBytes(bytes, sorted[at - 1]?.bytes ?? noBytes) > 0)
+}
+
+/** Returns bytes that sort as the rows do, or undefined if no row can have this key. */
+function boundaryOf(form: TableForm, text: string): Uint8Array | undefined {
+  try {
+    if (form.kind !== 'vectors') return partitionBoundary(withColumns(form), text)
+    const bytes = new Uint8Array(8)
+    new DataView(bytes.buffer).setBigUint64(0, parseVectorId(text))
+    return bytes
+  } catch {
+    // `formProblems` names the key.
+    return undefined
+  }
+}
+
+/** Returns the keys of each region that the table will have, in their order. */
+export function plannedKeysOf(form: TableForm): ReadonlyArray<NonNullable<RegionKeys>> {
+  if (isByHash(form) && form.count !== 1) {
+    const hashParts = Number.isInteger(form.count) && form.count <= MAX_PARTITIONS ? form.count : 0
+    return Array.from({ length: hashParts }, (_, hashPart) => ({ hashPart, hashParts }))
+  }
+  const keys = isByHash(form) ? [] : boundariesOf(form).map(({ text }) => text)
+  return ['', ...keys].map((from, at) => ({
+    from,
+    to: keys[at] ?? '',
+    ...(form.kind === 'vectors' && { areIds: true as const }),
+  }))
+}
+
+/** A problem of one field of the form. */
+export interface FormProblem extends Omit<TableProblem, 'code'> {
+  readonly code: keyof Messages['newTable']['problem']
+}
+
+const impossibleKeys = { keyValue: 'keyImpossible', sql: 'boundaryImpossible', vectors: 'idImpossible' } as const
+
+/** The problems of a form that can be found without asking the server. */
+export function formProblems(form: TableForm): FormProblem[] {
+  const table = descriptionOf(form)
+  const key = isByHash(form) ? undefined : form.splitKeys.find((text) => boundaryOf(form, text) === undefined)
+  if (key === undefined) return checkTable(table)
+  const [name = ''] = keyColumnsOf(table)
+  const type = columnsOf(table).find((column) => column.name === name)?.sqlType ?? ''
+  return [
+    ...checkTable(table),
+    { path: 'partitions', code: impossibleKeys[form.kind], parameters: { key, name, type } },
+  ]
+}
+
+/** An empty field counts as 0, which the form's check reports. */
+const orZero = (number: number) => (Number.isNaN(number) ? 0 : number)
+
+/** Keeps its content while other screens are open. */
+export const useTableDraftStore = defineStore('tableDraft', () => {
+  const client = useApiClient()
+  const jobs = useTableJobsStore()
+  const form = reactive<TableForm>(freshForm())
+  // Choosing only a kind does not count as an unsaved change.
+  const unsaved = protectStoredInput(() => ({ ...form, kind: undefined }))
+  const preview = shallowRef<TablePreview>()
+  const error = shallowRef<SerializedSandboxError>()
+  const createError = shallowRef<SerializedSandboxError>()
+  const isCreating = ref(false)
+  /** Errors are hidden until the user types. */
+  const isTouched = ref(false)
+  /** The table that is being created. */
+  const sent = shallowRef<{ readonly jobId: string; readonly form: TableForm }>()
+  const latestRequest = new LatestRequest()
+  const description = computed(() => descriptionOf(form))
+  const hasValidDimension = computed(() => {
+    const { dimension = 0 } = form
+    return Number.isInteger(dimension) && dimension >= 1 && dimension <= MAX_VECTOR_DIMENSION
+  })
+  /** From here, and from the server's last check. */
+  const problems = computed<readonly FormProblem[]>(() => {
+    const own = formProblems(form)
+    const wrongFields = new Set(own.map(({ path }) => path))
+    return [...own, ...(preview.value?.problems ?? []).filter(({ path }) => !wrongFields.has(path))]
+  })
+
+  /** Asks the server to check the table and preview its regions. If a newer check starts, both calls wait for it. */
+  const check = () => latestRequest.run(runCheck)
+
+  async function runCheck(isLatest: () => boolean): Promise<void> {
+    try {
+      const answer = await client.tables.preview.query(description.value)
+      if (!isLatest()) return
+      preview.value = answer
+      error.value = undefined
+    } catch (thrown) {
+      if (!isLatest()) return
+      error.value = toApiError(thrown)
+    }
+  }
+
+  /**
+   * Empties the form, and restores it if the table cannot be created.
+   *
+   * @param how `createInSteps` pauses the job at its first step, and gives it a trace
+   * @returns the job, or undefined if the call failed
+   */
+  async function create(how: 'create' | 'createInSteps' = 'create'): Promise<TableJob | undefined> {
+    isCreating.value = true
+    createError.value = undefined
+    try {
+      const job = await (form.kind === 'vectors'
+        ? client.vectors[how].mutate(vectorTableOf(form))
+        : client.tables[how].mutate(description.value))
+      // An event may have brought a newer state.
+      if (!jobs.byId.has(job.jobId)) jobs.receive(job)
+      sent.value = { jobId: job.jobId, form: cloneFnJSON(form) }
+      reset()
+      return job
+    } catch (thrown) {
+      createError.value = toApiError(thrown)
+      return undefined
+    } finally {
+      isCreating.value = false
+    }
+  }
+
+  watch(
+    () => sent.value && jobs.byId.get(sent.value.jobId)?.state,
+    (state) => {
+      // The user may have begun another table.
+      if (state === 'failed' && !isTouched.value) Object.assign(form, sent.value?.form)
+    },
+  )
+
+  function reset(): void {
+    latestRequest.forget()
+    Object.assign(form, freshForm())
+    unsaved.saved()
+    preview.value = undefined
+    error.value = undefined
+    createError.value = undefined
+    isTouched.value = false
+  }
+
+  return {
+    form,
+    description,
+    problems,
+    hasValidDimension,
+    preview,
+    error,
+    createError,
+    isCreating,
+    isTouched,
+    check,
+    create,
+    reset,
+  }
+})

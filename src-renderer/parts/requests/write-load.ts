@@ -1,0 +1,36 @@
+import { computed } from 'vue'
+import type { WritableComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { loadPatterns } from '../../../src-main/app/session/common/write-load'
+import { useApiClient } from '../../services/connection/api-client'
+import { runAction } from '../../services/commands/run-command'
+import { useExampleTable } from './first-row'
+import { useSessionStore } from '../../services/stores/session-store'
+
+/** The loads that a user can choose: two rates, and the patterns, which run at the steady rate. */
+export const loadChoices = ['off', 'steady', 'maximum', ...loadPatterns] as const
+type LoadChoice = (typeof loadChoices)[number]
+
+/**
+ * Returns the write load of the open cluster. Setting it starts, replaces or stops the load.
+ *
+ * @param chosenTableId the table to write to. Without one, a running load keeps its table, and a new one uses `people`
+ */
+export function useWriteLoad(chosenTableId?: () => number | undefined): WritableComputedRef<LoadChoice> {
+  const { t } = useI18n()
+  const { writeLoad } = useApiClient()
+  const session = useSessionStore()
+  const exampleTable = useExampleTable()
+
+  async function change(choice: LoadChoice): Promise<void> {
+    if (choice === 'off') return writeLoad.stop.mutate()
+    const tableId = chosenTableId?.() ?? session.view?.writeLoad?.tableId ?? (await exampleTable())
+    if (choice === 'steady' || choice === 'maximum') await writeLoad.start.mutate({ tableId, rate: choice })
+    else await writeLoad.start.mutate({ tableId, rate: 'steady', pattern: choice })
+  }
+
+  return computed({
+    get: () => session.view?.writeLoad?.pattern ?? session.view?.writeLoad?.rate ?? 'off',
+    set: (choice) => void runAction(t('live.tool.writeLoad'), () => change(choice)),
+  })
+}

@@ -1,0 +1,66 @@
+<script setup lang="ts">
+import ContextMenu from '../../ui/overlays/ContextMenu.vue'
+import type { StageLink } from './stage-view'
+
+/** An invisible band along a link, which opens its menu. Width and height are those of the stage. */
+defineProps<{ link: StageLink & { readonly path: string }; width: number; height: number }>()
+
+/** A link opens its context menu by a click, too. */
+function openMenu(event: MouseEvent | KeyboardEvent): void {
+  const band = event.currentTarget as Element
+  const { left, top, width: across, height: down } = band.getBoundingClientRect()
+  const middle = { clientX: left + across / 2, clientY: top + down / 2 }
+  const { clientX, clientY } = event instanceof MouseEvent ? event : middle
+  band.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true, cancelable: true, clientX, clientY }))
+}
+</script>
+
+<template>
+  <ContextMenu :label="link.label" :items="link.actions">
+    <svg class="hit-area" :width="width" :height="height">
+      <path
+        class="link-hit"
+        :d="link.path"
+        role="button"
+        tabindex="0"
+        aria-haspopup="menu"
+        :aria-label="link.label"
+        @click="openMenu"
+        @keydown.enter.prevent="openMenu"
+        @keydown.space.prevent="openMenu"
+      >
+        <title>{{ link.label }}</title>
+      </path>
+    </svg>
+  </ContextMenu>
+</template>
+
+<style scoped>
+.hit-area {
+  position: absolute;
+  inset: 0;
+  overflow: visible;
+
+  /* The trigger of a menu has its own style. */
+  pointer-events: none !important;
+}
+
+.link-hit {
+  fill: none;
+  pointer-events: stroke;
+  stroke: transparent;
+  stroke-width: 22;
+}
+
+@media (pointer: coarse) {
+  .link-hit {
+    stroke-width: 40;
+  }
+}
+
+.link-hit:focus-visible {
+  outline: none;
+  stroke: var(--color-accent);
+  stroke-opacity: 0.4;
+}
+</style>

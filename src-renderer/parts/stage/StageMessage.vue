@@ -1,0 +1,87 @@
+<script setup lang="ts">
+import { Check, Mail, X } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
+import type { MenuItem } from '../../ui/overlays/menu-item'
+import type { Point } from './stage-layout'
+import type { StageMessageView } from './stage-view'
+
+/** A message on its link, waiting for the next step. */
+defineProps<{
+  text: string
+  at: Point
+  colour: string
+  mark: StageMessageView['mark']
+  isKept: boolean
+  hint?: string | undefined
+  actions: readonly MenuItem[]
+}>()
+
+const icons = { request: Mail, yes: Check, no: X }
+const { t } = useI18n()
+</script>
+
+<template>
+  <span
+    class="message"
+    :class="{ kept: isKept, sign: text === '' }"
+    :title="hint"
+    :style="{ '--hue': colour, transform: `translate(${at.x}px, ${at.y}px) translate(-50%, -50%)` }"
+  >
+    <span v-if="actions.length === 0" class="menu-button inline-row nowrap"
+      ><component :is="icons[mark]" :size="14" aria-hidden="true" />{{ text }}</span
+    >
+    <DropdownMenu v-else :label="t('live.message.actions', { message: text || hint })" :items="actions">
+      <component :is="icons[mark]" :size="14" aria-hidden="true" />{{ text }}
+    </DropdownMenu>
+  </span>
+</template>
+
+<style scoped>
+.message {
+  position: absolute;
+  top: 0;
+  left: 0;
+  transition: transform var(--motion-message) ease-out;
+}
+
+.message :is(.menu-button, :deep(.menu-button)) {
+  gap: 6px;
+  height: 28px;
+  padding: 0 10px 0 8px;
+  border-radius: 14px;
+  background: var(--color-surface);
+  box-shadow:
+    0 0 0 1.5px var(--hue),
+    var(--shadow-card);
+  color: var(--color-text);
+  font-size: var(--text-small);
+  font-weight: 620;
+}
+
+/* Two of them fit side by side. */
+@container (max-width: 440px) {
+  .message :is(.menu-button, :deep(.menu-button)) {
+    width: max-content;
+    max-width: 122px;
+    height: auto;
+    min-height: 28px;
+    line-height: 14px;
+    white-space: normal;
+  }
+}
+
+.message :deep(.menu-button:is(:hover, [data-state='open'])) {
+  outline: 3px solid color-mix(in srgb, var(--hue) 28%, transparent);
+}
+
+.message.sign :is(.menu-button, :deep(.menu-button)) {
+  height: 24px;
+  min-height: 24px;
+  padding: 0 5px;
+}
+
+.kept {
+  opacity: 0.6;
+}
+</style>

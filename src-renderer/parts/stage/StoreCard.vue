@@ -1,0 +1,384 @@
+<script setup lang="ts">
+import { Check, Crown, HardDrive, Snail, X } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { ClusterNodeState } from '../../../src-main/database/cluster/cluster-events'
+import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
+import { formatCount } from '../../ui/format'
+import type { MenuItem } from '../../ui/overlays/menu-item'
+import { storeHue } from '../../ui/store-hue'
+import VoteChips from '../../ui/VoteChips.vue'
+import type { VoteChip } from '../../ui/VoteChips.vue'
+import LogEntries from './LogEntries.vue'
+import type { LogColumn } from './log-columns'
+
+/** The activity of a store, in a few words. */
+export interface StoreLine {
+  readonly text: string
+  readonly mark?: 'disk' | 'yes' | 'no'
+}
+
+/** One store with its replica of the region. A click opens what can be done with it. */
+const {
+  name,
+  ordinal,
+  replica,
+  shown = undefined,
+  hasRaft,
+  state,
+  reason = undefined,
+  diskDelayMs = undefined,
+  version = undefined,
+  diskFault = undefined,
+  line,
+  index = undefined,
+  votes,
+  actions,
+  columns,
+  ownIndex,
+  ownTerm = undefined,
+  isSaving,
+  group,
+  isSmall = false,
+} = defineProps<{
+  name: string
+  ordinal: number
+  /** The last known one; undefined if the store has not answered yet. */
+  replica: ReplicaMoment | undefined
+  /** Of a node that is no store, and has no replica. */
+  shown?: Partial<Pick<ReplicaMoment, 'role' | 'term'>> | undefined
+  hasRaft: boolean
+  state: ClusterNodeState
+  /** Why it does not run; undefined for the reason in `state`. */
+  reason?: string | undefined
+  /** Undefined unless its disk was slowed down. */
+  diskDelayMs?: number | undefined
+  /** The region's version. Set only where it matters. */
+  version?: number | undefined
+  /** Undefined unless its disk is broken. */
+  diskFault?: 'hang' | 'fail' | undefined
+  line: StoreLine
+  /** Only in a region with vectors. `isHeld`: the store has an index, or builds one. */
+  index?: { readonly text: string; readonly isHeld: boolean } | undefined
+  /** Who has voted, or who has saved the entry. */
+  votes:
+    | { readonly label?: string; readonly chips: readonly VoteChip[]; readonly needs: string; readonly all?: number }
+    | undefined
+  /** Highlights the term, which an election has just raised. */
+  isTermNew?: boolean
+  actions: readonly MenuItem[]
+  columns: readonly LogColumn[]
+  ownIndex: number | undefined
+  ownTerm?: number | undefined
+  /** The entry of the user's request. */
+  isSaving?: boolean
+  isSmall?: boolean
+  /** While the user draws a line through the network. */
+  group: 0 | 1 | undefined
+}>()
+
+const { t, locale } = useI18n()
+const marks = { disk: HardDrive, yes: Check, no: X }
+const hue = computed(() => storeHue(ordinal))
+const isDown = computed(() => !['running', 'paused'].includes(state))
+const known = computed(() => replica ?? shown ?? {})
+const isLeader = computed(() => !isDown.value && known.value.role === 'leader')
+const isCandidate = computed(
+  () => !isDown.value && (known.value.role === 'candidate' || known.value.role === 'pre-candidate'),
+)
+const role = computed(() => {
+  if (reason !== undefined) return reason
+  if (state !== 'running') return t(`live.state.${state}`)
+  if (!hasRaft) return t('live.role.only')
+  return t(`live.role.${known.value.role ?? 'unknown'}`)
+})
+/** The share of the votes that a candidate has. */
+const ring = computed(() => {
+  const granted = votes?.chips.filter((vote) => vote.state === 'yes').length ?? 0
+  const all = votes?.all ?? 3
+  return `${((granted / all) * 107).toFixed(1)} 107`
+})
+</script>
+
+<template>
+  <article
+    class="column"
+    :class="{
+      leader: isLeader,
+      candidate: isCandidate,
+      down: isDown,
+      left: group === 0,
+      right: group === 1,
+      tight: isSmall,
+    }"
+    :style="{ '--hue': hue.line, '--soft': hue.fill }"
+  >
+    <header class="row">
+      <span v-if="shown && actions.length === 0" class="badge stack one-line">{{ name }}</span>
+      <DropdownMenu v-else :label="t('live.actionsOf', { store: name })" :items="actions">
+        <svg v-if="isCandidate && !shown" class="ring" viewBox="0 0 40 40" aria-hidden="true">
+          <circle cx="20" cy="20" r="17" />
+          <circle class="won" cx="20" cy="20" r="17" transform="rotate(-90 20 20)" :stroke-dasharray="ring" />
+          <text x="20" y="24.5">{{ name }}</text>
+        </svg>
+        <span v-else class="badge stack">{{ name }}</span>
+      </DropdownMenu>
+      <Crown v-if="isLeader" class="crown quiet" :size="16" aria-hidden="true" />
+      <strong :class="{ person: state === 'killed' || state === 'stopped' || state === 'paused' }">{{ role }}</strong>
+      <span v-if="known.term !== undefined" class="term quiet at-end small" :class="{ changed: isTermNew }">{{
+        t(isDown && known.role === 'leader' ? 'live.ledTerm' : 'live.term', { term: known.term })
+      }}</span>
+    </header>
+    <LogEntries
+      v-if="replica"
+      class="log"
+      :replica="replica"
+      :columns="columns"
+      :own-index="ownIndex"
+      :own-term="ownTerm"
+      :is-saving="isSaving"
+    />
+    <div v-else-if="shown" class="log"><slot /></div>
+    <footer class="small quiet">
+      <VoteChips v-if="votes" v-bind="votes" />
+      <p v-else class="row" :class="{ refusal: line.mark === 'no' }">
+        <component :is="marks[line.mark]" v-if="line.mark" :size="14" aria-hidden="true" /><span class="one-line">{{
+          line.text
+        }}</span>
+      </p>
+    </footer>
+    <span v-if="index" class="index one-line" :class="index.isHeld ? 'held' : 'quiet'" :title="index.text">{{
+      index.text
+    }}</span>
+    <span v-if="version !== undefined" class="version nowrap">{{ t('live.client.version', { version }) }}</span>
+    <span v-if="diskFault" class="slow-disk person inline-row gap-1 nowrap">
+      <HardDrive :size="13" aria-hidden="true" />{{ t(`live.brokenDisk.${diskFault}`) }}
+    </span>
+    <span v-else-if="diskDelayMs !== undefined" class="slow-disk person inline-row gap-1 nowrap">
+      <Snail :size="13" aria-hidden="true" />{{ t('live.slowDisk', { delay: formatCount(diskDelayMs, locale) }) }}
+    </span>
+  </article>
+</template>
+
+<style scoped>
+article {
+  container: card / inline-size;
+  padding: 14px 16px 13px;
+  border-radius: var(--radius-panel);
+  background: var(--color-surface);
+  box-shadow: var(--shadow-card);
+  transition: box-shadow var(--motion);
+}
+
+.leader,
+.candidate {
+  box-shadow:
+    0 0 0 2px var(--hue),
+    0 8px 24px rgb(20 22 28 / 10%);
+}
+
+.down {
+  --hue: var(--color-stale) !important;
+  --soft: var(--color-hover) !important;
+
+  outline: 1.5px dashed color-mix(in srgb, var(--color-line-strong) 60%, transparent);
+  outline-offset: -1px;
+  background: transparent;
+  box-shadow: none;
+}
+
+.down ol.log {
+  opacity: 0.7;
+}
+
+.left {
+  outline: 2px solid var(--color-done-by-person);
+}
+
+.right {
+  outline: 2px dashed var(--color-done-by-person);
+}
+
+header {
+  gap: 9px;
+  height: 28px;
+  font-size: 13.5px;
+}
+
+header :deep(.menu-button) {
+  height: 28px;
+  padding: 0;
+}
+
+.badge {
+  place-items: center;
+  min-width: 34px;
+  height: 28px;
+  padding: 0 4px;
+  border-radius: 8px;
+  background: var(--soft);
+  box-shadow: inset 0 0 0 2px var(--hue);
+  font-size: 14px;
+  font-weight: 650;
+}
+
+.down .badge {
+  color: var(--color-text-muted);
+}
+
+.ring {
+  width: 40px;
+  height: 40px;
+  margin: -6px 0 -6px -4px;
+  fill: none;
+  stroke: var(--soft);
+  stroke-width: 3.5;
+}
+
+.won {
+  stroke: var(--hue);
+  stroke-linecap: round;
+  transition: stroke-dasharray var(--motion);
+}
+
+.ring text {
+  fill: var(--color-text);
+  font-size: 13px;
+  font-weight: 650;
+  stroke: none;
+  text-anchor: middle;
+}
+
+.person {
+  color: var(--color-done-by-person);
+}
+
+/* On the edge, because small cards have no room left. */
+.slow-disk,
+.index,
+.version {
+  position: absolute;
+  top: -10px;
+  right: 12px;
+  height: 20px;
+  padding: 0 8px;
+  border-radius: 10px;
+  background: var(--color-surface);
+  box-shadow: 0 0 0 1.5px var(--color-done-by-person);
+  font-size: max(11.5px, var(--text-least));
+  font-weight: 620;
+}
+
+.version {
+  right: auto;
+  left: 56px;
+  box-shadow: 0 0 0 1.5px var(--hue);
+}
+
+.index {
+  top: auto;
+  right: auto;
+  bottom: -11px;
+  left: 10px;
+  max-width: calc(100% - 20px);
+  box-shadow: 0 0 0 1px var(--color-line-strong);
+  font-weight: 500;
+  line-height: 20px;
+}
+
+.index.held {
+  box-shadow: 0 0 0 1.5px var(--hue);
+  font-weight: 620;
+}
+
+.changed {
+  color: var(--color-text);
+  font-weight: 620;
+}
+
+.log {
+  margin-top: 13px;
+}
+
+footer {
+  margin-top: auto;
+  line-height: 20px;
+}
+
+footer p {
+  gap: 6px;
+}
+
+footer svg {
+  flex: none;
+}
+
+.refusal {
+  color: var(--color-text);
+  font-weight: 650;
+}
+
+.tight {
+  padding: 11px 12px 10px;
+}
+
+.tight header {
+  gap: 7px;
+  height: 22px;
+  font-size: 13px;
+}
+
+.tight .badge {
+  min-width: 26px;
+  height: 20px;
+  padding: 0 3px;
+  border-radius: 6px;
+  box-shadow: inset 0 0 0 1.5px var(--hue);
+  font-size: max(11.5px, var(--text-least));
+}
+
+.tight .ring {
+  width: 32px;
+  height: 32px;
+  margin: -5px 0 -5px -3px;
+}
+
+.tight .log {
+  margin-top: 8px;
+}
+
+.tight .log:empty {
+  margin-top: 0;
+}
+
+.tight footer {
+  font-size: max(11.5px, var(--text-least));
+}
+
+/* Fingers need more room than the badge has. */
+@media (pointer: coarse) {
+  header :deep(.menu-button) {
+    min-width: 40px;
+    margin: 0 -7px;
+  }
+}
+
+@container card (max-width: 200px) {
+  .tight header {
+    gap: 5px;
+    white-space: nowrap;
+  }
+
+  .slow-disk {
+    right: 0;
+    padding: 0 5px;
+  }
+
+  .crown,
+  .slow-disk svg,
+  :is(.down, .candidate) .term {
+    display: none;
+  }
+}
+</style>

@@ -1,0 +1,131 @@
+import { useI18n } from 'vue-i18n'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import { isRead } from '../../../src-main/database/tracing/common/request-steps'
+import type { RequestStep } from '../../../src-main/database/tracing/common/request-steps'
+import type { OperationName } from '../../../src-main/database/tracing/common/stages'
+import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
+import type { NodeNames } from '../../../src-main/database/model/node-names'
+import { userKeyOf } from '../../../src-main/tools/stepping/common/transaction-rows'
+import { nodeLabel } from '../../services/words/node-label'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import type { RequestMoment } from '../../services/live/request-moment'
+import { useRowTextStore } from './row-text-store'
+import { formatList, formatSeconds } from '../../ui/format'
+import { useDecisionWords } from '../regions/use-decision-words'
+import { isDeletion, tracedKeyOf, writtenValueOf } from './read-answer'
+import { stepTextId } from './step-text-ids'
+import type { ElectionReason } from './use-election-reasons'
+import { voteRefusalOf } from './vote-round'
+
+type RowOperation = Extract<OperationName, `Kv${string}` | 'Transaction' | 'TxnGet'>
+type NamedOperation = Exclude<OperationName, RowOperation>
+
+/** Users see these by their row: `Write people/ada`. */
+const isOfRow = (operation: OperationName): operation is RowOperation =>
+  operation.startsWith('Kv') || operation === 'Transaction' || operation === 'TxnGet'
+
+const MOST_CHARACTERS = 24
+/** The beginning of a long value. */
+export const shortenedValue = (value: string) =>
+  value.length > MOST_CHARACTERS ? `${value.slice(0, MOST_CHARACTERS)}…` : value
+
+/** Sentences about what a region's replicas do. @param names of a cluster other than the open one */
+export function useLiveWords(names?: NodeNames) {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  const rowText = useRowTextStore()
+  const { reasonOf } = useDecisionWords()
+  function nameOf(nodeId: number): string {
+    if (names !== undefined && nodeId !== 0) return names.short(nodeId)
+    return nodeLabel(nodeId, overview.overview) ?? t('live.you')
+  }
+
+  /**
+   * Undefined for events that the others explain.
+   *
+   * @param reason why a store was elected, if known
+   */
+  function eventText(moment: ReplicaMoment, reason?: ElectionReason): string | undefined {
+    const { storeId, event, term, silentMs } = moment
+    const store = nameOf(storeId)
+    switch (event?.kind) {
+      case 'election-timeout':
+        return t('live.event.electionTimeout', { store, time: formatSeconds(silentMs, locale.value) })
+      case 'asked-to-lead':
+        return t('live.event.askedToLead', { store, leader: nameOf(event.leader) })
+      case 'votes-requested':
+        return t(event.isPreVote ? 'live.event.preVoteRequested' : 'live.event.votesRequested', {
+          store,
+          term: event.term,
+        })
+      case 'vote-granted': {
+        if (event.candidate === storeId) return undefined
+        return t(event.isPreVote ? 'live.event.preVoteGranted' : 'live.event.voteGranted', {
+          store,
+          candidate: nameOf(event.candidate),
+        })
+      }
+      case 'vote-refused':
+        return t(`live.event.refused.${voteRefusalOf(event.reason, moment)}`, {
+          store,
+          candidate: nameOf(event.candidate),
+          term: event.term,
+        })
+      case 'election-lost':
+        return event.isPreVote ? undefined : t('live.event.electionLost', { store })
+      case 'elected':
+        return electedText({ store, term }, reason)
+      case 'stepped-down':
+        return t('live.event.steppedDown', { store })
+      case 'entries-replaced':
+        return t('live.event.entriesReplaced', { store, from: event.from, to: event.to })
+      case 'snapshot-installed':
+        return t('live.event.snapshotInstalled', { store, index: event.index })
+      case 'vote-received':
+      case undefined:
+        return undefined
+    }
+  }
+
+  function electedText(elected: { readonly store: string; readonly term: number }, reason?: ElectionReason): string {
+    switch (reason?.kind) {
+      case 'silence':
+        return t('live.event.electedAfterSilence', { ...elected, time: formatSeconds(reason.silentMs, locale.value) })
+      case 'user':
+        return t('live.event.electedByUser', elected)
+      case 'scheduler':
+        return t('live.event.electedByScheduler', { ...elected, why: reasonOf(reason.decision) })
+      case 'leader':
+        return t('live.event.electedByLeader', { ...elected, leader: nameOf(reason.leaderId) })
+      case undefined:
+        return t('live.event.elected', elected)
+    }
+  }
+
+  function stepText({ kind, nodeId, peerId = 0 }: RequestStep, request?: RequestMoment): string {
+    return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId) })
+  }
+
+  /** Names an operation that is not named by its row. */
+  const changeText = (operation: OperationName | undefined) =>
+    operation === undefined || isOfRow(operation) ? '' : t(`live.operation.${operation satisfies NamedOperation}`)
+
+  /** `Write ada = blue`, `Read ada`, `Split a region` */
+  function requestText({ summary, stages }: RequestMoment): string {
+    const { operation, key } = summary
+    const change = changeText(operation)
+    if (change !== '') return change
+    const row = userKeyOf(rowOfKeyText(key))
+    if (isRead(operation)) return `${t('live.read')} ${row}`
+    if (isDeletion({ summary, stages })) return `${t('live.delete')} ${row}`
+    const written = writtenValueOf(stages)
+    const value = written && rowText.textOf(tracedKeyOf(stages), written)
+    return `${t('live.write')} ${value === undefined ? row : t('logEntry.row', { key: row, value: shortenedValue(value) })}`
+  }
+
+  function listOf(names: readonly string[]): string {
+    return formatList(names, locale.value)
+  }
+
+  return { nameOf, listOf, eventText, stepText, changeText, requestText }
+}

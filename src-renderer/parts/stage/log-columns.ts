@@ -1,0 +1,63 @@
+import { maxOf } from '../../../src-main/base/collections'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
+import { hasData } from '../../services/words/entry-words'
+
+/** The entries of one index, aligned in all cards. */
+export interface LogColumn {
+  readonly index: number
+  /** Of a log that has it, if possible one that changes a row. */
+  readonly entry: ShortEntry
+  /** Without a row, it needs no room for words. */
+  readonly isThin: boolean
+  /** False if its index would overlap that of a newer column. */
+  readonly hasNumber: boolean
+  /** The number of entries between this column and the next one, which have no column. */
+  readonly leftOut: number
+}
+
+/** The space between two columns, in px. */
+const GAP = 4
+const THIN = 12
+const LEAST_FOR_ROW = 78
+const LEAST_FOR_VECTORS = 104
+const DIGIT = 6.5
+const BETWEEN_NUMBERS = 3
+/** In a row. Many elections would fill the cards, and hide the rows before them. */
+const MOST_THIN = 5
+
+/** The log has the entry, but a moment contains only the last ones. A gap would look like a lost entry. */
+const isUnreported = ({ firstIndex, entries }: ReplicaMoment, index: number): boolean =>
+  index >= firstIndex && index < (entries[0]?.index ?? 0)
+
+/** @param room in a card, in px */
+export function logColumns(replicas: readonly ReplicaMoment[], room: number): readonly LogColumn[] {
+  const columns: LogColumn[] = []
+  let left = room + GAP
+  let thinInRow = 0
+  /** The middle of the last column with a number. */
+  let numberAt = Infinity
+  // A leader may have added one whose content it has not reported yet.
+  const newest = maxOf(
+    replicas.flatMap((replica) => replica.entries.map(({ index }) => index)),
+    0,
+  )
+  for (let index = newest; index > 0; index -= 1) {
+    const entries = replicas.flatMap((replica) => replica.entries.filter((entry) => entry.index === index))
+    const entry = entries.find(hasData) ?? entries[0]
+    if (entry === undefined || replicas.some((replica) => isUnreported(replica, index))) break
+    const isThin = !hasData(entry)
+    thinInRow = isThin ? thinInRow + 1 : 0
+    if (thinInRow > MOST_THIN) continue
+    const width = isThin ? THIN : entry.vectorCount === undefined ? LEAST_FOR_ROW : Math.min(LEAST_FOR_VECTORS, room)
+    const leftOut = (columns[0]?.index ?? index + 1) - index - 1
+    if (leftOut > 0) left -= THIN + GAP
+    left -= width + GAP
+    if (left < 0) break
+    const middle = left + width / 2
+    const hasNumber = numberAt - middle >= String(newest).length * DIGIT + BETWEEN_NUMBERS
+    if (hasNumber) numberAt = middle
+    columns.unshift({ index, entry, isThin, hasNumber, leftOut })
+  }
+  return columns
+}

@@ -1,0 +1,55 @@
+import { isRead } from '../../../src-main/database/tracing/common/request-steps'
+import type { RequestStepKind } from '../../../src-main/database/tracing/common/request-steps'
+import { variants } from '../../../src-main/words/live/variants-en'
+import type { Messages } from '../../../src-main/words/messages'
+import type { TextId } from '../../../src-main/words/text'
+import type { RequestMoment } from '../../services/live/request-moment'
+import { hasEnded } from '../../services/live/request-moment'
+import { isDeletion } from './read-answer'
+
+type Variant = keyof typeof variants
+
+/** If several of them have a text for a step, the first one wins. */
+function variantsOf(request: RequestMoment): readonly Variant[] {
+  const { summary, step, keeping } = request
+  const isReading = isRead(summary.operation) || step?.phase === 'read-rows'
+  const found: Variant[] = []
+  if (isReading) found.push('reading')
+  if (keeping === 'memory') found.push('memory')
+  if (keeping === 'memory' || keeping === 'rocks') found.push('noRaft')
+  if (keeping === 'one-log') found.push('oneLog')
+  if (isReading) found.push('readingFromLeader')
+  else if (isDeletion(request)) found.push('deleting')
+  return found
+}
+
+const variantFor = (part: 'step' | 'why', kind: RequestStepKind, request: RequestMoment | undefined) =>
+  request && variantsOf(request).find((each) => kind in variants[each][part])
+
+/** Returns the id of the headline of a step, which depends on the request and on the engine of its region. */
+export function stepTextId(kind: RequestStepKind, request: RequestMoment | undefined): string {
+  const variant = variantFor('step', kind, request)
+  return variant === undefined ? `live.step.${kind}` : `live.variant.${variant}.step.${kind}`
+}
+
+/** By the cause of the stage, because a batch without a log entry has another one. */
+const whyOfStage: Readonly<Partial<Record<TextId, keyof Messages['stageSentence']['why']>>> = {
+  'causes.storage.write': 'chooseEngine',
+  'causes.storage.read': 'chooseEngine',
+  'causes.engine.asyncWrite': 'timestamp',
+  'causes.engine.route': 'findGroup',
+  'causes.log.sync': 'sync',
+  'causes.engine.rawWrite': 'batch',
+  'causes.closure.run': 'wayBack',
+  'causes.storage.writeCallback': 'wayBack',
+}
+
+/** Returns the id of the title or the text that explains the present step of a request. */
+export function whyTextId(request: RequestMoment, part: 'title' | 'text'): string {
+  const ofStage = request.inside?.isOneStage === true && request.stage && whyOfStage[request.stage.cause.id]
+  if (ofStage) return `stageSentence.why.${ofStage}.${part}`
+  if (request.step === undefined) return `live.why.${hasEnded(request) ? 'done' : 'running'}.${part}`
+  const { kind } = request.step
+  const variant = variantFor('why', kind, request)
+  return variant === undefined ? `live.why.${kind}.${part}` : `live.variant.${variant}.why.${kind}.${part}`
+}

@@ -1,0 +1,42 @@
+import type { News } from '../../services/live/moment'
+import type { DecisionView } from '../../../src-main/words/decisions'
+import { useLiveStore } from '../../services/live/live-store'
+import { useRegionDecisions } from '../regions/use-region-decisions'
+
+/** Why a store was elected. `leader`: the earlier leader handed over, and nothing else is known. */
+export type ElectionReason =
+  | { readonly kind: 'silence'; readonly silentMs: number }
+  | { readonly kind: 'user' }
+  | { readonly kind: 'scheduler'; readonly decision: DecisionView }
+  | { readonly kind: 'leader'; readonly leaderId: number }
+
+/** A transfer takes less time than this after its decision. */
+const TRANSFER_WITHIN_MS = 30_000
+
+/** Finds out why the leader of the shown region changed. */
+export function useElectionReasons(regionId: () => number | undefined) {
+  const live = useLiveStore()
+  const events = () => live.moments.flatMap(({ news }) => (news?.kind === 'raft' ? news.replica : []))
+  const lastElection = () => String(events().findLast(({ event }) => event?.kind === 'elected')?.atMs)
+  const decisions = useRegionDecisions(regionId, lastElection)
+
+  /** Undefined if the reason is not known, as for the first leader of a region. */
+  return ({ replica, leaderlessMs }: Extract<News, { kind: 'raft' }>): ElectionReason | undefined => {
+    if (replica.event?.kind !== 'elected') return undefined
+    const earlier = events().slice(0, events().indexOf(replica))
+    const since = earlier.slice(earlier.findLastIndex(({ event }) => event?.kind === 'elected') + 1)
+    const cause = since.findLast(
+      ({ storeId, event }) =>
+        storeId === replica.storeId && (event?.kind === 'election-timeout' || event?.kind === 'asked-to-lead'),
+    )
+    if (cause?.event?.kind === 'election-timeout') return { kind: 'silence', silentMs: leaderlessMs ?? cause.silentMs }
+    if (cause?.event?.kind !== 'asked-to-lead') return undefined
+    const isRecent = (atMs: number) => Math.abs(cause.atMs - atMs) < TRANSFER_WITHIN_MS
+    const { wanted } = live
+    if (wanted?.storeId === replica.storeId && isRecent(wanted.atMs)) return { kind: 'user' }
+    const decision = decisions.value.findLast(
+      ({ change, toStoreId, atMs }) => change === 'transfer' && toStoreId === replica.storeId && isRecent(atMs),
+    )
+    return decision === undefined ? { kind: 'leader', leaderId: cause.event.leader } : { kind: 'scheduler', decision }
+  }
+}

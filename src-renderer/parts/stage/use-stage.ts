@@ -1,0 +1,205 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../src-main/base/collections'
+import type {
+  ClusterNodeState,
+  DelayedLink,
+  DisconnectedLink,
+  SlowDisk,
+} from '../../../src-main/database/cluster/cluster-events'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { BrokenDisk } from '../../../src-main/tools/lab/recording'
+import { ownNodeNames } from '../../../src-main/database/model/node-names'
+import { hasData, useEntryWords } from '../../services/words/entry-words'
+import { useLessonStore } from '../../services/stores/lesson-store'
+import type { MenuItem } from '../../ui/overlays/menu-item'
+import type { VoteChip } from '../../ui/VoteChips.vue'
+import type { VoteRound } from './vote-round'
+import type { StageLink, StageMessageView, StageStore } from './stage-view'
+import type { StoreLine } from './StoreCard.vue'
+
+/** A region at one moment, on Live or in the Lab. */
+export interface StageScene {
+  readonly storeIds: readonly number[]
+  readonly replicas: ReadonlyMap<number, ReplicaMoment>
+  readonly nodes: ReadonlyMap<number, ClusterNodeState>
+  readonly cutLinks: readonly DisconnectedLink[]
+  readonly delayedLinks: readonly DelayedLink[]
+  readonly slowDisks?: readonly SlowDisk[]
+  readonly brokenDisks?: readonly BrokenDisk[]
+  /** Default: all but learners, which have no vote until they have the data. */
+  readonly voterIds?: readonly number[]
+  /** The stores whose votes a candidate counts. Default: `voterIds`. */
+  readonly votersOf?: (storeId: number) => readonly number[] | undefined
+}
+
+const MOST_STORES_WITH_ALL_LINKS = 3
+
+/** A new replica learns from its first snapshot that it is a learner. */
+const hasVote = (replica: ReplicaMoment | undefined) => replica?.role !== 'learner' && replica?.lastIndex !== 0
+
+export const isRunningIn = ({ nodes }: Pick<StageScene, 'nodes'>, storeId: number): boolean =>
+  (nodes.get(storeId) ?? 'running') === 'running'
+
+/** The store that accepts writes. One that was cut off may still believe that it leads. */
+export function leaderIn(scene: Pick<StageScene, 'storeIds' | 'replicas' | 'nodes'>): ReplicaMoment | undefined {
+  return scene.storeIds
+    .flatMap((storeId) => scene.replicas.get(storeId) ?? [])
+    .filter(({ role, storeId }) => role === 'leader' && isRunningIn(scene, storeId))
+    .sort((one, other) => other.term - one.term)
+    .at(0)
+}
+
+/** What differs between the screens. */
+interface StageParts {
+  readonly messages: () => readonly StageMessageView[]
+  /** The one that the picture shows, if any. */
+  readonly vote: () => VoteRound | undefined
+  /** All links of many stores would be a tangle. Then only those of the leader are drawn, or of this store. */
+  readonly activeId?: () => number | undefined
+  readonly storeActions: (storeId: number) => readonly MenuItem[]
+  readonly linkActions: (from: number, to: number, link: { isCut: boolean; isSlow: boolean }) => readonly MenuItem[]
+  readonly card: (
+    storeId: number,
+    replica: ReplicaMoment | undefined,
+  ) => Pick<StageStore['card'], 'ordinal' | 'line'> & Partial<StageStore['card']>
+}
+
+/** Stores, links and messages as the stage draws them. */
+export function useStage(
+  scene: () => StageScene,
+  { messages, vote, activeId, storeActions, linkActions, card }: StageParts,
+) {
+  const { t } = useI18n()
+  // A stage also shows simulated clusters, while a remote cluster or none is open.
+  const nameOf = ownNodeNames.short
+  const entryWords = useEntryWords()
+  const lesson = useLessonStore()
+
+  const isRunning = (storeId: number) => isRunningIn(scene(), storeId)
+  const replicas = computed(() => scene().storeIds.flatMap((id) => scene().replicas.get(id) ?? []))
+  const leader = computed(() => leaderIn(scene()))
+  /** A log that is longer than the leader's ends with entries that will be replaced. */
+  const lastIndex = computed(
+    () =>
+      leader.value?.lastIndex ??
+      maxOf(
+        replicas.value.map((replica) => replica.lastIndex),
+        0,
+      ),
+  )
+  const voterIds = computed(
+    () => scene().voterIds ?? scene().storeIds.filter((id) => hasVote(scene().replicas.get(id))),
+  )
+
+  const chipsOf = (storeIds: readonly number[], stateOfVote: (storeId: number) => VoteChip['state']) =>
+    storeIds.map((storeId) => ({ storeId, name: nameOf(storeId), state: stateOfVote(storeId) }))
+  /** Nothing while a lesson asks for it. */
+  function needs(id: 'live.needs' | 'live.needsVotes', all = voterIds.value.length): string {
+    return lesson.isGuessing ? '' : t(id, { count: Math.floor(all / 2) + 1, all })
+  }
+
+  /** `7: ada = blue`. Logs can have entries of other terms at the same index. */
+  function entryText({ index, term }: { readonly index: number; readonly term: number }): string {
+    const all = replicas.value.flatMap(({ entries }) => entries)
+    const entry = all.find((each) => each.index === index && each.term === term && hasData(each))
+    return entry === undefined
+      ? t('live.message.entry', { index })
+      : t('live.message.row', { index, row: entryWords.label(entry) })
+  }
+
+  /** Of a store that is asked for its vote; undefined for all others. */
+  function voteLine({ storeId, lastIndex: last }: ReplicaMoment): StoreLine | undefined {
+    const round = vote()
+    if (round === undefined || storeId === round.candidate.storeId) return undefined
+    const ballot = round.ballots.get(storeId)
+    if (ballot === undefined) return { text: t('live.line.ends', { index: last }) }
+    const store = nameOf(round.candidate.storeId)
+    if (ballot.isGranted) {
+      return { mark: 'yes', text: t(round.isPreVote ? 'live.line.wouldVote' : 'live.line.votes', { store }) }
+    }
+    const isMissing = ballot.reason === 'log-behind' && last > round.candidate.lastIndex
+    const why = isMissing
+      ? t('live.line.noEntry', { index: round.candidate.lastIndex + 1 })
+      : t(`live.ballot.${ballot.reason}`)
+    return { mark: 'no', text: t('live.line.refuses', { store, why }) }
+  }
+
+  /** Describes the state of a store's log. */
+  function logLine({ lastIndex: last, savedIndex, committedIndex, appliedIndex }: ReplicaMoment): StoreLine {
+    const behind = lastIndex.value - last
+    if (behind > 0) return { text: t('live.line.behind', { count: behind }, behind) }
+    if (savedIndex < last) return { text: t('live.line.saving', { index: last }) }
+    if (appliedIndex < committedIndex) return { text: t('live.line.applying', { index: committedIndex }) }
+    return last === 0 ? { text: t('live.line.empty') } : { mark: 'disk', text: t('live.line.saved', { index: last }) }
+  }
+
+  const lineOf = (replica: ReplicaMoment) => voteLine(replica) ?? logLine(replica)
+
+  function votesOf(replica: ReplicaMoment | undefined) {
+    if (replica === undefined || !isRunning(replica.storeId) || !/candidate/.test(replica.role)) return undefined
+    const voters = scene().votersOf?.(replica.storeId) ?? voterIds.value
+    const running = voters.filter(isRunning)
+    const chips = chipsOf(running, (storeId) => {
+      // It reports its own vote a moment later.
+      if (storeId === replica.storeId) return 'yes'
+      const round = vote()
+      // It reports a new round a moment later, too. Until then, the ballots are those of the round before.
+      const isPreVote = replica.role === 'pre-candidate'
+      const isGranted =
+        round?.candidate.storeId === replica.storeId &&
+        round.isPreVote === isPreVote &&
+        round.term === (isPreVote ? replica.term + 1 : replica.term)
+          ? round.ballots.get(storeId)?.isGranted
+          : replica.votes.find((each) => each.storeId === storeId)?.granted
+      return isGranted === undefined ? 'open' : isGranted ? 'yes' : 'no'
+    })
+    return { chips, needs: needs('live.needsVotes', voters.length), all: voters.length }
+  }
+
+  const stores = computed<readonly StageStore[]>(() =>
+    scene().storeIds.map((storeId) => {
+      const replica = scene().replicas.get(storeId)
+      return {
+        storeId,
+        card: {
+          name: nameOf(storeId),
+          replica,
+          hasRaft: true,
+          state: scene().nodes.get(storeId) ?? 'running',
+          diskDelayMs: scene().slowDisks?.find(({ nodeId }) => nodeId === storeId)?.delayMs,
+          diskFault: scene().brokenDisks?.find(({ nodeId }) => nodeId === storeId)?.fault,
+          votes: votesOf(replica),
+          isTermNew: replica !== undefined && vote()?.term === replica.term,
+          actions: storeActions(storeId),
+          ...card(storeId, replica),
+        },
+      }
+    }),
+  )
+
+  function linkBetween(from: number, to: number): StageLink {
+    const isBetween = (link: { readonly from: number; readonly to: number }) =>
+      (link.from === from && link.to === to) || (link.from === to && link.to === from)
+    const { cutLinks, delayedLinks } = scene()
+    const [isCut, isSlow] = [cutLinks.some(isBetween), delayedLinks.some(isBetween)]
+    const names = { from: nameOf(from), to: nameOf(to) }
+    return {
+      from,
+      to,
+      state: isCut ? 'cut' : isSlow ? 'slow' : messages().some(isBetween) ? 'busy' : 'idle',
+      label: t(`live.link.${isCut ? 'cut' : isSlow ? 'slow' : 'sound'}`, names),
+      actions: linkActions(from, to, { isCut, isSlow }),
+    }
+  }
+
+  const links = computed<readonly StageLink[]>(() => {
+    const { storeIds } = scene()
+    const centreId = storeIds.length > MOST_STORES_WITH_ALL_LINKS ? (leader.value?.storeId ?? activeId?.()) : undefined
+    return storeIds
+      .flatMap((from, at) => storeIds.slice(at + 1).map((to) => linkBetween(from, to)))
+      .filter(({ from, to, state }) => centreId === undefined || state !== 'idle' || [from, to].includes(centreId))
+  })
+
+  return { stores, replicas, links, leader, voterIds, needs, isRunning, chipsOf, lineOf, entryText }
+}

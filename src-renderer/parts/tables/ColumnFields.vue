@@ -1,0 +1,143 @@
+<script setup lang="ts">
+import { computed, useId } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RowTable } from '../../../src-main/tools/inspection/keys/row-view'
+import type { RowColumn } from '../../../src-main/database/model/rows/row-columns'
+import { columnTypeOf } from '../../../src-main/database/model/rows/row-columns'
+import FieldFrame from '../../ui/fields/FieldFrame.vue'
+import type { CellInput, WrongColumn } from './cell-input'
+import { isKept, typeInto } from './cell-input'
+import { typeInRows, typeText } from './list-columns'
+
+/** One field for each column of a row. */
+const {
+  columns,
+  table = undefined,
+  isKeyFixed,
+  wrong = undefined,
+} = defineProps<{
+  columns: readonly RowColumn[]
+  /** Has the time zone of the fields. */
+  table?: RowTable | undefined
+  /** Another key would be another row. */
+  isKeyFixed: boolean
+  /** The column whose value was refused. */
+  wrong?: WrongColumn | undefined
+}>()
+const inputs = defineModel<readonly CellInput[]>({ required: true })
+
+const MOST_LINES = 8
+/** More do not fit in the right column. */
+const CHARACTERS_PER_LINE = 36
+const lineCountOf = (text: string) =>
+  text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / CHARACTERS_PER_LINE)), 0)
+
+const { t } = useI18n()
+const id = useId()
+
+const fields = computed(() =>
+  columns.map((column, index) => {
+    const type = columnTypeOf(column)
+    const input = inputs.value[index] ?? { text: '', isNull: true }
+    const isText = type?.kind === 'text' && !type.isList
+    return {
+      id: `${id}-${index}`,
+      label: `${column.name} · ${table ? typeInRows(column, table) : typeText(column)}`,
+      text: input.text,
+      isNull: input.isNull,
+      isText,
+      isBoolean: type?.kind === 'boolean' && !type.isList,
+      canBeNull: column.nullable,
+      isFixed: isKeyFixed && column.keyPosition !== undefined,
+      lineCount: Math.min(MOST_LINES, lineCountOf(input.text)),
+      placeholder: column.nullable && input.isNull ? 'NULL' : undefined,
+      hint: input.filled?.isHidden === true && isKept(input) ? t('data.form.longText') : undefined,
+      error: index === wrong?.column ? wrong.reason : undefined,
+    }
+  }),
+)
+
+function change(index: number, text: string, isNull: boolean): void {
+  inputs.value = inputs.value.map((each, at) => (at === index ? typeInto(each, text, isNull) : each))
+}
+
+const type = (index: number, event: Event) => {
+  const { value } = event.target as HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement
+  const { isText = false, canBeNull = false } = fields.value[index] ?? {}
+  change(index, value, canBeNull && !isText && value === '')
+}
+</script>
+
+<template>
+  <div v-for="(field, index) in fields" :key="field.id" class="column-field relative">
+    <FieldFrame :control-id="field.id" :label="field.label" :error="field.error" :hint="field.hint">
+      <select
+        v-if="field.isBoolean"
+        :id="field.id"
+        class="control mono"
+        :value="field.text"
+        :disabled="field.isFixed"
+        :aria-invalid="field.error ? true : undefined"
+        :aria-describedby="field.error ? `${field.id}-note` : undefined"
+        @change="type(index, $event)"
+      >
+        <option value="">{{ field.canBeNull ? 'NULL' : '' }}</option>
+        <option value="true">true</option>
+        <option value="false">false</option>
+      </select>
+      <component
+        :is="field.isText ? 'textarea' : 'input'"
+        v-else
+        :id="field.id"
+        class="control mono"
+        :rows="field.isText ? field.lineCount : undefined"
+        :type="field.isText ? undefined : 'text'"
+        spellcheck="false"
+        autocomplete="off"
+        :value="field.text"
+        :placeholder="field.placeholder"
+        :disabled="field.isFixed"
+        :aria-invalid="field.error ? true : undefined"
+        :aria-describedby="field.error || field.hint ? `${field.id}-note` : undefined"
+        @input="type(index, $event)"
+      />
+    </FieldFrame>
+    <button
+      v-if="field.isText && field.canBeNull && !field.isFixed"
+      class="quiet"
+      type="button"
+      :aria-pressed="field.isNull"
+      :aria-label="t('data.form.setNull', { column: field.label })"
+      @click="change(index, '', !field.isNull)"
+    >
+      NULL
+    </button>
+  </div>
+</template>
+
+<style scoped>
+textarea.control {
+  height: auto;
+  min-height: 28px;
+  padding: 3px var(--space-2);
+  line-height: 20px;
+  resize: vertical;
+}
+
+/* In the line of the label. */
+button {
+  position: absolute;
+  top: -2px;
+  right: 0;
+  height: 24px;
+  padding: 0 6px;
+  border-radius: var(--radius-small);
+  font: 500 max(11px, var(--text-least)) / 1 var(--font-mono);
+}
+
+button:hover,
+[aria-pressed='true'] {
+  background: var(--color-hover);
+  color: var(--color-text);
+}
+</style>

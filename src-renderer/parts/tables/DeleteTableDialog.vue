@@ -1,0 +1,129 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { DropPreview, TableNode } from '../../../src-main/tools/inspection/tables/table-answers'
+import { toApiError } from '../../services/connection/api-client'
+import { LatestRequest } from '../../services/connection/latest-request'
+import { useReportedFigures } from '../../services/reported-figures'
+import { useSessionStore } from '../../services/stores/session-store'
+import { useStepRequests } from '../requests/step-request'
+import { useTablesStore } from '../../services/stores/tables-store'
+import ActionButton from '../../ui/ActionButton.vue'
+import type { Definition } from '../../ui/values/definition'
+import DefinitionTable from '../../ui/values/DefinitionTable.vue'
+import ErrorCard from '../notices/ErrorCard.vue'
+import { formatCount } from '../../ui/format'
+import LoadingNote from '../../ui/LoadingNote.vue'
+import ModalDialog from '../../ui/overlays/ModalDialog.vue'
+import TextField from '../../ui/fields/TextField.vue'
+
+/** Asks for the table's name if keys would be deleted. */
+const { table } = defineProps<{ table: TableNode }>()
+const open = defineModel<boolean>('open', { required: true })
+const emit = defineEmits<{ deleted: [] }>()
+
+const { t, locale } = useI18n()
+const router = useRouter()
+const session = useSessionStore()
+const stepping = useStepRequests()
+const tables = useTablesStore()
+const reported = useReportedFigures()
+const preview = shallowRef<DropPreview>()
+const typed = ref('')
+const isDropping = ref(false)
+const latestRequest = new LatestRequest()
+const { error } = latestRequest
+
+const definitions = computed<Definition[]>(() => {
+  const known = preview.value
+  if (known === undefined) return []
+  return [
+    { term: t('data.deleteTable.regions'), value: formatCount(known.regionIds.length, locale.value) },
+    {
+      term: t('data.deleteTable.keys'),
+      value: reported.keys(known),
+    },
+    {
+      term: t('data.deleteTable.bytes'),
+      value: reported.bytes(known.sizeBytes),
+    },
+  ]
+})
+/** Also true if the number of keys is unknown. */
+const holdsKeys = computed(() => preview.value !== undefined && preview.value.keyCount !== 0)
+const isConfirmed = computed(() => preview.value !== undefined && (!holdsKeys.value || typed.value === table.name))
+
+// The field appears only with the preview, after the dialog has placed the focus.
+watch(useTemplateRef<{ focus: () => void }>('nameField'), (field) => field?.focus(), { flush: 'post' })
+
+async function look(): Promise<void> {
+  latestRequest.forget()
+  preview.value = undefined
+  typed.value = ''
+  await latestRequest.load(tables.dropPreview(table.tableId), (answer) => (preview.value = answer))
+}
+watch(open, (isOpen) => (isOpen ? void look() : latestRequest.forget()), { immediate: true })
+
+async function ifConfirmed(work: () => Promise<void>): Promise<void> {
+  if (!isConfirmed.value || isDropping.value) return
+  isDropping.value = true
+  error.value = undefined
+  try {
+    await work()
+  } catch (thrown) {
+    error.value = toApiError(thrown)
+  } finally {
+    isDropping.value = false
+  }
+}
+
+const drop = () =>
+  ifConfirmed(async () => {
+    await tables.drop(table.tableId)
+    open.value = false
+    emit('deleted')
+  })
+
+const dropInSteps = () =>
+  ifConfirmed(async () => {
+    const trace = await stepping.dropTable(table.tableId)
+    open.value = false
+    await router.push({ name: 'live', query: { trace } })
+  })
+</script>
+
+<template>
+  <ModalDialog v-model:open="open" :title="t('data.deleteTable.title', { table: table.name })">
+    <div class="drop stack gap-3">
+      <template v-if="preview">
+        <p>{{ t('data.deleteTable.lead', { table: `${table.schema}.${table.name}` }) }}</p>
+        <DefinitionTable :definitions />
+        <TextField
+          v-if="holdsKeys"
+          ref="nameField"
+          v-model="typed"
+          :label="t('data.deleteTable.typeName', { table: table.name })"
+          mono
+          @keydown.enter="drop"
+        />
+      </template>
+      <LoadingNote v-else-if="!error" :text="t('data.deleteTable.looking')" />
+      <ErrorCard v-if="error" :error>
+        <ActionButton v-if="!preview" @click="look">{{ t('action.retry') }}</ActionButton>
+      </ErrorCard>
+    </div>
+    <template #footer>
+      <ActionButton @click="open = false">{{ t('action.cancel') }}</ActionButton>
+      <ActionButton
+        v-if="session.view?.capabilities.control"
+        :disabled="!isConfirmed || isDropping"
+        @click="dropInSteps"
+        >{{ t('data.deleteTable.inSteps') }}</ActionButton
+      >
+      <ActionButton danger :disabled="!isConfirmed || isDropping" @click="drop">{{
+        t('data.deleteTable.do')
+      }}</ActionButton>
+    </template>
+  </ModalDialog>
+</template>

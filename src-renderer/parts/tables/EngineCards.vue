@@ -1,0 +1,44 @@
+<script setup lang="ts">
+import { HardDrive, Layers, MemoryStick } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useSessionStore } from '../../services/stores/session-store'
+import type { TableForm } from '../requests/table-draft-store'
+import { engineOfForm } from '../requests/table-draft-store'
+import ChoiceCards from '../../ui/fields/ChoiceCards.vue'
+
+/** Offers the engines that the cluster serves, and says what each keeps when a store fails. */
+const { raftReplicas } = defineProps<{ raftReplicas: number }>()
+const form = defineModel<TableForm>({ required: true })
+
+const icons = { raft: Layers, rocks: HardDrive, memory: MemoryStick }
+
+const { t } = useI18n()
+const session = useSessionStore()
+const engine = computed({ get: () => engineOfForm(form.value), set: (next) => (form.value.engine = next) })
+const choices = computed(() =>
+  session.engines.map((value) => {
+    const code = t(`newTable.engine.${value}`)
+    if (value === 'raft') {
+      const mayFail = Math.floor((raftReplicas - 1) / 2)
+      const name = t('newTable.engineName.raft', { count: raftReplicas }, raftReplicas)
+      const text = t(`newTable.engineHint.${mayFail === 0 ? 'raftWithoutSpare' : 'raft'}`, { count: mayFail }, mayFail)
+      return { value, icon: icons[value], code, name, text }
+    }
+    // A cluster without a disk has nothing from which RocksEngine could restore the rows.
+    const words = value === 'rocks' && session.view?.engine === 'memory' ? 'rocksInMemory' : value
+    return {
+      value,
+      icon: icons[value],
+      code,
+      name: t(`newTable.engineName.${words}`),
+      text: t(`newTable.engineHint.${words}`),
+      disabledReason: form.value.kind === 'vectors' ? t('newTable.engineHint.noVectors') : undefined,
+    }
+  }),
+)
+</script>
+
+<template>
+  <ChoiceCards v-model="engine" class="engines" :label="t('newTable.form.engine')" :choices hides-label />
+</template>

@@ -1,0 +1,138 @@
+<script setup lang="ts">
+import { computed, nextTick, ref, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { KeySegment } from '../../../src-main/tools/inspection/keys/key-line'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import StoreBadge from '../nodes/StoreBadge.vue'
+import { storeHue } from '../../ui/store-hue'
+import type { Regions } from './use-regions'
+
+/** The regions in key order, tinted by leader. If there are many, one box shows several. */
+const { regions, selectedId } = defineProps<{
+  regions: Regions
+  selectedId: number | undefined
+}>()
+const emit = defineEmits<{ select: [regionId: number] }>()
+
+const MOST_BOXES = 100
+/** More would be too narrow for text. */
+const MOST_LABELLED = 8
+
+const { t } = useI18n()
+const overview = useOverviewStore()
+const bar = useTemplateRef<HTMLElement>('bar')
+/** The box with the keyboard focus. */
+const active = ref(0)
+
+const boxes = computed(() => {
+  const all = regions.segments.value
+  const size = Math.ceil(all.length / MOST_BOXES)
+  return Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.slice(at * size, (at + 1) * size))
+})
+const isLabelled = computed(() => boxes.value.length <= MOST_LABELLED)
+const isSelected = (box: readonly KeySegment[]) => box.some(({ regionId }) => regionId === selectedId)
+const leaderOf = ([first]: readonly KeySegment[]) => first?.leaderStoreId
+
+function styleOf(box: readonly KeySegment[]) {
+  const leader = leaderOf(box)
+  if (leader === undefined || box.length > 1) return undefined
+  const { fill, line } = storeHue(overview.storesById.get(leader)?.ordinal ?? 0)
+  return { '--fill': fill, '--edge': line }
+}
+
+function nameOf(box: readonly KeySegment[]): string {
+  const [first] = box
+  if (first === undefined) return ''
+  if (box.length > 1) return t('data.bar.several', { count: box.length, region: first.regionId })
+  const leader = first.leaderStoreId
+  const led = leader === undefined ? t('data.noLeader') : t('data.place.leads', { store: overview.storeName(leader) })
+  return `${t('data.region', { region: first.regionId })}, ${regions.keysSentence(first)}, ${led}`
+}
+
+async function move(to: number): Promise<void> {
+  active.value = Math.max(0, Math.min(boxes.value.length - 1, to))
+  await nextTick()
+  bar.value?.querySelector<HTMLElement>('[tabindex="0"]')?.focus()
+}
+</script>
+
+<template>
+  <div
+    ref="bar"
+    class="bar flex gap-1"
+    :class="{ many: !isLabelled }"
+    role="toolbar"
+    :aria-label="t('data.bar.label')"
+    @keydown.left.prevent="move(active - 1)"
+    @keydown.right.prevent="move(active + 1)"
+    @keydown.home.prevent="move(0)"
+    @keydown.end.prevent="move(boxes.length - 1)"
+  >
+    <button
+      v-for="(box, at) in boxes"
+      :key="box[0]?.regionId"
+      class="row gap-2 medium clipped nowrap shrinkable"
+      type="button"
+      :class="{ selected: isSelected(box) }"
+      :style="styleOf(box)"
+      :tabindex="at === Math.min(active, boxes.length - 1) ? 0 : -1"
+      :aria-label="isLabelled ? undefined : nameOf(box)"
+      :title="nameOf(box)"
+      @focus="active = at"
+      @click="box[0] && emit('select', box[0].regionId)"
+    >
+      <template v-if="isLabelled && box[0]">
+        <StoreBadge v-if="box[0].leaderStoreId !== undefined" :store-id="box[0].leaderStoreId" />
+        <span class="range">{{ regions.rangeText(box[0]) }}</span>
+      </template>
+    </button>
+  </div>
+</template>
+
+<style scoped>
+.bar {
+  padding: 18px 0 14px;
+}
+
+.many {
+  gap: 1px;
+}
+
+button {
+  flex: 1 1 0;
+  height: 36px;
+  padding: 0 10px;
+  border-radius: 9px;
+  background: var(--fill, var(--color-hover));
+  color: var(--color-text);
+  font-size: 12.5px;
+  container-type: inline-size;
+}
+
+.many button {
+  height: 24px;
+  padding: 0;
+  border-radius: 2px;
+}
+
+.range {
+  overflow: hidden;
+  text-overflow: ellipsis;
+}
+
+/* Only a sliver of a letter would fit. Screen readers still get the text. */
+@container (max-width: 56px) {
+  .range {
+    opacity: 0;
+  }
+}
+
+button:hover,
+.selected {
+  box-shadow: inset 0 0 0 2px var(--edge, var(--color-line-strong));
+}
+
+button:not(.selected):hover {
+  box-shadow: inset 0 0 0 1px var(--edge, var(--color-line-strong));
+}
+</style>

@@ -1,0 +1,41 @@
+import { computed, ref } from 'vue'
+import { useRouter } from 'vue-router'
+import { useApiClient } from '../../services/connection/api-client'
+import { useSessionStore } from '../../services/stores/session-store'
+import { useTablesStore } from '../../services/stores/tables-store'
+
+/** Shared by the buttons and the command. */
+const isCreating = ref(false)
+
+/** The example table `colours`. */
+export function useColourExample() {
+  const client = useApiClient()
+  const tables = useTablesStore()
+  const router = useRouter()
+  const session = useSessionStore()
+
+  /** Whether the list of tables offers it. A remote cluster should not get a table by a stray click. */
+  const isSuggested = computed(
+    () =>
+      session.view?.capabilities.write === true &&
+      !session.remote &&
+      tables.tables.length > 0 &&
+      tables.tables.every(({ vectorIndex }) => vectorIndex === undefined),
+  )
+
+  /** Creates it unless it exists, and opens its search, unless the user has gone elsewhere meanwhile. @throws API errors */
+  async function open(): Promise<void> {
+    if (isCreating.value) return
+    isCreating.value = true
+    const screen = router.currentRoute.value.name
+    try {
+      const tableId = await client.vectors.createColours.mutate()
+      await tables.load()
+      if (router.currentRoute.value.name === screen) await router.push(`/data/${tableId}?view=search`)
+    } finally {
+      isCreating.value = false
+    }
+  }
+
+  return { isCreating: computed(() => isCreating.value), isSuggested, open }
+}

@@ -1,0 +1,29 @@
+import type { ComposerTranslation } from 'vue-i18n'
+import type { Messages } from '../../../src-main/words/messages'
+import type { FormProblem } from '../requests/table-draft-store'
+
+type Translate = ComposerTranslation<{ en: Messages }>
+
+/** Undefined if the field is valid. */
+export type ProblemOf = (path: string) => string | undefined
+
+/** Paths are `name`, `columns.0.name`, `partitions.boundaries.1`. */
+export function problemsByPath(t: Translate, problems: readonly FormProblem[]): ProblemOf {
+  const sentences = new Map<string, string[]>()
+  for (const { path, code, parameters } of problems) {
+    const sentence = t(`newTable.problem.${code}`, parameters)
+    sentences.set(path, [...(sentences.get(path) ?? []), sentence])
+  }
+  return (path) => sentences.get(path)?.join(' ')
+}
+
+/** Errors of fields that are not on screen. */
+export function otherProblems(
+  t: Translate,
+  problems: readonly FormProblem[],
+  shown: (path: string) => boolean,
+): string[] {
+  return problems
+    .filter(({ path }) => !shown(path))
+    .map(({ code, parameters }) => t(`newTable.problem.${code}`, parameters))
+}

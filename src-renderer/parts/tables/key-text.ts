@@ -1,0 +1,25 @@
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
+import { LONGEST_KEY } from '../../../src-main/database/model/key-range'
+import type { KeyInput } from '../../../src-main/tools/inspection/keys/keyspace'
+import type { BytesInput } from '../../ui/fields/typed-bytes'
+import { bytesOfInput, problemOfForm, typedOfInput } from '../../ui/fields/typed-bytes'
+
+/** Namespace and partition id. */
+const TABLE_PREFIX = 9
+
+export type KeyProblem = 'empty' | 'notHex' | 'notText' | 'tooLong'
+
+export type ParsedKey =
+  | { readonly input: KeyInput; readonly problem?: undefined }
+  | { readonly problem: KeyProblem; readonly input?: undefined }
+
+/** @param tableId undefined for a whole key of the store */
+export function parseKey(typed: BytesInput, tableId: number | undefined): ParsedKey {
+  const bytes = bytesOfInput(typed)
+  if (bytes === undefined) return { problem: problemOfForm(typed.form) }
+  if (bytes.length === 0) return { problem: 'empty' }
+  const prefix = tableId === undefined ? 0 : TABLE_PREFIX
+  if (bytes.length + prefix > LONGEST_KEY) return { problem: 'tooLong' }
+  if (tableId === undefined) return { input: { kind: 'raw', hex: bytesToHex(bytes) } }
+  return { input: { kind: 'table', tableId, text: typedOfInput(typed) } }
+}

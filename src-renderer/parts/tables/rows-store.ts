@@ -1,0 +1,268 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef, watch } from 'vue'
+import { Budget, MEBIBYTE } from '../../../src-main/base/budget'
+import { lowerBound } from '../../../src-main/base/collections'
+import { rangeContains } from '../../../src-main/database/model/key-range'
+import type { KeyBounds } from '../../../src-main/database/model/key-range'
+import { compareBytes, noBytes } from '../../../src-main/base/bytes/bytes'
+import type { RequestTimes } from '../../../src-main/database/tracing/common/request-times'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { PairView } from '../../../src-main/tools/inspection/keys/pair-page'
+import type { RowTable } from '../../../src-main/tools/inspection/keys/row-view'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { useDataTimesStore } from './data-times-store'
+import { useKeyLineStore } from './key-line-store'
+import { LatestRequest } from '../../services/connection/latest-request'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useSessionStore } from '../../services/stores/session-store'
+
+export const ROWS_A_PAGE = 100
+const MOST_PER_REQUEST = 1000
+/** A remote cluster can have thousands of empty regions. The list reads on while unread ones are in view. */
+const MOST_REMOTE_REGIONS = 8
+/** Of the whole list, which grows while the user scrolls. */
+const LIST_LIMITS = { bytes: 256 * MEBIBYTE, entries: 200_000 }
+
+export interface RegionRange {
+  readonly regionId: number
+  readonly range: KeyBounds
+}
+
+/** The listed rows of one region. */
+export interface RegionRows extends RegionRange {
+  /** In key order. */
+  readonly rows: readonly PairView[]
+  /** Where the unread rows begin; undefined if all are read. */
+  readonly next: Uint8Array | undefined
+  /** Why the unread rows cannot be read. */
+  readonly error: SerializedSandboxError | undefined
+}
+
+interface Scans {
+  readonly times: RequestTimes[]
+  readonly errors: SerializedSandboxError[]
+}
+
+/** A list of rows, grouped by region, that is read page by page. Regions whose leader does not answer are not read. */
+export const useRowsStore = defineStore('rows', () => {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const line = useKeyLineStore()
+  const overview = useOverviewStore()
+  const timed = useDataTimesStore()
+  /** In key order. */
+  const regions = shallowRef<readonly RegionRows[]>([])
+  /** Those with columns of which rows were read, by id. */
+  const tables = shallowRef<ReadonlyMap<number, RowTable>>(new Map())
+  const isLoading = ref(false)
+  const latestRequest = new LatestRequest()
+  /** Writes while a page is read. */
+  let changes = 0
+
+  /** Whether the region has a leader, and it answers. */
+  function canRead(regionId: number): boolean {
+    const leaderStoreId = line.segmentsById.get(regionId)?.leaderStoreId
+    return leaderStoreId !== undefined && overview.storesById.get(leaderStoreId)?.answers !== false
+  }
+
+  /**
+   * Keeps the old list until the new one is read, with as many rows, and the old rows of regions that cannot be read.
+   *
+   * @param wanted in key order, not overlapping
+   */
+  function open(wanted: readonly RegionRange[]): Promise<void> {
+    const listed = regions.value.reduce((sum, { rows }) => sum + rows.length, 0)
+    const unread = () =>
+      wanted.map((region): RegionRows => {
+        const old = canRead(region.regionId) ? undefined : regions.value.find((each) => isSameRange(each, region))
+        return old ?? { ...region, rows: [], next: region.range.start ?? noBytes, error: undefined }
+      })
+    return read(unread, 0, Math.max(ROWS_A_PAGE, listed))
+  }
+
+  /** Reads the next page. @param place the index of the region where it begins */
+  function readMore(place: number): Promise<void> {
+    return read(() => regions.value, place, ROWS_A_PAGE)
+  }
+
+  async function read(before: () => readonly RegionRows[], place: number, most: number): Promise<void> {
+    const isLatest = latestRequest.ask()
+    isLoading.value = true
+    let found: readonly RegionRows[]
+    let changesBefore: number
+    const scans: Scans = { times: [], errors: [] }
+    do {
+      changesBefore = changes
+      found = await readRows(before(), place, most, scans)
+    } while (isLatest() && changesBefore !== changes)
+    if (!isLatest()) return
+    regions.value = found
+    // Regions that are not adjacent need a scan each. The slowest one explains most of the wait.
+    const [slowest] = scans.times.sort((one, other) => other.totalMs - one.totalMs)
+    if (slowest !== undefined) timed.note('list', slowest)
+    timed.noteError('list', scans.errors[0])
+    isLoading.value = false
+  }
+
+  /** @param scans gets the outcome of each scan */
+  async function readRows(
+    before: readonly RegionRows[],
+    place: number,
+    most: number,
+    scans: Scans,
+  ): Promise<readonly RegionRows[]> {
+    const found = [...before]
+    let missing = most
+    let at = place
+    let regionsLeft = session.remote === undefined ? Infinity : MOST_REMOTE_REGIONS
+    /** After an error, to find the region that has it. */
+    let isSingly = false
+    while (at < found.length && missing > 0 && regionsLeft > 0) {
+      const first = found[at]
+      const isSkipped = first?.error !== undefined && at !== place
+      if (first?.next === undefined || isSkipped || !canRead(first.regionId)) {
+        at += 1
+        continue
+      }
+      const last = isSingly ? at : Math.min(endOfRun(found, at), at + regionsLeft - 1)
+      const regionCount = last - at + 1
+      try {
+        checkSize(found)
+        const page = await client.keyspace.page.query({
+          from: first.next,
+          rangeStart: first.range.start ?? noBytes,
+          rangeEnd: found[last]?.range.end ?? noBytes,
+          limit: Math.min(missing, MOST_PER_REQUEST),
+        })
+        addTables(page.tables)
+        scans.times.push(page.times)
+        missing -= page.pairs.length
+        at = addPage(found, at, last, page)
+        regionsLeft -= regionCount
+      } catch (thrown) {
+        if (last === at) {
+          const error = toApiError(thrown)
+          scans.errors.push(error)
+          found[at] = { ...first, error }
+          at += 1
+          regionsLeft -= 1
+        } else isSingly = true
+      }
+    }
+    return found
+  }
+
+  function addTables(found: readonly RowTable[]): void {
+    if (found.length === 0) return
+    tables.value = new Map([...tables.value, ...found.map((table) => [table.tableId, table] as const)])
+  }
+
+  /** Adjacent unread regions need only one scan. */
+  function endOfRun(found: readonly RegionRows[], first: number): number {
+    let last = first
+    for (;;) {
+      const end = found[last]?.range.end
+      const after = found[last + 1]
+      const isAdjacent = end !== undefined && after?.range.start !== undefined && isSame(end, after.range.start)
+      const isUnread = after?.next !== undefined && after.rows.length === 0 && after.error === undefined
+      if (!isAdjacent || !isUnread || !canRead(after.regionId)) return last
+      last += 1
+    }
+  }
+
+  /** Inserts a written row, unless it is outside of the part that was read. */
+  function receive(row: PairView): void {
+    change(row.key.bytes, (rows, index, isThere) => rows.toSpliced(index, isThere ? 1 : 0, row))
+  }
+
+  function remove(key: Uint8Array): void {
+    change(key, (rows, index, isThere) => (isThere ? rows.toSpliced(index, 1) : rows))
+  }
+
+  function change(
+    key: Uint8Array,
+    changed: (rows: readonly PairView[], index: number, isThere: boolean) => readonly PairView[],
+  ): void {
+    changes += 1
+    const place = placeOf(key)
+    if (place === undefined) return
+    regions.value = regions.value.map((region) =>
+      region === place.region
+        ? { ...region, rows: changed(region.rows, place.index, place.row !== undefined) }
+        : region,
+    )
+  }
+
+  /** Undefined if the row is not in the list. */
+  function find(key: Uint8Array): PairView | undefined {
+    return placeOf(key)?.row
+  }
+
+  /** Undefined outside of the part that was read. */
+  function placeOf(key: Uint8Array) {
+    const region = regions.value.find(({ range }) => rangeContains(range, key))
+    if (region === undefined || (region.next !== undefined && compareBytes(key, region.next) >= 0)) return undefined
+    const index = lowerBound(region.rows, (row) => compareBytes(row.key.bytes, key) < 0)
+    const row = region.rows[index]
+    return { region, index, row: row !== undefined && isSame(row.key.bytes, key) ? row : undefined }
+  }
+
+  function clear(): void {
+    latestRequest.forget()
+    timed.clear()
+    regions.value = []
+    isLoading.value = false
+  }
+
+  watch(
+    () => session.generation,
+    () => {
+      clear()
+      tables.value = new Map()
+    },
+    { flush: 'sync' },
+  )
+  return { regions, tables, isLoading, open, readMore, canRead, find, addTables, receive, remove, clear }
+})
+
+/** @throws SandboxError CLIENT_TOO_LARGE if no more rows may be added */
+function checkSize(regions: readonly RegionRows[]): void {
+  const budget = new Budget('rows', LIST_LIMITS)
+  for (const { rows } of regions)
+    for (const { key, value, valueBytes, row } of rows) {
+      // The cells of a row are shortened, like the page that had them.
+      budget.take(key.bytes.length + (row === undefined ? value.length : Math.min(valueBytes, MEBIBYTE)))
+    }
+}
+
+const isSame = (one: Uint8Array, other: Uint8Array) => compareBytes(one, other) === 0
+
+const isSameRange = (one: RegionRange, other: RegionRange) =>
+  one.regionId === other.regionId &&
+  isSame(one.range.start ?? noBytes, other.range.start ?? noBytes) &&
+  isSame(one.range.end ?? noBytes, other.range.end ?? noBytes)
+
+/** Distributes a page over its regions. @returns the place of the first region that is not read completely */
+function addPage(
+  found: RegionRows[],
+  first: number,
+  last: number,
+  { pairs, nextKey }: { readonly pairs: readonly PairView[]; readonly nextKey: Uint8Array | undefined },
+): number {
+  let used = 0
+  for (let at = first; at <= last; at += 1) {
+    const region = found[at]
+    if (region === undefined) break
+    const from = used
+    while (used < pairs.length && rangeContains(region.range, pairs[used]?.key.bytes ?? noBytes)) used += 1
+    const isPartial = nextKey !== undefined && rangeContains({ end: region.range.end }, nextKey)
+    found[at] = {
+      ...region,
+      rows: [...region.rows, ...pairs.slice(from, used)],
+      next: isPartial ? nextKey : undefined,
+      error: undefined,
+    }
+    if (isPartial) return at
+  }
+  return last + 1
+}

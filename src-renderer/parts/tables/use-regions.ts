@@ -1,0 +1,63 @@
+import type { ComputedRef } from 'vue'
+import { computed } from 'vue'
+import type { KeySegment } from '../../../src-main/tools/inspection/keys/key-line'
+import type { TableDetail } from '../../../src-main/tools/inspection/tables/table-answers'
+import { useKeyLineStore } from './key-line-store'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { regionEndText, useRegionKeysText } from '../regions/region-keys-text'
+import { useTablesStore } from '../../services/stores/tables-store'
+import { tableIdOf } from './key-ranges'
+
+/** The regions of a table, with their names for the user. */
+export interface Regions {
+  /** In key order. */
+  readonly segments: ComputedRef<readonly KeySegment[]>
+  /** Undefined until it is known. In a large cluster, `segments` can have fewer. */
+  readonly regionCount: ComputedRef<number | undefined>
+  readonly detail: ComputedRef<TableDetail | undefined>
+  /** Such as `g to m`. */
+  readonly rangeText: (segment: KeySegment) => string
+  /** Such as `keys from g to m`. */
+  readonly keysSentence: (segment: KeySegment) => string
+  /** The leader's store, if it cannot be reached. */
+  readonly silentStoreOf: (segment: KeySegment) => number | undefined
+  /** Also finds regions of other tables. */
+  readonly segmentOf: (regionId: number) => KeySegment | undefined
+}
+
+/** @param tableId undefined for all regions */
+export function useRegions(tableId: () => number | undefined): Regions {
+  const keysText = useRegionKeysText()
+  const line = useKeyLineStore()
+  const overview = useOverviewStore()
+  const tables = useTablesStore()
+  const segments = computed(() => {
+    const id = tableId()
+    return id === undefined ? line.segments : line.segments.filter((segment) => tableIdOf(segment) === id)
+  })
+  const regionCount = computed(() => {
+    if (line.isWhole) return line.line && segments.value.length
+    return line.line?.tableId === tableId() ? line.line?.regionCount : undefined
+  })
+  const detail = computed(() => {
+    const known = tables.detail
+    return known !== undefined && known.table.tableId === tableId() ? known : undefined
+  })
+
+  /** Outside of a table, keys have the name of their table. */
+  const keysOf = (segment: KeySegment) =>
+    tableId() === undefined || segment.keys === undefined
+      ? { from: regionEndText(segment, 'from'), to: regionEndText(segment, 'to') }
+      : segment.keys
+  /** `g to m` */
+  const rangeText = (segment: KeySegment) => keysText(keysOf(segment), 'short')
+  /** `keys from g to m` */
+  const keysSentence = (segment: KeySegment) => keysText(keysOf(segment), 'sentence')
+
+  /** The leader's store, if it cannot be reached. */
+  const silentStoreOf = ({ leaderStoreId = 0 }: KeySegment) =>
+    overview.storesById.get(leaderStoreId)?.answers === false ? leaderStoreId : undefined
+  const segmentOf = (regionId: number) => line.segmentsById.get(regionId)
+
+  return { segments, regionCount, detail, rangeText, keysSentence, silentStoreOf, segmentOf }
+}

@@ -1,0 +1,21 @@
+import { computed } from 'vue'
+import { roleOfStore } from '../../../src-main/database/model/store'
+import { MAX_REPLICAS } from '../../../src-main/database/model/rows/table-description'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import type { TableForm } from '../requests/table-draft-store'
+import { engineOfForm } from '../requests/table-draft-store'
+
+/** Returns the replicas of each region of a new table: `usual` and `ofRaft` with Raft, and `planned` with the chosen engine. */
+export function useReplicaCounts(form: TableForm) {
+  const overview = useOverviewStore()
+  const usual = computed(() => {
+    const stores = overview.overview?.stores.filter((store) => roleOfStore(store) === 'store')
+    return Math.min(3, stores?.length ?? 3)
+  })
+  const ofRaft = computed(() => {
+    const { replicas = 0 } = form
+    return replicas >= 1 && replicas <= MAX_REPLICAS ? replicas : usual.value
+  })
+  const planned = computed(() => (engineOfForm(form) === 'raft' ? ofRaft.value : 1))
+  return { usual, ofRaft, planned }
+}

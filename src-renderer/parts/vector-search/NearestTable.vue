@@ -1,0 +1,78 @@
+<script setup lang="ts">
+import type { NamedResult } from '../../../src-main/database/model/watched-search'
+import type { WatchWords } from './watch-words'
+
+/** Vectors with their distances, under a heading. */
+const { marked = [], missed = [] } = defineProps<{
+  title: string
+  vectors: readonly NamedResult[]
+  words: WatchWords
+  /** Ids in bold. */
+  marked?: readonly string[]
+  missed?: readonly string[]
+}>()
+</script>
+
+<template>
+  <table v-if="vectors.length > 0" class="full-width numbers copyable">
+    <caption class="heavy">
+      {{ title }}
+    </caption>
+    <thead>
+      <tr>
+        <th><span class="unseen">{{ words.say('nameColumn') }}</span></th>
+        <th><span class="unit small quiet nowrap">{{ words.say('distanceColumn') }}</span></th>
+      </tr>
+    </thead>
+    <tbody>
+      <tr v-for="vector in vectors" :key="vector.id">
+        <td class="row gap-2 breaks" :class="{ bold: marked.includes(vector.id) }">
+          <i v-if="words.colour(vector.id)" class="rigid" :style="{ background: words.colour(vector.id) }" />
+          {{ words.nameOf(vector) }}
+          <span v-if="missed.includes(vector.id)" class="alarm bold rigid">{{ words.say('missedMark') }}</span>
+        </td>
+        <td class="quiet nowrap">{{ words.number(vector.distance) }}</td>
+      </tr>
+    </tbody>
+  </table>
+</template>
+
+<style scoped>
+table {
+  position: relative;
+}
+
+caption {
+  padding: 0 60px 8px 0;
+  font-size: var(--text-large);
+  text-align: start;
+}
+
+th {
+  padding: 0;
+  font-weight: 400;
+}
+
+/* Beside the caption. */
+.unit {
+  position: absolute;
+  top: 2px;
+  right: 0;
+}
+
+td {
+  padding: 3px 0;
+}
+
+td:last-child {
+  padding-left: 12px;
+  text-align: end;
+}
+
+i {
+  width: 14px;
+  height: 14px;
+  border-radius: var(--radius-small);
+  box-shadow: inset 0 0 0 1px color-mix(in srgb, var(--color-text) 20%, transparent);
+}
+</style>

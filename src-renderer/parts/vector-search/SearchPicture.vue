@@ -1,0 +1,315 @@
+<script setup lang="ts">
+import { useElementSize } from '@vueuse/core'
+import { computed, useId, useTemplateRef } from 'vue'
+import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
+import { labelBoxOf, placeLabels } from './label-places'
+import type { PicturePoint } from './search-layout'
+import { layOutSearch, pixelsBetween } from './search-layout'
+import type { SearchMoment } from './search-moments'
+import type { DotRole } from './search-scene'
+import { sceneOfSearch } from './search-scene'
+import SearchLegend from './SearchLegend.vue'
+import type { WatchWords } from './watch-words'
+
+/** One step of a search: the query in the centre, and each vector at its distance. It fills the room that it is given. */
+const { search, moments, at, words } = defineProps<{
+  search: RecordedSearch
+  moments: readonly SearchMoment[]
+  /** -1 shows the vectors before the search. */
+  at: number
+  words: WatchWords
+}>()
+
+const RADII: Readonly<Record<DotRole | 'query', number>> = {
+  below: 1.5,
+  pale: 3,
+  compared: 6,
+  way: 7,
+  new: 7,
+  current: 9,
+  found: 9,
+  missed: 9,
+  query: 13,
+}
+const LONGEST_LABEL = 24
+
+const head = useId()
+const measured = useElementSize(useTemplateRef<HTMLElement>('plot'))
+const width = computed(() => measured.width.value || 640)
+const height = computed(() => measured.height.value || 420)
+const isSmall = computed(() => Math.min(width.value, height.value) < 380)
+const radiusOf = (role: DotRole | 'query') => RADII[role] * (isSmall.value ? 0.75 : 1)
+
+const layout = computed(() => layOutSearch(search, width.value, height.value))
+const scene = computed(() => sceneOfSearch(search, moments, at))
+const dots = computed(() => {
+  const all = Array.from(layout.value.dots, ([id, { x, y }]) => {
+    const role = scene.value.roles.get(id) ?? 'pale'
+    // The row that is searched for is the query, so its links lead to the centre.
+    if (words.isQuery(id)) return { id, ...layout.value.centre, role, radius: radiusOf('query') }
+    return { id, x, y, role, radius: radiusOf(role) }
+  })
+  // Larger ones are drawn later, on top.
+  return new Map(all.sort((a, b) => a.radius - b.radius).map((dot) => [dot.id, dot]))
+})
+
+const otherDots = computed(() => [...dots.value.values()].filter(({ id }) => !words.isQuery(id)))
+
+/** From the edge of one dot to the edge of the other; nothing if they touch. */
+function lineOf<Link extends { from: string; to: string }>(link: Link) {
+  const [from, to] = [dots.value.get(link.from), dots.value.get(link.to)]
+  if (from === undefined || to === undefined) return []
+  const length = pixelsBetween(from, to)
+  if (length < from.radius + to.radius + 10) return []
+  const along = (pixels: number): PicturePoint => ({
+    x: from.x + ((to.x - from.x) * pixels) / length,
+    y: from.y + ((to.y - from.y) * pixels) / length,
+  })
+  const ends = [along(from.radius + 2), along(length - to.radius - 4)] as const
+  return [{ ...link, ends, path: `M${ends.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}` }]
+}
+const arrows = computed(() => scene.value.arrows.flatMap(lineOf))
+const probes = computed(() => scene.value.probes.flatMap(lineOf))
+
+const rings = computed(() =>
+  layout.value.rings.map((ring, place, all) => {
+    const distance = words.ring(ring.distance)
+    const text = place === all.length - 1 && !isSmall.value ? words.say('outerRing', { distance }) : distance
+    return { ...ring, text, box: labelBoxOf(text, ring.label) }
+  }),
+)
+const labels = computed(() => {
+  const query = { ...layout.value.centre, id: '', role: 'query' as const, radius: radiusOf('query') }
+  const short = (name: string) => (name.length > LONGEST_LABEL ? `${name.slice(0, LONGEST_LABEL - 1)}…` : name)
+  const named = scene.value.named
+    .slice(0, isSmall.value ? 6 : 10)
+    .flatMap((id) => dots.value.get(id) ?? [])
+    .filter(({ id }) => !words.isQuery(id))
+  const wanted = [query, ...named].map((dot) => {
+    const name = short(dot.role === 'query' ? words.query() : words.name(dot.id))
+    const plain = dot.id === scene.value.start ? words.say('startName', { name }) : name
+    return { ...dot, radius: dot.radius + 2, text: dot.role === 'missed' ? words.say('missedName', { name }) : plain }
+  })
+  const costOf = ({ id, role }: (typeof named)[number]) =>
+    role === 'pale' || role === 'below' ? 1 : scene.value.named.includes(id) ? 40 : 9
+  return placeLabels(wanted, {
+    width: width.value,
+    height: height.value,
+    texts: rings.value.map(({ box }) => box),
+    dots: [{ ...query, cost: 80 }, ...Array.from(dots.value.values(), (dot) => ({ ...dot, cost: costOf(dot) }))],
+    lines: [
+      ...arrows.value.map(({ ends, isFaint }) => ({ ends, cost: isFaint ? 12 : 36 })),
+      ...probes.value.map(({ ends }) => ({ ends, cost: 6 })),
+    ],
+  })
+})
+
+const moment = computed(() => moments[at])
+</script>
+
+<template>
+  <figure class="canvas column small" :class="{ colours: words.isColours(), before: !moment }">
+    <SearchLegend v-if="moment" :search :moment :words />
+    <div ref="plot" class="plot relative">
+      <svg :viewBox="`0 0 ${width} ${height}`" role="img" :aria-label="words.picture(moment)">
+        <marker :id="head" viewBox="0 0 10 10" refX="8" refY="5" markerWidth="5" markerHeight="5" orient="auto">
+          <path class="head" d="M0 0L10 5L0 10z" />
+        </marker>
+        <circle
+          v-for="({ radius }, place) in rings"
+          :key="radius"
+          class="ring"
+          :class="{ cut: layout.isCut && place === 0 }"
+          :cx="layout.centre.x"
+          :cy="layout.centre.y"
+          :r="radius"
+        />
+        <path v-for="{ from, to, path } in probes" :key="`${from} ${to}`" class="probe" :d="path" />
+        <path
+          v-for="({ path, isFaint }, place) in arrows"
+          :key="place"
+          class="arrow"
+          :class="{ faint: isFaint }"
+          :d="path"
+          :marker-end="`url(#${head})`"
+        />
+        <template v-for="{ label, pointer } in labels" :key="label.id">
+          <line v-if="pointer" class="pointer" :x1="label.x" :y1="label.y" :x2="pointer.x" :y2="pointer.y" />
+        </template>
+        <g :transform="`translate(${layout.centre.x} ${layout.centre.y})`">
+          <circle class="query" :r="radiusOf('query')" />
+          <circle class="query-dot" :r="radiusOf('query') - 3.5" :style="{ fill: words.queryColour() }" />
+        </g>
+        <g v-for="{ id, x, y, role, radius } in otherDots" :key="id" :class="role" :transform="`translate(${x} ${y})`">
+          <title>{{ words.name(id) }}: {{ words.distance(id) }}</title>
+          <circle v-if="role === 'found' || role === 'missed'" class="halo" :r="radius" />
+          <circle
+            class="dot"
+            :r="role === 'found' || role === 'missed' ? radius - 2.5 : radius"
+            :style="{ fill: words.colour(id) }"
+          />
+        </g>
+        <text v-for="{ radius, label, text } in rings" :key="radius" class="ring-number" :x="label.x" :y="label.y">
+          {{ text }}
+        </text>
+        <text v-for="{ label, box } in labels" :key="label.id" :class="`of-${label.role}`" :x="box.x" :y="box.y">
+          {{ label.text }}
+        </text>
+      </svg>
+    </div>
+    <figcaption class="quiet">{{ words.say(layout.isCut ? 'captionCut' : 'caption') }}</figcaption>
+  </figure>
+</template>
+
+<style scoped>
+figure {
+  padding: 10px 0;
+}
+
+figcaption {
+  padding: 0 16px;
+  line-height: 17px;
+}
+
+.plot {
+  flex: 1;
+  min-height: 0;
+}
+
+svg {
+  position: absolute;
+  width: 100%;
+  height: 100%;
+}
+
+.ring {
+  fill: none;
+  stroke: var(--color-line-strong);
+  stroke-opacity: 0.35;
+}
+
+.cut {
+  fill: var(--color-line-strong);
+  fill-opacity: 0.14;
+  stroke-dasharray: 4 3;
+  stroke-opacity: 0.8;
+}
+
+.dot {
+  fill: var(--color-text-muted);
+  stroke: var(--color-line-strong);
+  transition: opacity var(--motion-message);
+}
+
+:is(.below, .pale, .compared) .dot {
+  fill: var(--color-line-strong);
+}
+
+.pale .dot {
+  opacity: 0.35;
+}
+
+/* The edge keeps almost white dots visible. */
+.colours .pale .dot {
+  opacity: 1;
+  fill-opacity: 0.35;
+  stroke-opacity: 0.4;
+}
+
+.before.colours .dot {
+  fill-opacity: 1;
+}
+
+.below .dot {
+  opacity: 0.4;
+}
+
+:is(.way, .current) .dot {
+  stroke: var(--color-text);
+  stroke-width: 2;
+}
+
+.query,
+.halo {
+  fill: var(--color-canvas);
+  stroke: var(--color-done-by-person);
+  stroke-width: 2;
+}
+
+.query-dot {
+  fill: var(--color-done-by-person);
+}
+
+.missed .halo {
+  stroke: var(--color-alarm);
+  stroke-dasharray: 4 2.5;
+}
+
+.probe,
+.arrow {
+  fill: none;
+  animation: appear var(--motion-message);
+}
+
+.probe {
+  stroke: var(--color-done-by-person);
+  stroke-width: 1.4;
+  stroke-dasharray: 2 4;
+  stroke-linecap: round;
+}
+
+.arrow {
+  stroke: var(--color-text);
+  stroke-width: 1.8;
+}
+
+.faint {
+  opacity: 0.5;
+  stroke-width: 1.3;
+}
+
+.head {
+  fill: var(--color-text);
+}
+
+.pointer {
+  stroke: var(--color-line-strong);
+}
+
+text {
+  fill: var(--color-text-muted);
+  stroke: var(--color-canvas);
+  stroke-width: 4;
+  stroke-linejoin: round;
+  paint-order: stroke;
+  text-anchor: middle;
+  dominant-baseline: central;
+  pointer-events: none;
+}
+
+.ring-number {
+  font-size: max(11px, var(--text-least));
+}
+
+.of-current,
+.of-found,
+.of-query,
+.of-missed {
+  fill: var(--color-text);
+  font-weight: 600;
+}
+
+.of-query {
+  fill: var(--color-done-by-person);
+}
+
+.of-missed {
+  fill: var(--color-alarm);
+}
+
+@keyframes appear {
+  from {
+    opacity: 0;
+  }
+}
+</style>

@@ -1,0 +1,75 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
+import RequestPhases from '../stage/RequestPhases.vue'
+import type { SearchMoment } from './search-moments'
+import { phasesOfSearch } from './search-moments'
+import SearchHeader from './SearchHeader.vue'
+import SearchPicture from './SearchPicture.vue'
+import type { WatchWords } from './watch-words'
+
+/** Headline, buttons, phases and picture of a record; the slot is below them. It needs no cluster and no address. */
+const { search, moments, words } = defineProps<{
+  search: RecordedSearch
+  moments: readonly SearchMoment[]
+  words: WatchWords
+  /** Another button of the screen is the main one. */
+  isSecondary?: boolean
+}>()
+const at = defineModel<number>({ required: true })
+
+const phases = computed(() => {
+  const levels = phasesOfSearch(search)
+  const { kind, level = 0 } = moments[at.value] ?? {}
+  const ofLevel = levels.findIndex(({ bottom }) => bottom <= level)
+  return {
+    names: [...levels.map(words.phase), words.say('answerPhase'), words.say('checkPhase')],
+    at: kind === 'stop' ? levels.length : kind === 'check' ? levels.length + 1 : ofLevel,
+  }
+})
+</script>
+
+<template>
+  <div class="player column">
+    <SearchHeader v-model="at" :moments :words :is-secondary />
+    <RequestPhases class="phases" v-bind="phases" />
+    <SearchPicture class="picture" :search :moments :at :words />
+    <slot />
+  </div>
+</template>
+
+<style scoped>
+.player {
+  container-type: inline-size;
+}
+
+.picture {
+  flex: 1 0 340px;
+}
+
+@media (max-width: 599px) {
+  /* The words below it differ in length. */
+  .picture {
+    flex: 0 0 400px;
+  }
+
+  .player :deep(.headline) {
+    min-height: 44px;
+  }
+}
+
+/* The whole picture is visible on a phone in landscape mode. */
+@media (max-height: 479px) {
+  .phases {
+    display: none;
+  }
+
+  .picture {
+    flex: 0 0 max(200px, 100vh - 140px);
+  }
+
+  .player :deep(.headline) {
+    min-height: 0;
+  }
+}
+</style>

@@ -1,0 +1,74 @@
+import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
+
+/** Turns distances into radii. The rings have the radii 1, 2 and 3. */
+export interface DistanceScale {
+  /** The distances of the rings, from the inside. */
+  readonly rings: readonly number[]
+  /** Whether the distances inside the first ring are compressed. */
+  readonly isCut: boolean
+  /** Grows with the distance. */
+  readonly radiusOf: (distance: number) => number
+}
+
+const RINGS = [1, 2, 3]
+const LAST_RING = RINGS.length
+/** The rings enclose about this number of vectors, or the answer if it is longer. */
+const FEWEST_INSIDE = 12
+
+/** The next round number. */
+function roundUp(value: number, firstDigits: readonly number[]): number {
+  if (value <= 0) return 1
+  const power = 10 ** Math.floor(Math.log10(value))
+  return (firstDigits.find((digits) => digits * power >= value) ?? 10) * power
+}
+
+/** True to scale. L2 is the square of a length, and so is the cosine distance, except for a factor. */
+function fromZero(metric: RecordedSearch['metric'], far: number): DistanceScale {
+  const isSquare = metric !== 'hamming'
+  const lengthOf = (distance: number) => (isSquare ? Math.sqrt(Math.max(0, distance)) : distance)
+  const round = roundUp(lengthOf(far) / LAST_RING, [1, 1.5, 2, 3, 4, 5, 6, 8])
+  const step = isSquare ? round : Math.ceil(round)
+  return {
+    rings: RINGS.map((ring) => (ring * step) ** (isSquare ? 2 : 1)),
+    isCut: false,
+    radiusOf: (distance) => lengthOf(distance) / step,
+  }
+}
+
+/** The first ring is just inside the distance `near`. */
+function fromNear(metric: RecordedSearch['metric'], near: number, far: number): DistanceScale {
+  const round = roundUp((far - near || Math.abs(near) / 10) / 2, [1, 2, 3, 4, 5])
+  const step = metric === 'hamming' ? Math.ceil(round) : round
+  const first = Math.floor(near / step)
+  return {
+    rings: RINGS.map((ring) => (first + ring - 1) * step),
+    isCut: true,
+    radiusOf(distance) {
+      const radius = distance / step - first + 1
+      if (radius >= 1) return radius
+      // Only a copy of the query may look like one. An inner product does not show whether it is one.
+      return metric === 'inner-product' ? 0.5 + 0.5 / (2 - radius) : Math.sqrt(Math.max(0, distance) / (first * step))
+    },
+  }
+}
+
+/** Gives the nearest vectors most of the room, and compresses the distances beyond the last ring. @param most the largest radius */
+export function distanceScale(
+  { drawn, metric, dimension, count }: Pick<RecordedSearch, 'drawn' | 'metric' | 'dimension' | 'count'>,
+  most: number,
+): DistanceScale {
+  const distances = drawn.filter(({ excluded }) => excluded === undefined).map(({ distance }) => distance)
+  const farthest = drawn.at(-1)?.distance ?? 0
+  // The nearest one may be a copy of the query.
+  const near = distances[1] ?? distances[0] ?? 0
+  const far = distances.slice(Math.max(count, FEWEST_INSIDE) - 1).find((distance) => distance > near) ?? farthest
+  // In many dimensions, all distances are almost the same, and would be one thin ring.
+  const isCrowded = dimension > 4 && distances.length > FEWEST_INSIDE && near > 0.6 * far
+  const scale = metric === 'inner-product' || isCrowded ? fromNear(metric, near, far) : fromZero(metric, far)
+
+  const shorten = (radius: number, ease: number) =>
+    radius <= LAST_RING ? radius : LAST_RING + ease * Math.log1p((radius - LAST_RING) / ease)
+  let ease = 4
+  while (shorten(scale.radiusOf(farthest), ease) > most && ease > 0.001) ease *= 0.8
+  return { ...scale, radiusOf: (distance) => shorten(scale.radiusOf(distance), ease) }
+}

@@ -1,0 +1,101 @@
+import { maxOf, minOf } from '../../../src-main/base/collections'
+import type { DrawnVector, RecordedSearch } from '../../../src-main/database/model/watched-search'
+import type { DistanceScale } from './distance-scale'
+import { distanceScale } from './distance-scale'
+
+/** In px from the top left corner of the picture. */
+export interface PicturePoint {
+  readonly x: number
+  readonly y: number
+}
+
+/** The places in the picture of a search. They are the same in all of its steps. */
+export interface SearchLayout {
+  /** The query. */
+  readonly centre: PicturePoint
+  /** `label` is the middle of the ring's number. */
+  readonly rings: ReadonlyArray<{ readonly distance: number; readonly radius: number; readonly label: PicturePoint }>
+  readonly isCut: boolean
+  readonly dots: ReadonlyMap<string, PicturePoint & { readonly vector: DrawnVector }>
+}
+
+const MARGIN = 14
+/** A first ring of this radius is large enough. */
+const ROOMY_RING = 66
+/** Dots that are closer than this are moved aside, if there is room nearby. */
+const DOT_GAP = 13
+const ASIDE = [0, 1, -1, 2, -2, 3, -3]
+const DIRECTIONS = Array.from({ length: 24 }, (_, at) => (at * Math.PI) / 12)
+
+const around = ({ x, y }: PicturePoint, radius: number, angle: number): PicturePoint => ({
+  x: x + radius * Math.cos(angle),
+  y: y + radius * Math.sin(angle),
+})
+
+/** The length of the line between two points. */
+export const pixelsBetween = (a: PicturePoint, b: PicturePoint): number =>
+  Math.sqrt((a.x - b.x) ** 2 + (a.y - b.y) ** 2)
+
+/** The first item with the lowest cost. */
+export function cheapestOf<Item>(items: readonly Item[], costOf: (item: Item) => number): Item | undefined {
+  const costs = items.map(costOf)
+  return items[costs.indexOf(minOf(costs))]
+}
+
+/** The largest picture that fits. `unit` is the radius of the first ring. */
+function fitInto({ drawn }: RecordedSearch, scale: DistanceScale, turn: number, width: number, height: number) {
+  const polar = drawn.map((vector) => ({ vector, radius: scale.radiusOf(vector.distance) }))
+  const points = polar.map(({ vector, radius }) => around({ x: 0, y: 0 }, radius, vector.angle + turn))
+  const extent = (axis: 'x' | 'y', size: number) => {
+    const all = [-scale.rings.length, scale.rings.length, ...points.map((point) => point[axis])]
+    const [low, high] = [minOf(all), maxOf(all)]
+    return { middle: (low + high) / 2, unit: Math.max(1, size - 2 * MARGIN) / (high - low) }
+  }
+  const [across, down] = [extent('x', width), extent('y', height)]
+  const unit = Math.min(across.unit, down.unit)
+  return { scale, polar, unit, centre: { x: width / 2 - across.middle * unit, y: height / 2 - down.middle * unit } }
+}
+
+/** Rotates the picture so that its long side is horizontal. It ignores the real size, or resizing the window would rotate it. */
+function bestTurn(search: RecordedSearch): number {
+  const scale = distanceScale(search, 6)
+  // Half a turn more would fit just as well.
+  const turns = DIRECTIONS.slice(0, DIRECTIONS.length / 2)
+  return cheapestOf(turns, (turn) => -fitInto(search, scale, turn, 870, 540).unit) ?? 0
+}
+
+/** Fits the rings and all drawn vectors into a picture. Only directions are changed for that, and never the order of distances. */
+export function layOutSearch(search: RecordedSearch, width: number, height: number): SearchLayout {
+  const turn = bestTurn(search)
+  const fitOf = (most: number) => fitInto(search, distanceScale(search, most), turn, width, height)
+  const tight = fitOf(3.8)
+  // Far vectors get more room if the rings need not shrink much for it.
+  const roomy = [7.5, 6, 5.2, 4.5].map(fitOf).find((each) => each.unit >= Math.min(0.88 * tight.unit, ROOMY_RING))
+  const { scale, polar, unit, centre } = roomy ?? tight
+
+  const placed: Array<PicturePoint & { readonly vector: DrawnVector }> = []
+  const isInside = ({ x, y }: PicturePoint) => Math.min(x, y, width - x, height - y) >= MARGIN / 2
+  const isFree = (point: PicturePoint) => isInside(point) && placed.every((dot) => pixelsBetween(dot, point) >= DOT_GAP)
+  for (const { vector, radius } of polar) {
+    const pixels = radius * unit
+    const at = (aside: number) => around(centre, pixels, vector.angle + turn + (aside * DOT_GAP) / Math.max(pixels, 1))
+    placed.push({ ...at(ASIDE.find((aside) => isFree(at(aside))) ?? 0), vector })
+  }
+
+  const labelsAt = (angle: number) => scale.rings.map((_, ring) => around(centre, (ring + 1) * unit, angle))
+  const crowding = (label: PicturePoint) =>
+    placed.reduce((sum, dot) => sum + Math.max(0, 36 - pixelsBetween(dot, label)) ** 2, 0)
+  // Side by side, long numbers would touch each other.
+  const steep = DIRECTIONS.filter((angle) => Math.abs(Math.sin(angle)) * unit > 16).reverse()
+  const labels = cheapestOf(steep.map(labelsAt), (all) => all.reduce((sum, label) => sum + crowding(label), 0))
+  return {
+    centre,
+    rings: scale.rings.map((distance, ring) => ({
+      distance,
+      radius: (ring + 1) * unit,
+      label: labels?.[ring] ?? around(centre, (ring + 1) * unit, -Math.PI / 2),
+    })),
+    isCut: scale.isCut,
+    dots: new Map(placed.map((dot) => [dot.vector.id, dot])),
+  }
+}

@@ -1,0 +1,83 @@
+import type { RecordedSearch, SearchProgress, WatchedStep } from '../../../src-main/database/model/watched-search'
+
+/** A step as the page shows it. `check` is Compare with all. */
+export type SearchMoment = (
+  | Exclude<WatchedStep, { kind: 'descend' }>
+  | ({ readonly kind: 'check' } & SearchProgress)
+) & {
+  /** After this hop, the search goes down one level. */
+  readonly goesDown?: boolean
+  /** The vectors that this step has brought among the nearest so far. */
+  readonly joined: readonly string[]
+  /** The recorded steps. There are several if hops in a row change nothing. */
+  readonly parts?: readonly SearchMoment[]
+}
+
+/** Levels of the index from `top` down to `bottom`. */
+export interface SearchPhase {
+  readonly top: number
+  readonly bottom: number
+}
+
+/** More would not fit side by side. */
+const MOST_UPPER_PHASES = 3
+
+const changesNothing = (moment: SearchMoment | undefined) =>
+  moment?.kind === 'expand' && moment.level === 0 && moment.nearer === undefined && moment.joined.length === 0
+
+function joinIdleHops(moments: readonly SearchMoment[]): SearchMoment[] {
+  const runs: SearchMoment[][] = []
+  for (const [at, moment] of moments.entries()) {
+    if (changesNothing(moment) && changesNothing(moments[at - 1])) runs.at(-1)?.push(moment)
+    else runs.push([moment])
+  }
+  return runs.flatMap((hops) =>
+    hops.slice(-1).map((last) => ({
+      ...last,
+      parts: hops,
+      compared: hops.flatMap(({ compared }) => compared),
+      comparedCount: hops.reduce((sum, { comparedCount }) => sum + comparedCount, 0),
+    })),
+  )
+}
+
+/** The steps of a record, in which going down belongs to the hop before it, and then Compare with all. */
+export function momentsOfSearch({ steps, answer, exact, comparedCount }: RecordedSearch): SearchMoment[] {
+  const moments = steps.flatMap((step, at): SearchMoment[] => {
+    if (step.kind === 'descend') return []
+    // A vector that was compared only on an upper level is not in the answer.
+    if (step.kind === 'stop') return [{ ...step, nearest: answer.map(({ id }) => id), joined: [] }]
+    const joined = step.nearest.filter((id) => steps[at - 1]?.nearest.includes(id) !== true)
+    return [{ ...step, joined, goesDown: steps[at + 1]?.kind === 'descend' }]
+  })
+  const nearest = exact.answer.map(({ id }) => id)
+  const unchanged = { level: 0, compared: [], comparedCount: 0, comparedSoFar: comparedCount, joined: [] }
+  return [...joinIdleHops(moments), { kind: 'check', nearest, ...unchanged }]
+}
+
+/** The levels from the top. Upper ones are together if the search only passed through them, or if there are many. */
+export function phasesOfSearch({ steps, levelCounts }: RecordedSearch): SearchPhase[] {
+  const isPassed = (level: number) =>
+    level > 0 && !steps.some((step) => step.level === level && step.kind === 'expand' && step.nearer !== undefined)
+  const phases: SearchPhase[] = []
+  for (let level = levelCounts.length - 1; level >= 0; level--) {
+    const joins =
+      level >= MOST_UPPER_PHASES || (isPassed(level) && phases.at(-1)?.bottom === level + 1 && isPassed(level + 1))
+    phases.push({ top: (joins ? phases.pop()?.top : undefined) ?? level, bottom: level })
+  }
+  return phases
+}
+
+/** How a step is written in an address. The last two have names, so that they stay when the search gets other steps. */
+export function stepInAddress(moments: readonly SearchMoment[], at: number): string {
+  const kind = moments[at]?.kind
+  return kind === 'check' ? 'all' : kind === 'stop' ? 'answer' : String(at + 1)
+}
+
+/** The reverse of {@link stepInAddress}. A number that is too high means the answer, and anything else the first step. */
+export function stepOfAddress(moments: readonly SearchMoment[], word: unknown): number {
+  const answer = moments.length - 2
+  if (word === 'all') return answer + 1
+  if (word === 'answer') return answer
+  return typeof word === 'string' && /^[1-9]\d*$/.test(word) ? Math.min(Number(word) - 1, answer) : 0
+}

@@ -1,0 +1,45 @@
+import { watchDebounced } from '@vueuse/core'
+import { shallowRef, watch } from 'vue'
+import type { WaitingForRegion } from '../../../src-main/tools/inspection/vectors/vector-answers'
+import type { WatchedSearch } from '../../../src-main/database/model/watched-search'
+import type { ApiClient } from '../../services/connection/api-client'
+import { useApiClient } from '../../services/connection/api-client'
+import { LatestRequest } from '../../services/connection/latest-request'
+
+type WatchInput = Parameters<ApiClient['vectors']['watch']['query']>[0]
+
+const RETRY_MS = 500
+
+/** Each step changes the address, and so makes a new but equal input. */
+const inputText = (input: unknown) =>
+  JSON.stringify(input, (_key, value: unknown) => (typeof value === 'bigint' ? String(value) : value))
+
+/** Records a search whenever its input changes, and again until the region can answer. The last record of the same query stays meanwhile. */
+export function useWatchedSearch(input: () => WatchInput | undefined, isInView: () => boolean) {
+  const client = useApiClient()
+  const request = new LatestRequest()
+  const search = shallowRef<WatchedSearch>()
+  const waiting = shallowRef<WaitingForRegion>()
+
+  async function record(): Promise<void> {
+    const asked = input()
+    if (asked === undefined) return
+    await request.load(client.vectors.watch.query(asked), (answer) => {
+      search.value = answer.waitsFor === undefined ? answer : undefined
+      waiting.value = answer.waitsFor === undefined ? undefined : { waitsFor: answer.waitsFor }
+    })
+  }
+
+  // The first record of a remote table can take a minute.
+  watch(
+    () => inputText([input()?.tableId, input()?.like]),
+    () => {
+      request.forget()
+      search.value = waiting.value = undefined
+    },
+  )
+  watch(() => inputText(input()), record, { immediate: true })
+  watchDebounced([waiting, isInView], () => waiting.value && isInView() && record(), { debounce: RETRY_MS })
+
+  return { search, waiting, error: request.error, record }
+}

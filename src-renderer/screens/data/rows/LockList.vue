@@ -1,0 +1,290 @@
+<script setup lang="ts">
+import { useIntervalFn } from '@vueuse/core'
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink } from 'vue-router'
+import type { EndPlan } from '../../../../src-main/tools/inspection/transactions/end-transaction'
+import type { KeyInput } from '../../../../src-main/tools/inspection/keys/keyspace'
+import type { KeyView } from '../../../../src-main/tools/inspection/keys/key-view'
+import type { TimedLocksView } from '../../../../src-main/tools/inspection/transactions/locks'
+import type { LockHolder } from '../../../../src-main/tools/inspection/transactions/locks'
+import { maxOf } from '../../../../src-main/base/collections'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { useComparisonStore } from '../../../parts/problems/comparison-store'
+import { useHostNowMs } from '../../../services/host-age'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { notice } from '../../../services/notice'
+import { useSessionStore } from '../../../services/stores/session-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import ConfirmDialog from '../../../ui/overlays/ConfirmDialog.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { formatCount, formatDurationMs, formatSeconds, formatZonedTime } from '../../../ui/format'
+import { useInView } from '../../../ui/in-view'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import StatusBadge from '../../../ui/StatusBadge.vue'
+import type { Regions } from '../../../parts/tables/use-regions'
+
+/** Transactions that hold locks: since when, on which rows, and who waits for them. */
+const { tableId, regions } = defineProps<{
+  /** Undefined for the whole cluster. */
+  tableId: number | undefined
+  regions: Regions
+}>()
+
+const MOST_LOCKS = 200
+const READ_EVERY_MS = 1_000
+/** Reading many regions is work for the stores. */
+const PAUSE_PER_READ_TIME = 5
+const badges = {
+  running: 'ok',
+  waiting: 'waiting',
+  deadlock: 'alarm',
+  expired: 'alarm',
+  ended: 'waiting',
+  unknown: 'waiting',
+} as const
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const client = useApiClient()
+const session = useSessionStore()
+const comparison = useComparisonStore()
+const locks = shallowRef<TimedLocksView>()
+const isInView = useInView()
+const latestRequest = new LatestRequest()
+const { error, isLoading } = latestRequest
+const nowMs = useHostNowMs()
+function time(atMs: number): string {
+  const text = formatZonedTime(atMs, locale.value)
+  if (atMs > nowMs.value) return text
+  return t('data.locks.past', { time: text, age: formatDurationMs(nowMs.value - atMs, locale.value) })
+}
+
+function read(): Promise<void> {
+  const asked = { ...(tableId !== undefined && { tableId }), limit: MOST_LOCKS }
+  return latestRequest.load(client.inspection.locks.query(asked), (answer) => (locks.value = answer))
+}
+watch(
+  [() => tableId, () => session.generation],
+  () => {
+    locks.value = undefined
+    void read()
+  },
+  { immediate: true },
+)
+defineExpose({ read })
+// Stores of DingoDB do not know who waits, and can be far away, so the user decides when to ask them.
+const changesByItself = computed(() => isInView.value && session.view?.capabilities.inspect === true)
+const everyMs = computed(() => Math.max(READ_EVERY_MS, (locks.value?.tookMs ?? 0) * PAUSE_PER_READ_TIME))
+useIntervalFn(() => changesByItself.value && !isLoading.value && void read(), everyMs)
+
+const holders = computed(() => locks.value?.holders ?? [])
+const headline = computed(() => {
+  const count = holders.value.reduce((sum, { rows }) => sum + rows.length, 0)
+  const rows = t('data.rows', { count: formatCount(count, locale.value) }, count)
+  const transactions = holders.value.length
+  return t('data.locks.headline', { count: formatCount(transactions, locale.value), rows }, transactions)
+})
+
+/** Regions that could not be read, by their leader. */
+const missing = computed(() => {
+  const byStore = new Map<number | undefined, { count: number; why: string }>()
+  for (const { regionId, error: failure } of locks.value?.failures ?? []) {
+    const storeId = regions.segmentOf(regionId)?.leaderStoreId
+    const known = byStore.get(storeId)
+    byStore.set(storeId, { count: (known?.count ?? 0) + 1, why: failure.message })
+  }
+  return [...byStore].map(([store, { count, why }]) => {
+    const unread = t('data.regionCount', { count: formatCount(count, locale.value) }, count)
+    const text =
+      store === undefined
+        ? t('data.locks.noLeader', { regions: unread })
+        : overview.names.inText(t('data.locks.silentStore', { store, regions: unread }))
+    return { text, why }
+  })
+})
+
+/** Undefined if the locks never expire. */
+function expiryMs({ state, expiresAtMs, rows }: LockHolder): number | undefined {
+  if (state === 'running') return expiresAtMs
+  // Without the lock of the first row, those of the other rows are known.
+  const latest = expiresAtMs ?? maxOf(rows.map((row) => row.expiresAtMs ?? Infinity))
+  return latest === Infinity ? undefined : latest
+}
+function expiry(holder: LockHolder): string {
+  const atMs = expiryMs(holder)
+  return atMs === undefined ? t('data.locks.neverExpire') : t('data.locks.expires', { time: time(atMs) })
+}
+function outcome(holder: LockHolder): string {
+  if (holder.state === 'ended') return t('data.locks.outcome.ended')
+  const atMs = expiryMs(holder)
+  if (atMs === undefined) return t('data.locks.neverExpire')
+  const isExpired = holder.state === 'unknown' && atMs <= nowMs.value
+  return t(`data.locks.outcome.${isExpired ? 'unknownExpired' : holder.state}`, { time: time(atMs) })
+}
+const blocks = ({ rows }: LockHolder) =>
+  t(rows.every(({ operation }) => operation === 'lock') ? 'data.locks.blocksWrites' : 'data.locks.blocksAll')
+const reader = ({ blockedReaderAtMs: atMs }: LockHolder) =>
+  atMs === undefined ? t('data.locks.noReader') : t('data.locks.reader', { time: time(atMs) })
+const waiting = computed(
+  () => new Set(holders.value.flatMap(({ waiters = [] }) => waiters.map((each) => each.startTs))),
+)
+function stateOf({ startTs, state, waiters = [] }: LockHolder): keyof typeof badges {
+  if (waiters.some(({ isDeadlock }) => isDeadlock)) return 'deadlock'
+  return waiting.value.has(startTs) ? 'waiting' : state
+}
+const holderName = ({ executorId }: LockHolder) =>
+  executorId === undefined ? t('data.locks.otherClient') : t('data.locks.executor', { executor: executorId })
+const canEnd = computed(() => session.view?.capabilities.write === true)
+/** The plan for the transaction that the user may end. */
+const plan = shallowRef<EndPlan & { readonly key: KeyInput }>()
+const isAsking = ref(false)
+const effect = computed(() => {
+  if (plan.value === undefined) return ''
+  const { startTs, effect: kind, rowCount, hasMore } = plan.value
+  const rows = t('data.rows', { count: formatCount(rowCount, locale.value) }, rowCount)
+  const shown = hasMore ? t('data.locks.atLeast', { rows }) : rows
+  return t(`data.locks.end.${kind}`, { transaction: String(startTs), rows: shown })
+})
+async function attempt(work: () => Promise<void>): Promise<void> {
+  try {
+    await work()
+  } catch (thrown) {
+    error.value = toApiError(thrown)
+  }
+}
+const askToEnd = ({ startTs, rows: [row] }: LockHolder) =>
+  attempt(async () => {
+    const key = { kind: 'raw', hex: bytesToHex(row?.key.bytes ?? new Uint8Array()) } as const
+    const found = await client.inspection.planEnd.query({ key })
+    if (found.startTs !== startTs) {
+      notice.value = { kind: 'reason', title: t('data.locks.endTransaction'), text: t('data.locks.otherHolder') }
+      await read()
+      return
+    }
+    plan.value = { key, ...found }
+    isAsking.value = true
+  })
+const endTransaction = () =>
+  attempt(async () => {
+    if (plan.value === undefined) return
+    const { key, startTs } = plan.value
+    await client.inspection.endTransaction.mutate({ key, startTs })
+    comparison.forgetTransaction(startTs)
+    await read()
+  })
+const addressOf = ({ tableId: id, bytes }: KeyView) => `/data/${id ?? 'all'}?key=${bytesToHex(bytes)}`
+</script>
+
+<template>
+  <div class="lock-list stack gap-3 scroll">
+    <ErrorCard v-if="error" :error>
+      <ActionButton :disabled="isLoading" @click="read">{{ t('action.retry') }}</ActionButton>
+    </ErrorCard>
+    <p v-for="{ text, why } in missing" :key="text" class="alarm" role="status" :title="why">{{ text }}</p>
+    <template v-if="holders.length > 0">
+      <h3 class="heavy">{{ headline }}</h3>
+      <article v-for="holder in holders" :key="String(holder.startTs)">
+        <header class="flex wrap spread">
+          <strong>{{ t('data.locks.since', { time: time(holder.startedAtMs) }) }}</strong>
+          <StatusBadge :state="badges[stateOf(holder)]">{{ t(`data.locks.state.${stateOf(holder)}`) }}</StatusBadge>
+        </header>
+        <p>{{ holderName(holder) }} · {{ t('data.locks.transaction', { id: holder.startTs }) }}</p>
+        <template v-if="holder.state === 'running'">
+          <p>{{ expiry(holder) }}</p>
+          <p>{{ blocks(holder) }}</p>
+          <p v-if="holder.waiters === undefined">{{ reader(holder) }}</p>
+        </template>
+        <p v-else>{{ outcome(holder) }}</p>
+        <p v-for="{ startTs, key, waitingMs } in holder.waiters" :key="String(startTs)" class="waiter">
+          {{ t('data.locks.waiter', { id: startTs, key: key.text, time: formatSeconds(waitingMs, locale) }) }}
+        </p>
+        <p v-if="stateOf(holder) === 'deadlock'">{{ t('data.locks.deadlock') }}</p>
+        <ul class="stack">
+          <li v-for="row in holder.rows" :key="bytesToHex(row.key.bytes)" class="stack gap-3">
+            <RouterLink class="mono one-line small" :to="addressOf(row.key)">{{ row.key.text }}</RouterLink>
+            <span>{{ t(`data.versions.lock.${row.operation}`) }}</span>
+            <RouterLink class="region one-line small" :to="`/regions/${row.regionId}`">{{
+              t('data.region', { region: row.regionId })
+            }}</RouterLink>
+          </li>
+        </ul>
+        <footer v-if="canEnd">
+          <ActionButton @click="askToEnd(holder)">{{ t('data.locks.endTransaction') }}</ActionButton>
+        </footer>
+      </article>
+      <p v-if="locks?.hasMore" class="quiet">{{ t('data.locks.more', { count: MOST_LOCKS }) }}</p>
+    </template>
+    <EmptyState
+      v-else-if="locks && missing.length === 0"
+      :title="t('data.locks.none')"
+      :text="t(locks.hasMore ? 'data.locks.noneSoFar' : 'data.locks.noneText')"
+    />
+    <p v-else-if="locks" class="quiet">{{ t('data.locks.noneElsewhere') }}</p>
+    <LoadingNote v-else-if="!error" :text="t('data.locks.loading')" />
+    <ConfirmDialog
+      v-model:open="isAsking"
+      danger
+      :title="t('data.locks.endTitle')"
+      :text="effect"
+      :confirm-label="t('data.locks.endConfirm')"
+      @confirm="endTransaction"
+    />
+  </div>
+</template>
+
+<style scoped>
+.lock-list {
+  flex: 1;
+  grid-template-columns: minmax(0, 1fr);
+  align-content: start;
+  min-height: 0;
+  padding: 18px 0 var(--space-6);
+}
+
+h3 {
+  font-size: var(--text-large);
+}
+
+article {
+  padding: 14px 16px;
+  border-radius: 12px;
+  background: var(--color-canvas);
+}
+
+header {
+  gap: var(--space-1) var(--space-4);
+}
+
+article > p:not(.waiter),
+.quiet,
+li span,
+.region {
+  color: var(--color-text-muted);
+}
+
+footer {
+  padding-top: var(--space-2);
+}
+
+ul {
+  padding: var(--space-2) 0 0;
+}
+
+li {
+  grid-template-columns: minmax(0, 1fr) 120px 110px;
+  padding: var(--space-1) 0;
+  border-top: 1px solid var(--color-line);
+}
+
+a {
+  color: var(--color-text);
+}
+
+a:hover {
+  text-decoration: underline;
+}
+</style>

@@ -1,0 +1,31 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import RowForm from './RowForm.vue'
+import type { Regions } from '../../../parts/tables/use-regions'
+
+/** The right column while the user adds a row. `tableId` is undefined in the list of all keys. */
+defineProps<{ tableId: number | undefined; regions: Regions; hasColumns: boolean; isTransactional: boolean }>()
+defineEmits<{ saved: [keyHex: string]; cancel: [] }>()
+
+const { t } = useI18n()
+</script>
+
+<template>
+  <h2 class="headline one-line">{{ t('data.addRow') }}</h2>
+  <LoadingNote v-if="hasColumns && !regions.detail.value" :text="t('data.loading')" />
+  <RowForm
+    v-else
+    :table-id
+    :columns="hasColumns ? regions.detail.value?.columns : undefined"
+    :is-transactional
+    @saved="$emit('saved', $event)"
+    @cancel="$emit('cancel')"
+  />
+</template>
+
+<style scoped>
+h2 {
+  padding-bottom: 14px;
+}
+</style>

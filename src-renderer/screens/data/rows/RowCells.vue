@@ -1,0 +1,71 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { PairView } from '../../../../src-main/tools/inspection/keys/pair-page'
+import { isUnreadable } from '../../../../src-main/database/model/rows/cells'
+import { keyName } from '../../../parts/tables/key-ranges'
+import type { ListColumn } from '../../../parts/tables/list-columns'
+import LockMark from './LockMark.vue'
+import { previewOf, previewOfCell } from '../values/value-preview'
+
+/** A row of the list by column. Tables with columns can also have pairs without them. */
+const { pair, columns } = defineProps<{
+  pair: PairView
+  columns: readonly ListColumn[]
+}>()
+
+const cells = computed(() =>
+  columns.map((column) => {
+    const cell = pair.row?.cells[column.index] ?? null
+    return { column, text: previewOfCell(cell), isQuiet: cell === null || isUnreadable(cell) }
+  }),
+)
+</script>
+
+<template>
+  <template v-if="pair.row">
+    <span
+      v-for="({ column, text, isQuiet }, place) in cells"
+      :key="column.index"
+      role="gridcell"
+      class="cell mono clipped small"
+      :class="{ key: column.isKey, number: column.isNumber, fixed: column.fixedPx !== undefined, quiet: isQuiet }"
+      :style="column.fixedPx === undefined ? undefined : { left: `${column.fixedPx}px` }"
+      :title="text"
+      ><LockMark v-if="pair.isLocked && place === 0" />{{ text }}</span
+    >
+  </template>
+  <span v-else role="gridcell" class="cell pair mono clipped small"
+    ><span class="key">{{ keyName(pair.key) }}</span>{{ previewOf(pair.value) }}</span
+  >
+</template>
+
+<style scoped>
+.cell {
+  padding: 0 10px;
+  line-height: 31px;
+  text-overflow: ellipsis;
+  white-space: pre;
+}
+
+.key {
+  font-weight: 600;
+}
+
+.number {
+  text-align: right;
+}
+
+.fixed {
+  position: sticky;
+  z-index: 1;
+  background: inherit;
+}
+
+.pair {
+  grid-column: 1 / -1;
+}
+
+.pair > .key {
+  padding-right: var(--space-4);
+}
+</style>

@@ -1,0 +1,203 @@
+<script setup lang="ts">
+import { Eye, Pencil, Trash2, X } from '@lucide/vue'
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink, useRouter } from 'vue-router'
+import { runAction } from '../../../services/commands/run-command'
+import { isUnreadable } from '../../../../src-main/database/model/rows/cells'
+import { rawKey, useRowStore } from '../../../parts/tables/row-store'
+import type { ShownRow } from '../../../parts/tables/row-store'
+import { useRowsStore } from '../../../parts/tables/rows-store'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { useStepRequests } from '../../../parts/requests/step-request'
+import ActionButton from '../../../ui/ActionButton.vue'
+import ClusterIcon from '../../../ui/ClusterIcon.vue'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { formatDateTime } from '../../../ui/format'
+import IconButton from '../../../ui/IconButton.vue'
+import { saveFile } from '../../../ui/save-file'
+import SegmentedControl from '../../../ui/fields/SegmentedControl.vue'
+import { mayDiscardVisible } from '../../../ui/fields/unsaved-input'
+import ColumnValues from '../ColumnValues.vue'
+import { fileNameOf } from '../file-name'
+import { isTransactionalKeyView, keyName } from '../../../parts/tables/key-ranges'
+import RowForm from './RowForm.vue'
+import RowPlace from './RowPlace.vue'
+import type { Regions } from '../../../parts/tables/use-regions'
+import ValueView from '../values/ValueView.vue'
+import VersionList from './VersionList.vue'
+
+/** The selected row: its value, and where it is stored. */
+const { regions, regionId, canWrite } = defineProps<{
+  regions: Regions
+  regionId: number | undefined
+  canWrite: boolean
+}>()
+const isEditing = defineModel<boolean>('editing', { required: true })
+const emit = defineEmits<{ remove: []; close: [] }>()
+
+const { t, locale } = useI18n()
+const router = useRouter()
+const session = useSessionStore()
+const store = useRowStore()
+const rows = useRowsStore()
+const stepping = useStepRequests()
+
+/** Undefined for a pair without columns. */
+const table = computed(() => rows.tables.get(store.shown?.row?.tableId ?? 0))
+/** Bytes without a readable column would be lost: such rows can only be edited as bytes. */
+const editedColumns = computed(() => {
+  const { row } = store.shown ?? {}
+  return row === undefined || row.unread.length > 0 || row.cells.some(isUnreadable) ? undefined : table.value?.columns
+})
+/** The form keeps it while others change or delete the row. */
+const edited = shallowRef<Pick<InstanceType<typeof RowForm>['$props'], 'row' | 'columns'>>()
+watch(
+  isEditing,
+  (is) => (edited.value = is && store.shown ? { row: store.shown, columns: editedColumns.value } : undefined),
+  { immediate: true },
+)
+async function toggleForm(): Promise<void> {
+  if (!isEditing.value || (await mayDiscardVisible())) isEditing.value = !isEditing.value
+}
+const reading = ref<'columns' | 'bytes'>('columns')
+const readings = computed(() =>
+  (['columns', 'bytes'] as const).map((value) => ({ value, label: t(`data.column.${value}`) })),
+)
+
+// The user may select another row while a long value loads.
+async function save(): Promise<void> {
+  const name = fileNameOf(store.shown?.key.text ?? '')
+  const value = await store.loadWhole()
+  if (value !== undefined) saveFile(name, value)
+}
+
+/** Runs a request for this row, paused at its first stage. */
+async function watchRequest(title: string, run: (row: ShownRow) => Promise<string | undefined>): Promise<void> {
+  const row = store.shown
+  if (row === undefined) return
+  await runAction(title, async () => {
+    const trace = await run(row)
+    if (trace !== undefined) await router.push({ name: 'live', query: { trace } })
+  })
+}
+
+const read = ({ key }: ShownRow) => stepping.get(key.bytes)
+
+async function writeAgain({ key }: ShownRow): Promise<string | undefined> {
+  const value = await store.loadWhole()
+  if (value === undefined) return undefined
+  const trace = await stepping.replace(rawKey(key.bytes), value, value)
+  // Another client has changed the row.
+  if (trace === undefined) await store.show(key.bytes)
+  return trace
+}
+</script>
+
+<template>
+  <article v-if="store.shown">
+    <header class="row gap-1">
+      <h2 class="mono grow clipped" :title="store.shown.key.text">{{ keyName(store.shown.key) }}</h2>
+      <template v-if="canWrite && store.shown.value">
+        <IconButton :label="t('data.edit')" :icon="Pencil" :size="15" :aria-pressed="isEditing" @click="toggleForm" />
+        <IconButton :label="t('data.delete', 1)" :icon="Trash2" :size="15" @click="emit('remove')" />
+      </template>
+      <IconButton :label="t('action.close')" :icon="X" :size="16" @click="emit('close')" />
+    </header>
+    <ErrorCard
+      v-if="store.error"
+      :error="store.error"
+      :retry="() => store.shown && store.show(store.shown.key.bytes)"
+    />
+    <RowForm
+      v-if="edited"
+      v-bind="edited"
+      :table-id="store.shown.key.tableId"
+      :is-transactional="isTransactionalKeyView(store.shown.key)"
+      @saved="isEditing = false"
+      @cancel="isEditing = false"
+    />
+    <template v-else-if="store.shown.value">
+      <SegmentedControl
+        v-if="table"
+        v-model="reading"
+        class="reading"
+        :label="t('data.column.showAs')"
+        :options="readings"
+      />
+      <ColumnValues
+        v-if="table && store.shown.row && reading === 'columns'"
+        :row="store.shown.row"
+        :table
+        :is-loading="store.isLoading"
+        @load-whole="store.loadWhole()"
+      />
+      <ValueView
+        v-else
+        :bytes="store.shown.value"
+        :value-bytes="store.shown.valueBytes"
+        :is-loading="store.isLoading"
+        @load-whole="store.loadWhole()"
+        @save="save"
+      />
+      <p v-if="store.shown.isLocked" class="quiet">
+        {{ t('data.locked') }}
+        <RouterLink :to="`/data/${store.shown.key.tableId ?? 'all'}?view=locks`">{{ t('data.showLocks') }}</RouterLink>
+      </p>
+      <p v-if="typeof store.shown.expiresAtMs === 'number'" class="quiet">
+        {{ t('data.expires', { time: formatDateTime(store.shown.expiresAtMs, locale) }) }}
+      </p>
+      <div v-if="canWrite && session.view?.capabilities.control" class="watch stack gap-2">
+        <ActionButton @click="watchRequest(t('data.watchRead'), read)"
+          ><Eye :size="15" aria-hidden="true" />{{ t('data.watchRead') }}</ActionButton
+        >
+        <ActionButton @click="watchRequest(t('data.watchWrite'), writeAgain)"
+          ><ClusterIcon :size="15" aria-hidden="true" />{{ t('data.watchWrite') }}</ActionButton
+        >
+      </div>
+    </template>
+    <p v-else-if="!store.isLoading && !store.error" class="quiet">
+      {{ t(isTransactionalKeyView(store.shown.key) ? 'data.notCommitted' : 'data.noSuchKey') }}
+    </p>
+    <VersionList v-if="isTransactionalKeyView(store.shown.key)" :key-view="store.shown.key" :table />
+    <RowPlace :row="store.shown" :regions :region-id />
+  </article>
+  <ErrorCard v-else-if="store.error" :error="store.error" />
+</template>
+
+<style scoped>
+header {
+  min-height: 28px;
+  margin-bottom: 14px;
+}
+
+h2 {
+  font-size: 19px;
+  font-weight: 650;
+  line-height: 28px;
+  text-overflow: ellipsis;
+  white-space: pre;
+}
+
+.reading {
+  margin-bottom: var(--space-2);
+}
+
+.watch {
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+  padding-top: var(--space-3);
+}
+
+.watch > button {
+  padding: 0 var(--space-1);
+}
+
+.quiet {
+  padding-top: var(--space-2);
+  font-size: var(--text-small);
+}
+
+.quiet a {
+  color: var(--color-accent);
+}
+</style>

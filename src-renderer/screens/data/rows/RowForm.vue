@@ -1,0 +1,335 @@
+<script setup lang="ts">
+import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import type { RowColumn } from '../../../../src-main/database/model/rows/row-columns'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { KeyInput, WantedExpiry } from '../../../../src-main/tools/inspection/keys/keyspace'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { errorWords } from '../../../services/words/error-words'
+import { useHostNowMs } from '../../../services/host-age'
+import { isWhole, rawKey, useRowStore } from '../../../parts/tables/row-store'
+import type { PresentValue, ShownRow } from '../../../parts/tables/row-store'
+import { useRowsStore } from '../../../parts/tables/rows-store'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { useStepRequests } from '../../../parts/requests/step-request'
+import ActionButton from '../../../ui/ActionButton.vue'
+import BytesField from '../../../ui/fields/BytesField.vue'
+import CheckField from '../../../ui/fields/CheckField.vue'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { formatBytes, formatCount, formatDateTime } from '../../../ui/format'
+import NumberField from '../../../ui/fields/NumberField.vue'
+import type { BytesInput } from '../../../ui/fields/typed-bytes'
+import { useUnsavedInput } from '../../../ui/fields/unsaved-input'
+import type { WrongColumn } from '../../../parts/tables/cell-input'
+import { inputOfCell, isKept, newCellInput, valueOfInput } from '../../../parts/tables/cell-input'
+import ColumnFields from '../../../parts/tables/ColumnFields.vue'
+import { decodeValueText, parseJson } from '../values/value-kind'
+import { LONGEST_KEY } from '../../../../src-main/database/model/key-range'
+import { parseKey } from '../../../parts/tables/key-text'
+import { formOfValue, NO_VALUE, parseValue } from '../values/value-input'
+import type { ValueForm } from '../values/value-input'
+import ValueField from '../values/ValueField.vue'
+import { conflictOf } from './write-conflict'
+import type { WriteConflict } from './write-conflict'
+import WriteConflictNote from './WriteConflictNote.vue'
+
+/** Adds a row, or changes the value of one. Needs a key by row: its content belongs to that row. */
+const {
+  tableId,
+  row = undefined,
+  columns = undefined,
+  isTransactional = false,
+} = defineProps<{
+  /** Undefined for whole keys. */
+  tableId: number | undefined
+  /** To change; undefined to add one. */
+  row?: ShownRow | undefined
+  /** Of the table; undefined to enter a key and a value. */
+  columns?: readonly RowColumn[] | undefined
+  /** Such rows cannot expire, and their requests cannot be watched. */
+  isTransactional?: boolean
+}>()
+const emit = defineEmits<{ saved: [hex: string]; cancel: [] }>()
+
+/** Text areas are slow with larger values. */
+const MAX_EDITED_BYTES = 64 * 1024
+
+const { t, locale } = useI18n()
+const router = useRouter()
+const client = useApiClient()
+const store = useRowStore()
+const rows = useRowsStore()
+const session = useSessionStore()
+const stepping = useStepRequests()
+const nowMs = useHostNowMs()
+const form = useTemplateRef<HTMLFormElement>('form')
+const key = shallowRef<BytesInput>({ form: tableId === undefined ? 'hex' : 'text', text: '' })
+const isTooLarge = (row?.valueBytes ?? 0) > MAX_EDITED_BYTES
+const filled: ValueForm = isTooLarge ? { format: 'file', text: '' } : row?.value ? formOfValue(row.value) : NO_VALUE
+const value = shallowRef(filled)
+/** By column. Undefined until the row has loaded. */
+const cells = shallowRef(columns !== undefined && row === undefined ? columns.map(newCellInput) : undefined)
+const wrongColumn = shallowRef<WrongColumn>()
+watch(cells, () => (wrongColumn.value = undefined))
+/** The edited row, to keep its other columns. Undefined until it has loaded. */
+const edited = shallowRef<PresentValue>()
+/** The value that the user has seen last, and may replace. Undefined for a new row. */
+const seen = shallowRef<PresentValue>()
+/** Why the row was not written. */
+const conflict = shallowRef<WriteConflict>()
+const expiresAtMs = ref(row === undefined ? null : row.expiresAtMs)
+// The expiry arrives after the row. For a deleted row, the last known one stays.
+watch(
+  () => store.shown,
+  (shown) => {
+    if (row !== undefined && shown?.value !== undefined) expiresAtMs.value = shown.expiresAtMs
+  },
+  { immediate: true },
+)
+/** In seconds; undefined: unchanged. */
+const timeToLive = ref<number>()
+const staysForever = ref(false)
+const isSaving = ref(false)
+/** Errors are shown after the first attempt. */
+const isTried = ref(false)
+const error = shallowRef<SerializedSandboxError>()
+
+const parsedKey = computed(() => (row === undefined ? parseKey(key.value, tableId) : { input: rawKey(row.key.bytes) }))
+const parsedValue = computed(() => parseValue(value.value))
+/** Users can empty a value, but do not add an empty one by accident. */
+const isValueMissing = computed(() => row === undefined && parsedValue.value.bytes?.length === 0)
+const isTimeWrong = computed(() => timeToLive.value !== undefined && !(timeToLive.value >= 0.001))
+const keyError = computed(() =>
+  isTried.value && parsedKey.value.problem
+    ? t(`data.form.keyProblem.${parsedKey.value.problem}`, { most: formatCount(LONGEST_KEY, locale.value) })
+    : undefined,
+)
+const valueError = computed(() => {
+  const problem = isValueMissing.value ? 'empty' : parsedValue.value.problem
+  return isTried.value && problem ? t(`data.form.valueProblem.${problem}`) : undefined
+})
+const valueHint = computed(() => {
+  if (isTooLarge && value.value.format === 'file')
+    return t('data.form.tooLarge', { size: formatBytes(row?.valueBytes ?? 0, locale.value) })
+  const isJson = (bytes: Uint8Array | undefined) => bytes !== undefined && parseJson(decodeValueText(bytes, true) ?? '')
+  const breaksJson = !isTooLarge && isJson(filled.filled) && !isJson(parsedValue.value.bytes)
+  return breaksJson ? t('data.form.noLongerJson') : undefined
+})
+const timeHint = computed(() =>
+  typeof expiresAtMs.value === 'number'
+    ? t('data.form.timeToLiveNow', { time: formatDateTime(expiresAtMs.value, locale.value) })
+    : t('data.form.timeToLiveHint'),
+)
+const isExpiryUnknown = computed(
+  () => edited.value?.value !== undefined && expiresAtMs.value === undefined && !store.isLoading,
+)
+const submitLabel = computed(() => {
+  if (conflict.value !== undefined) return t(`data.form.conflict.${conflict.value.kind}Anyway`)
+  return t(row === undefined ? 'data.addRow' : 'data.form.save')
+})
+
+// With another key, it is another row.
+const typedKey = () => {
+  const keyCells = cells.value?.filter((_, index) => columns?.[index]?.keyPosition !== undefined)
+  return JSON.stringify([key.value.form, key.value.text, keyCells?.map(({ text }) => text)])
+}
+watch(typedKey, () => {
+  if (row === undefined) seen.value = conflict.value = undefined
+})
+
+const typedValue = () => {
+  const { text, file, filled: unchanged } = value.value
+  return unchanged !== undefined || text === filled.text ? file?.name : text
+}
+const typedCells = () => cells.value?.filter((input) => !isKept(input)).map(({ text, isNull }) => [text, isNull]) ?? []
+const unsaved = useUnsavedInput(() => [
+  key.value.text,
+  typedValue(),
+  typedCells(),
+  timeToLive.value,
+  staysForever.value,
+])
+const cancel = () => unsaved.leave(() => emit('cancel'))
+
+onMounted(async () => {
+  form.value?.querySelector<HTMLElement>(':is(input, textarea, select):enabled')?.focus()
+  if (row !== undefined) await open(row)
+})
+
+async function open(opened: ShownRow): Promise<void> {
+  // Load even a value that is too large to edit, because saving compares with it.
+  const whole = isWhole(opened) ? opened.value : await store.loadWhole()
+  if (whole === undefined) return
+  edited.value = seen.value = { value: whole, row: isWhole(opened) ? opened.row : store.shown?.row }
+  if (columns !== undefined) cells.value = edited.value.row?.cells.map(inputOfCell)
+  else if (!isTooLarge && value.value === filled) value.value = formOfValue(whole)
+}
+
+interface WantedPair {
+  readonly input: KeyInput
+  readonly bytes: Uint8Array
+}
+
+/** Undefined if something is missing. @throws API errors */
+async function wantedPair(): Promise<WantedPair | undefined> {
+  if (row !== undefined && edited.value === undefined) await open(row)
+  if (row !== undefined && edited.value === undefined) return undefined
+  if (columns === undefined) {
+    const { input } = parsedKey.value
+    const { bytes } = parsedValue.value
+    return isValueMissing.value ? undefined : input && bytes && { input, bytes }
+  }
+  if (tableId === undefined || cells.value === undefined) return undefined
+  const values = cells.value.flatMap((input, index) => (columns[index] ? [valueOfInput(input, columns[index])] : []))
+  const replaced = row && edited.value?.value && { key: row.key.bytes, value: edited.value.value }
+  const encoded = await client.keyspace.encodeRow.query({ tableId, cells: values, replaced })
+  return { input: rawKey(encoded.key.bytes), bytes: encoded.value }
+}
+
+function wantedExpiry(): WantedExpiry {
+  if (timeToLive.value) return { timeToLiveMs: Math.round(timeToLive.value * 1000) }
+  if (row === undefined || staysForever.value) return { timeToLiveMs: null }
+  // There is no longer a value that could have a time.
+  if (seen.value?.value === undefined && typeof expiresAtMs.value === 'number' && expiresAtMs.value > nowMs.value) {
+    return { expiresAtMs: expiresAtMs.value }
+  }
+  return {}
+}
+
+/** Shows what is missing or wrong. */
+async function attempt(write: (pair: WantedPair) => Promise<void>): Promise<void> {
+  isTried.value = true
+  error.value = undefined
+  wrongColumn.value = undefined
+  if (isTimeWrong.value || isSaving.value) return
+  isSaving.value = true
+  try {
+    const pair = await wantedPair()
+    if (pair !== undefined) await write(pair)
+  } catch (thrown) {
+    const failure = toApiError(thrown)
+    const { column } = failure.details
+    if (columns !== undefined && typeof column === 'number')
+      wrongColumn.value = { column, reason: errorWords(t, failure).next }
+    else error.value = failure
+  } finally {
+    isSaving.value = false
+  }
+}
+
+/** Shows the present value beside the user's. Another attempt replaces it. */
+function showConflict(present: PresentValue, mine: Uint8Array): void {
+  conflict.value = conflictOf({ before: edited.value, present, mine, columns, inputs: cells.value })
+  seen.value = present
+  if (row === undefined || present.value === undefined) return
+  edited.value = present
+  const now = present.row?.cells.map(inputOfCell)
+  if (now !== undefined)
+    cells.value = cells.value?.map((input, index) => (isKept(input) ? (now[index] ?? input) : input))
+}
+
+/** Drops the user's changes. */
+function takePresent(): void {
+  if (edited.value?.value === undefined) return
+  conflict.value = undefined
+  cells.value = edited.value.row?.cells.map(inputOfCell)
+  value.value = formOfValue(edited.value.value)
+}
+
+const save = () =>
+  attempt(async ({ input, bytes }) => {
+    const wanted = { value: bytes, expected: seen.value?.value, ...wantedExpiry() }
+    const { key: written, present } = await store.write(input, wanted)
+    if (present === undefined) emit('saved', bytesToHex(written.bytes))
+    else showConflict(present, bytes)
+  })
+
+const watchWrite = () =>
+  attempt(async ({ input, bytes }) => {
+    const trace = await stepping.replace(input, seen.value?.value, bytes, wantedExpiry())
+    if (trace === undefined) {
+      showConflict(await store.readPresent(input), bytes)
+      return
+    }
+    emit('cancel')
+    await router.push({ name: 'live', query: { trace } })
+  })
+</script>
+
+<template>
+  <form ref="form" class="stack gap-3" @submit.prevent="save" @keydown.esc.stop="cancel" @keydown.ctrl.enter="save">
+    <template v-if="columns">
+      <ColumnFields
+        v-if="cells"
+        v-model="cells"
+        :columns
+        :table="rows.tables.get(tableId ?? 0)"
+        :is-key-fixed="row !== undefined"
+        :wrong="wrongColumn"
+      />
+    </template>
+    <template v-else>
+      <BytesField v-if="row === undefined" v-model="key" :label="t('data.form.key')" :error="keyError" required />
+      <ValueField v-model="value" :error="valueError" :hint="valueHint" />
+    </template>
+    <WriteConflictNote v-if="conflict" :conflict />
+    <ErrorCard v-if="error" :error />
+    <p v-if="isExpiryUnknown" class="quiet">{{ t('data.form.expiryUnknown') }}</p>
+    <div class="flex gap-2 wrap">
+      <ActionButton primary :disabled="isSaving" type="submit">{{ submitLabel }}</ActionButton>
+      <ActionButton v-if="conflict?.kind === 'changed'" @click="takePresent">{{
+        t('data.form.conflict.takePresent')
+      }}</ActionButton>
+      <ActionButton quiet @click="emit('cancel')">{{ t('action.cancel') }}</ActionButton>
+    </div>
+    <details v-if="!isTransactional || session.remote === undefined">
+      <summary class="quiet">{{ t('data.form.options') }}</summary>
+      <div class="options stack gap-3">
+        <template v-if="!isTransactional">
+          <NumberField
+            v-model="timeToLive"
+            :label="t('data.form.timeToLive')"
+            :hint="timeHint"
+            :error="isTimeWrong ? t('data.form.timeToLiveWrong') : undefined"
+            :min="1"
+            :disabled="staysForever"
+            unit="s"
+          />
+          <CheckField
+            v-if="typeof expiresAtMs === 'number'"
+            v-model="staysForever"
+            :label="t('data.form.staysForever')"
+          />
+        </template>
+        <ActionButton v-if="session.remote === undefined" :disabled="isSaving" @click="watchWrite">{{
+          t('data.form.watch')
+        }}</ActionButton>
+      </div>
+    </details>
+  </form>
+</template>
+
+<style scoped>
+form,
+.options {
+  align-content: start;
+}
+
+form {
+  grid-template-columns: minmax(0, 1fr);
+}
+
+summary {
+  padding: var(--space-1) 0;
+}
+
+.options {
+  padding-top: var(--space-2);
+}
+
+.options > :last-child {
+  justify-self: start;
+}
+</style>

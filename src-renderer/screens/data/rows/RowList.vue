@@ -1,0 +1,399 @@
+<script setup lang="ts">
+import { useElementSize } from '@vueuse/core'
+import { computed, useId, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { PairView } from '../../../../src-main/tools/inspection/keys/pair-page'
+import type { RowTable } from '../../../../src-main/tools/inspection/keys/row-view'
+import { useRowsStore } from '../../../parts/tables/rows-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import { formatBytes } from '../../../ui/format'
+import StoreBadge from '../../../parts/nodes/StoreBadge.vue'
+import { useVirtualRows } from '../../../ui/grid/virtual-rows'
+import ColumnHeadings from '../ColumnHeadings.vue'
+import { jsonTokens } from '../values/json-tokens'
+import { keyName } from '../../../parts/tables/key-ranges'
+import { columnTracks, listColumns } from '../../../parts/tables/list-columns'
+import LockMark from './LockMark.vue'
+import type { MarkedRows } from './marked-rows'
+import { useMarkedRows } from './marked-rows'
+import type { ListLine } from './row-lines'
+import { linesOf } from './row-lines'
+import RowCells from './RowCells.vue'
+import { useRegionWords } from '../use-region-words'
+import type { Regions } from '../../../parts/tables/use-regions'
+import { previewOfPair } from '../values/value-preview'
+
+/** Rows grouped by region. Arrow keys select, with Shift several rows; Enter opens. Scrolling reads more rows. */
+const {
+  regions,
+  table = undefined,
+  marked,
+  isFiltered,
+  wholeKeys,
+} = defineProps<{
+  regions: Regions
+  /** Shows its columns. Undefined for keys and values. */
+  table?: RowTable | undefined
+  marked: MarkedRows
+  isFiltered: boolean
+  /** Shows keys with their table. */
+  wholeKeys: boolean
+}>()
+const emit = defineEmits<{ select: [rows: MarkedRows]; open: []; copy: [] }>()
+
+const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
+const HEADINGS_PX = 44
+const { t, locale } = useI18n()
+const id = useId()
+const rows = useRowsStore()
+const scroller = useTemplateRef<HTMLElement>('scroller')
+const lines = computed(() => linesOf(rows.regions, isFiltered))
+/** The width of the list without its scroll bar. */
+const { width: widthPx } = useElementSize(scroller)
+const columns = computed(() => table && listColumns(table))
+const columnStyle = computed(
+  () =>
+    columns.value && {
+      '--columns': columnTracks(columns.value),
+      '--view-width': `${widthPx.value}px`,
+      '--columns-width': `${columns.value.reduce((sum, { widthPx }) => sum + widthPx, 0)}px`,
+    },
+)
+const {
+  rows: drawn,
+  offsetPx,
+  heightPx,
+  totalHeightPx,
+  scrollTo,
+  pageSize,
+} = useVirtualRows(
+  scroller,
+  () => lines.value.length,
+  HEIGHTS_PX.row,
+  () => (table === undefined ? 0 : HEADINGS_PX),
+  () => lines.value.map(({ kind }) => HEIGHTS_PX[kind]),
+)
+const drawnLines = computed(() =>
+  drawn.value.flatMap(({ index, start }) => {
+    const line = lines.value[index]
+    return line === undefined ? [] : [{ line, index, start }]
+  }),
+)
+const marks = useMarkedRows(
+  () => marked,
+  () => lines.value,
+  (next) => emit('select', next),
+)
+/** The open row, or the last one that was selected with it. */
+const activeIndex = computed(marks.lastIndex)
+
+const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionWords(() => regions)
+
+function valueTokens(pair: PairView) {
+  const text = previewOfPair(pair)
+  return /^[[{]/.test(text) ? jsonTokens(text) : [{ text, isQuiet: false }]
+}
+
+/** Rows above the view are not read: they would push it down. */
+const unreadInView = computed(() => {
+  for (const { line, start } of drawnLines.value) {
+    const isReadable = line.region.error === undefined && rows.canRead(line.region.regionId)
+    if (line.kind === 'rest' && isReadable && start + HEIGHTS_PX.rest > offsetPx.value) return line.place
+  }
+  return undefined
+})
+watch(
+  [unreadInView, () => rows.isLoading],
+  ([place, isLoading]) => {
+    if (place !== undefined && !isLoading) void rows.readMore(place)
+  },
+  { immediate: true },
+)
+
+/** Lets every region scroll to the top, so that unread ones above it stay out of view. */
+const spacePx = computed(() => (rows.regions.some(({ next }) => next !== undefined) ? heightPx.value : 0))
+
+const firstRow = (from = 0) => lines.value.findIndex(({ kind }, at) => kind === 'row' && at >= from)
+const lastRow = (to = Infinity) => lines.value.findLastIndex(({ kind }, at) => kind === 'row' && at <= to)
+
+/** The nearest row in the direction of the step; at either end, the last one before it. */
+function rowAfter(step: number): number {
+  const to = activeIndex.value + step
+  const found = step > 0 ? firstRow(to) : lastRow(to)
+  if (found >= 0) return found
+  return step > 0 ? lastRow() : firstRow()
+}
+
+/** The row to which the key moves. */
+function targetOf(key: string): number | undefined {
+  switch (key) {
+    case 'ArrowDown':
+      return rowAfter(1)
+    case 'ArrowUp':
+      return rowAfter(-1)
+    case 'PageDown':
+      return rowAfter(pageSize())
+    case 'PageUp':
+      return rowAfter(-pageSize())
+    case 'Home':
+      return firstRow()
+    case 'End':
+      return lastRow()
+    default:
+      return undefined
+  }
+}
+
+function moveTo(index: number, isExtending: boolean): void {
+  const line = lines.value[index]
+  if (line?.kind !== 'row') return
+  if (isExtending) marks.extendTo(index)
+  else select(line.id)
+  scrollTo(index)
+}
+
+const select = (id: string) => emit('select', new Set([id]))
+
+function onKey(event: KeyboardEvent): void {
+  if (event.target !== scroller.value || event.altKey) return
+  const target = targetOf(event.key)
+  if (event.ctrlKey || event.metaKey) {
+    if (event.key === 'a') marks.markAll()
+    else if (event.key === 'c') emit('copy')
+    else return
+  } else if (target !== undefined) moveTo(target, event.shiftKey)
+  else if (event.key === 'Enter') emit('open')
+  else return
+  event.preventDefault()
+}
+
+function press(line: ListLine, index: number, event: MouseEvent): void {
+  if (line.kind !== 'row') return
+  if (event.shiftKey) marks.extendTo(index)
+  else if (event.ctrlKey || event.metaKey) marks.toggle(line.id)
+  else {
+    select(line.id)
+    emit('open')
+  }
+}
+
+/** The menu acts on the selection, so the row under the pointer must be part of it. */
+function beforeMenu(line: ListLine, event: MouseEvent): void {
+  if (line.kind !== 'row') event.stopPropagation()
+  else if (!marked.has(line.id)) select(line.id)
+}
+
+/** A long touch would open the menu without {@link beforeMenu}. */
+function keepMenuClosed(event: PointerEvent): void {
+  if (event.pointerType !== 'mouse') event.preventDefault()
+}
+
+/** With Shift, browsers would select the text between the rows. */
+function keepText(event: MouseEvent): void {
+  if (!event.shiftKey) return
+  event.preventDefault()
+  scroller.value?.focus()
+}
+
+defineExpose({
+  focus: () => scroller.value?.focus(),
+  scrollToRegion(regionId: number): void {
+    const index = lines.value.findIndex((line) => line.kind === 'region' && line.region.regionId === regionId)
+    if (index >= 0) scrollTo(index, 'start')
+  },
+})
+</script>
+
+<template>
+  <div
+    ref="scroller"
+    class="row-list scroll relative"
+    :class="{ whole: wholeKeys, typed: columns }"
+    :style="columnStyle"
+    role="grid"
+    tabindex="0"
+    :aria-label="t('data.listLabel')"
+    :aria-rowcount="lines.length"
+    aria-multiselectable="true"
+    :aria-activedescendant="activeIndex < 0 ? undefined : `${id}-${activeIndex}`"
+    @keydown="onKey"
+  >
+    <ColumnHeadings v-if="columns" :columns />
+    <div role="rowgroup" class="lines relative" :style="{ height: `${totalHeightPx + spacePx}px` }">
+      <div
+        v-for="{ line, index, start } in drawnLines"
+        :id="`${id}-${index}`"
+        :key="line.id"
+        role="row"
+        class="line"
+        :class="[line.kind, { stale: !rows.canRead(line.region.regionId) }]"
+        :style="{ transform: `translateY(${start}px)` }"
+        :aria-rowindex="index + 1"
+        :aria-selected="line.kind === 'row' ? marked.has(line.id) : undefined"
+        @pointerdown="keepMenuClosed"
+        @mousedown="keepText"
+        @contextmenu="beforeMenu(line, $event)"
+        @click="press(line, index, $event)"
+      >
+        <RowCells v-if="line.kind === 'row' && columns" :pair="line.row" :columns />
+        <template v-else-if="line.kind === 'row'">
+          <span role="gridcell" class="key mono bold small" :title="line.row.key.text"
+            ><LockMark v-if="line.row.isLocked" />{{ wholeKeys ? line.row.key.text : keyName(line.row.key) }}</span
+          >
+          <span role="gridcell" class="value mono small"
+            ><span v-for="(token, at) in valueTokens(line.row)" :key="at" :class="{ quiet: token.isQuiet }">{{
+              token.text
+            }}</span></span
+          >
+          <span role="gridcell" class="size small numbers quiet">{{ formatBytes(line.row.valueBytes, locale) }}</span>
+        </template>
+        <span v-else-if="line.kind === 'region'" role="gridcell" class="heading small quiet">
+          <StoreBadge v-if="leaderOf(line.region) !== undefined" :store-id="leaderOf(line.region) ?? 0" />
+          <strong class="rigid medium">{{ t('data.region', { region: line.region.regionId }) }}</strong>
+          <span class="keys">{{ headingText(line.region) }}</span>
+          <span class="count rigid small numbers quiet at-end">{{ countText(line.region) }}</span>
+        </span>
+        <span v-else role="gridcell" class="heading small quiet">
+          <template v-if="line.region.error">
+            <span class="keys" :title="line.region.error.message">{{
+              whyNotRead(line.region, line.region.error.message)
+            }}</span>
+            <ActionButton quiet @click.stop="rows.readMore(line.place)">{{ t('action.retry') }}</ActionButton>
+          </template>
+          <template v-else>{{ restText(line.region) }}</template>
+        </span>
+      </div>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.row-list {
+  flex: 1;
+  min-height: 0;
+  margin: 0 -8px;
+  padding: 0 8px;
+  contain: strict;
+}
+
+.row-list:focus-visible {
+  outline-offset: -2px;
+  border-radius: var(--radius-large);
+}
+
+/* The selected row shows the focus. */
+.row-list[aria-activedescendant]:focus-visible {
+  outline: none;
+}
+
+.row-list:focus-visible [aria-selected='true']::after {
+  position: absolute;
+  z-index: 1;
+  inset: 0;
+  border-radius: inherit;
+  box-shadow: inset 0 0 0 2px var(--color-accent);
+  content: '';
+}
+
+.line {
+  position: absolute;
+  inset: 0 0 auto;
+  padding: 0 10px;
+}
+
+.row {
+  display: grid;
+  grid-template-columns: clamp(118px, 19%, 240px) minmax(0, 1fr) 64px;
+  align-items: center;
+  height: 31px;
+  border-radius: var(--radius-large);
+}
+
+.whole .row {
+  grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 64px;
+}
+
+.typed {
+  margin: 0;
+  padding: 0;
+}
+
+.typed .lines {
+  min-width: var(--columns-width);
+}
+
+.typed .line {
+  padding: 0;
+}
+
+.typed .row {
+  align-items: stretch;
+  grid-template-columns: var(--columns);
+  border-radius: 0;
+  background: var(--color-surface);
+}
+
+.typed .stale {
+  color: var(--color-text-muted);
+}
+
+/* Region headings stay in view when columns scroll sideways. */
+.typed .heading {
+  position: sticky;
+  left: 0;
+  width: var(--view-width);
+  padding-right: 10px;
+  padding-left: 10px;
+}
+
+.row:hover {
+  background: var(--color-canvas);
+}
+
+.row[aria-selected='true'] {
+  background: var(--color-selected);
+}
+
+.key,
+.value,
+.keys {
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: pre;
+}
+
+.key {
+  padding-right: var(--space-3);
+}
+
+.size,
+.count {
+  text-align: right;
+}
+
+.heading {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  height: 31px;
+}
+
+.store-mark {
+  font-size: var(--text-small);
+}
+
+.region .heading {
+  height: 40px;
+  padding-top: var(--space-2);
+}
+
+strong {
+  color: var(--color-text);
+}
+
+.quiet,
+.stale .key,
+.stale .value {
+  color: var(--color-text-muted);
+}
+</style>

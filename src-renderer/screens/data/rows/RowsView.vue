@@ -1,0 +1,241 @@
+<script setup lang="ts">
+import { Ellipsis, ListFilter, Plus } from '@lucide/vue'
+import { computed, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RowTable } from '../../../../src-main/tools/inspection/keys/row-view'
+import type { TableDetail, TableNode } from '../../../../src-main/tools/inspection/tables/table-answers'
+import { columnTypeOf } from '../../../../src-main/database/model/rows/row-columns'
+import { findCommand } from '../../../services/commands/command-registry'
+import { runCommand } from '../../../services/commands/run-command'
+import { useRowsStore } from '../../../parts/tables/rows-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import ContextMenu from '../../../ui/overlays/ContextMenu.vue'
+import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import type { MenuItem } from '../../../ui/overlays/menu-item'
+import type { MarkedRows } from './marked-rows'
+import RangeBar from '../../../parts/tables/RangeBar.vue'
+import { useRowFiles } from '../row-files/use-row-files'
+import RowList from './RowList.vue'
+import type { Regions } from '../../../parts/tables/use-regions'
+import type { ListedRows } from './use-row-list'
+import type { RowSelection } from './use-row-selection'
+
+/** The regions, a filter, and the rows. */
+const {
+  list,
+  regions,
+  node = undefined,
+  table = undefined,
+  selection,
+  selectedRegionId,
+  wholeKeys,
+  isEmpty,
+  canWrite,
+} = defineProps<{
+  list: ListedRows
+  regions: Regions
+  /** Undefined for the keys of the whole store. */
+  node?: TableNode | undefined
+  /** Undefined for keys and values. */
+  table?: RowTable | undefined
+  selection: RowSelection
+  selectedRegionId: number | undefined
+  /** Keys with their table, and a filter in hex. */
+  wholeKeys: boolean
+  /** Whether all rows are read, and there are none. */
+  isEmpty: boolean
+  canWrite: boolean
+}>()
+const emit = defineEmits<{
+  select: [rows: MarkedRows]
+  open: []
+  add: []
+  saveAll: [table: TableNode]
+  importRows: [detail: TableDetail]
+}>()
+
+const { t } = useI18n()
+const rows = useRowsStore()
+const rowList = useTemplateRef<InstanceType<typeof RowList>>('rowList')
+const prefix = computed({ get: () => list.prefix.value, set: (next) => list.filter(next) })
+const isFiltered = computed(() => list.listedPrefix.value !== '')
+const isInMemory = computed(() => node?.engine === 'memory')
+const keyColumn = computed(() => table?.columns.find(({ keyPosition }) => keyPosition === 0))
+const kind = computed(() => keyColumn.value && columnTypeOf(keyColumn.value)?.kind)
+/** Whether a part of a key finds it. */
+const isPartial = computed(() => kind.value === undefined || kind.value === 'text')
+const filterLabel = computed(() => {
+  if (keyColumn.value === undefined) return t(wholeKeys ? 'data.hexFilter' : 'data.filter')
+  return t(isPartial.value ? 'data.columnStartsWith' : 'data.columnIs', { column: keyColumn.value.name })
+})
+const problem = computed(() => {
+  if (!list.isWrong.value) return undefined
+  if (keyColumn.value === undefined || kind.value === undefined) return t('data.form.keyProblem.notHex')
+  return t('data.onlyColumn', { column: keyColumn.value.name, needs: t(`data.form.needs.${kind.value}`) })
+})
+const noMatchText = computed(() => {
+  if (keyColumn.value === undefined) return t('data.noMatchText')
+  return t(isPartial.value ? 'data.noStartText' : 'data.noValueText', { column: keyColumn.value.name })
+})
+
+/** Undefined if the rows cannot be read. */
+const fileTable = computed(() => (node?.rowFormat === 'unknown' ? undefined : node))
+const importRows = () => regions.detail.value && emit('importRows', regions.detail.value)
+const { fileMenu, selectionMenu } = useRowFiles({
+  table: () => fileTable.value,
+  columns: () => table,
+  rows: () => selection.rows.value,
+  canWrite: () => canWrite && regions.detail.value !== undefined,
+  saveAll: () => fileTable.value && emit('saveAll', fileTable.value),
+  importRows,
+})
+
+function itemOf(id: string, look: Pick<MenuItem, 'danger' | 'separated'> = {}): readonly MenuItem[] {
+  const command = findCommand(id)
+  if (command === undefined) return []
+  const run = () => void runCommand(id)
+  return [
+    { id, label: command.title(), keys: command.keys?.[0], disabledReason: command.unavailable?.(), run, ...look },
+  ]
+}
+const rowMenu = computed(() => [
+  ...itemOf('data.edit'),
+  ...(fileTable.value === undefined ? [] : selectionMenu.value),
+  ...itemOf('data.delete', { danger: true, separated: true }),
+])
+
+defineExpose({
+  focus: () => rowList.value?.focus(),
+  scrollToRegion: (regionId: number) => rowList.value?.scrollToRegion(regionId),
+})
+</script>
+
+<template>
+  <RangeBar
+    v-if="regions.segments.value.length > 0"
+    :regions
+    :selected-id="selectedRegionId"
+    @select="rowList?.scrollToRegion($event)"
+  />
+  <EmptyState
+    v-if="isEmpty && !isFiltered"
+    :title="t(isInMemory ? 'data.noRowsInMemory' : 'data.noRows')"
+    :text="t(isInMemory ? 'data.noRowsInMemoryText' : 'data.noRowsText')"
+  >
+    <template v-if="canWrite">
+      <ActionButton primary @click="emit('add')">{{ t('data.addRow') }}</ActionButton>
+      <ActionButton v-if="regions.detail.value" @click="importRows">{{ t('data.files.import') }}</ActionButton>
+    </template>
+  </EmptyState>
+  <template v-else>
+    <div class="tools flex gap-2">
+      <label class="filter row grow quiet" :class="{ wrong: problem }">
+        <ListFilter :size="14" aria-hidden="true" />
+        <input
+          v-model="prefix"
+          class="grow"
+          type="text"
+          spellcheck="false"
+          autocomplete="off"
+          :aria-invalid="problem ? true : undefined"
+          :aria-label="filterLabel"
+          :placeholder="filterLabel"
+          @keydown.esc.stop="prefix = ''"
+          @keydown.down.prevent="rowList?.focus()"
+        />
+      </label>
+      <DropdownMenu
+        v-if="fileTable"
+        class="files"
+        :label="t('data.files.menu')"
+        :title="t('data.files.menu')"
+        :items="fileMenu"
+        ><Ellipsis :size="16" aria-hidden="true"
+      /></DropdownMenu>
+      <ActionButton v-if="canWrite" primary @click="emit('add')"
+        ><Plus :size="15" aria-hidden="true" />{{ t('data.addRow') }}</ActionButton
+      >
+    </div>
+    <p v-if="problem" class="problem alarm" role="alert">{{ problem }}</p>
+    <p v-if="table?.isSortedAsText" class="order quiet">{{ t('data.sortedAsText', { column: keyColumn?.name }) }}</p>
+    <EmptyState
+      v-if="isEmpty"
+      :title="t(keyColumn ? 'data.noRowMatches' : 'data.noMatch', { prefix: list.listedPrefix.value })"
+      :text="noMatchText"
+    >
+      <ActionButton @click="prefix = ''">{{ t('data.showAll') }}</ActionButton>
+    </EmptyState>
+    <ContextMenu v-else-if="rows.regions.length > 0" :label="t('data.rowMenu')" :items="rowMenu">
+      <div class="list column">
+        <RowList
+          ref="rowList"
+          :marked="selection.marked.value"
+          :regions
+          :table
+          :is-filtered
+          :whole-keys
+          @select="emit('select', $event)"
+          @open="emit('open')"
+          @copy="runCommand('data.copy.csv')"
+        />
+      </div>
+    </ContextMenu>
+    <LoadingNote v-else-if="!list.error.value" :text="t('data.loading')" />
+  </template>
+</template>
+
+<style scoped>
+.list {
+  flex: 1;
+  min-height: 0;
+}
+
+.tools {
+  padding-bottom: 6px;
+}
+
+.tools > button {
+  height: 34px;
+}
+
+.tools > :deep(.files) {
+  width: 34px;
+  height: 34px;
+}
+
+.filter {
+  gap: 9px;
+  height: 34px;
+  padding: 0 11px;
+  border-radius: 9px;
+  background: var(--color-canvas);
+}
+
+.filter:focus-within {
+  outline: 2px solid var(--color-accent);
+}
+
+.filter.wrong {
+  outline: 1px solid var(--color-alarm);
+}
+
+.problem,
+.order {
+  padding-bottom: 6px;
+}
+
+input {
+  border: 0;
+  background: none;
+  color: var(--color-text);
+  font: inherit;
+  outline: none;
+}
+
+input::placeholder {
+  color: var(--color-text-muted);
+  opacity: 1;
+}
+</style>

@@ -1,0 +1,132 @@
+<script setup lang="ts">
+import { computed, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { KeyView } from '../../../../src-main/tools/inspection/keys/key-view'
+import type { KeyVersionsView } from '../../../../src-main/tools/inspection/keys/key-versions'
+import type { RowTable } from '../../../../src-main/tools/inspection/keys/row-view'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { decodeRow } from '../../../../src-main/database/model/rows/decode-row'
+import { rowFormatOf } from '../../../../src-main/database/model/rows/row-columns'
+import { TimeZone } from '../../../../src-main/database/model/rows/time-zone'
+import { useApiClient } from '../../../services/connection/api-client'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { useSessionStore } from '../../../services/stores/session-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { formatDateTime } from '../../../ui/format'
+import { previewOf, previewOfCell } from '../values/value-preview'
+
+/** The lock and all versions of a key. From other clusters only on request, because DingoDB's stores write them to their log files. */
+const { keyView, table = undefined } = defineProps<{
+  keyView: KeyView
+  /** Undefined for values without columns. */
+  table?: RowTable | undefined
+}>()
+
+const { t, locale } = useI18n()
+const client = useApiClient()
+const session = useSessionStore()
+const isOwn = computed(() => session.remote === undefined)
+const found = shallowRef<KeyVersionsView>()
+const request = new LatestRequest()
+const { error, isLoading } = request
+const rows = computed(() => table && rowFormatOf(table.columns, new TimeZone(table.timeZone)))
+const time = (atMs: number) => formatDateTime(atMs, locale.value)
+
+function read(): Promise<void> {
+  const key = { kind: 'raw', hex: bytesToHex(keyView.bytes) } as const
+  return request.load(client.inspection.keyVersions.query({ key }), (answer) => (found.value = answer))
+}
+
+// Another object after each change of the row.
+watch(
+  () => keyView,
+  () => isOwn.value && void read(),
+  { immediate: true },
+)
+
+/** Without the key, which all versions share. */
+function valueText(value: Uint8Array): string {
+  const userKey = keyView.parts.find(({ kind }) => kind === 'user')
+  const row = rows.value && userKey && decodeRow(rows.value, keyView.bytes.subarray(userKey.start), value)
+  if (row === undefined || rows.value === undefined) return previewOf(value)
+  return rows.value.valueColumns.map((index) => previewOfCell(row.cells[index] ?? null)).join(', ')
+}
+
+const lock = computed(() => {
+  const { lock: held } = found.value ?? {}
+  if (held === undefined) return undefined
+  const began = { time: time(held.startedAtMs) }
+  return {
+    title: t(`data.versions.lock.${held.operation}`),
+    since:
+      held.expiresAtMs === undefined
+        ? t('data.versions.lockedForEver', began)
+        : t('data.versions.locked', { ...began, expiry: time(held.expiresAtMs) }),
+    value: held.value && valueText(held.value),
+  }
+})
+const versions = computed(() =>
+  (found.value?.versions ?? []).map((version) => {
+    const { operation, startTs, startedAtMs, committedAtMs, value, storedIn } = version
+    return {
+      id: `${startTs} ${operation}`,
+      title: t(`data.versions.${operation}`, { time: time(committedAtMs ?? startedAtMs) }),
+      value: value && valueText(value),
+      isRemoved: operation === 'put' && value === undefined,
+      details: t(operation === 'put' ? 'data.versions.beganWithValue' : 'data.versions.began', {
+        time: time(startedAtMs),
+        family: storedIn,
+      }),
+    }
+  }),
+)
+</script>
+
+<template>
+  <section>
+    <h3 class="heavy">{{ t('data.versions.title') }}</h3>
+    <ErrorCard v-if="error" :error>
+      <ActionButton v-if="isOwn" :disabled="isLoading" @click="read">{{ t('action.retry') }}</ActionButton>
+    </ErrorCard>
+    <template v-if="!found && !isOwn">
+      <p>{{ t('data.versions.hint') }}</p>
+      <ActionButton :disabled="isLoading" @click="read">{{ t('data.versions.show') }}</ActionButton>
+    </template>
+    <p v-else-if="found && !lock && versions.length === 0">{{ t('data.versions.none') }}</p>
+    <ol v-else-if="found" class="stack gap-3">
+      <li v-if="lock">
+        <strong>{{ lock.title }}</strong>
+        <code v-if="lock.value !== undefined">{{ lock.value }}</code>
+        <small class="quiet">{{ lock.since }}</small>
+      </li>
+      <li v-for="version in versions" :key="version.id">
+        <strong>{{ version.title }}</strong>
+        <code v-if="version.value !== undefined">{{ version.value }}</code>
+        <small v-else-if="version.isRemoved" class="quiet">{{ t('data.versions.removed') }}</small>
+        <small class="quiet">{{ version.details }}</small>
+      </li>
+    </ol>
+  </section>
+</template>
+
+<style scoped>
+h3 {
+  padding: 26px 0 10px;
+  font-size: var(--text-large);
+}
+
+p {
+  padding-bottom: var(--space-2);
+  color: var(--color-text-muted);
+}
+
+code,
+small {
+  display: block;
+  font-size: var(--text-small);
+  line-height: 18px;
+  overflow-wrap: anywhere;
+  user-select: text;
+}
+</style>

@@ -1,0 +1,140 @@
+import { computed, shallowReactive, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { KeyView } from '../../../../src-main/tools/inspection/keys/key-view'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { toApiError } from '../../../services/connection/api-client'
+import { notice } from '../../../services/notice'
+import { useRowStore } from '../../../parts/tables/row-store'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { formatCount } from '../../../ui/format'
+import { keyInSentence } from '../../../ui/values/key-parts'
+import { keyName } from '../../../parts/tables/key-ranges'
+
+/** Requests in flight. */
+const AT_ONCE = 8
+
+interface DeletedRow {
+  readonly key: KeyView
+  readonly putBack: Awaited<ReturnType<ReturnType<typeof useRowStore>['remove']>>
+}
+
+/**
+ * Deletes rows, and undoes deletions, the latest first. Notices report the results.
+ *
+ * @param select called with the rows that were restored
+ */
+export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
+  const { t, locale } = useI18n()
+  const store = useRowStore()
+  const session = useSessionStore()
+  const deletions = shallowReactive<Array<readonly DeletedRow[]>>([])
+  watch(
+    () => session.generation,
+    () => deletions.splice(0),
+  )
+  /** A second deletion of a row would hide its value from the undo. */
+  const inFlight = new Set<string>()
+  /** The latest deletion until it ends. Then it has the rows that it has deleted. */
+  const underWay = shallowRef<Promise<readonly DeletedRow[]>>()
+
+  /** Names a single row, and counts several. */
+  function sentence(name: 'deleted' | 'notDeleted' | 'restored' | 'notRestored', keys: readonly KeyView[]): string {
+    const [first] = keys
+    const key = first && keyInSentence({ ...first, text: keyName(first) })
+    return t(`data.${name}.${keys.length === 1 ? 'one' : 'several'}`, {
+      key,
+      count: formatCount(keys.length, locale.value),
+    })
+  }
+
+  /** Stops when another cluster is open, which may have the same keys, and after the group in which `continues` turns false. */
+  async function inGroups<Item>(items: readonly Item[], work: (item: Item) => Promise<void>, continues: () => boolean) {
+    const { generation } = session
+    for (let at = 0; at < items.length && continues(); at += AT_ONCE) {
+      await Promise.all(items.slice(at, at + AT_ONCE).map(work))
+      if (session.generation !== generation) return 'closed'
+    }
+    return 'ended'
+  }
+
+  /** Stops at the first error. @returns the rows that are left; undefined if it did not begin, or the cluster has closed */
+  async function remove(keys: readonly KeyView[]): Promise<readonly KeyView[] | undefined> {
+    const hexes = keys.map(({ bytes }) => bytesToHex(bytes))
+    if (hexes.some((hex) => inFlight.has(hex))) return undefined
+    for (const hex of hexes) inFlight.add(hex)
+    const deleted: DeletedRow[] = []
+    const left = new Set(keys)
+    let error: SerializedSandboxError | undefined
+    const removeOne = async (key: KeyView) => {
+      try {
+        deleted.push({ key, putBack: await store.remove(key.bytes) })
+        left.delete(key)
+      } catch (thrown) {
+        error ??= toApiError(thrown)
+      }
+    }
+    const work = inGroups(keys, removeOne, () => error === undefined)
+    const own = work.then(() => deleted)
+    underWay.value = own
+    const end = await work
+    if (underWay.value === own) underWay.value = undefined
+    for (const hex of hexes) inFlight.delete(hex)
+    if (end === 'closed') return undefined
+    if (error !== undefined && deleted.length === 0) {
+      notice.value = { kind: 'error', title: sentence('notDeleted', keys), error }
+      return keys
+    }
+    deletions.push(deleted)
+    const counts = { count: formatCount(deleted.length, locale.value), all: formatCount(keys.length, locale.value) }
+    const title = error === undefined ? sentence('deleted', keys) : t('data.partlyDeleted', counts)
+    notice.value = { kind: 'undo', title, error, undo: () => void undo(deleted) }
+    return [...left]
+  }
+
+  /** After an error, the next undo tries the remaining rows again. */
+  async function undo(deletion: readonly DeletedRow[] | undefined): Promise<void> {
+    if (deletion === undefined || !deletions.includes(deletion)) return
+    deletions.splice(deletions.indexOf(deletion), 1)
+    const restored: KeyView[] = []
+    const lost: KeyView[] = []
+    const reasons = new Set<string>()
+    const left = new Set(deletion)
+    let error: SerializedSandboxError | undefined
+    /** False for an old value that the store has removed: the other rows can still be restored. */
+    let canRetry = false
+    const restoreOne = async (row: DeletedRow) => {
+      try {
+        const result = await row.putBack()
+        if (result === 'restored') restored.push(row.key)
+        else {
+          lost.push(row.key)
+          reasons.add(result)
+        }
+        left.delete(row)
+      } catch (thrown) {
+        const failure = toApiError(thrown)
+        if (!canRetry) error = failure
+        if (failure.code !== 'CLIENT_NOT_FOUND') canRetry = true
+        else if (left.delete(row)) lost.push(row.key)
+      }
+    }
+    if ((await inGroups(deletion, restoreOne, () => !canRetry)) === 'closed') return
+    const rest = [...left]
+    const failed = [...lost, ...rest.map(({ key }) => key)]
+    const title = failed.length > 0 ? sentence('notRestored', failed) : sentence('restored', restored)
+    if (rest.length > 0) {
+      deletions.push(rest)
+      notice.value = { kind: 'undo', title, error, undo: () => void undo(rest) }
+    } else if (error === undefined) {
+      const why = reasons.size > 1 ? 'both' : [...reasons][0]
+      notice.value = { kind: 'reason', title, text: why === undefined ? '' : t(`data.restore.${why}`, failed.length) }
+    } else notice.value = { kind: 'error', title, error }
+    if (restored.length > 0) select(restored)
+  }
+
+  /** Waits for a deletion in flight: the user means that one. */
+  const undoLatest = async () => undo((await underWay.value) ?? deletions.at(-1))
+
+  return { remove, undo: undoLatest, canUndo: computed(() => deletions.length > 0 || underWay.value !== undefined) }
+}

@@ -1,0 +1,98 @@
+import { watchDebounced } from '@vueuse/core'
+import type { ComputedRef, Ref } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
+import { bytesToHex, hexToBytes } from '../../../../src-main/base/bytes/hex'
+import { prefixRange } from '../../../../src-main/database/model/key-range'
+import type { KeyBounds } from '../../../../src-main/database/model/key-range'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { KeySegment } from '../../../../src-main/tools/inspection/keys/key-line'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { useKeyLineStore } from '../../../parts/tables/key-line-store'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { useRowsStore } from '../../../parts/tables/rows-store'
+import { lowestStart, rangesInRegions } from '../../../parts/tables/key-ranges'
+
+/** The filter of the list of rows. The rows themselves are in the rows store. */
+export interface ListedRows {
+  /** The text in the filter. The list follows after 120 ms. */
+  readonly prefix: Ref<string>
+  /** The prefix of the rows that are in the list now. */
+  readonly listedPrefix: Ref<string>
+  /** Whether the prefix is invalid hex, or a value that the first key column cannot have. */
+  readonly isWrong: ComputedRef<boolean>
+  readonly error: Ref<SerializedSandboxError | undefined>
+  /** Reads the list again. */
+  readonly read: () => Promise<void>
+  /** Sets the prefix. */
+  readonly filter: (typed: string) => void
+}
+
+/**
+ * Lists the rows whose keys begin with a prefix: the text of a table's keys, or hex for whole keys. In a table with columns,
+ * the first key column has the value or, if it is a text, begins with it.
+ */
+export function useRowList(table: () => number | 'all' | undefined, segments: () => readonly KeySegment[]): ListedRows {
+  const client = useApiClient()
+  const line = useKeyLineStore()
+  const rows = useRowsStore()
+  const prefix = ref('')
+  const listedPrefix = ref('')
+  /** The first key column of the table cannot have this value. */
+  const impossible = ref<string>()
+  const isHexWrong = computed(() => table() === 'all' && hexToBytes(prefix.value) === undefined)
+  const isWrong = computed(() => isHexWrong.value || (prefix.value !== '' && impossible.value === prefix.value))
+  const error = shallowRef<SerializedSandboxError>()
+  const latestRequest = new LatestRequest()
+  /** Unlike the regions, this does not change with the leader. */
+  const borders = computed(() =>
+    segments()
+      .map(({ regionId, startKey, endKey }) => `${regionId} ${bytesToHex(startKey.bytes)} ${bytesToHex(endKey.bytes)}`)
+      .join('|'),
+  )
+
+  async function rangesOf(chosen: number | 'all', typed: string): Promise<KeyBounds[]> {
+    if (chosen === 'all') return [prefixRange(hexToBytes(typed) ?? new Uint8Array(0))]
+    const { prefixes } = await client.keyspace.prefixes.query({ tableId: chosen, text: typed })
+    return prefixes.map(prefixRange)
+  }
+
+  async function read(): Promise<void> {
+    const chosen = table()
+    if (chosen === undefined || borders.value === '' || isHexWrong.value) return
+    const isLatest = latestRequest.ask()
+    const typed = prefix.value
+    try {
+      const ranges = await rangesOf(chosen, typed)
+      if (!isLatest()) return
+      await line.moveTo(typed === '' ? undefined : lowestStart(ranges))
+      if (!isLatest()) return
+      error.value = undefined
+      await rows.open(rangesInRegions(segments(), ranges))
+      if (isLatest()) listedPrefix.value = typed
+    } catch (thrown) {
+      if (!isLatest()) return
+      const failure = toApiError(thrown)
+      if (failure.details['column'] === undefined) error.value = failure
+      else impossible.value = typed
+    }
+  }
+
+  watch(table, () => {
+    latestRequest.forget()
+    rows.clear()
+    prefix.value = ''
+    listedPrefix.value = ''
+    error.value = undefined
+  })
+  watch([table, borders], read, { immediate: true })
+  // Rows may have changed meanwhile. A store that has just stopped answering would delay the others.
+  watch(
+    () => segments().filter(({ regionId }) => !rows.canRead(regionId)).length,
+    (now, before) => (now < before || rows.isLoading) && read(),
+  )
+  watchDebounced(prefix, (typed) => typed !== listedPrefix.value && read(), { debounce: 120 })
+
+  const filter = (typed: string) => void (prefix.value = typed)
+
+  return { prefix, listedPrefix, isWrong, error, read, filter }
+}

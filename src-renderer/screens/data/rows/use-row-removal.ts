@@ -1,0 +1,54 @@
+import type { Ref } from 'vue'
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { KeyView } from '../../../../src-main/tools/inspection/keys/key-view'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { formatCount } from '../../../ui/format'
+import type { TableChoice } from '../data-address'
+import { useDeleteRows } from './delete-rows'
+import type { RowSelection } from './use-row-selection'
+
+interface RemovingScreen {
+  readonly table: Readonly<Ref<TableChoice | undefined>>
+  readonly selection: RowSelection
+  /** Whether the form for a new row is open. */
+  readonly isAdding: Readonly<Ref<boolean>>
+  /** Clears the selection, and closes its details. */
+  readonly close: () => void
+}
+
+/** Deletes rows for the Data screen: asks first if they are several, and updates the selection afterwards. */
+export function useRowRemoval({ table, selection, isAdding, close }: RemovingScreen) {
+  const { locale } = useI18n()
+  const markedOf = (keys: readonly KeyView[]) => new Set(keys.map(({ bytes }) => bytesToHex(bytes)))
+  const deletions = useDeleteRows((restored) => {
+    // The user may have opened another table meanwhile.
+    const shown = restored.filter((each) => table.value === 'all' || table.value === each.tableId)
+    if (shown.length > 0) void selection.select(markedOf(shown))
+  })
+  /** The rows that the question names, even if the list changes behind it. */
+  const keysToDelete = shallowRef<readonly KeyView[]>([])
+  const isAskingToDelete = ref(false)
+  const countToDelete = computed(() => ({ count: formatCount(keysToDelete.value.length, locale.value) }))
+
+  async function remove(keys: readonly KeyView[]): Promise<void> {
+    selection.dropSeveral()
+    const tableBefore = table.value
+    const left = await deletions.remove(keys)
+    // The user may have selected other rows meanwhile.
+    const asked = markedOf(keys)
+    const isSameSelection = [...selection.marked.value].every((hex) => asked.has(hex))
+    if (left === undefined || table.value !== tableBefore || !isSameSelection || isAdding.value) return
+    if (left.length === 0) close()
+    else await selection.select(markedOf(left))
+  }
+
+  async function removeSelected(): Promise<void> {
+    keysToDelete.value = selection.rows.value.map((each) => each.key)
+    if (keysToDelete.value.length > 1) isAskingToDelete.value = true
+    else await remove(keysToDelete.value)
+  }
+
+  const { canUndo, undo } = deletions
+  return { keysToDelete, isAskingToDelete, countToDelete, remove, removeSelected, canUndo, undo }
+}

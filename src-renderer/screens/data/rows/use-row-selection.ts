@@ -1,0 +1,75 @@
+import type { ComputedRef } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
+import type { PairView } from '../../../../src-main/tools/inspection/keys/pair-page'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { rangeContains } from '../../../../src-main/database/model/key-range'
+import { useRowStore } from '../../../parts/tables/row-store'
+import { useRowsStore } from '../../../parts/tables/rows-store'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { useInView } from '../../../ui/in-view'
+import { mayDiscardVisible } from '../../../ui/fields/unsaved-input'
+import type { useDataAddress } from '../data-address'
+import type { MarkedRows } from './marked-rows'
+
+export interface RowSelection {
+  readonly marked: ComputedRef<MarkedRows>
+  /** The marked rows that belong to the list, in its order. A filter or another view can hide the open row. */
+  readonly rows: ComputedRef<readonly PairView[]>
+  readonly isSeveral: ComputedRef<boolean>
+  /** Asks before it discards the input of a form. */
+  readonly select: (next: MarkedRows) => Promise<void>
+  /** Ends a selection of several rows. */
+  readonly dropSeveral: () => void
+}
+
+/**
+ * The one selection that the list marks, the right column shows, and commands act on. A single row is in the address. With
+ * several rows, the address has none.
+ */
+export function useRowSelection({ table, view, keyHex, change }: ReturnType<typeof useDataAddress>): RowSelection {
+  const list = useRowsStore()
+  const row = useRowStore()
+  const session = useSessionStore()
+  const isInView = useInView()
+  const several = shallowRef<MarkedRows>()
+  const isSeveral = computed(() => several.value !== undefined)
+  const marked = computed<MarkedRows>(() => several.value ?? new Set(keyHex.value === undefined ? [] : [keyHex.value]))
+
+  const rows = computed<readonly PairView[]>(() => {
+    if (view.value !== 'rows' || marked.value.size === 0) return []
+    const isMarked = ({ key }: Pick<PairView, 'key'>) => marked.value.has(bytesToHex(key.bytes))
+    const listed = list.regions.flatMap((region) => region.rows.filter(isMarked))
+    const { shown } = row
+    if (listed.length > 0 || shown?.value === undefined || !isMarked(shown)) return listed
+    // A link can open a row further down than the list has read.
+    const isFurtherDown = list.regions.some(({ range }) => rangeContains(range, shown.key.bytes))
+    return isFurtherDown ? [{ ...shown, value: shown.value, isLocked: shown.isLocked === true }] : []
+  })
+
+  const dropSeveral = () => void (several.value = undefined)
+
+  /** Asks before it discards the input of a form. */
+  async function select(next: MarkedRows): Promise<void> {
+    if (next.size > 1) {
+      if (!(await mayDiscardVisible())) return
+      several.value = next
+      await change({ key: undefined })
+      return
+    }
+    const [key] = next
+    if (key === undefined) dropSeveral()
+    await change({ key }, marked.value.size === 0 && key !== undefined ? 'push' : 'replace')
+  }
+
+  watch([table, view, () => session.generation], dropSeveral)
+  watch(keyHex, (hex) => hex !== undefined && dropSeveral())
+  // Rows that leave the list leave the selection.
+  watch([rows, isInView], ([listed]) => {
+    if (several.value === undefined || listed.length === several.value.size) return
+    const left = new Set(listed.map(({ key }) => bytesToHex(key.bytes)))
+    if (left.size > 1) several.value = left
+    else void select(left)
+  })
+
+  return { marked, rows, isSeveral, select, dropSeveral }
+}

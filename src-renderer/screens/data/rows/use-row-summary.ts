@@ -1,0 +1,47 @@
+import { computed } from 'vue'
+import type { Ref } from 'vue'
+import type { RowTable } from '../../../../src-main/tools/inspection/keys/row-view'
+import { useI18n } from 'vue-i18n'
+import { useKeyLineStore } from '../../../parts/tables/key-line-store'
+import { useRowsStore } from '../../../parts/tables/rows-store'
+import { formatCount } from '../../../ui/format'
+import { countRows } from './row-lines'
+import type { useRegions } from '../../../parts/tables/use-regions'
+import type { useRowList } from './use-row-list'
+
+/** How many rows are listed, in numbers and in words. @param table only if it has columns */
+export function useRowSummary(
+  list: ReturnType<typeof useRowList>,
+  regions: ReturnType<typeof useRegions>,
+  table: Readonly<Ref<RowTable | undefined>>,
+) {
+  const { t, locale } = useI18n()
+  const line = useKeyLineStore()
+  const rows = useRowsStore()
+  const isFiltered = computed(() => list.listedPrefix.value !== '')
+  const counted = computed(() =>
+    rows.regions.length === 0
+      ? undefined
+      : countRows(rows.regions, (id) =>
+          isFiltered.value ? undefined : line.segmentsById.get(id)?.keyCount || undefined,
+        ),
+  )
+  /** In a large cluster, only a part of the regions is listed. */
+  const isPart = computed(() => !isFiltered.value && regions.regionCount.value !== regions.segments.value.length)
+  const isEmpty = computed(() => !isPart.value && counted.value?.isExact === true && counted.value.count === 0)
+  const about = computed(() => {
+    const regionCount = regions.regionCount.value
+    if (regionCount === undefined) return ''
+    const inRegions = t('data.regionCount', { count: formatCount(regionCount, locale.value) }, regionCount)
+    if (isPart.value)
+      return t('data.part', { regions: inRegions, count: formatCount(regions.segments.value.length, locale.value) })
+    if (counted.value === undefined) return isFiltered.value ? '' : inRegions
+    const { count, isExact } = counted.value
+    const shown = t(isExact ? 'data.rows' : 'data.aboutRows', { count: formatCount(count, locale.value) }, count)
+    const prefix = list.listedPrefix.value
+    if (isFiltered.value && isEmpty.value) return ''
+    if (isFiltered.value) return t(table.value ? 'data.matchingRows' : 'data.matching', { rows: shown, prefix })
+    return t('data.summary', { rows: shown, regions: inRegions })
+  })
+  return { counted, isEmpty, isFiltered, about }
+}

@@ -1,0 +1,48 @@
+import type { RowColumn } from '../../../../src-main/database/model/rows/row-columns'
+import type { PresentValue } from '../../../parts/tables/row-store'
+import type { CellInput } from '../../../parts/tables/cell-input'
+import { isKept } from '../../../parts/tables/cell-input'
+import { previewOf, previewOfCell, previewOfPair } from '../values/value-preview'
+
+/** Why a row was not written: since the user has seen it, others have added, changed or deleted it. */
+export interface WriteConflict {
+  readonly kind: 'exists' | 'changed' | 'deleted'
+  readonly differences: readonly ConflictingValue[]
+}
+
+export interface ConflictingValue {
+  /** Undefined for the value of a pair without columns. */
+  readonly column?: string
+  readonly present: string
+  /** Undefined for a column that the user has not changed. */
+  readonly mine?: string | undefined
+}
+
+export interface Versions {
+  /** As the user has seen it last; undefined for a new row. */
+  readonly before: PresentValue | undefined
+  readonly present: PresentValue
+  readonly mine: Uint8Array
+  readonly columns: readonly RowColumn[] | undefined
+  /** The user's input for each column. */
+  readonly inputs: readonly CellInput[] | undefined
+}
+
+export function conflictOf({ before, present, mine, columns, inputs }: Versions): WriteConflict {
+  const { value, row } = present
+  if (value === undefined) return { kind: 'deleted', differences: [] }
+  const kind = before === undefined ? 'exists' : 'changed'
+  if (row === undefined || columns === undefined || inputs === undefined) {
+    return { kind, differences: [{ present: previewOfPair({ value, row }), mine: previewOf(mine) }] }
+  }
+  const differences = columns.flatMap(({ name, keyPosition }, index): readonly ConflictingValue[] => {
+    const shown = previewOfCell(row.cells[index] ?? null)
+    const old = before?.row && previewOfCell(before.row.cells[index] ?? null)
+    const input = inputs[index]
+    if (keyPosition !== undefined || shown === old || input === undefined) return []
+    const typed = input.isNull ? 'NULL' : input.text
+    if (before === undefined && typed === shown) return []
+    return [{ column: name, present: shown, mine: isKept(input) ? undefined : typed }]
+  })
+  return { kind, differences }
+}

@@ -1,0 +1,134 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ActionButton from '../../../ui/ActionButton.vue'
+import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
+import { formatBytes } from '../../../ui/format'
+import HexView from '../../../ui/values/HexView.vue'
+import { beginningOf } from '../../../../src-main/base/strings/visible-text'
+import { jsonTokens } from './json-tokens'
+import ProtobufFields from './ProtobufFields.vue'
+import { decodeWireFormat } from '../../../parts/tables/protobuf-wire'
+import { guessValueKind } from './value-kind'
+
+/** A value as JSON, text, hex or a Protocol Buffers message. Begins with the likeliest of them. */
+const { bytes, valueBytes, isLoading } = defineProps<{
+  /** The value, or its beginning. */
+  bytes: Uint8Array
+  /** The size of the whole value. */
+  valueBytes: number
+  isLoading: boolean
+}>()
+const emit = defineEmits<{ loadWhole: []; save: [] }>()
+
+type Reading = 'json' | 'text' | 'hex' | 'protobuf'
+/** Longer text makes the window slow. Hex has no limit. */
+const MOST_SHOWN_BYTES = 128 * 1024
+
+const { t, locale } = useI18n()
+const isWhole = computed(() => bytes.length === valueBytes)
+const likeliest = computed<Reading>(() => {
+  const kind = guessValueKind(bytes, isWhole.value)
+  return kind === 'bytes' ? 'hex' : kind === 'empty' ? 'text' : kind
+})
+const chosen = ref<Reading>()
+const reading = computed(() => chosen.value ?? likeliest.value)
+watch(
+  () => bytes,
+  () => (chosen.value = undefined),
+)
+const menu = computed(() => [
+  ...(['json', 'text', 'hex', 'protobuf'] as const).map((id) => ({
+    id,
+    label: t(`data.value.${id}`),
+    run: () => (chosen.value = id),
+  })),
+  { id: 'save', label: t('data.value.save'), separated: true, run: () => emit('save') },
+])
+
+const shown = computed(() => beginningOf(bytes, MOST_SHOWN_BYTES))
+const text = computed(() => new TextDecoder().decode(shown.value, { stream: !isWhole.value }))
+const tokens = computed(() =>
+  reading.value === 'json' ? jsonTokens(text.value, true) : [{ text: text.value, isQuiet: false }],
+)
+const message = computed(() => (reading.value === 'protobuf' ? decodeWireFormat(shown.value) : undefined))
+</script>
+
+<template>
+  <div class="value-view relative" :class="reading">
+    <div class="reading">
+      <DropdownMenu :label="t('data.value.readAs', { format: t(`data.value.${reading}`) })" :items="menu">{{
+        t(`data.value.${reading}`)
+      }}</DropdownMenu>
+    </div>
+    <p v-if="valueBytes === 0" class="quiet">{{ t('data.value.empty') }}</p>
+    <HexView v-else-if="reading === 'hex'" :bytes :label="t('data.value.hex')" />
+    <template v-else-if="message">
+      <p v-if="message.fields.length === 0" class="quiet">{{ t('data.value.notProtobuf') }}</p>
+      <div v-else class="scroll breaks copyable" tabindex="0" role="region" :aria-label="t('data.value.protobuf')">
+        <ProtobufFields :fields="message.fields" />
+      </div>
+    </template>
+    <pre v-else class="mono scroll small breaks copyable" tabindex="0" :aria-label="t('data.value.label')"><span
+      v-for="(token, at) in tokens" :key="at" :class="{ quiet: token.isQuiet }">{{ token.text }}</span></pre>
+    <p v-if="!isWhole" class="cut">
+      {{ t('data.value.cut', { shown: formatBytes(bytes.length, locale), all: formatBytes(valueBytes, locale) }) }}
+      <ActionButton quiet :disabled="isLoading" @click="emit('loadWhole')">{{
+        t('data.value.loadWhole')
+      }}</ActionButton>
+    </p>
+    <p v-else-if="shown.length < bytes.length && reading !== 'hex'" class="cut">
+      {{ t('data.value.long', { shown: formatBytes(shown.length, locale) }) }}
+    </p>
+  </div>
+</template>
+
+<style scoped>
+.value-view {
+  padding: 14px 16px;
+  border-radius: 12px;
+  background: var(--color-canvas);
+}
+
+/* The first line of JSON is short, others need a line below the menu. */
+.value-view:not(.json) {
+  padding-top: 28px;
+}
+
+.value-view.hex {
+  padding-right: var(--space-2);
+  padding-left: var(--space-2);
+}
+
+.hex :deep(.line) {
+  gap: var(--space-2);
+}
+
+.reading {
+  position: absolute;
+  z-index: 1;
+  top: var(--space-1);
+  right: var(--space-1);
+}
+
+.reading > :deep(button) {
+  color: var(--color-text-muted);
+  font-size: var(--text-small);
+}
+
+.scroll {
+  max-height: 420px;
+  line-height: 21px;
+  white-space: pre-wrap;
+}
+
+.quiet,
+.cut {
+  color: var(--color-text-muted);
+}
+
+.cut {
+  padding-top: var(--space-2);
+  font-size: var(--text-small);
+}
+</style>

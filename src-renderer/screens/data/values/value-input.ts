@@ -1,0 +1,52 @@
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { bytesOfInput, problemOfForm, typeableText } from '../../../ui/fields/typed-bytes'
+
+export type ValueFormat = 'text' | 'hex' | 'file'
+
+export interface ValueForm {
+  readonly format: ValueFormat
+  readonly text: string
+  /** For the format `file`. */
+  readonly file?: { readonly name: string; readonly bytes: Uint8Array } | undefined
+  /** The original value until the user types. */
+  readonly filled?: Uint8Array | undefined
+}
+
+export const NO_VALUE: ValueForm = { format: 'text', text: '' }
+
+export type ValueProblem = 'notHex' | 'notText' | 'noFile' | 'tooLong'
+
+/** The largest value that one request may write. */
+export const LARGEST_VALUE_BYTES = 8 * 1024 * 1024
+
+export type ParsedValue =
+  | { readonly bytes: Uint8Array; readonly problem?: undefined }
+  | { readonly problem: ValueProblem; readonly bytes?: undefined }
+
+/** As text if it can be typed, otherwise as hex. */
+export function formOfValue(value: Uint8Array): ValueForm {
+  const form: ValueForm = { ...NO_VALUE, filled: value }
+  return inFormat(form, textOfValue(value) === undefined ? 'hex' : 'text')
+}
+
+/** Typed text keeps its characters, a filled-in value its bytes. Binary data stays hex. */
+export function inFormat(form: ValueForm, format: ValueFormat): ValueForm {
+  const { filled } = form
+  if (filled === undefined || format === 'file') return { ...form, format }
+  const text = format === 'text' ? textOfValue(filled) : undefined
+  return text === undefined ? { ...form, format: 'hex', text: bytesToHex(filled) } : { ...form, format, text }
+}
+
+const textOfValue = (value: Uint8Array) => typeableText(value, /[\\\n\t]/g)
+
+export function parseValue(form: ValueForm): ParsedValue {
+  const parsed = bytesOf(form)
+  if (parsed.bytes !== undefined && parsed.bytes.length > LARGEST_VALUE_BYTES) return { problem: 'tooLong' }
+  return parsed
+}
+
+function bytesOf({ format, text, file, filled }: ValueForm): ParsedValue {
+  if (format === 'file') return file === undefined ? { problem: 'noFile' } : { bytes: file.bytes }
+  const bytes = bytesOfInput({ form: format, text, filled })
+  return bytes === undefined ? { problem: problemOfForm(format) } : { bytes }
+}

@@ -1,0 +1,29 @@
+import type { PairView } from '../../../../src-main/tools/inspection/keys/pair-page'
+import type { Cell } from '../../../../src-main/database/model/rows/cells'
+import { cellText } from '../../../../src-main/database/model/rows/cells'
+import { beginningOf, decodeText, textOfBytes, visibleText } from '../../../../src-main/base/strings/visible-text'
+
+/** Longer values do not fit into a row. */
+const PREVIEW_BYTES = 160
+const PREVIEW_HEX_BYTES = 48
+const PREVIEW_COLUMNS = 16
+
+/** As text if possible, otherwise as hex. */
+export function previewOf(value: Uint8Array): string {
+  const head = beginningOf(value, PREVIEW_BYTES)
+  const text = decodeText(head)
+  const shown = text === undefined ? head.subarray(0, PREVIEW_HEX_BYTES) : head
+  const preview = text === undefined ? textOfBytes(shown) : onOneLine(text)
+  return shown.length < value.length ? `${preview}…` : preview
+}
+
+const onOneLine = (text: string) => visibleText(text.replace(/[ \t\r\n]+/g, ' '))
+
+export function previewOfCell(cell: Cell): string {
+  const text = cellText(cell)
+  return text.length > PREVIEW_BYTES ? `${onOneLine(text.slice(0, PREVIEW_BYTES))}…` : onOneLine(text)
+}
+
+/** The columns of a row, or the value of a pair without columns. */
+export const previewOfPair = ({ value, row }: Pick<PairView, 'value' | 'row'>): string =>
+  row === undefined ? previewOf(value) : row.cells.slice(0, PREVIEW_COLUMNS).map(previewOfCell).join(', ')

@@ -1,0 +1,135 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef, watch } from 'vue'
+import type { TimedVectorRow } from '../../../../src-main/tools/inspection/vectors/vector-answers'
+import type { VectorRow } from '../../../../src-main/database/model/vector-row'
+import { useApiClient } from '../../../services/connection/api-client'
+import { useDataTimesStore } from '../../../parts/tables/data-times-store'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { useSessionStore } from '../../../services/stores/session-store'
+
+const PAGE_ROWS = 200
+const MOST_PER_REQUEST = 1000
+
+function rowInput({ id, values, scalars = {}, tableData, scalarTypes, expiresAtMs }: VectorRow) {
+  const cells = Object.entries(scalars).map(([key, cell]) => {
+    return [key, typeof cell === 'object' && !(cell instanceof Uint8Array) ? [...cell] : cell] as const
+  })
+  return { id, values: [...values], scalars: Object.fromEntries(cells), tableData, scalarTypes, expiresAtMs }
+}
+
+/** The rows of the open vector table, and the selected one. */
+export const useVectorRowsStore = defineStore('vectorRows', () => {
+  const { vectors } = useApiClient()
+  const session = useSessionStore()
+  const timed = useDataTimesStore()
+  const listRequest = new LatestRequest()
+  const rowRequest = new LatestRequest()
+  /** By id, each with only its first numbers. Undefined until the first page arrives. */
+  const rows = shallowRef<readonly VectorRow[]>()
+  /** Undefined after the last page. */
+  const next = ref<bigint>()
+  /** See `VectorPage`. */
+  const lacksScalars = ref(false)
+  /** With all its numbers. `row` is undefined if the table has none with this id. */
+  const selected = shallowRef<{ readonly id: bigint } & Omit<TimedVectorRow, 'times'>>()
+  const form = ref<'add' | 'edit'>()
+  let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
+  /** Of the rows; undefined unless they are all of their table. */
+  const wholeTableId = ref<number>()
+
+  async function read(
+    tableId: number,
+    from: bigint | undefined,
+    before: readonly VectorRow[],
+    limit = PAGE_ROWS,
+  ): Promise<void> {
+    await listRequest.load(vectors.page.query({ tableId, from, limit }), (page) => {
+      rows.value = [...before, ...page.rows]
+      next.value = page.next
+      wholeTableId.value = listed?.from === undefined && page.next === undefined ? tableId : undefined
+      lacksScalars.value = page.lacksScalars
+      timed.note('list', page.times)
+    })
+    timed.noteError('list', listRequest.error.value)
+  }
+
+  /** Reads the first page. Keeps the old rows meanwhile. @param from the lowest id */
+  function list(tableId: number, from: bigint | undefined): Promise<void> {
+    // Reading the same list again should not take away the rows that the user has scrolled to.
+    const shownCount = listed?.tableId === tableId && listed.from === from ? (rows.value?.length ?? 0) : 0
+    listed = { tableId, from }
+    return read(tableId, from, [], Math.min(MOST_PER_REQUEST, Math.max(PAGE_ROWS, shownCount)))
+  }
+
+  async function more(): Promise<void> {
+    if (listed === undefined || next.value === undefined || listRequest.isLoading.value) return
+    await read(listed.tableId, next.value, rows.value ?? [])
+  }
+
+  async function select(tableId: number, id: bigint | undefined): Promise<void> {
+    rowRequest.forget()
+    if (selected.value?.id !== id) selected.value = undefined
+    if (id !== undefined) {
+      await rowRequest.load(vectors.row.query({ tableId, id }), ({ row, times, isPartial }) => {
+        selected.value = { id, row, isPartial }
+        timed.note('read', times, String(id))
+      })
+    }
+    if (id === undefined) timed.forgetRead()
+    else timed.noteError('read', rowRequest.error.value, String(id))
+  }
+
+  /** Shows a change without reading all pages again. */
+  function changed(tableId: number, id: bigint, row: VectorRow | undefined): void {
+    if (listed?.tableId !== tableId) return
+    if (selected.value?.id === id) selected.value = { ...selected.value, row }
+    if (rows.value === undefined || id < (listed.from ?? 0n) || (next.value !== undefined && id >= next.value)) return
+    const others = rows.value.filter((each) => each.id !== id)
+    rows.value = row === undefined ? others : [...others, row].sort((one, other) => Number(one.id - other.id))
+  }
+
+  /** @throws API errors; CLIENT_KEY_EXISTS without `replaces` */
+  async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
+    await timed.noteChange('write', String(row.id), vectors.put.mutate({ tableId, ...rowInput(row), replaces }))
+    changed(tableId, row.id, row)
+  }
+
+  /** As {@link put}, but paused at each stage. @returns the trace id */
+  async function watchPut(tableId: number, row: VectorRow, replaces: boolean): Promise<string> {
+    return (await vectors.watchPut.mutate({ tableId, ...rowInput(row), replaces })).traceId
+  }
+
+  /** @returns the deleted row. @throws API errors */
+  async function remove(tableId: number, id: bigint): Promise<TimedVectorRow> {
+    const deleted = await timed.noteChange('delete', String(id), vectors.delete.mutate({ tableId, id }))
+    changed(tableId, id, undefined)
+    return deleted
+  }
+
+  function clear(): void {
+    listRequest.forget()
+    rowRequest.forget()
+    timed.clear()
+    listed = wholeTableId.value = rows.value = next.value = selected.value = form.value = undefined
+    lacksScalars.value = false
+  }
+
+  watch(() => session.generation, clear, { flush: 'sync' })
+  const errors = { listError: listRequest.error, rowError: rowRequest.error }
+  return {
+    rows,
+    next,
+    wholeTableId,
+    lacksScalars,
+    selected,
+    form,
+    ...errors,
+    list,
+    more,
+    select,
+    put,
+    watchPut,
+    remove,
+    clear,
+  }
+})

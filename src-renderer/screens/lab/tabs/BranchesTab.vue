@@ -1,0 +1,147 @@
+<script setup lang="ts">
+import { Trash2 } from '@lucide/vue'
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { verdictNameOf } from '../../../../src-main/tools/lab/common/lab-verdicts'
+import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
+import { runAction } from '../../../services/commands/run-command'
+import { useLabStore } from '../../../services/stores/lab-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import ConfirmDialog from '../../../ui/overlays/ConfirmDialog.vue'
+import { formatDurationMs } from '../../../ui/format'
+import IconButton from '../../../ui/IconButton.vue'
+import type { BranchDifference } from '../use-comparison'
+import { useLabWords } from '../use-lab-words'
+
+/** All versions of the run. */
+const { shown, compared, differences, atMs } = defineProps<{
+  shown: string
+  compared: string | undefined
+  /** How the shown and the compared branch differ. */
+  differences: readonly BranchDifference[]
+  /** The simulated time at the cursor. */
+  atMs: number
+}>()
+const emit = defineEmits<{ compare: [branch: string | undefined]; seek: [event: number] }>()
+
+const { t, locale } = useI18n()
+const lab = useLabStore()
+const { branchLabel } = useLabWords()
+
+function outcome({ state, violation }: LabBranch): string {
+  if (state === 'running') return t('lab.recording')
+  return violation === undefined ? t('lab.sound') : t(`lab.broken.${verdictNameOf(violation)}`)
+}
+
+/** All that start in it, directly or not. */
+const startingIn = (name: string): readonly LabBranch[] =>
+  lab.branches.filter(({ parent }) => parent === name).flatMap((branch) => [branch, ...startingIn(branch.name)])
+
+const last = computed(() => differences.findLast((each) => each.atMs <= atMs))
+
+const asked = ref('')
+const isAsking = ref(false)
+const others = computed(() => startingIn(asked.value).length)
+
+const remove = (name: string) => void runAction(t('lab.removeBranch'), () => lab.removeBranch(name))
+
+function askAndRemove(name: string): void {
+  asked.value = name
+  if (others.value > 0) isAsking.value = true
+  else remove(name)
+}
+</script>
+
+<template>
+  <div>
+    <ul class="stack">
+      <li v-for="branch in lab.branches" :key="branch.name" class="row gap-1" :class="{ shown: branch.name === shown }">
+        <button type="button" :aria-pressed="branch.name === shown" @click="lab.goTo({ branch: branch.name })">
+          <strong class="one-line medium">{{ branchLabel(branch.name) }}</strong>
+          <small class="small quiet">
+            <template v-if="branch.parent !== undefined"
+              >{{ t('lab.fromEvent', { event: branch.fromEvent }) }} · </template
+            >{{ outcome(branch) }}
+          </small>
+        </button>
+        <ActionButton
+          v-if="branch.name !== shown && branch.state === 'done'"
+          quiet
+          @click="emit('compare', compared === branch.name ? undefined : branch.name)"
+          >{{ t(compared === branch.name ? 'lab.endCompare' : 'lab.compare') }}</ActionButton
+        >
+        <IconButton
+          v-if="branch.parent !== undefined"
+          :label="t('lab.removeBranch')"
+          :icon="Trash2"
+          @click="askAndRemove(branch.name)"
+        />
+      </li>
+    </ul>
+    <template v-if="compared !== undefined">
+      <h3>{{ t('lab.whereDifferent') }}</h3>
+      <p v-if="differences.length === 0" class="quiet">{{ t('lab.noDifference') }}</p>
+      <ol v-else class="stack">
+        <li v-for="(each, at) in differences" :key="at" :class="{ shown: each === last }">
+          <button type="button" class="difference" @click="emit('seek', each.event)">
+            <span class="quiet numbers">{{ formatDurationMs(each.atMs, locale) }}</span>
+            <span>{{ t('lab.onlyIn', { branch: branchLabel(each.branch), text: each.text }) }}</span>
+          </button>
+        </li>
+      </ol>
+    </template>
+    <p v-else class="quiet">{{ t('lab.branchesText') }}</p>
+    <ConfirmDialog
+      v-model:open="isAsking"
+      :title="t('lab.removeBranch')"
+      :text="t('lab.removeOthers', { branch: branchLabel(asked), count: others }, others)"
+      :confirm-label="t('lab.removeBranch')"
+      danger
+      @confirm="remove(asked)"
+    />
+  </div>
+</template>
+
+<style scoped>
+ul,
+ol {
+  gap: 2px;
+  margin: 0 -10px 0 0;
+}
+
+li {
+  padding: 7px 10px;
+  border-radius: 8px;
+}
+
+.shown {
+  background: var(--color-selected);
+}
+
+h3 {
+  margin: 18px 0 6px;
+  font-size: var(--text-large);
+  font-weight: 620;
+}
+
+li > button:first-child {
+  display: grid;
+  flex: 1;
+  min-width: 0;
+  padding: 0;
+  border: 0;
+  background: none;
+  color: inherit;
+  font: inherit;
+  text-align: left;
+}
+
+.difference:first-child {
+  grid-template-columns: 62px minmax(0, 1fr);
+  gap: 8px;
+}
+
+p {
+  margin-top: 14px;
+}
+</style>

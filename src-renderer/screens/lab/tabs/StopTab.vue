@@ -1,0 +1,79 @@
+<script setup lang="ts">
+import { ChevronLeft, ChevronRight } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import IconButton from '../../../ui/IconButton.vue'
+import type { RunNews } from '../../../parts/own-raft/run-picture'
+
+/** Goes to the next or previous event of a kind. */
+const { news, event } = defineProps<{ news: readonly RunNews[]; event: number }>()
+const emit = defineEmits<{ seek: [event: number] }>()
+
+const { t } = useI18n()
+
+const conditions = {
+  action: ({ kind }: RunNews) => kind === 'action',
+  committed: ({ kind }: RunNews) => kind === 'committed',
+  candidate: ({ replica }: RunNews) => replica?.event?.kind === 'votes-requested' && !replica.event.isPreVote,
+  elected: ({ replica }: RunNews) => replica?.event?.kind === 'elected',
+  refused: ({ replica }: RunNews) => replica?.event?.kind === 'vote-refused',
+  replaced: ({ replica }: RunNews) => replica?.event?.kind === 'entries-replaced',
+  lost: ({ isLost }: RunNews) => isLost === true,
+  broken: ({ kind }: RunNews) => kind === 'violation',
+} as const
+
+const rows = computed(() =>
+  (Object.keys(conditions) as Array<keyof typeof conditions>).map((name) => {
+    const events = news.filter(conditions[name]).map((each) => each.event)
+    return {
+      name,
+      count: events.length,
+      before: events.findLast((each) => each < event),
+      after: events.find((each) => each > event),
+    }
+  }),
+)
+
+function seek(to: number | undefined): void {
+  if (to !== undefined) emit('seek', to)
+}
+</script>
+
+<template>
+  <ul class="stack gap-1">
+    <li v-for="{ name, count, before, after } in rows" :key="name" class="stack" :class="{ none: count === 0 }">
+      <span>{{ t(`lab.stop.${name}`) }}</span>
+      <small class="small">{{ count }}</small>
+      <IconButton
+        :label="t('lab.lastTime')"
+        :icon="ChevronLeft"
+        :disabled="before === undefined"
+        @click="seek(before)"
+      />
+      <IconButton
+        :label="t('lab.nextTime')"
+        :icon="ChevronRight"
+        :disabled="after === undefined"
+        @click="seek(after)"
+      />
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+li {
+  grid-template-columns: minmax(0, 1fr) auto 28px 28px;
+  align-items: center;
+  gap: 6px;
+  min-height: 36px;
+}
+
+small,
+.none {
+  color: var(--color-text-muted);
+}
+
+small {
+  font-variant-numeric: tabular-nums;
+}
+</style>

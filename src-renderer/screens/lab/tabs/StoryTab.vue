@@ -1,0 +1,136 @@
+<script setup lang="ts">
+import { ChevronDown, ChevronRight, Play } from '@lucide/vue'
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { LabBranch } from '../../../../src-main/tools/lab/lab-view'
+import { runAction } from '../../../services/commands/run-command'
+import { useLabStore } from '../../../services/stores/lab-store'
+import { textWords } from '../../../services/words/text-words'
+import ActionButton from '../../../ui/ActionButton.vue'
+import type { ListedSentence } from '../../../ui/listed-sentence'
+import SentenceList from '../../../ui/SentenceList.vue'
+import { foldStory } from './fold-story'
+import { useLabWords } from '../use-lab-words'
+
+/** What happened in a branch that breaks a rule. */
+const { branch, event } = defineProps<{ branch: LabBranch; event: number }>()
+const emit = defineEmits<{ seek: [event: number]; replay: [] }>()
+
+const { t } = useI18n()
+const lab = useLabStore()
+const { violationText } = useLabWords()
+const story = computed(() => branch.story ?? [])
+const isLong = computed(() => story.value.filter(({ step }) => step !== undefined).length < branch.actions.length)
+const isShortening = computed(() => lab.view?.search?.opened !== undefined && !lab.view.search.isDone)
+const isExample = computed(() => lab.view?.exampleId !== undefined && lab.branches.length === 1)
+
+const folded = computed(() => foldStory(story.value))
+/** Shortening has left only actions that matter. */
+const isShortened = computed(
+  () => lab.view?.isFinding === true && lab.view.search?.opened !== 'earlier' && !isLong.value && !isShortening.value,
+)
+const wantsAll = ref<boolean>()
+const showsAll = computed(() => wantsAll.value ?? isShortened.value)
+const listed = computed(() => (showsAll.value ? story.value : folded.value))
+const sentences = computed(() =>
+  listed.value.map(({ event: at, step, text, broken, isReason = false }): ListedSentence => ({
+    text: textWords(t, text),
+    position: at,
+    number: step,
+    isAlarm: broken !== undefined,
+    isReason,
+    detail: broken === 'unexplained' && branch.violation !== undefined ? violationText(branch.violation) : undefined,
+    hint: t('lab.cursor', { event: at }),
+  })),
+)
+/** Shortening would replace a running search, or the offer of a shorter run. */
+const mayShorten = computed(() => lab.view?.search === undefined && (isLong.value || lab.view?.isFinding !== true))
+const shorten = () => runAction(t('lab.shorten'), () => lab.shorten(branch.name))
+
+function goToSentence(at: number, place: number): void {
+  const regionId = listed.value[place]?.regionId
+  emit('seek', at)
+  if (regionId !== undefined && regionId !== lab.region?.regionId) lab.showRegion(regionId)
+}
+</script>
+
+<template>
+  <div class="story-tab column" :class="{ folded: !showsAll }">
+    <div v-if="isExample" class="intro stack rigid gap-3">
+      <p>{{ t('lab.intro') }}</p>
+      <ActionButton primary @click="emit('replay')">
+        <Play :size="13" aria-hidden="true" />{{ t('lab.replay') }}
+      </ActionButton>
+    </div>
+    <p v-if="isLong" class="long row rigid gap-2 spread quiet">
+      {{ t(isShortening ? 'lab.beingShortened' : 'lab.isLong') }}
+      <ActionButton v-if="mayShorten" primary @click="shorten">{{ t('lab.shorten') }}</ActionButton>
+    </p>
+    <button
+      v-if="folded.length < story.length"
+      type="button"
+      class="fold row rigid gap-2 quiet"
+      :aria-expanded="showsAll"
+      @click="wantsAll = !showsAll"
+    >
+      <component :is="showsAll ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />
+      {{ t(showsAll ? 'lab.fold' : 'lab.unfold') }}
+    </button>
+    <SentenceList :sentences :position="event" :label="t('lab.tab.story')" @seek="goToSentence">
+      <ActionButton v-if="mayShorten && !isLong" @click="shorten">{{ t('lab.shorten') }}</ActionButton>
+    </SentenceList>
+  </div>
+</template>
+
+<style scoped>
+.story-tab {
+  min-height: 0;
+}
+
+.intro {
+  justify-items: start;
+  margin: 12px 12px 8px 0;
+  padding-bottom: 16px;
+  border-bottom: 1px solid var(--color-line);
+  line-height: 20px;
+}
+
+.fold {
+  height: 28px;
+  padding-left: 9px;
+}
+
+.fold:hover {
+  color: var(--color-text);
+}
+
+.story-tab :deep(.reason .sentence) {
+  font-weight: 550;
+}
+
+@media (min-height: 860px) {
+  .folded :deep(.sentence-row) {
+    padding-block: 7px;
+  }
+
+  .folded :deep(.end) {
+    row-gap: 16px;
+  }
+}
+
+/* The story needs the room. */
+@media (max-height: 759px) {
+  .intro {
+    grid-template-columns: minmax(0, 1fr);
+    gap: 6px;
+    margin-block: 4px;
+    padding-bottom: 8px;
+    line-height: 18px;
+  }
+}
+
+/* The same height with and without its button. */
+.long {
+  height: 40px;
+}
+</style>

@@ -1,0 +1,47 @@
+import { useMediaQuery } from '@vueuse/core'
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useLabStore } from '../../../services/stores/lab-store'
+import { useLessonStore } from '../../../services/stores/lesson-store'
+
+const tabIds = ['story', 'rules', 'break', 'stop', 'branches'] as const
+
+/** The tabs beside the run, and the width of their column in px. */
+export function useLabTabs() {
+  const { t } = useI18n()
+  const lab = useLabStore()
+  const lesson = useLessonStore()
+  const chosen = ref<(typeof tabIds)[number]>('story')
+  const hasStory = computed(() => lab.branch?.story !== undefined)
+  const tab = computed({
+    get: () => (chosen.value === 'story' && !hasStory.value ? 'rules' : chosen.value),
+    set: (id) => {
+      chosen.value = id
+    },
+  })
+  const tabs = computed(() =>
+    tabIds.filter((id) => id !== 'story' || hasStory.value).map((id) => ({ id, label: t(`lab.tab.${id}`) })),
+  )
+
+  // When another run opens, show first what happened in it.
+  watch(
+    () => lab.view?.runId,
+    () => (chosen.value = 'story'),
+  )
+  // Where the branches differ.
+  watch(
+    () => lab.compared?.name,
+    (name) => name !== undefined && (chosen.value = 'branches'),
+  )
+
+  const isWide = useMediaQuery('(min-width: 1240px)')
+  const isWider = useMediaQuery('(min-width: 1280px)')
+  /** Sentences need room. The width is the same for all branches and tabs, so that the stores keep their places. */
+  const asideWidth = computed((): 300 | 344 | 420 | 480 => {
+    if (lesson.inLab !== undefined || lab.branches.every(({ story }) => story === undefined)) return 300
+    if (isWider.value) return 480
+    return isWide.value ? 420 : 344
+  })
+
+  return { tab, tabs, asideWidth }
+}

@@ -1,0 +1,101 @@
+import { shallowReactive, watch } from 'vue'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { RaftLogEntryView, RaftLogPage } from '../../../../src-main/tools/inspection/regions/raft-log'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+
+/** Page 0 has the indexes 1 to 200. */
+const ENTRIES_PER_PAGE = 200
+/** The most pages that are kept for each replica. */
+const MAX_PAGES = 20
+
+export interface ReplicaLog {
+  /** Its last answer; undefined if there is none. */
+  readonly head: Omit<RaftLogPage, 'entries'> | undefined
+  /** The error of the last request. */
+  readonly error: SerializedSandboxError | undefined
+  readonly pages: ReadonlyMap<number, ReadonlyMap<number, RaftLogEntryView>>
+}
+
+/** The entries `[fromIndex, toIndex]` of one replica's log. */
+export interface LogRange {
+  readonly storeId: number
+  readonly fromIndex: number
+  readonly toIndex: number
+}
+
+/** The Raft logs of a region's replicas, in pages. The last data of a store that does not answer is kept. */
+export interface RaftLogs {
+  /** A reactive map, by store id. */
+  readonly logs: ReadonlyMap<number, ReplicaLog>
+  /** Loads missing pages. After an error, only `refresh` asks the store again. */
+  readonly show: (ranges: readonly LogRange[]) => void
+  /** Loads pages again, because a new leader can replace entries. */
+  readonly refresh: (ranges: readonly LogRange[]) => void
+  /** Undefined if the entry is not loaded or does not exist. */
+  readonly entryAt: (storeId: number, index: number) => RaftLogEntryView | undefined
+}
+
+/** @param regionId undefined to load nothing */
+export function useRaftLogs(regionId: () => number | undefined): RaftLogs {
+  const client = useApiClient()
+  const logs = shallowReactive(new Map<number, ReplicaLog>())
+  const loading = new Set<string>()
+
+  function show(ranges: readonly LogRange[]): void {
+    for (const { storeId, page } of pagesOf(ranges)) {
+      const log = logs.get(storeId)
+      if (log?.error === undefined && log?.pages.has(page) !== true) void load(storeId, page)
+    }
+  }
+
+  function refresh(ranges: readonly LogRange[]): void {
+    for (const { storeId, page } of pagesOf(ranges)) void load(storeId, page)
+  }
+
+  async function load(storeId: number, page: number): Promise<void> {
+    const id = regionId()
+    const key = `${id} ${storeId} ${page}`
+    if (id === undefined || loading.has(key)) return
+    loading.add(key)
+    const fromIndex = page * ENTRIES_PER_PAGE + 1
+    const answer = await client.inspection.raftLog
+      .query({ regionId: id, storeId, fromIndex, limit: ENTRIES_PER_PAGE })
+      .catch(toApiError)
+    loading.delete(key)
+    if (id !== regionId()) return
+    const known = logs.get(storeId)
+    if ('code' in answer) {
+      logs.set(storeId, { head: known?.head, error: answer, pages: known?.pages ?? new Map() })
+      return
+    }
+    const { entries, ...head } = answer
+    const pages = new Map(known?.pages)
+    pages.delete(page)
+    pages.set(
+      page,
+      new Map(entries.filter(({ index }) => pageOfIndex(index) === page).map((entry) => [entry.index, entry])),
+    )
+    const [oldest] = pages.keys()
+    if (pages.size > MAX_PAGES && oldest !== undefined) pages.delete(oldest)
+    logs.set(storeId, { head, error: undefined, pages })
+  }
+
+  function entryAt(storeId: number, index: number): RaftLogEntryView | undefined {
+    return logs.get(storeId)?.pages.get(pageOfIndex(index))?.get(index)
+  }
+
+  watch(regionId, () => logs.clear(), { flush: 'sync' })
+  return { logs, show, refresh, entryAt }
+}
+
+const pageOfIndex = (index: number) => Math.floor((Math.max(1, index) - 1) / ENTRIES_PER_PAGE)
+
+/** The pages that cover the ranges, each once. */
+function pagesOf(ranges: readonly LogRange[]) {
+  const pages = new Map<string, { readonly storeId: number; readonly page: number }>()
+  for (const { storeId, fromIndex, toIndex } of ranges) {
+    const last = pageOfIndex(Math.max(fromIndex, toIndex))
+    for (let page = pageOfIndex(fromIndex); page <= last; page++) pages.set(`${storeId} ${page}`, { storeId, page })
+  }
+  return pages.values()
+}

@@ -1,0 +1,96 @@
+import { onActivated, onDeactivated, ref, shallowRef, watch } from 'vue'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
+import type { RegionDetail } from '../../../src-main/tools/inspection/regions/region-detail'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { onceOld } from '../../services/host-age'
+import { useOverviewStore } from '../../services/stores/overview-store'
+
+/** The overview does not report every change, such as log positions. */
+const OLD_MS = 3_000
+
+/**
+ * Refreshes when the overview changes or the data becomes old, only while visible.
+ *
+ * @param regionId undefined to load nothing
+ */
+export function useRegionDetail(regionId: () => number | undefined) {
+  const client = useApiClient()
+  const overview = useOverviewStore()
+  /** Kept after the region is deleted. */
+  const detail = shallowRef<RegionDetail>()
+  const error = shallowRef<SerializedSandboxError>()
+  const isGone = ref(false)
+  let isShown = true
+  let request: { needsAnother: boolean } | undefined
+  let tileBefore: RegionTile | undefined
+
+  /** Calls during a request cause one more request. */
+  async function load(): Promise<void> {
+    const id = regionId()
+    if (id === undefined) return
+    if (request !== undefined) {
+      request.needsAnother = true
+      return
+    }
+    const own = { needsAnother: false }
+    request = own
+    do {
+      own.needsAnother = false
+      const answer = await client.inspection.regionDetail.query({ regionId: id }).catch(toApiError)
+      // The user has chosen another region.
+      if (request !== own) return
+      if ('code' in answer) {
+        error.value = answer
+        isGone.value = answer.code === 'CLIENT_NOT_FOUND'
+      } else {
+        detail.value = answer
+        error.value = undefined
+        isGone.value = false
+      }
+    } while (own.needsAnother)
+    request = undefined
+  }
+
+  function onOverview(next: ClusterOverview): void {
+    const tile = next.tiles.find((each) => each.regionId === regionId())
+    const hasChanged = JSON.stringify(tile) !== JSON.stringify(tileBefore)
+    tileBefore = tile
+    if (isShown && !isGone.value && (hasChanged || detail.value === undefined)) void load()
+  }
+
+  watch(
+    regionId,
+    () => {
+      request = undefined
+      tileBefore = undefined
+      detail.value = undefined
+      error.value = undefined
+      isGone.value = false
+      void load()
+    },
+    { immediate: true },
+  )
+  watch(
+    () => overview.overview,
+    (next) => next && onOverview(next),
+  )
+  onceOld(
+    () => (isGone.value ? undefined : detail.value?.takenAtMs),
+    OLD_MS,
+    () => {
+      if (request === undefined) void load()
+    },
+  )
+  onActivated(() => {
+    if (isShown) return
+    isShown = true
+    void load()
+  })
+  onDeactivated(() => {
+    isShown = false
+  })
+
+  return { detail, error, isGone, load }
+}

@@ -1,0 +1,179 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef, watch as watchChange } from 'vue'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/tools/inspection/regions/region-rows'
+import type { RegionRow } from '../../../src-main/tools/inspection/regions/region-row'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { useSessionStore } from '../../services/stores/session-store'
+
+export type RegionCriteria = Omit<RegionRowsQuery, 'offset' | 'limit'>
+
+/** Larger pages would delay the frame in which they arrive. */
+export const ROWS_PER_PAGE = 100
+/** The farthest from the view are dropped first. */
+const MAX_PAGES = 12
+/** Loaded beyond the view during slow scrolling. */
+const MARGIN_ROWS = 60
+/** More parallel requests would delay the page in view. */
+const MAX_REQUESTS = 2
+
+interface CachedPage {
+  readonly rows: readonly RegionRow[]
+  /** The refresh in which it was requested. */
+  readonly freshness: number
+}
+
+/** Loads rows in pages. A refresh shows old pages until new ones arrive. */
+export const useRegionRowsStore = defineStore('regionRows', () => {
+  const client = useApiClient()
+  const session = useSessionStore()
+  /** Totals of all matching rows. */
+  const facts = shallowRef<Omit<RegionRowsPage, 'rows'>>()
+  const error = shallowRef<SerializedSandboxError>()
+  /** Changes when any row may have changed. */
+  const revision = ref(0)
+  let pages = new Map<number, CachedPage>()
+  const loading = new Set<number>()
+  /** Requests whose answers are no longer wanted. The program still works on them, so newer ones wait. */
+  let outdatedRequests = 0
+  let criteria: RegionCriteria | undefined
+  let view = { from: 0, to: 1 }
+  /** 0 after a jump, because another jump may follow. */
+  let marginRows = 0
+  let freshness = 0
+  /** Identifies cluster and criteria, to ignore outdated answers. */
+  let generation = 0
+  let isWatched = false
+  let hasOldCriteria = false
+
+  /** Undefined until loaded. */
+  function rowAt(index: number): RegionRow | undefined {
+    void revision.value
+    return pages.get(Math.floor(index / ROWS_PER_PAGE))?.rows[index % ROWS_PER_PAGE]
+  }
+
+  /** The old rows stay until the first answer. */
+  function choose(next: RegionCriteria): void {
+    if (JSON.stringify(next) === JSON.stringify(criteria)) return
+    criteria = next
+    hasOldCriteria = true
+    ignoreRequests()
+    view = { from: 0, to: 1 }
+    marginRows = 0
+    fetchNext()
+  }
+
+  function watch(): void {
+    isWatched = true
+    refresh()
+  }
+
+  function unwatch(): void {
+    isWatched = false
+  }
+
+  /** Sets the visible rows `[from, to)`. */
+  function show(from: number, to: number): void {
+    marginRows = from < view.to && view.from < to ? MARGIN_ROWS : 0
+    view = { from, to }
+    fetchNext()
+  }
+
+  /** Rows out of view are reloaded when they come into view. */
+  function refresh(): void {
+    freshness += 1
+    fetchNext()
+  }
+
+  function ignoreRequests(): void {
+    generation += 1
+    outdatedRequests += loading.size
+    loading.clear()
+  }
+
+  function clear(): void {
+    ignoreRequests()
+    pages = new Map()
+    facts.value = undefined
+    error.value = undefined
+    revision.value += 1
+    fetchNext()
+  }
+
+  /** In view before nearby, missing before outdated. */
+  function neededPage(): number | undefined {
+    if (hasOldCriteria) return loading.has(0) ? undefined : 0
+    return worstPage(0) ?? worstPage(marginRows)
+  }
+
+  /** Undefined if nothing needs loading. */
+  function worstPage(around: number): number | undefined {
+    const last = Math.max(0, (facts.value?.total ?? 1) - 1)
+    const first = Math.floor(Math.max(0, view.from - around) / ROWS_PER_PAGE)
+    const end = Math.floor(Math.min(last, view.to - 1 + around) / ROWS_PER_PAGE)
+    let old: number | undefined
+    for (let page = first; page <= Math.max(end, 0); page++) {
+      if (loading.has(page)) continue
+      const cached = pages.get(page)
+      if (cached === undefined) return page
+      if (cached.freshness < freshness) old ??= page
+    }
+    return old
+  }
+
+  function fetchNext(): void {
+    if (outdatedRequests > 0) return
+    while (isWatched && criteria !== undefined && loading.size < (hasOldCriteria ? 1 : MAX_REQUESTS)) {
+      const page = neededPage()
+      if (page === undefined) return
+      void fetchPage(page, criteria)
+    }
+  }
+
+  async function fetchPage(page: number, { tableId, storeId, concerns, ...rest }: RegionCriteria): Promise<void> {
+    const [askedIn, askedAt] = [generation, freshness]
+    loading.add(page)
+    try {
+      const { rows, ...others } = await client.inspection.regionRows.query({
+        ...rest,
+        concerns: [...concerns],
+        ...(tableId === undefined ? {} : { tableId }),
+        ...(storeId === undefined ? {} : { storeId }),
+        offset: page * ROWS_PER_PAGE,
+        limit: ROWS_PER_PAGE,
+      })
+      if (askedIn !== generation) return endOutdated()
+      const known = hasOldCriteria ? undefined : facts.value
+      if (hasOldCriteria) pages = new Map()
+      hasOldCriteria = false
+      pages.set(page, { rows, freshness: askedAt })
+      forgetFarPages()
+      // Equal times mean equal facts, so avoid redrawing.
+      if (known === undefined || others.takenAtMs > known.takenAtMs) facts.value = others
+      error.value = undefined
+      revision.value += 1
+      loading.delete(page)
+      fetchNext()
+    } catch (thrown) {
+      if (askedIn !== generation) return endOutdated()
+      // The next refresh or scroll tries again.
+      loading.delete(page)
+      error.value = toApiError(thrown)
+    }
+  }
+
+  function endOutdated(): void {
+    outdatedRequests -= 1
+    fetchNext()
+  }
+
+  function forgetFarPages(): void {
+    if (pages.size <= MAX_PAGES) return
+    const middle = view.from / ROWS_PER_PAGE
+    const farthest = [...pages.keys()].sort((a, b) => Math.abs(b - middle) - Math.abs(a - middle))
+    for (const page of farthest.slice(0, pages.size - MAX_PAGES)) pages.delete(page)
+  }
+
+  watchChange(() => session.generation, clear, { flush: 'sync' })
+  return { facts, error, revision, rowAt, choose, show, refresh, watch, unwatch, clear }
+})

@@ -1,0 +1,103 @@
+import { defineStore } from 'pinia'
+import { shallowRef, watch } from 'vue'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { EngineView, KeyLocation } from '../../../src-main/tools/inspection/engines/engine'
+import type { KeyInput } from '../../../src-main/tools/inspection/keys/keyspace'
+import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { LatestRequest } from '../../services/connection/latest-request'
+import { useSessionStore } from '../../services/stores/session-store'
+
+export interface NodeEngine {
+  readonly view: EngineView | undefined
+  readonly error: SerializedSandboxError | undefined
+}
+
+export interface KeyLookup {
+  readonly nodeId: number
+  /** The last answer of this node, maybe for an earlier key. */
+  readonly location: KeyLocation | undefined
+  readonly error: SerializedSandboxError | undefined
+}
+
+export const useEngineStore = defineStore('engine', () => {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const byNode = shallowRef<ReadonlyMap<number, NodeEngine>>(new Map())
+  /** The flush or compaction that the user started. */
+  const work = shallowRef<'flush' | 'compact'>()
+  const lookup = shallowRef<KeyLookup>()
+  const lookups = new LatestRequest()
+  const loading = new Map<number, Promise<void>>()
+  /** Identifies the cluster, to ignore outdated answers. */
+  let generation = 0
+
+  /** Keeps the old data while loading. Requests to a silent node do not pile up. */
+  function load(nodeId: number): Promise<void> {
+    const running = loading.get(nodeId) ?? read(nodeId)
+    loading.set(nodeId, running)
+    return running
+  }
+
+  async function read(nodeId: number): Promise<void> {
+    const generationBefore = generation
+    let next: NodeEngine
+    try {
+      next = { view: await client.inspection.engine.query({ nodeId }), error: undefined }
+    } catch (thrown) {
+      next = { view: byNode.value.get(nodeId)?.view, error: toApiError(thrown) }
+    }
+    if (generationBefore !== generation) return
+    loading.delete(nodeId)
+    byNode.value = new Map(byNode.value).set(nodeId, next)
+  }
+
+  async function run(kind: 'flush' | 'compact', nodeId: number, ask: () => Promise<unknown>): Promise<void> {
+    if (work.value !== undefined) return
+    work.value = kind
+    try {
+      await ask()
+    } finally {
+      // An answer that is on its way shows the files before.
+      await loading.get(nodeId)
+      await load(nodeId)
+      work.value = undefined
+    }
+  }
+
+  /** Writes the memory of all column families to files. @throws API errors */
+  const flush = (nodeId: number) => run('flush', nodeId, () => client.inspection.flush.mutate({ nodeId }))
+
+  /** @throws API errors */
+  const compact = (nodeId: number, columnFamily: string) =>
+    run('compact', nodeId, () => client.inspection.compact.mutate({ nodeId, columnFamily }))
+
+  /** Looks up a key in a node's engine. The answer is ignored if a newer look-up has begun. */
+  async function locate(nodeId: number, key: KeyInput): Promise<void> {
+    const isLatest = lookups.ask()
+    const known = lookup.value?.nodeId === nodeId ? lookup.value.location : undefined
+    try {
+      const location = await client.inspection.locate.query({ nodeId, key })
+      if (isLatest()) lookup.value = { nodeId, location, error: undefined }
+    } catch (thrown) {
+      const error = toApiError(thrown)
+      if (isLatest()) lookup.value = { nodeId, location: error.code === 'INVALID_ARGUMENT' ? undefined : known, error }
+    }
+  }
+
+  function forgetLookup(): void {
+    lookups.forget()
+    lookup.value = undefined
+  }
+
+  watch(
+    () => session.generation,
+    () => {
+      generation += 1
+      byNode.value = new Map()
+      loading.clear()
+      forgetLookup()
+    },
+  )
+
+  return { byNode, work, lookup, load, flush, compact, locate, forgetLookup }
+})

@@ -1,0 +1,240 @@
+<script setup lang="ts">
+import { X, Zap } from '@lucide/vue'
+import { computed, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ComparedRow } from '../../../../src-main/tools/workbench/run-events'
+import { formatList } from '../../../ui/format'
+import { useOneTabStop } from '../../../ui/move-focus'
+import type { CaseStep } from './case-steps'
+import { firstDifferentStep, isRowDifferent } from './case-steps'
+import { entryText, parseBytesLiteral } from '../operation-text'
+import { useCaseWords } from './use-case-words'
+
+/** The operations of a defect, with the rows of the engine beside those of a correct one. */
+const { name, steps, chosen, printed } = defineProps<{
+  /** The name of the engine. */
+  name: string
+  steps: readonly CaseStep[]
+  chosen: number
+  /** The engine's output, by the position of the step. */
+  printed: ReadonlyMap<number, string>
+}>()
+const emit = defineEmits<{ choose: [step: number] }>()
+
+const { t, locale } = useI18n()
+const { stepWords, answerWords, comparedWords } = useCaseWords()
+const list = useTemplateRef<HTMLElement>('list')
+useOneTabStop(list, 'button')
+
+type Side = 'actual' | 'expected'
+
+function rowText({ family, key }: ComparedRow, value: string): string {
+  const text = entryText({ key: parseBytesLiteral(key), value: parseBytesLiteral(value) })
+  return family === 'default' ? text : t('engines.about', { what: family, detail: text })
+}
+
+interface SideContent {
+  readonly chips: ReadonlyArray<{ readonly text: string; readonly look: string }>
+  readonly words: readonly string[]
+  readonly isAnswer?: boolean
+  readonly isWrong?: boolean
+}
+
+function contentOf({ parts, replayed, isWrong, noted, answers }: CaseStep, side: Side): SideContent {
+  if (answers !== undefined) {
+    return { chips: [], words: [comparedWords(answers, parts)[side]], isAnswer: true, isWrong: side === 'actual' }
+  }
+  if (noted?.answer !== undefined && side === 'actual') return { chips: [], words: [answerWords(noted.answer, parts)] }
+  const rows = replayed?.rows
+  if (rows === undefined) return { chips: [], words: [] }
+  const isGet = parts.some(({ kind }) => kind === 'get')
+  const isRead = isGet || parts.some(({ kind }) => kind === 'scan')
+  // Other operations return nothing but errors.
+  if (side === 'actual' && (!rows.isReadable || (isWrong && !isRead)))
+    return { chips: [], words: [t('workbench.unreadable')], isWrong: true }
+  const more = rows.more === 0 ? [] : [t(rows.isMoreEqual ? 'workbench.equalRows' : 'workbench.moreRows', rows.more)]
+  const chips = rows.shown.flatMap((row) => {
+    const value = row[side] ?? (side === 'actual' ? row.expected : undefined)
+    const look = side === 'expected' || !isRowDifferent(row) ? '' : row.actual === undefined ? 'missing' : 'wrong'
+    return value === undefined ? [] : [{ text: rowText(row, value), look }]
+  })
+  if (!isRead) return { chips, words: chips.length + more.length === 0 ? [t('workbench.empty')] : more }
+  const returned = [...chips.flatMap(({ text, look }) => (look === 'missing' ? [] : [text])), ...more]
+  const words = returned.length === 0 ? t(isGet ? 'workbench.noValue' : 'workbench.noRows') : returned.join(', ')
+  return {
+    chips: [],
+    words: [t('workbench.returns', { rows: words })],
+    isAnswer: true,
+    isWrong: side === 'actual' && rows.shown.some(isRowDifferent),
+  }
+}
+
+const differenceOf = ({ actual, expected }: ComparedRow) =>
+  actual === undefined ? 'missing' : expected === undefined ? 'extra' : 'changed'
+
+/** `z is missing`. */
+function differences({ replayed }: CaseStep): string {
+  const rows = replayed?.rows?.isReadable === true ? replayed.rows.shown.filter(isRowDifferent) : []
+  const words = (['missing', 'extra', 'changed'] as const).flatMap((difference) => {
+    const keys = rows.filter((row) => differenceOf(row) === difference).map(({ key }) => parseBytesLiteral(key).text)
+    return keys.length === 0
+      ? []
+      : [t(`workbench.${difference}`, { keys: formatList(keys, locale.value) }, keys.length)]
+  })
+  return words.join('; ')
+}
+
+const rows = computed(() => {
+  const first = firstDifferentStep(steps)
+  return steps.map((step, at) => {
+    const what = at === first ? differences(step) : ''
+    const isAlone = step.noted !== undefined && step.noted.answer === undefined && step.answers === undefined
+    return {
+      text: stepWords(step),
+      isFault: step.noted?.isFault === true,
+      sides: isAlone ? [] : [contentOf(step, 'actual'), contentOf(step, 'expected')],
+      isFirst: at === first,
+      difference:
+        what === ''
+          ? t(step.answers ? 'workbench.goesWrong' : 'workbench.differs')
+          : t('workbench.differsIn', { what }),
+    }
+  })
+})
+const columns = computed(() =>
+  steps[0]?.noted === undefined
+    ? [t('workbench.contains', { name }), t('workbench.shouldContain')]
+    : [t('workbench.returned', { name }), t('workbench.expected')],
+)
+</script>
+
+<template>
+  <div class="case canvas">
+    <p class="line stack small quiet" aria-hidden="true">
+      <span />
+      <span>{{ t('workbench.step') }}</span>
+      <span v-for="column in columns" :key="column" class="breaks">{{ column }}</span>
+    </p>
+    <ol ref="list" :aria-label="t('workbench.steps')">
+      <li v-for="(row, at) in rows" :key="at">
+        <button
+          class="line stack full-width"
+          type="button"
+          :class="{ first: row.isFirst }"
+          :aria-current="at === chosen ? 'step' : undefined"
+          @click="emit('choose', at)"
+          @focus="emit('choose', at)"
+        >
+          <span class="position small quiet numbers">{{ at + 1 }}</span>
+          <span class="words breaks medium" :class="{ alone: row.sides.length === 0, 'row gap-2': row.isFault }">
+            <Zap v-if="row.isFault" class="fault rigid" :size="14" aria-hidden="true" />{{ row.text }}
+          </span>
+          <span v-for="(side, n) in row.sides" :key="n" class="content flex wrap breaks shrinkable">
+            <span class="unseen">{{ columns[n] }}</span>
+            <span v-for="chip in side.chips" :key="chip.text" class="chip bold" :class="chip.look">{{
+              chip.text
+            }}</span>
+            <span
+              v-for="text in side.words"
+              :key="text"
+              :class="side.isWrong ? 'alarm heavy' : side.isAnswer ? 'bold' : 'quiet'"
+              >{{ text }}</span
+            >
+          </span>
+          <span v-if="row.isFirst" class="difference row gap-2 alarm heavy">
+            <X class="rigid" :size="13" :stroke-width="2.6" aria-hidden="true" />{{ row.difference }}
+          </span>
+        </button>
+        <pre v-if="printed.has(at)" class="printed" tabindex="0">{{ printed.get(at) }}</pre>
+      </li>
+    </ol>
+  </div>
+</template>
+
+<style scoped src="../output.css"></style>
+<style scoped>
+.case {
+  margin-top: 14px;
+  padding: 6px 8px 8px;
+}
+
+.line {
+  grid-template-columns: 22px minmax(0, 1fr) minmax(0, 1fr) minmax(0, 1fr);
+  gap: 0 12px;
+  align-items: center;
+  min-height: 40px;
+  padding: 6px 12px 6px 8px;
+  border-radius: 10px;
+  text-align: start;
+}
+
+p.line {
+  min-height: 34px;
+}
+
+button:hover,
+[aria-current] {
+  background: var(--color-hover);
+}
+
+.position {
+  border-radius: 50%;
+  line-height: 22px;
+  text-align: center;
+}
+
+[aria-current] .position {
+  background: var(--color-accent);
+  color: var(--color-on-accent);
+  font-weight: 600;
+}
+
+.alone {
+  grid-column: 2 / -1;
+}
+
+.fault {
+  color: var(--color-alarm);
+}
+
+button.first {
+  padding-block: 10px;
+  background: var(--color-surface);
+  box-shadow: var(--shadow-card);
+}
+
+.printed {
+  margin: 4px 12px 8px 42px;
+  padding-inline-start: 10px;
+  border-inline-start: 2px solid var(--color-term-1);
+}
+
+.content {
+  gap: 4px;
+  white-space: pre-line;
+}
+
+.chip {
+  padding: 4px 10px;
+  border: 1.5px solid transparent;
+  border-radius: 7px;
+  background: var(--color-term-1);
+}
+
+.missing {
+  border-color: var(--color-alarm);
+  border-style: dashed;
+  background: none;
+  color: var(--color-alarm);
+}
+
+.wrong {
+  border-color: var(--color-alarm);
+  color: var(--color-alarm);
+}
+
+.difference {
+  grid-column: 2 / -1;
+  padding-top: 6px;
+}
+</style>

@@ -1,0 +1,255 @@
+<script setup lang="ts">
+import { ChevronLeft, ChevronRight, Copy } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import {
+  placeOutput,
+  withoutLastMessages,
+  withOutputOnce,
+} from '../../../../src-main/tools/workbench/common/engine-output'
+import { explainFinding } from '../../../../src-main/tools/workbench/common/finding-steps'
+import type { Finding, RunName } from '../../../../src-main/tools/workbench/run-events'
+import AdviceText from '../../../parts/notices/AdviceText.vue'
+import ActionButton from '../../../ui/ActionButton.vue'
+import CopyButton from '../../../ui/CopyButton.vue'
+import { formatCount } from '../../../ui/format'
+import IconButton from '../../../ui/IconButton.vue'
+import type { CaseStep } from './case-steps'
+import { isRowDifferent } from './case-steps'
+import CaseSteps from './CaseSteps.vue'
+import CrashCard from '../CrashCard.vue'
+import { operationLines } from '../operation-text'
+import { useCaseWords } from './use-case-words'
+import { useEngineWords } from '../use-engine-words'
+
+const { name, engineWord, run, finding, isOutdated, at, count, steps, step } = defineProps<{
+  /** The name of the engine. */
+  name: string
+  /** The engine as the command line names it. Undefined if no debugger can attach to it. */
+  engineWord: string | undefined
+  run: RunName
+  finding: Finding
+  /** Whether the finding is about the code before the last change. */
+  isOutdated: boolean
+  /** Its index, of `count` findings of this run. */
+  at: number
+  count: number
+  steps: readonly CaseStep[]
+  /** The position of the chosen step. */
+  step: number
+}>()
+const emit = defineEmits<{ choose: [finding: number]; step: [step: number]; next: []; again: [] }>()
+
+const { t, locale } = useI18n()
+const { headline, comparedWords } = useCaseWords()
+const engineWords = useEngineWords()
+
+const isRule = computed(() => run === 'conformance' && finding.crash === undefined)
+const rule = computed(() => engineWords(finding.rule ?? finding.title))
+const title = computed(() =>
+  isRule.value ? t('workbench.bug.rule', { name }) : headline(name, withOutputOnce(finding), steps),
+)
+const about = computed(() => {
+  if (isOutdated) return t('workbench.outdated')
+  const runName = t(`workbench.run.${run}.name`)
+  return finding.seed === undefined ? runName : t('workbench.seed', { run: runName, seed: finding.seed })
+})
+const enough = computed(() => {
+  const { left = 0, all = 0 } = finding.shortened ?? {}
+  // Otherwise it would count only a part of the list.
+  return left === 0 || left === all || steps.some(({ noted }) => noted !== undefined)
+    ? undefined
+    : t('workbench.enough', { left, all: formatCount(all, locale.value) }, left)
+})
+
+const explained = computed(() => explainFinding(finding))
+/** Undefined if the steps show them. */
+const answers = computed(() => {
+  const { replayed, parts = [], answers: inStep } = steps.find(({ isWrong }) => isWrong) ?? {}
+  const expected = replayed?.expected ?? explained.value.expected
+  const isInRows = replayed?.rows?.isReadable === true && replayed.rows.shown.some(isRowDifferent)
+  if (expected === undefined || inStep !== undefined || isInRows) return undefined
+  const returned = (replayed === undefined ? explained.value.actual : replayed.answer) ?? ''
+  return comparedWords(
+    { expected, actual: finding.output === undefined ? returned : withoutLastMessages(returned) },
+    parts,
+  )
+})
+
+const settings = computed(() =>
+  Object.entries(finding.settings ?? {})
+    .map((setting) => setting.join('='))
+    .join(' '),
+)
+const notes = computed(() => explained.value.notes.map(engineWords))
+
+const output = computed(() => placeOutput(operationLines(finding.operations ?? ''), finding.output))
+
+/** Whether an answer is long, as an error message is. */
+const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answers.value?.actual.length ?? 0) > 60)
+</script>
+
+<template>
+  <article>
+    <header class="row gap-2 spread">
+      <p :class="isOutdated ? 'bold' : 'quiet'">{{ about }}</p>
+      <span v-if="count > 1" class="others row gap-2 small quiet">
+        <IconButton
+          :label="t('workbench.previous')"
+          :icon="ChevronLeft"
+          :disabled="at === 0"
+          @click="emit('choose', at - 1)"
+        />
+        {{ t('workbench.bugOf', { at: at + 1, all: count }) }}
+        <IconButton
+          :label="t('workbench.next')"
+          :icon="ChevronRight"
+          :disabled="at === count - 1"
+          @click="emit('choose', at + 1)"
+        />
+      </span>
+    </header>
+    <h2 class="headline breaks">{{ title }}</h2>
+    <p v-if="isRule" class="quiet rule">{{ t('workbench.ruleText', { rule }) }}</p>
+    <p v-if="enough" class="quiet">{{ enough }}</p>
+    <p v-if="settings" class="quiet breaks copyable">{{ t('workbench.withSettings', { settings }) }}</p>
+    <p v-if="finding.sameAs" class="quiet">
+      {{ t('workbench.sameAs', { run: t(`workbench.run.${finding.sameAs}.name`) }) }}
+    </p>
+
+    <CrashCard v-if="finding.crash" v-bind="finding.crash" :output="notes.join('\n')" />
+
+    <CaseSteps
+      v-if="steps.length > 0"
+      :name
+      :steps
+      :chosen="step"
+      :printed="output.beside"
+      @choose="emit('step', $event)"
+    />
+
+    <div v-if="answers" class="answers stack gap-3">
+      <div class="canvas shrinkable">
+        <h3 class="small quiet">{{ t('workbench.expected') }}</h3>
+        <p class="scroll breaks copyable" tabindex="0" :class="isLong ? 'long' : 'mono'">{{ answers.expected }}</p>
+      </div>
+      <div class="wrong canvas shrinkable">
+        <h3 class="small quiet">{{ t('workbench.returned', { name }) }}</h3>
+        <p class="scroll breaks copyable" tabindex="0" :class="isLong ? 'long' : 'mono alarm'">{{ answers.actual }}</p>
+      </div>
+    </div>
+    <ul v-if="!finding.crash && notes.length > 0" class="notes quiet breaks copyable">
+      <li v-for="(note, index) in notes" :key="index">{{ note }}</li>
+    </ul>
+    <section v-for="({ during, printed }, index) in output.others" :key="index" class="details canvas">
+      <h3 class="small quiet breaks">
+        {{
+          during === undefined ? t('workbench.printed') : t('workbench.printedDuring', { doing: engineWords(during) })
+        }}
+      </h3>
+      <pre tabindex="0">{{ printed }}</pre>
+    </section>
+
+    <div class="actions row gap-2 wrap">
+      <ActionButton v-if="steps.length > 1" primary large @click="emit('next')">
+        {{ t('workbench.stepThrough') }}<kbd aria-hidden="true">F10</kbd>
+      </ActionButton>
+      <ActionButton large @click="emit('again')">{{ t('workbench.testAgain') }}</ActionButton>
+      <CopyButton
+        v-if="finding.operations"
+        large
+        :text="finding.operations"
+        :label="t('workbench.copy')"
+        :done-label="t('action.copied')"
+      >
+        <Copy :size="15" aria-hidden="true" />
+      </CopyButton>
+    </div>
+    <details v-if="engineWord && finding.operations" class="debug small quiet">
+      <summary>{{ t('workbench.debug') }}</summary>
+      {{ t('workbench.debugHint', { button: t('workbench.copy') }) }}
+      <AdviceText :text="`dingo-sandbox engine replay case.ops --engine ${engineWord} --wait`" />
+    </details>
+  </article>
+</template>
+
+<style scoped src="../output.css"></style>
+<style scoped>
+header {
+  min-height: 20px;
+}
+
+.others {
+  margin: -4px 0;
+}
+
+h2 + .quiet {
+  margin-top: 4px;
+}
+
+.notes {
+  margin-top: 14px;
+  line-height: 20px;
+  white-space: pre-wrap;
+}
+
+.answers {
+  grid-template-columns: 1fr 1fr;
+  margin-top: 14px;
+}
+
+.answers > div {
+  padding: var(--space-3) var(--space-4);
+}
+
+.answers > .wrong {
+  background: var(--color-alarm-surface);
+}
+
+h3 {
+  font-weight: 400;
+}
+
+.answers p {
+  max-height: 170px;
+  margin-top: 3px;
+  font-size: 17px;
+  font-weight: 620;
+  line-height: 24px;
+  white-space: pre-wrap;
+}
+
+.answers .long {
+  font-size: var(--text);
+  font-weight: 400;
+  line-height: 20px;
+}
+
+.details {
+  margin-top: 14px;
+  padding: 14px 16px;
+}
+
+.actions {
+  margin-top: 20px;
+}
+
+.debug {
+  margin-top: 14px;
+}
+
+summary {
+  width: fit-content;
+  cursor: pointer;
+}
+
+.debug code {
+  display: block;
+}
+
+kbd {
+  margin-left: 2px;
+  font: 500 11px/16px var(--font-ui);
+  opacity: 0.85;
+}
+</style>

@@ -1,0 +1,66 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { EngineReplay } from '../../../../src-main/app/session/workbench/operations-file'
+import { placeOutput, withOutputOnce } from '../../../../src-main/tools/workbench/common/engine-output'
+import { formatCount, formatDurationMs } from '../../../ui/format'
+import { useEngineName } from '../../../parts/nodes/engine-name'
+import { useEngineWords } from '../use-engine-words'
+
+/** How an engine has answered the operations of a file or recording. */
+const { replay, isTest = false } = defineProps<{
+  replay: EngineReplay
+  /** A test was repeated, and not only its operations. */
+  isTest?: boolean
+}>()
+
+const { t, locale } = useI18n()
+const engineName = useEngineName()
+const engineWords = useEngineWords()
+
+const finding = computed(() => replay.result?.findings[0])
+const summary = computed(() => {
+  const name = engineName(replay.title)
+  if (replay.error !== undefined) return t('workbench.notLoaded', { name })
+  if (replay.result === undefined) return t(isTest ? 'workbench.running' : 'workbench.calls.replaying', { name })
+  if (finding.value !== undefined) return t('workbench.calls.wrong', { name })
+  const { checks, tookMs, skipped } = replay.result
+  if (skipped !== undefined) return t('workbench.skipped')
+  if (isTest) return t('workbench.passed', { name })
+  const figures = { name, count: formatCount(checks, locale.value), time: formatDurationMs(tookMs, locale.value) }
+  return t('workbench.calls.right', figures, checks)
+})
+const details = computed(() => {
+  const { error, result } = replay
+  if (error !== undefined) return engineWords(error.text ?? error.message)
+  if (result?.skipped !== undefined) return engineWords(result.skipped)
+  if (finding.value === undefined) return result?.notes.map((note) => engineWords(note)).join('\n')
+  const { title, expected, actual, crash, details: lines = [], output = [] } = withOutputOnce(finding.value)
+  return [
+    engineWords(title),
+    ...(expected === undefined
+      ? []
+      : [t('engines.about', { what: t('workbench.expected'), detail: engineWords(expected) })]),
+    ...(actual === undefined
+      ? []
+      : [t('engines.about', { what: t('workbench.calls.returned'), detail: engineWords(actual) })]),
+    ...(crash === undefined ? [] : lines.map(engineWords)),
+    ...placeOutput([], output).others.flatMap(({ during, printed }) => [
+      during === undefined ? t('workbench.printed') : t('workbench.printedDuring', { doing: engineWords(during) }),
+      printed,
+    ]),
+  ].join('\n')
+})
+</script>
+
+<template>
+  <p role="status" :class="{ 'alarm heavy': finding || replay.error }">{{ summary }}</p>
+  <pre v-if="details" tabindex="0">{{ details }}</pre>
+</template>
+
+<style scoped src="../output.css"></style>
+<style scoped>
+pre {
+  margin-top: 6px;
+}
+</style>

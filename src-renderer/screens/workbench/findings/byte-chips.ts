@@ -1,0 +1,52 @@
+import { hexToBytes, bytesToHex } from '../../../../src-main/base/bytes/hex'
+import type { FileContent } from '../../../../src-main/tools/workbench/run-events'
+import type { TextBytes } from '../operation-text'
+
+export interface ByteChip {
+  readonly kind: 'key' | 'value' | 'other'
+  /** `13 00 00 00` */
+  readonly hex: string
+  /** The key or value. */
+  readonly text: string | undefined
+}
+
+const SHOWN_BYTES = 160
+const BYTES_PER_CHIP = 8
+/** A single byte is often something else. */
+const SHORTEST = 2
+
+/** The beginning of a file, with the keys and values that were written. */
+export function byteChips(
+  file: FileContent,
+  keys: readonly TextBytes[],
+  values: readonly TextBytes[],
+): { readonly chips: readonly ByteChip[]; readonly more: number } {
+  const bytes = (hexToBytes(file.start) ?? new Uint8Array()).subarray(0, SHOWN_BYTES)
+  const known = [
+    ...keys.map((each) => ({ ...each, kind: 'key' as const })),
+    ...values.map((each) => ({ ...each, kind: 'value' as const })),
+  ]
+    .filter(({ bytes: { length } }) => length >= SHORTEST)
+    .sort((left, right) => right.bytes.length - left.bytes.length)
+  const chips: ByteChip[] = []
+  const add = (kind: ByteChip['kind'], part: Uint8Array, text?: string) => {
+    for (let at = 0; at < part.length; at += BYTES_PER_CHIP) {
+      const hex = (bytesToHex(part.subarray(at, at + BYTES_PER_CHIP)).match(/../g) ?? []).join(' ')
+      chips.push({ kind, hex, text })
+    }
+  }
+  let begin = 0
+  for (let at = 0; at < bytes.length;) {
+    const match = known.find(({ bytes: wanted }) => wanted.every((byte, index) => bytes[at + index] === byte))
+    if (match === undefined) {
+      at += 1
+      continue
+    }
+    add('other', bytes.subarray(begin, at))
+    add(match.kind, match.bytes, match.text)
+    at += match.bytes.length
+    begin = at
+  }
+  add('other', bytes.subarray(begin))
+  return { chips, more: file.bytes - bytes.length }
+}

@@ -1,0 +1,130 @@
+import { compareBytes } from '../../../../src-main/base/bytes/bytes'
+import { bytesToHex } from '../../../../src-main/base/bytes/hex'
+import { withOutputOnce } from '../../../../src-main/tools/workbench/common/engine-output'
+import { explainFinding } from '../../../../src-main/tools/workbench/common/finding-steps'
+import type { FindingStep } from '../../../../src-main/tools/workbench/common/finding-steps'
+import { english } from '../../../../src-main/words/text'
+import type { TextValue } from '../../../../src-main/words/text'
+import type { ShownStep } from '../../../../src-main/app/session/workbench/workbench-view'
+import type { KnownBug } from '../../../../src-main/app/session/workbench/engine-history'
+import type { FileContent, ComparedRow, Finding } from '../../../../src-main/tools/workbench/run-events'
+import type { TextPair, TextRange, OperationPart, TextBytes } from '../operation-text'
+import { operationLines, readAnswer, parseOperationLine } from '../operation-text'
+
+/** How an answer differs from the right one. */
+export interface AnswerDifference {
+  readonly missing: readonly TextPair[]
+  readonly extra: readonly TextPair[]
+  /** The right keys with wrong values. */
+  readonly changed: readonly TextPair[]
+}
+
+/** An operation of a defect. */
+export interface CaseStep {
+  readonly parts: readonly OperationPart[]
+  /** Undefined if the answer is right, or an error. */
+  readonly difference: AnswerDifference | undefined
+  readonly isWrong: boolean
+  /** Undefined until the engine has repeated it. */
+  readonly replayed: ShownStep | undefined
+  /** Set for a step that no replay can repeat, such as a power loss or a call of a rule. */
+  readonly noted?: FindingStep | undefined
+  /** Set for the wrong step, if only the test has seen it go wrong. */
+  readonly answers?: WrongAnswer | undefined
+}
+
+/** The right answer, and that of the engine. */
+export interface WrongAnswer {
+  readonly expected: TextValue
+  readonly actual: TextValue
+}
+
+/** Returns all steps of a finding: its operations as a replay shows them, and what only its test has seen. */
+export function stepsOfFinding(finding: Finding, replayed: readonly ShownStep[] | undefined): readonly CaseStep[] {
+  const { steps, expected, actual = 'nothing' } = explainFinding(withOutputOnce(finding))
+  const answers = expected === undefined ? undefined : { expected, actual }
+  const lines = operationLines(finding.operations ?? '')
+  const operations = finding.operations === undefined ? [] : caseSteps(finding, replayed)
+  const isShown = replayed === undefined ? steps.length === 0 : operations.some(({ isWrong }) => isWrong)
+  if (isShown) return operations
+  const before = operations.slice(0, lines.length).map((step, at): CaseStep => {
+    const isWrong = steps.length === 0 && isMarked(lines[at] ?? '')
+    return { ...step, isWrong, difference: undefined, answers: isWrong ? answers : undefined }
+  })
+  const after = steps.map((noted, at): CaseStep => ({
+    parts: typeof noted.operation === 'string' ? parseOperationLine(noted.operation) : [],
+    difference: undefined,
+    isWrong: at === steps.length - 1,
+    replayed: finding.operations === undefined ? replayed?.[at] : undefined,
+    noted,
+    answers: at === steps.length - 1 ? answers : undefined,
+  }))
+  return [...before, ...after]
+}
+
+/** @param replayed also has the final scan that the defect may need */
+export function caseSteps(finding: KnownBug, replayed: readonly ShownStep[] | undefined): readonly CaseStep[] {
+  const lines = replayed === undefined ? linesOf(finding) : operationLines(finding.operations ?? '')
+  const isShown = replayed?.slice(0, lines.length).some(({ expected }) => expected !== undefined) === true
+  const count = isShown ? lines.length : Math.max(lines.length, replayed?.length ?? 0)
+  const marked = lines.findIndex(isMarked)
+  const wrongAt = marked < 0 ? count - 1 : marked
+  return Array.from({ length: count }, (_none, at) => {
+    const step = replayed?.[at]
+    const parts = parseOperationLine(step?.operation ?? lines[at] ?? '')
+    const expected = step?.expected ?? (at === wrongAt && replayed === undefined ? finding.expected : undefined)
+    const actual = step === undefined ? finding.actual : step.answer || 'nothing'
+    return {
+      ...{ parts, replayed: step },
+      isWrong: expected !== undefined,
+      difference:
+        expected === undefined ? undefined : differenceOf(parts, english(expected), english(actual ?? 'nothing')),
+    }
+  })
+}
+
+/** If no operation has shown the defect, a scan at the end does. */
+function linesOf({ title, operations = '', expected }: KnownBug): readonly string[] {
+  const lines = operationLines(operations)
+  const last = lines.at(-1) ?? ''
+  const hasShown = /^(?:get|scan)\b/.test(last) || (last !== '' && english(title).endsWith(`: ${last}`))
+  return expected === undefined || lines.some(isMarked) || hasShown ? lines : [...lines, 'scan default']
+}
+
+/** Of parallel operations, any one can have the wrong answer. */
+const isMarked = (line: string): boolean => line.endsWith('  # wrong answer')
+
+export const isRowDifferent = ({ actual, expected }: ComparedRow): boolean => actual !== expected
+
+/** Its rows differ from those of a correct engine, which may be long before an answer does. @returns -1 if none does */
+export const firstDifferentStep = (steps: readonly CaseStep[]): number =>
+  steps.findIndex(
+    ({ isWrong, replayed }) =>
+      isWrong || replayed?.rows?.isReadable === false || replayed?.rows?.shown.some(isRowDifferent) === true,
+  )
+
+export const isIn = ({ start, end }: TextRange, key: Uint8Array): boolean =>
+  (start === undefined || compareBytes(key, start.bytes) >= 0) &&
+  (end === undefined || compareBytes(key, end.bytes) < 0)
+
+function differenceOf(parts: readonly OperationPart[], expected: string, actual: string): AnswerDifference | undefined {
+  const asked: readonly TextBytes[] = parts.flatMap((part) => (part.kind === 'get' ? part.keys : []))
+  const [right, given] = [readAnswer(expected, asked), readAnswer(actual, asked)]
+  if (right === undefined || given === undefined) return undefined
+  const byKey = (entries: readonly TextPair[]) => new Map(entries.map((entry) => [bytesToHex(entry.key.bytes), entry]))
+  const [rightKeys, givenKeys] = [byKey(right), byKey(given)]
+  return {
+    missing: right.filter(({ key }) => !givenKeys.has(bytesToHex(key.bytes))),
+    extra: given.filter(({ key }) => !rightKeys.has(bytesToHex(key.bytes))),
+    changed: given.filter(({ key, value }) => {
+      const known = rightKeys.get(bytesToHex(key.bytes))
+      return known !== undefined && compareBytes(known.value.bytes, value.bytes) !== 0
+    }),
+  }
+}
+
+/** The files of the engine after a step, without the folder and the file of this program. */
+export const filesOf = (step: CaseStep | undefined): readonly FileContent[] =>
+  (step?.replayed?.contents ?? [])
+    .filter(({ path }) => path !== 'engine.json')
+    .map((file) => ({ ...file, path: file.path.replace(/^data\//, '') }))

@@ -1,0 +1,167 @@
+import { useI18n } from 'vue-i18n'
+import type { TextValue } from '../../../../src-main/words/text'
+import type { KnownBug } from '../../../../src-main/app/session/workbench/engine-history'
+import type { RunName } from '../../../../src-main/tools/workbench/run-events'
+import type { CaseStep, WrongAnswer } from './case-steps'
+import { caseSteps, isIn } from './case-steps'
+import type { TextRange, OperationPart } from '../operation-text'
+import { entryText, parseOperationLine, readAnswer } from '../operation-text'
+import { useEngineWords } from '../use-engine-words'
+
+const BEFORE_DIFFERENCE = 24
+
+/** Operations and defects in words. */
+export function useCaseWords() {
+  const { t } = useI18n()
+  const engineWords = useEngineWords()
+
+  function rangeWords({ start, end }: TextRange): string {
+    if (start !== undefined && end !== undefined) return t('workbench.op.between', { from: start.text, to: end.text })
+    if (start !== undefined) return t('workbench.op.from', { from: start.text })
+    return end === undefined ? t('workbench.op.allKeys') : t('workbench.op.before', { to: end.text })
+  }
+
+  function partWords(part: OperationPart): string {
+    switch (part.kind) {
+      case 'put':
+        return t('workbench.op.put', { row: entryText(part) })
+      case 'delete':
+        return t('workbench.op.delete', { key: part.key.text })
+      case 'clear':
+        return t('workbench.op.clear', { range: rangeWords(part.range) })
+      case 'put-many':
+      case 'delete-many':
+        return t(`workbench.op.${part.kind}`, { from: part.from, to: part.to })
+      case 'get':
+        return t('workbench.op.get', { keys: part.keys.map(({ text }) => text).join(', ') })
+      case 'scan':
+        return t('workbench.op.scan', { range: rangeWords(part.range) })
+      case 'other':
+        return part.text
+      case 'snapshot':
+      case 'release':
+        return t(`workbench.op.${part.kind}`, { number: part.number })
+      case 'reopen':
+      case 'kill':
+      case 'flush':
+      case 'compact':
+      case 'sync':
+        return t(`workbench.op.${part.kind}`)
+    }
+  }
+
+  function detailsOf(part: OperationPart): readonly string[] {
+    const family =
+      'family' in part && part.family !== 'default' ? [t('workbench.op.family', { name: part.family })] : []
+    if ('step' in part && part.step > 1) return [...family, t('workbench.op.step', { step: part.step })]
+    if (part.kind !== 'get' && part.kind !== 'scan') return family
+    return [
+      ...family,
+      ...(part.at === undefined || part.at === 'now' ? [] : [t('workbench.op.at', { number: part.at })]),
+      ...(part.kind === 'scan' && part.reverse ? [t('workbench.op.reverse')] : []),
+      ...(part.kind === 'scan' && part.limit !== undefined ? [t('workbench.op.limit', { count: part.limit })] : []),
+      ...(part.kind === 'scan' && part.compacting ? [t('workbench.op.compacting')] : []),
+    ]
+  }
+
+  const wordsOf = (parts: readonly OperationPart[]): string =>
+    parts
+      .map((part) =>
+        detailsOf(part).reduce((text, detail) => t('workbench.op.detail', { text, detail }), partWords(part)),
+      )
+      .join('; ')
+
+  /** Undefined for other texts. */
+  function operationWords(text: string): string | undefined {
+    const parts = parseOperationLine(text)
+    return parts.some(({ kind }) => kind === 'other') ? undefined : wordsOf(parts)
+  }
+
+  /** With its operation in words. */
+  function titleWords(title: TextValue): string {
+    if (typeof title !== 'object' || !('id' in title)) return engineWords(title)
+    const { operation } = title.parameters
+    const words = typeof operation === 'string' ? operationWords(operation) : undefined
+    return engineWords(
+      words === undefined ? title : { ...title, parameters: { ...title.parameters, operation: words } },
+    )
+  }
+
+  /** One sentence that names the defect. */
+  function headline(name: string, finding: KnownBug, steps: readonly CaseStep[]): string {
+    const { crash } = finding
+    if (crash !== undefined)
+      return t(crash.end === undefined ? 'workbench.bug.silent' : 'workbench.bug.crashed', { name })
+    const at = steps.findIndex(({ isWrong }) => isWrong)
+    const step = steps[at]
+    if (step === undefined || step.answers !== undefined) return titleWords(finding.title)
+    if (step.difference === undefined) return t('workbench.bug.fails', { name, step: at + 1 })
+    const { missing, extra, changed } = step.difference
+    const before = steps.slice(0, at).flatMap(({ parts }) => parts)
+    const [lost] = missing
+    if (lost !== undefined) {
+      const isEnd = before.some((part) => part.kind === 'clear' && part.range.end?.text === lost.key.text)
+      if (isEnd && missing.length === 1) return t('workbench.bug.clearsEnd', { name })
+      if (before.some(({ kind }) => kind === 'kill')) return t('workbench.bug.losesAfterKill', { name }, missing.length)
+      const isOpenedAgain = before.some(({ kind }) => kind === 'reopen')
+      return t(isOpenedAgain ? 'workbench.bug.losesAfterOpening' : 'workbench.bug.loses', { name }, missing.length)
+    }
+    const [first] = extra
+    if (first !== undefined) {
+      const scan = step.parts.find((part) => part.kind === 'scan')
+      if (scan !== undefined && !isIn(scan.range, first.key.bytes)) return t('workbench.bug.outside', { name })
+      const isDeleted = before.some(
+        (part) =>
+          (part.kind === 'delete' && part.key.text === first.key.text) ||
+          (part.kind === 'clear' && isIn(part.range, first.key.bytes)) ||
+          (part.kind === 'delete-many' && part.from <= Number(first.key.text) && Number(first.key.text) <= part.to),
+      )
+      return t(isDeleted ? 'workbench.bug.deleted' : 'workbench.bug.extra', { name }, extra.length)
+    }
+    return t(changed.length > 0 ? 'workbench.bug.changed' : 'workbench.bug.order', { name })
+  }
+
+  /** Without the name of the engine. */
+  function bugWords(run: RunName, bug: KnownBug): string {
+    const isRule = run === 'conformance' && bug.crash === undefined
+    return isRule ? engineWords(bug.rule ?? bug.title) : headline('', bug, caseSteps(bug, undefined)).trim()
+  }
+
+  /** Also puts the operations inside a sentence into words. */
+  function stepWords({ parts, noted }: CaseStep): string {
+    if (noted === undefined) return wordsOf(parts)
+    const { operation } = noted
+    return (typeof operation === 'string' ? operationWords(operation) : undefined) ?? titleWords(operation)
+  }
+
+  /** An answer as rows, one in each line. @param parts of the step that has returned it */
+  function answerWords(answer: TextValue, parts: readonly OperationPart[]): string {
+    if (typeof answer !== 'string') return engineWords(answer)
+    const keys = parts.flatMap((part) => (part.kind === 'get' ? part.keys : []))
+    const rowWords = (rows: string) => {
+      const entries = readAnswer(rows || 'nothing', keys)
+      if (entries?.length === 0) return t(keys.length > 0 ? 'workbench.noValue' : 'workbench.noRows')
+      return entries?.map(entryText).join('\n')
+    }
+    // Such as `default: 'a'='1'; meta: nothing`.
+    const families = answer.split('; ').map((part) => {
+      const [, name = '', rows] = /^([\w.-]+): (.*)$/s.exec(part) ?? []
+      const words = rows === undefined ? undefined : rowWords(rows)
+      return words && (name === 'default' ? words : t('engines.about', { what: name, detail: words }))
+    })
+    return rowWords(answer) ?? (families.includes(undefined) ? engineWords(answer) : families.join('\n'))
+  }
+
+  /** Long answers begin shortly before they differ. */
+  function comparedWords({ expected, actual }: WrongAnswer, parts: readonly OperationPart[]) {
+    const right = answerWords(expected, parts)
+    const given = answerWords(actual, parts)
+    let same = 0
+    while (same < right.length && right[same] === given[same]) same += 1
+    const shortened = (answer: string) =>
+      same > 2 * BEFORE_DIFFERENCE ? `…${answer.slice(same - BEFORE_DIFFERENCE)}` : answer
+    return { expected: shortened(right), actual: shortened(given) }
+  }
+
+  return { stepWords, answerWords, comparedWords, headline, bugWords }
+}

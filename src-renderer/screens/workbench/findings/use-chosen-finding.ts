@@ -1,0 +1,55 @@
+import { computed, watch } from 'vue'
+import { useRoute } from 'vue-router'
+import { useWorkbenchStore } from '../../../services/stores/workbench-store'
+import { numberInAddress } from '../../../services/address-number'
+import { firstDifferentStep, stepsOfFinding } from './case-steps'
+
+/** The run, the finding and the step that the URL names. Replays the operations of the finding, to show each step. */
+export function useChosenFinding() {
+  const route = useRoute()
+  const workbench = useWorkbenchStore()
+  const runs = computed(() => workbench.view?.runs ?? [])
+
+  /** The user's choice, else the first one with a bug, else the current one. */
+  const run = computed(
+    () =>
+      runs.value.find((each) => each.run === route.query['run']) ??
+      runs.value.find(({ result }) => (result?.findings.length ?? 0) > 0) ??
+      runs.value.find(({ state }) => state === 'running') ??
+      runs.value[0],
+  )
+  const findings = computed(() => run.value?.result?.findings ?? [])
+  const at = computed(() =>
+    Math.max(0, Math.min(findings.value.length - 1, (numberInAddress(route.query['bug']) ?? 1) - 1)),
+  )
+  const finding = computed(() => findings.value[at.value])
+  const steps = computed(() =>
+    finding.value === undefined
+      ? []
+      : stepsOfFinding(finding.value, workbench.steps?.length ? workbench.steps : undefined),
+  )
+  const step = computed(() => {
+    const wanted = numberInAddress(route.query['step']) ?? 0
+    if (wanted >= 1 && wanted <= steps.value.length) return wanted - 1
+    const first = firstDifferentStep(steps.value)
+    return first < 0 ? steps.value.length - 1 : first
+  })
+
+  // Not when only the progress of a run changes. The duration differs after each test, which may be of other code.
+  watch(
+    [
+      () => workbench.view?.engine?.engineId,
+      () => run.value?.run,
+      at,
+      () => finding.value?.operations ?? finding.value?.steps?.length,
+      () => run.value?.result?.tookMs,
+    ],
+    ([, name, index, content]) => {
+      if (name === undefined || content === undefined) workbench.forgetSteps()
+      else void workbench.replay(name, index)
+    },
+    { immediate: true },
+  )
+
+  return { run, findings, at, finding, steps, step }
+}

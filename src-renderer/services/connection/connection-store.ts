@@ -1,0 +1,117 @@
+import { useDocumentVisibility } from '@vueuse/core'
+import { defineStore } from 'pinia'
+import { ref, watch } from 'vue'
+import type { EventBatch } from '../../../src-main/app/api/events/topics'
+import { onSignInElsewhere } from './access-token'
+import { useApiClient } from './api-client'
+import { useEventReceivers } from './event-receivers'
+import { EventStream } from './event-stream'
+import { useOverviewStore } from '../stores/overview-store'
+import { useSessionStore } from '../stores/session-store'
+import { useSystemStore } from '../stores/system-store'
+import { useTableJobsStore } from '../stores/table-jobs-store'
+import { useWantedEvents } from './wanted-events'
+
+/** `crowded`: too many pages are open. `lost`: the server stopped answering. `stopped`: it announced its end. `denied`: it refuses this page's token. */
+export type ConnectionState = 'crowded' | 'connecting' | 'connected' | 'lost' | 'stopped' | 'denied'
+
+/** Passes the server's events to the stores, and reloads the state after missed ones. */
+export const useConnectionStore = defineStore('connection', () => {
+  const client = useApiClient()
+  const state = ref<ConnectionState>('connecting')
+  const { topics, deliver, readState } = useEventReceivers(() => (state.value = 'stopped'))
+  const system = useSystemStore()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const tableJobs = useTableJobsStore()
+  const visibility = useDocumentVisibility()
+  const wanted = useWantedEvents()
+  const stream = new EventStream(client, {
+    onBatch: receive,
+    onOpen: onStreamOpen,
+    onBroken: () => void onStreamBroken(),
+    onRefused: () => void onStreamRefused(),
+  })
+  let attempts = 0
+  let signInsElsewhere = 0
+
+  /** Loads the state and subscribes to later events. */
+  async function connect(): Promise<void> {
+    stream.end()
+    attempts += 1
+    const attempt = attempts
+    const signInsBefore = signInsElsewhere
+    state.value = 'connecting'
+    // Get the cursor first, so that no change is missed.
+    const start = await system.cursor()
+    const answered = start !== undefined && (await readState())
+    // A later attempt opens the stream.
+    if (attempt !== attempts) return
+    if (!answered) {
+      // Another tab used the same one-time code, and has got the token for both.
+      if (stateWithoutAnswer() === 'denied' && signInsBefore !== signInsElsewhere) return connect()
+      state.value = stateWithoutAnswer()
+      return
+    }
+    stream.cursor = start
+    follow()
+  }
+
+  function follow(): void {
+    stream.follow(wanted.choose(topics, visibility.value !== 'hidden'))
+  }
+
+  watch(visibility, (now) => {
+    if (!stream.isSubscribed || state.value !== 'connected') return
+    follow()
+    // The overview may have changed while the page was hidden.
+    if (now === 'visible' && session.isRunning) void overview.load()
+  })
+
+  watch(wanted.fingerprint, () => {
+    if (stream.isSubscribed && state.value === 'connected') follow()
+  })
+
+  function receive({ events, missed }: EventBatch): void {
+    if (missed) void reloadAll()
+    for (const event of events) deliver(event)
+  }
+
+  function onStreamOpen(): void {
+    const wasAway = state.value === 'lost' || state.value === 'stopped'
+    state.value = 'connected'
+    if (wasAway) void reloadAll()
+  }
+
+  async function reloadAll(): Promise<void> {
+    await readState()
+    if (session.isRunning) void overview.load()
+    // Job lists report this error themselves.
+    if (session.isRunning) tableJobs.load().catch(() => undefined)
+  }
+
+  /** The server closes streams regularly, so a broken one alone means nothing. */
+  async function onStreamBroken(): Promise<void> {
+    const before = state.value
+    if (before !== 'connected' && before !== 'connecting') return
+    if (!(await system.load()) && state.value === before) state.value = stateWithoutAnswer()
+  }
+
+  async function onStreamRefused(): Promise<void> {
+    const own = stream.generation
+    await system.load()
+    if (own !== stream.generation) return
+    const now = stateWithoutAnswer()
+    if (now === 'denied' || state.value !== 'stopped') state.value = now
+  }
+
+  const stateWithoutAnswer = () => (system.error?.code === 'API_ACCESS_DENIED' ? 'denied' : 'lost')
+
+  // The program may have been rebuilt with new screens.
+  onSignInElsewhere(() => {
+    signInsElsewhere += 1
+    if (state.value === 'denied') window.location.reload()
+  })
+
+  return { state, connect }
+})

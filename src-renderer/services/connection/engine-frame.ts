@@ -1,0 +1,40 @@
+import engineUrl from '../../../src-main/app/browser/engine-worker?worker&url'
+import raftUrl from '../../../src-main/app/browser/raft-worker?worker&url'
+import { CODE_FRAME, missingFile, SERVICE_WORKER } from '../../../src-main/app/browser/common/website'
+
+/**
+ * Opens a frame that runs users' code in workers, without network and without access to the data of this page.
+ *
+ * @param starts each gets an `EngineStart` for each worker
+ */
+async function openFrame(workerUrl: string, ...starts: readonly MessagePort[]): Promise<void> {
+  // The frame cannot load it.
+  // eslint-disable-next-line no-restricted-globals -- a file of this page
+  const answer = await fetch(workerUrl).catch(() => undefined)
+  if (answer?.ok !== true) throw missingFile()
+  const code = await answer.text()
+  const frame = document.createElement('iframe')
+  frame.hidden = true
+  // The attribute would bypass the service worker, which sends a header instead. Without a sandbox, the frame runs nothing.
+  const controller = (navigator.serviceWorker as ServiceWorkerContainer | undefined)?.controller
+  if (controller?.scriptURL !== new URL(SERVICE_WORKER, document.baseURI).href) frame.sandbox.add('allow-scripts')
+  frame.src = CODE_FRAME
+  frame.onload = () => {
+    for (const port of starts) frame.contentWindow?.postMessage({ code, starts: port }, '*', [port])
+  }
+  document.body.append(frame)
+}
+
+/** For the engines of the Workbench. @param starts gets an `EngineStart` for each worker */
+export const openEngineFrame = (starts: MessagePort): Promise<void> => openFrame(engineUrl, starts)
+
+/** For Rafts. @returns the port of the worker that supervises their jobs, which takes `TypedRaftJob`s */
+export async function openRaftFrame(): Promise<MessagePort> {
+  const [first, further, supervisor] = [new MessageChannel(), new MessageChannel(), new MessageChannel()]
+  await openFrame(raftUrl, first.port2, further.port2)
+  // It runs as long as the page.
+  const end = new MessageChannel().port2
+  first.port1.postMessage({ worker: supervisor.port2, end }, [supervisor.port2, end])
+  supervisor.port1.postMessage({ starts: further.port1 }, [further.port1])
+  return supervisor.port1
+}

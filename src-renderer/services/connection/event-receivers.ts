@@ -1,0 +1,113 @@
+import type { Topic, TopicData } from '../../../src-main/app/api/events/topics'
+import { useEngineCallsStore } from '../stores/engine-calls-store'
+import { useHistoryStore } from '../stores/history-store'
+import { useLabStore } from '../stores/lab-store'
+import { useLastHourStore } from '../stores/last-hour-store'
+import { useLessonStore } from '../stores/lesson-store'
+import { useLiveStore } from '../live/live-store'
+import { useMetricsStore } from '../stores/metrics-store'
+import { useOverviewStore } from '../stores/overview-store'
+import { usePreferencesStore } from '../stores/preferences-store'
+import { useRaftBenchStore } from '../stores/raft-bench-store'
+import { useSessionStore } from '../stores/session-store'
+import { useSystemStore } from '../stores/system-store'
+import { useTableJobsStore } from '../stores/table-jobs-store'
+import { useTracingStore } from '../stores/tracing-store'
+import { useWorkbenchStore } from '../stores/workbench-store'
+
+export interface EventReceivers {
+  /** The page follows only these topics. */
+  readonly topics: readonly Topic[]
+  /** Passes an event to the stores that need it. */
+  readonly deliver: <T extends Topic>(event: { readonly topic: T; readonly data: TopicData[T] }) => void
+  /** Reads the state that events keep current. Resolves to whether the server has answered. */
+  readonly readState: () => Promise<boolean>
+}
+
+/**
+ * Says which store gets the events of each topic, and how it reads its state without them.
+ *
+ * @param onStop called when the server announces its end
+ */
+export function useEventReceivers(onStop: () => void): EventReceivers {
+  const system = useSystemStore()
+  const preferences = usePreferencesStore()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const lastHour = useLastHourStore()
+  const metrics = useMetricsStore()
+  const tableJobs = useTableJobsStore()
+  const tracing = useTracingStore()
+  const lesson = useLessonStore()
+  const history = useHistoryStore()
+  const live = useLiveStore()
+  const workbench = useWorkbenchStore()
+  const raftBench = useRaftBenchStore()
+  const engineCalls = useEngineCallsStore()
+  const lab = useLabStore()
+  let preferenceEvents = 0
+
+  const receivers: { readonly [T in Topic]?: (data: TopicData[T]) => void } = {
+    host: onStop,
+    preferences: (data) => {
+      preferenceEvents += 1
+      preferences.receive(data)
+    },
+    openedItem: (data) => (system.openedItem = data),
+    session: (data) => {
+      session.receive(data)
+      if (data.phase !== 'running') tracing.clear()
+      if (data.phase === 'closed') history.clear()
+    },
+    overview: overview.receive,
+    lastHour: lastHour.receive,
+    metrics: metrics.receive,
+    fastMetrics: metrics.receive,
+    tableJob: tableJobs.receive,
+    tracing: tracing.receive,
+    traceStages: tracing.receiveStages,
+    lesson: lesson.receive,
+    history: (data) => {
+      history.receive(data)
+      live.receiveHistory(data)
+    },
+    live: live.receive,
+    workbench: workbench.receive,
+    raftBench: raftBench.receive,
+    engineCalls: engineCalls.receive,
+    callRecording: engineCalls.receiveRecording,
+    lab: lab.receive,
+  }
+
+  async function readState(): Promise<boolean> {
+    const eventsBefore = preferenceEvents
+    const [answered] = await Promise.all([system.load(), session.load()])
+    // Preferences from an event are newer than this answer.
+    if (answered && system.info !== undefined && preferenceEvents === eventsBefore) {
+      preferences.receive(system.info.preferences)
+    }
+    if (session.isRunning) {
+      void tracing.reload()
+      void lesson.load()
+      void live.load()
+    } else {
+      // The page may have missed that the cluster closed.
+      tracing.clear()
+      lesson.receive(undefined)
+    }
+    if (workbench.view !== undefined) void workbench.load()
+    if (raftBench.view !== undefined) void raftBench.load()
+    if (lab.view !== undefined) void lab.load()
+    if (engineCalls.recording !== undefined) engineCalls.loadRecording().catch(() => undefined)
+    // Regions elect their first leaders before the cluster is ready.
+    if (session.view?.phase === 'closed') history.clear()
+    else void history.load()
+    return answered
+  }
+
+  return {
+    topics: Object.keys(receivers) as Topic[],
+    deliver: ({ topic, data }) => receivers[topic]?.(data),
+    readState,
+  }
+}

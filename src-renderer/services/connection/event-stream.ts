@@ -1,0 +1,74 @@
+import type { Unsubscribable } from '@trpc/server/observable'
+import type { EventBatch, Topic } from '../../../src-main/app/api/events/topics'
+import type { ApiClient } from './api-client'
+
+/** The events that a page asks for. */
+export interface EventChoice {
+  readonly topics: Topic[]
+  readonly liveRegionId?: number
+  readonly callsNodeId?: number
+}
+
+interface StreamListener {
+  readonly onBatch: (batch: EventBatch) => void
+  readonly onOpen: () => void
+  /** The stream reconnects by itself. */
+  readonly onBroken: () => void
+  /** The stream does not reconnect by itself. */
+  readonly onRefused: () => void
+}
+
+/** The page's one subscription to the server's events. */
+export class EventStream {
+  /** The id of the last event. The next subscription continues after it. */
+  cursor = ''
+  readonly #client: ApiClient
+  readonly #listener: StreamListener
+  #subscription: Unsubscribable | undefined
+  #generation = 0
+
+  constructor(client: ApiClient, listener: StreamListener) {
+    this.#client = client
+    this.#listener = listener
+  }
+
+  get isSubscribed(): boolean {
+    return this.#subscription !== undefined
+  }
+
+  /** Grows whenever a subscription ends. Callbacks of earlier ones are ignored. */
+  get generation(): number {
+    return this.#generation
+  }
+
+  /** Replaces the subscription, without losing an event. */
+  follow(choice: EventChoice): void {
+    this.end()
+    const own = this.#generation
+    const { onBatch, onOpen, onBroken, onRefused } = this.#listener
+    this.#subscription = this.#client.events.follow.subscribe(
+      { ...choice, lastEventId: this.cursor },
+      {
+        onData: ({ id, data }) => {
+          if (own !== this.#generation) return
+          this.cursor = id
+          onBatch(data)
+        },
+        onError: () => {
+          if (own === this.#generation) onRefused()
+        },
+        onConnectionStateChange: ({ state, error }) => {
+          if (own !== this.#generation) return
+          if (state === 'pending') onOpen()
+          else if (state === 'connecting' && error !== null) onBroken()
+        },
+      },
+    )
+  }
+
+  end(): void {
+    this.#generation += 1
+    this.#subscription?.unsubscribe()
+    this.#subscription = undefined
+  }
+}

@@ -1,0 +1,70 @@
+import type { CarriedRequest, ResponseHead, RestMessage, TEMPORARY } from '../../../src-main/app/browser/messages'
+import workerUrl from '../../../src-main/app/browser/worker?worker&url'
+import type { FetchFromProgram } from './api-client'
+import { trustedScript } from './trusted-script'
+
+/** Starts the cluster in a worker of this page. @returns calls its API */
+export function startInTab(): FetchFromProgram {
+  // Firefox would ask the user at the first visit.
+  if ('userAgentData' in navigator) void navigator.storage?.persist()
+  return fetchFrom(startWorker('cluster'))
+}
+
+/** Starts the program of an embedded page, which keeps nothing and has no cluster yet. */
+export function startTemporary(): { readonly fetch: FetchFromProgram; readonly rest: (isResting: boolean) => void } {
+  const worker = startWorker('temporary' satisfies typeof TEMPORARY)
+  return { fetch: fetchFrom(worker), rest: (isResting) => worker.postMessage({ isResting } satisfies RestMessage) }
+}
+
+const startWorker = (name: string) => new Worker(trustedScript(workerUrl), { type: 'module', name })
+
+function fetchFrom(worker: Worker): FetchFromProgram {
+  // The browser may keep this page for its Back button. The worker would then keep the cluster from the next visit.
+  window.addEventListener('pagehide', ({ persisted }) => persisted && worker.terminate())
+  window.addEventListener('pageshow', ({ persisted }) => persisted && window.location.reload())
+  let failure: Error | undefined
+  /** A `Promise.race` with one promise for the failure would keep all responses in memory. */
+  const waiting = new Set<(failure: Error) => void>()
+  worker.addEventListener('error', ({ message }) => {
+    failure = new Error(message)
+    for (const reject of waiting) reject(failure)
+  })
+  // Only a page can create frames.
+  worker.onmessage = ({ data }: MessageEvent<MessagePort>) => {
+    void import('./engine-frame').then(({ openEngineFrame }) => openEngineFrame(data))
+  }
+  return async (address, init) => {
+    const request = new Request(address, init)
+    const { port1: port, port2 } = new MessageChannel()
+    const body = request.method === 'POST' ? await request.text() : undefined
+    const carried: CarriedRequest = {
+      ...{ url: request.url, method: request.method, headers: Object.fromEntries(request.headers), body, port: port2 },
+    }
+    if (failure !== undefined) throw failure
+    request.signal.addEventListener('abort', () => port.postMessage('cancel'))
+    worker.postMessage(carried, [port2])
+    return new Promise((resolve, reject) => {
+      waiting.add(reject)
+      port.onmessage = ({ data: { status, headers } }: MessageEvent<ResponseHead>) => {
+        waiting.delete(reject)
+        resolve(new Response(bodyFrom(port), { status, headers }))
+      }
+    })
+  }
+}
+
+function bodyFrom(port: MessagePort): ReadableStream<Uint8Array> {
+  return new ReadableStream({
+    start(controller) {
+      port.onmessage = ({ data }: MessageEvent<Uint8Array | null>) => {
+        if (data !== null) {
+          controller.enqueue(data)
+          return
+        }
+        controller.close()
+        port.close()
+      }
+    },
+    cancel: () => port.postMessage('cancel'),
+  })
+}

@@ -1,0 +1,52 @@
+import type { Topic } from '../../../src-main/app/api/events/topics'
+import type { EventChoice } from './event-stream'
+import { useEngineCallsStore } from '../stores/engine-calls-store'
+import { useLiveStore } from '../live/live-store'
+import { useMetricsStore } from '../stores/metrics-store'
+import { useSessionStore } from '../stores/session-store'
+
+export interface WantedEvents {
+  /** Selects the topics that the page needs now. */
+  readonly choose: (topics: readonly Topic[], isVisible: boolean) => EventChoice
+  /** A text that changes whenever the choice may change, except through visibility. */
+  readonly fingerprint: () => string
+}
+
+/** Decides which events the page asks for, so that the server does no work for screens that are not shown. */
+export function useWantedEvents(): WantedEvents {
+  const session = useSessionStore()
+  const metrics = useMetricsStore()
+  const live = useLiveStore()
+  const engineCalls = useEngineCallsStore()
+  /** The server polls the cluster for these, so pages follow them only while they are visible and this holds. */
+  const isShown: Readonly<Partial<Record<Topic, () => boolean>>> = {
+    overview: () => true,
+    metrics: () => !metrics.isDrawn,
+    fastMetrics: () => metrics.isDrawn,
+    live: () => live.regionId !== undefined,
+    engineCalls: () => engineCalls.nodeId !== undefined,
+  }
+  /** A hidden page causes no gap in the last hour of a remote cluster. */
+  const isRecorded = () => session.remote !== undefined && !session.neverChanges
+
+  function choose(all: readonly Topic[], isVisible: boolean): EventChoice {
+    const topics = all.filter((topic) => {
+      const shown = isShown[topic]
+      if (topic === 'overview' && isRecorded()) return true
+      return shown === undefined || (isVisible && shown())
+    })
+    return {
+      topics,
+      ...(live.regionId === undefined || !topics.includes('live') ? {} : { liveRegionId: live.regionId }),
+      ...(engineCalls.nodeId === undefined || !topics.includes('engineCalls')
+        ? {}
+        : { callsNodeId: engineCalls.nodeId }),
+    }
+  }
+
+  return {
+    choose,
+    fingerprint: () =>
+      [isRecorded(), live.regionId, engineCalls.nodeId, ...Object.values(isShown).map((shown) => shown())].join(),
+  }
+}

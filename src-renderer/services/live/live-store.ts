@@ -1,0 +1,119 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef, watch } from 'vue'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { HistoryEvent, HistoryEventKind } from '../../../src-main/app/session/cluster-history'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { toApiError, useApiClient } from '../connection/api-client'
+import { useHostNowMs } from '../host-age'
+import { useLessonStore } from '../stores/lesson-store'
+import { MomentRecorder } from './moment-recorder'
+import type { RequestMoment } from './request-moment'
+import { useSessionStore } from '../stores/session-store'
+import { useTracingStore } from '../stores/tracing-store'
+
+/** The other events of the history follow from what the replicas report. */
+const faults: ReadonlySet<HistoryEventKind> = new Set<HistoryEventKind>([
+  ...(['node-killed', 'node-stopped', 'node-started', 'node-paused', 'node-resumed', 'node-failed'] as const),
+  ...(['links-cut', 'links-slowed', 'links-repaired', 'disk-slowed', 'disk-repaired'] as const),
+])
+
+/**
+ * The last minutes of one region as moments, and the moment that the screen shows. Everything on Live follows from that
+ * one, so its parts cannot contradict each other.
+ */
+export const useLiveStore = defineStore('live', () => {
+  const client = useApiClient()
+  const tracing = useTracingStore()
+  const nowMs = useHostNowMs()
+  /** The connection follows the topic `live` only while a region is shown. */
+  const regionId = ref<number>()
+  const error = shallowRef<SerializedSandboxError>()
+  /** The store that the user has made the leader last. */
+  const wanted = shallowRef<{ readonly storeId: number; readonly atMs: number }>()
+  const recorder = new MomentRecorder({
+    nowMs: () => nowMs.value,
+    runningMs: (fromMs, toMs) => tracing.runningMs(fromMs, toMs),
+  })
+  const { timeline, heartbeats } = recorder
+  /** The region that the moments belong to. It stays when the screen stops watching. */
+  let recordedRegion: number | undefined
+
+  const session = useSessionStore()
+  watch(
+    () => session.view,
+    (view) => {
+      const { nodes = [], cutLinks = [], delayedLinks = [], slowDisks = [] } = view ?? {}
+      const states = new Map(nodes.map(({ nodeId, state }) => [nodeId, state]))
+      recorder.receiveNodes({ nodes: states, cutLinks, delayedLinks, slowDisks })
+    },
+    { immediate: true, flush: 'sync' },
+  )
+
+  // Another cluster has regions with the same ids.
+  watch(
+    () => session.generation,
+    (_generation, before) => {
+      if (before === 0) return
+      recordedRegion = undefined
+      recorder.forgetCluster()
+      const region = regionId.value
+      watchRegion(undefined)
+      watchRegion(region)
+    },
+    { flush: 'sync' },
+  )
+
+  const lesson = useLessonStore()
+  watch(
+    () => lesson.onLive,
+    (progress) => recorder.receiveLesson(progress),
+    { immediate: true, flush: 'sync' },
+  )
+
+  function receive(replica: ReplicaMoment): void {
+    if (replica.regionId === regionId.value) recorder.receiveReplica(replica)
+  }
+
+  function receiveHistory(event: HistoryEvent): void {
+    const isOfRegion = event.regions.some((region) => region.regionId === recordedRegion)
+    if (event.kind === 'leader-lost' && isOfRegion) recorder.noteLeaderLost(event.atMs)
+    recorder.receiveHistory(event, faults.has(event.kind) && regionId.value !== undefined)
+  }
+
+  /** Watches a region, or none for undefined. Returning to the same region continues its moments. */
+  function watchRegion(next: number | undefined): void {
+    if (next === regionId.value) return
+    regionId.value = next
+    recorder.dropWaiting()
+    if (next !== undefined && next !== recordedRegion) {
+      recordedRegion = next
+      wanted.value = undefined
+      recorder.beginRegion()
+    }
+    void load()
+  }
+
+  /** Reads the present state of the replicas: when watching begins, and after missed events. */
+  async function load(): Promise<void> {
+    const asked = regionId.value
+    if (asked === undefined) return
+    try {
+      const replicas = await client.inspection.watchRegion.query({ regionId: asked })
+      if (asked !== regionId.value) return
+      error.value = undefined
+      for (const replica of replicas) receive({ ...replica, event: undefined })
+    } catch (thrown) {
+      if (asked === regionId.value) error.value = toApiError(thrown)
+    }
+  }
+
+  const { moments, shown, isNow, canGoBack, isFollowing } = timeline
+  return {
+    ...{ regionId, moments, shown, isNow, canGoBack, isFollowing, error, wanted, heartbeats },
+    ...{ receive, receiveHistory, watchRegion, load },
+    receiveRequest: (request: RequestMoment | undefined, isMoving: boolean) =>
+      recorder.receiveRequest(request, isMoving),
+    show: (id: number | undefined) => timeline.show(id),
+    move: (steps: number) => timeline.move(steps),
+  }
+})

@@ -1,0 +1,206 @@
+import { useTimeoutFn } from '@vueuse/core'
+import { shallowRef } from 'vue'
+import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
+import type { LessonProgress } from '../../../src-main/tools/lessons/lesson'
+import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
+import { tableJobKindOf } from '../../../src-main/database/tracing/common/table-steps'
+import type { Heartbeat, Moment, News, Situation } from './moment'
+import { inRaftOrder, isLedByOther, isNews, isOnlyHeartbeat } from './moment'
+import { MomentTimeline } from './moment-timeline'
+import type { RequestMoment } from './request-moment'
+import { hasEnded } from './request-moment'
+
+/** Reports are collected for this long, because an earlier event of another store may arrive later. */
+const GATHER_MS = 60
+
+const nothing: Situation = {
+  replicas: new Map(),
+  nodes: new Map(),
+  cutLinks: [],
+  delayedLinks: [],
+  slowDisks: [],
+  request: undefined,
+  lesson: undefined,
+  leaderlessSinceMs: undefined,
+}
+
+interface RecorderClock {
+  /** The server's wall time. */
+  readonly nowMs: () => number
+  /** The time between two wall times, without pauses. */
+  readonly runningMs: (fromMs: number, toMs: number) => number
+}
+
+/** Turns the reports about one region, its stores and the user's request into the moments of a timeline. */
+export class MomentRecorder {
+  readonly timeline = new MomentTimeline(() => this.#add(undefined))
+  /** The last heartbeat of each receiver. Heartbeats are not part of any moment. */
+  readonly heartbeats = shallowRef<ReadonlyMap<number, Heartbeat>>(new Map())
+  readonly #clock: RecorderClock
+  readonly #gathering = useTimeoutFn(() => this.#update(), GATHER_MS, { immediate: false })
+  #present = nothing
+  /** Reports that are not in a moment yet. */
+  #waiting: ReplicaMoment[] = []
+  #nextLesson: { readonly progress: LessonProgress | undefined } | undefined
+  #isRequestMoving = false
+
+  constructor(clock: RecorderClock) {
+    this.#clock = clock
+  }
+
+  receiveReplica(replica: ReplicaMoment): void {
+    const { storeId, leaderId: from, heartbeats: count = 0 } = replica
+    const known = this.#waiting.findLast((each) => each.storeId === storeId) ?? this.#present.replicas.get(storeId)
+    if (count !== this.heartbeats.value.get(storeId)?.count) {
+      this.heartbeats.value = new Map(this.heartbeats.value).set(storeId, { from, count })
+      // Otherwise the whole screen would be drawn again for each heartbeat.
+      if (known !== undefined && isOnlyHeartbeat(known, replica)) return
+    }
+    this.#waiting.push(replica)
+    this.#gather()
+  }
+
+  receiveNodes(cluster: Pick<Situation, 'nodes' | 'cutLinks' | 'delayedLinks' | 'slowDisks'>): void {
+    // A store that starts again has lost its role, and soon reports the new one.
+    const replicas = [...this.#present.replicas].filter(([storeId]) => cluster.nodes.get(storeId) !== 'starting')
+    this.#change({ ...cluster, replicas: new Map(replicas) })
+    this.#gather()
+  }
+
+  /** The lesson's text waits for the moment that it is about. */
+  receiveLesson(progress: LessonProgress | undefined): void {
+    this.#nextLesson = { progress }
+    this.#gather()
+  }
+
+  /** @param isFault whether the event gets a moment of its own */
+  receiveHistory(event: HistoryEvent, isFault: boolean): void {
+    const { moments } = this.timeline
+    const isOfEvent = ({ news: known }: Moment) => known?.kind === 'fault' && known.event.id === event.id
+    const news = { kind: 'fault', event } as const
+    // An event comes again when more links have joined it.
+    if (moments.value.some(isOfEvent))
+      moments.value = moments.value.map((each) => (isOfEvent(each) ? { ...each, news } : each))
+    else if (isFault) this.#add(news, event.atMs)
+    else this.#gather()
+  }
+
+  /** @param atMs wall time */
+  noteLeaderLost(atMs: number): void {
+    this.#change({ leaderlessSinceMs: atMs })
+  }
+
+  /** @param isMoving whether it is between two steps, so that the picture waits for the next one */
+  receiveRequest(request: RequestMoment | undefined, isMoving: boolean): void {
+    this.#isRequestMoving = isMoving
+    this.#settle()
+    const before = this.#present.request
+    const isSame = before?.summary.traceId === request?.summary.traceId
+    const isSameStep = isSame && JSON.stringify(before?.step) === JSON.stringify(request?.step)
+    const isNewPart = (request?.inside?.part ?? 1) > (before?.inside?.part ?? 1)
+    const isNewResult = hasEnded(request) && !(isSame && hasEnded(before))
+    this.#change({ request })
+    if (request?.step !== undefined && (!isSameStep || isNewPart)) this.#add({ kind: 'step' })
+    else if (isNewResult) this.#add({ kind: 'result' })
+    else if (request === undefined && before !== undefined) this.#add(undefined)
+    else this.#gather()
+  }
+
+  /** Drops the reports that are not in a moment yet. */
+  dropWaiting(): void {
+    this.#waiting = []
+  }
+
+  /** Drops all moments, and the request. */
+  forgetCluster(): void {
+    this.#change({ replicas: new Map(), request: undefined, leaderlessSinceMs: undefined })
+    this.timeline.moments.value = []
+  }
+
+  /** Begins the moments of another region. The request stays, because it may have selected that region. */
+  beginRegion(): void {
+    this.heartbeats.value = new Map()
+    this.#change({ replicas: new Map(), leaderlessSinceMs: undefined })
+    const { request } = this.#present
+    // A table job has its first steps before its regions are known, and continues when the user follows another one.
+    const isOfJob = (moment: Moment) => moment.request?.summary.traceId === request?.summary.traceId
+    const kept = this.#showsTableJob() ? this.timeline.moments.value.filter(isOfJob) : []
+    this.timeline.moments.value = kept.map((moment) => ({ ...moment, replicas: new Map() }))
+    if (kept.length === 0 && request?.step !== undefined) this.#push({ kind: 'step' })
+    else if (kept.length === 0 && hasEnded(request)) this.#push({ kind: 'result' })
+    this.timeline.show(undefined)
+  }
+
+  /** Whether a running store leads the region, and this event is not its election. */
+  #isBesideLeader({ event }: ReplicaMoment): boolean {
+    const { replicas, nodes } = this.#present
+    const leads = ({ role, storeId }: ReplicaMoment) => role === 'leader' && nodes.get(storeId) === 'running'
+    return event?.kind !== 'elected' && [...replicas.values()].some(leads)
+  }
+
+  #showsTableJob(): boolean {
+    return tableJobKindOf(this.#present.request?.stages ?? []) !== undefined
+  }
+
+  #change(change: Partial<Situation>): void {
+    this.#present = { ...this.#present, ...change }
+  }
+
+  #gather(): void {
+    if (!this.#gathering.isPending.value) this.#gathering.start()
+  }
+
+  /** The last moment takes the changes that are no news. */
+  #update(): void {
+    this.#settle()
+    const { moments } = this.timeline
+    const last = moments.value.at(-1)
+    const hasLeftStep = last?.news?.kind === 'step' && this.#present.request?.step === undefined
+    if (last === undefined || (hasLeftStep && !this.#isRequestMoving)) this.#push(undefined)
+    else if (!this.#isRequestMoving) moments.value = [...moments.value.slice(0, -1), { ...last, ...this.#present }]
+    this.timeline.follow()
+  }
+
+  /** Puts the waiting reports into moments, in the order in which they happened. */
+  #settle(): void {
+    this.#gathering.stop()
+    for (const replica of this.#waiting.splice(0).sort(inRaftOrder)) {
+      const known = this.#present.replicas.get(replica.storeId)
+      if (known === undefined || known.atMs <= replica.atMs) {
+        this.#change({ replicas: new Map(this.#present.replicas).set(replica.storeId, replica) })
+      }
+      // The picture of a table job has no votes: its first replica asks for them before the others exist.
+      // So does a store that creates its replica late, although the region has a leader by then.
+      if (this.#showsTableJob() && (!hasEnded(this.#present.request) || this.#isBesideLeader(replica))) continue
+      const isLed = isLedByOther(replica, this.#present)
+      // A store that was cut off asks for votes again and again.
+      if (isLed && known?.role === 'pre-candidate') continue
+      const leaderlessMs = isLed ? undefined : this.#countLeaderless(replica)
+      if (isNews(replica)) this.#push({ kind: 'raft', replica, leaderlessMs }, replica.atMs)
+      const { storeId, indexEvent: event } = replica
+      if (event !== undefined) this.#push({ kind: 'index', storeId, event }, replica.atMs)
+    }
+    if (this.#nextLesson !== undefined) this.#change({ lesson: this.#nextLesson.progress })
+    this.#nextLesson = undefined
+  }
+
+  /** @returns how long the region had no leader, if it has one now */
+  #countLeaderless({ atMs, silentMs, role, event }: ReplicaMoment): number | undefined {
+    const sinceMs = this.#present.leaderlessSinceMs
+    if (event?.kind === 'election-timeout') this.#change({ leaderlessSinceMs: sinceMs ?? atMs - silentMs })
+    if (role !== 'leader' || sinceMs === undefined || atMs < sinceMs) return undefined
+    this.#change({ leaderlessSinceMs: undefined })
+    return this.#clock.runningMs(sinceMs, atMs)
+  }
+
+  #add(news: News | undefined, atMs = this.#clock.nowMs()): void {
+    // Anything not reported before belongs to the new moment.
+    this.#settle()
+    this.#push(news, atMs)
+    this.timeline.follow()
+  }
+
+  #push(news: News | undefined, atMs = this.#clock.nowMs()): void {
+    this.timeline.push(this.#present, news, atMs)
+  }
+}

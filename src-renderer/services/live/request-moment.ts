@@ -1,0 +1,156 @@
+import { isChange } from '../../../src-main/database/tracing/common/change-steps'
+import type { InsideStops } from '../../../src-main/database/tracing/common/inside-stops'
+import { isOnShownStore } from '../../../src-main/database/tracing/common/inside-stops'
+import type { EngineOfRegion, RowKeeping } from '../../../src-main/database/tracing/common/request-engine'
+import { keepingOf } from '../../../src-main/database/tracing/common/request-engine'
+import type { ShownPhase } from '../../../src-main/database/tracing/common/request-phases'
+import { shownPhaseOf, shownPhasesOf } from '../../../src-main/database/tracing/common/request-phases'
+import type { RequestStep, StepReplicas } from '../../../src-main/database/tracing/common/request-steps'
+import { nextStep } from '../../../src-main/database/tracing/common/request-steps'
+import { tablePhasesOf } from '../../../src-main/database/tracing/common/table-steps'
+import { stageId } from '../../../src-main/database/tracing/common/trace-order'
+import type { EntryIdentity, StageEvent } from '../../../src-main/database/tracing/stage-event'
+import type { PausedOperation, TraceSummary, TraceView } from '../../../src-main/database/tracing/tracing-views'
+
+/** A paused message on its link. */
+export interface PausedMessage {
+  readonly pauseId: string
+  readonly from: number
+  readonly to: number
+  /** 0 at the sender, 1 at the receiver. */
+  readonly share: number
+  readonly isAnswer: boolean
+  readonly isKept: boolean
+  /** Undefined for entries and their confirmations. */
+  readonly content?: 'lead' | 'snapshot' | undefined
+}
+
+/** A stop in the view "Inside a store", which has several for one step. */
+export interface InsideStop {
+  readonly stageId: string
+  /** Its place in the step, from 1. */
+  readonly part: number
+  /** Whether the stop is one stage on the shown store. Otherwise, it is the step of another node. */
+  readonly isOneStage: boolean
+}
+
+/** How far a request is. */
+export interface RequestMoment {
+  readonly summary: TraceSummary
+  readonly stages: readonly StageEvent[]
+  readonly replicas: StepReplicas
+  /** The next one; undefined if nothing is paused. */
+  readonly step: RequestStep | undefined
+  /** The latest one that has begun; undefined after the last one. */
+  readonly phase: ShownPhase | undefined
+  /** Decides the phases and the texts. Undefined means `replicated`. */
+  readonly keeping?: RowKeeping
+  /** Undefined if the moment was not reached in the view "Inside a store". */
+  readonly inside?: InsideStop | undefined
+  /** The stage that the next step begins with, or the last one. */
+  readonly stage: StageEvent | undefined
+  /** The latest one of the region. Transactions and changes of members have several, merges also in another region. */
+  readonly entry: EntryIdentity | undefined
+  readonly messages: readonly PausedMessage[]
+  /** Ids of the stages at which it is paused. */
+  readonly pausedIds: readonly string[]
+}
+
+/** How far a message is when it pauses at a stage. */
+const messageShares: Readonly<Record<string, number>> = { 'raft.send': 0.3, 'raft.receive': 0.7, 'raft.ack': 0.3 }
+/** The client looks for the leader, which checks the request: a refused request begins again here. */
+const LAST_STEP_OF_CHECK = 2
+
+/** The facts that the page has in addition to the trace. */
+interface RequestContext {
+  readonly region?: EngineOfRegion | undefined
+  readonly inside?: InsideStops | undefined
+}
+
+/**
+ * @param paused operations of the request
+ * @param keptIds paused messages that the user keeps waiting
+ * @param before the last known moment of the same request
+ */
+export function requestMoment(
+  { summary, stages, replicas }: Pick<TraceView, 'summary' | 'stages' | 'replicas'>,
+  paused: readonly PausedOperation[],
+  keptIds: readonly string[],
+  before: RequestMoment | undefined,
+  { region, inside }: RequestContext = {},
+): RequestMoment {
+  const waiting = paused.filter(({ pauseId }) => !keptIds.includes(pauseId))
+  const next = nextStep(waiting.length > 0 ? waiting : paused, stages, replicas)
+  const stageById = new Map(stages.map((event) => [stageId(event), event]))
+  const entries = stages.flatMap(({ entry }) => entry ?? [])
+  const { operation } = summary
+  // The other changes create, move or remove replicas, so their number says nothing about the steps.
+  const keepsReplicas = !isChange(operation) || operation === 'SplitRegion' || operation === 'MergeRegion'
+  const keeping = keepsReplicas ? keepingOf(stages, region) : 'replicated'
+  const tablePhases = tablePhasesOf(stages)
+  const phases = tablePhases ?? shownPhasesOf(operation, keeping)
+  // When a table is created or deleted, each stage on a store is a step already.
+  const stops = tablePhases === undefined ? inside : undefined
+  const at = next?.paused[0]
+  return {
+    summary,
+    stages,
+    replicas,
+    step: next?.step,
+    phase: next
+      ? phaseOf(next.step, shownPhaseOf(next.step.phase, operation, keeping), phases, before?.phase)
+      : summary.error && before?.phase,
+    keeping,
+    inside: stops &&
+      at && { stageId: at.stageId, part: partOf(next.step, at, before), isOneStage: isOnShownStore(at, stops) },
+    stage: next === undefined ? stages.at(-1) : stageById.get(at?.stageId ?? ''),
+    pausedIds: paused.map((each) => each.stageId),
+    entry: entries.findLast(({ regionId }) => regionId === (summary.regionId ?? regionId)),
+    messages: paused.flatMap(({ pauseId, stage, nodeId, stageId: id }) => {
+      const peerId = stageById.get(id)?.peerId
+      const share = messageShares[stage]
+      if (peerId === undefined || share === undefined) return []
+      const [from, to] = stage === 'raft.receive' ? [peerId, nodeId] : [nodeId, peerId]
+      const content = contentOf(stageById.get(id)?.cause.id ?? '')
+      return [{ pauseId, from, to, share, content, isAnswer: stage === 'raft.ack', isKept: keptIds.includes(pauseId) }]
+    }),
+  }
+}
+
+function partOf(step: RequestStep, at: PausedOperation, before: RequestMoment | undefined): number {
+  if (before?.inside === undefined || before.step?.kind !== step.kind || before.step.nodeId !== step.nodeId) return 1
+  return before.inside.stageId === at.stageId ? before.inside.part : before.inside.part + 1
+}
+
+/** @param cause the id of the text that explains the stage of a message */
+function contentOf(cause: string): PausedMessage['content'] {
+  if (cause.endsWith('Snapshot')) return 'snapshot'
+  return cause === 'causes.raft.askToLead' || cause === 'causes.raft.campaign' ? 'lead' : undefined
+}
+
+/** Whether the request has its result, and the stores have finished it, too. */
+export const hasEnded = (request: RequestMoment | undefined): boolean =>
+  request?.step === undefined && ['done', 'failed', 'unknown'].includes(request?.summary.state ?? '')
+
+const arrivals = { answer: 'answering', 'no-answer': 'givingUp', fail: 'failing' } as const
+
+/** The state of the request as its client sees it: the followers can still be paused after the answer. */
+export function clientStateOf({ summary: { state, error, durationMs }, step }: RequestMoment) {
+  if (error?.code === 'CLIENT_CLOSED') return 'stopped'
+  if (state === 'held' && durationMs !== undefined) {
+    return error === undefined ? 'done' : error.code === 'CLIENT_OUTCOME_UNKNOWN' ? 'unknown' : 'failed'
+  }
+  const kind = step?.kind
+  return kind === 'answer' || kind === 'no-answer' || kind === 'fail' ? arrivals[kind] : state
+}
+
+/** Phases overlap, so the bar stays at the latest one, until the client tries again. */
+function phaseOf(
+  { number }: RequestStep,
+  phase: ShownPhase,
+  phases: readonly ShownPhase[],
+  before: ShownPhase | undefined,
+): ShownPhase {
+  if (before === undefined || number <= LAST_STEP_OF_CHECK) return phase
+  return phases.indexOf(before) > phases.indexOf(phase) ? before : phase
+}

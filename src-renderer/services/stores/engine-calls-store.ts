@@ -1,0 +1,68 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef } from 'vue'
+import type { EngineCallView } from '../../../src-main/tools/inspection/engines/engine-call'
+import type { RecordingView } from '../../../src-main/app/session/workbench/call-recorder'
+import type { EngineCallNews } from '../../../src-main/app/session/workbench/engine-calls'
+import { useApiClient } from '../connection/api-client'
+
+const MOST_CALLS = 1_000
+
+export interface NumberedCall extends EngineCallView {
+  /** Unique and increasing for a node. */
+  readonly number: number
+}
+
+/** The calls of one node to its raw engine. */
+export const useEngineCallsStore = defineStore('engineCalls', () => {
+  const client = useApiClient()
+  /** The connection follows the topic `engineCalls` only while a node is shown. */
+  const nodeId = ref<number>()
+  /** The last ones, newest first. */
+  const calls = shallowRef<readonly NumberedCall[]>([])
+  /** Since the page began to watch, also of those that are not in `calls`. */
+  const count = ref(0)
+  const recording = shallowRef<RecordingView>()
+  let numberBefore: number | undefined
+
+  /** Undefined to stop. The last calls stay, until another node is watched. */
+  function watch(next: number | undefined): void {
+    if (next !== undefined && next !== watched) {
+      watched = next
+      calls.value = []
+      count.value = 0
+      numberBefore = undefined
+    }
+    nodeId.value = next
+  }
+  let watched: number | undefined
+
+  function receive(news: EngineCallNews): void {
+    if (news.nodeId !== nodeId.value) return
+    // It counts from the beginning after a restart of the program.
+    if (numberBefore === undefined || news.last <= numberBefore) numberBefore = news.last - news.calls.length
+    count.value = news.last - numberBefore
+    const first = news.last - news.calls.length + 1
+    const newest = news.calls.map((call, at) => ({ ...call, number: first + at })).reverse()
+    calls.value = [...newest, ...calls.value].slice(0, MOST_CALLS)
+  }
+
+  async function loadRecording(): Promise<void> {
+    recording.value = await client.workbench.recording.query()
+  }
+
+  /** Newest first. @throws API errors */
+  async function callsOfRequest(id: number, traceId: string): Promise<readonly NumberedCall[]> {
+    const found = await client.inspection.tracedCalls.query({ nodeId: id, traceId })
+    return found.map((call, at) => ({ ...call, number: at + 1 })).reverse()
+  }
+
+  return {
+    ...{ callsOfRequest, nodeId, calls, count, recording, watch, receive, loadRecording },
+    receiveRecording: (next: RecordingView) => (recording.value = next),
+    /** All of them throw API errors. */
+    record: (id: number) => client.workbench.recordCalls.mutate({ nodeId: id }),
+    stopRecording: () => client.workbench.stopRecording.mutate(),
+    recordingFile: () => client.workbench.recordingFile.query(),
+    replayRecording: () => client.workbench.replayRecording.mutate(),
+  }
+})

@@ -1,0 +1,38 @@
+import { defineStore } from 'pinia'
+import { computed, shallowRef } from 'vue'
+import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
+import { useApiClient } from '../connection/api-client'
+import { useSessionStore } from './session-store'
+
+const MOST_EVENTS = 500
+
+/** Actions of the user and events of the cluster, oldest first. */
+export const useHistoryStore = defineStore('history', () => {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const all = shallowRef<readonly HistoryEvent[]>([])
+  /** The program knows only those of its own cluster, which can run behind another one. */
+  const events = computed(() => (session.remote === undefined ? all.value : []))
+
+  function receive(event: HistoryEvent): void {
+    const isKnown = all.value.some(({ id }) => id === event.id)
+    all.value = isKnown
+      ? all.value.map((each) => (each.id === event.id ? event : each))
+      : [...all.value.slice(1 - MOST_EVENTS), event]
+  }
+
+  async function load(): Promise<void> {
+    try {
+      all.value = await client.inspection.history.query({})
+    } catch {
+      // The connection reports this error.
+    }
+  }
+
+  /** Forgets all events. Called when the cluster closes. */
+  function clear(): void {
+    all.value = []
+  }
+
+  return { events, receive, load, clear }
+})

@@ -1,0 +1,241 @@
+import { defineStore } from 'pinia'
+import { computed, reactive, ref, shallowRef } from 'vue'
+import type { BranchRecording, LabPosition } from '../../../src-main/tools/lab/lab-view'
+import type { RegionRecording } from '../../../src-main/tools/lab/recording'
+import type { LabExample, LabTarget, LabView } from '../../../src-main/app/session/lab/lab-state'
+import type { PlantedBugName } from '../../../src-main/tools/simulation/cluster/planted-bugs'
+import type { LinkedPosition, Sight } from '../../../src-main/tools/lab/common/links'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { saveFile } from '../../ui/save-file'
+import { mayDiscardAll, protectStoredInput } from '../../ui/fields/unsaved-input'
+import { toApiError, useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+/** The open run of the Lab, and what is shown of it. */
+export const useLabStore = defineStore('lab', () => {
+  const client = useApiClient()
+  /** Undefined until loaded. */
+  const view = shallowRef<LabView>()
+  const examples = shallowRef<readonly LabExample[]>([])
+  const error = shallowRef<SerializedSandboxError>()
+  const position = ref<LabPosition>({ branch: 'main', event: 0 })
+  const regionId = ref<number>()
+  /** Of the branch that is shown; the last one until the next is loaded. */
+  const recording = shallowRef<BranchRecording>()
+  const region = shallowRef<RegionRecording>()
+  /** The branch that is shown beside the chosen one. */
+  const compared = shallowRef<{
+    readonly name: string
+    readonly recording: BranchRecording
+    readonly region: RegionRecording
+  }>()
+  /** Of a link, until its branch is loaded or the user goes elsewhere. */
+  const target = shallowRef<LabTarget>()
+  /** A link whose moment the run does not have, and where the cursor went instead. */
+  const missed = shallowRef<{ readonly linked: LinkedPosition; readonly instead: LabPosition }>()
+  /** Why the open run is not that of the address which the user has entered. */
+  const linkError = shallowRef<SerializedSandboxError>()
+  /** The piece of news that is shown at the cursor. */
+  const sight = shallowRef<Sight>()
+  /** Whether the open run does not fit into an address. */
+  const isTooLong = ref(false)
+  /** The address that the screen has written itself. It outlives the screen, which is recreated for another cluster. */
+  const writtenAddress = ref<string>()
+  /** Kept while the user looks at other tabs and runs. */
+  const draft = reactive({ key: 'ada', value: 'Byron', id: '1', point: '10', statement: '' })
+  const unsaved = protectStoredInput(() => draft)
+  const requests = new LatestRequest()
+  /** The run, branch and region of the recordings. */
+  const loaded = ref('')
+  let requested = ''
+  let events = 0
+  /** The answer to an action can arrive before the event with its branch. */
+  let awaitedBranch: string | undefined
+  let searched: Parameters<typeof search> = []
+
+  const branches = computed(() => view.value?.run?.branches ?? [])
+  const branch = computed(
+    () => branches.value.find(({ name }) => name === position.value.branch) ?? branches.value.at(0),
+  )
+  const wanted = computed(() =>
+    [view.value?.runId, branch.value?.name, branch.value?.lastEvent, regionId.value].join(' '),
+  )
+  /** Whether the recordings are those of the cursor's branch and region. */
+  const isLoaded = computed(() => branch.value?.state === 'done' && loaded.value === wanted.value)
+  /** For links. One that is passed on keeps its moment, even if this version has not found it. */
+  const linked = computed((): LinkedPosition => {
+    if (target.value !== undefined) return target.value.position
+    if (missed.value?.instead === position.value) return missed.value.linked
+    const hasChoice = isLoaded.value && (recording.value?.regions.length ?? 0) > 1
+    return { ...cursor(), regionId: hasChoice ? region.value?.regionId : regionId.value, sight: sight.value }
+  })
+
+  function receive(next: LabView): void {
+    events += 1
+    take(next)
+  }
+
+  function take(next: LabView): void {
+    const isOther = next.runId !== view.value?.runId
+    if (isOther) forget()
+    view.value = next
+    if (isOther) aim(target.value)
+    showAwaitedBranch()
+    endUselessComparison()
+    void loadRecording()
+  }
+
+  function forget(): void {
+    requests.forget()
+    recording.value = undefined
+    region.value = undefined
+    compared.value = undefined
+    regionId.value = undefined
+    awaitedBranch = undefined
+    missed.value = undefined
+    linkError.value = undefined
+    isTooLong.value = false
+    position.value = { branch: 'main', event: 0 }
+  }
+
+  /** Loads the branch and region of a link. The answer with its target can arrive before or after the event with its run. */
+  function aim(next: LabTarget | undefined): void {
+    const { runId = 0 } = view.value ?? {}
+    if (next?.runId === runId) {
+      regionId.value = next.position.regionId
+      goTo({ branch: next.position.branch, event: next.position.event })
+    }
+    target.value = next !== undefined && next.runId >= runId ? next : undefined
+  }
+
+  /** Keeps the old data while loading. */
+  async function load(): Promise<void> {
+    const eventsBefore = events
+    try {
+      const answer = await client.lab.get.query()
+      if (eventsBefore === events) take(answer)
+      examples.value = await client.lab.examples.query()
+      error.value = undefined
+    } catch (thrown) {
+      error.value = toApiError(thrown)
+    }
+  }
+
+  /** When the branch or the region has changed. */
+  async function loadRecording(): Promise<void> {
+    const shown = branch.value
+    if (shown?.state !== 'done') return
+    if (wanted.value === requested) return
+    requested = wanted.value
+    const isLatest = requests.ask()
+    try {
+      const next = await client.lab.recording.query({ branch: shown.name })
+      const wantedId = regionId.value ?? shown.violation?.regionId ?? region.value?.regionId
+      const id = next.regions.some((each) => each.regionId === wantedId) ? wantedId : next.regions[0]?.regionId
+      const replicas = await loadRegion(shown.name, id)
+      if (!isLatest()) return
+      recording.value = next
+      region.value = replicas
+      loaded.value = requested
+      error.value = undefined
+      if (compared.value !== undefined && compared.value.region.regionId !== replicas.regionId) {
+        await compare(compared.value.name)
+      }
+    } catch (thrown) {
+      if (!isLatest()) return
+      requested = ''
+      error.value = toApiError(thrown)
+    }
+  }
+
+  /** @param id undefined in a run without regions */
+  async function loadRegion(name: string, id: number | undefined): Promise<RegionRecording> {
+    if (id === undefined) return { regionId: 0, replicas: [], messages: [] }
+    return JSON.parse(await client.lab.region.query({ branch: name, regionId: id })) as RegionRecording
+  }
+
+  function showAwaitedBranch(): void {
+    const added = branches.value.find(({ name }) => name === awaitedBranch)
+    if (added !== undefined) goTo({ branch: added.name })
+  }
+
+  function goTo(next: Partial<LabPosition>): void {
+    if (next.branch !== undefined) awaitedBranch = undefined
+    if (target.value?.runId === view.value?.runId) target.value = undefined
+    position.value = { ...position.value, ...next }
+    endUselessComparison()
+    void loadRecording()
+  }
+
+  /** The compared branch was removed, or is the one that is shown. */
+  function endUselessComparison(): void {
+    const name = compared.value?.name
+    const isThere = branches.value.some((each) => each.name === name)
+    if (!isThere || name === branch.value?.name) compared.value = undefined
+  }
+
+  /** @param name undefined to end it */
+  async function compare(name: string | undefined): Promise<void> {
+    compared.value = undefined
+    const id = region.value?.regionId
+    if (name === undefined || id === undefined) return
+    const [whole, replicas] = await Promise.all([client.lab.recording.query({ branch: name }), loadRegion(name, id)])
+    compared.value = { name, recording: whole, region: replicas }
+    endUselessComparison()
+  }
+
+  /** The branch of the cursor may have been removed. */
+  const cursor = (): LabPosition => ({ branch: branch.value?.name ?? '', event: position.value.event })
+
+  async function search(bug?: PlantedBugName, focus?: 'vectors'): Promise<void> {
+    searched = [bug, focus]
+    await client.lab.search.mutate({ bug, focus })
+  }
+
+  function showRegion(next: number): void {
+    regionId.value = next
+    void loadRecording()
+  }
+
+  return {
+    ...{ view, examples, error, position, branches, branch, recording, region, compared, draft },
+    ...{ target, missed, linkError, sight, linked, isLoaded, isTooLong, writtenAddress },
+    ...{ receive, load, aim, goTo, showRegion, compare, search },
+    /** This and the following calls throw the API's errors to their callers. */
+    openExample: (exampleId: string) => client.lab.openExample.mutate({ exampleId }),
+    openPrevious: () => client.lab.openPrevious.mutate(),
+    openText: async (text: string) => {
+      aim(await client.lab.open.mutate({ text }))
+      linkError.value = undefined
+    },
+    text: () => client.lab.text.query(),
+    save: async () => {
+      saveFile('run.lab', await client.lab.text.query())
+    },
+    /** The address of the cursor, for links. */
+    link: () => client.lab.link.query({ position: linked.value }),
+    /** The same, for the address bar. */
+    address: () => client.lab.address.query({ position: linked.value }),
+    /** For the same bug as before. */
+    searchAgain: () => search(...searched),
+    resume: () => client.lab.resume.mutate(),
+    shorten: (name: string) => client.lab.shorten.mutate({ branch: name }),
+    setShown: (isShown: boolean) => client.lab.setShown.mutate({ isShown }),
+    openFinding: () => client.lab.openFinding.mutate(),
+    stopSearch: () => client.lab.stopSearch.mutate(),
+    /** Shows the cluster at the cursor on the other screens. */
+    look: async () => {
+      if (await mayDiscardAll()) await client.lab.look.mutate({ position: cursor() })
+    },
+    leave: async () => {
+      if (await mayDiscardAll()) await client.lab.leave.mutate()
+    },
+    removeBranch: (name: string) => client.lab.removeBranch.mutate({ branch: name }),
+    /** Changes the past, and shows the new branch. */
+    async act(actions: readonly string[], at: Partial<LabPosition> = {}): Promise<void> {
+      awaitedBranch = await client.lab.act.mutate({ position: { ...cursor(), ...at }, actions: [...actions] })
+      unsaved.saved()
+      showAwaitedBranch()
+    },
+  }
+})

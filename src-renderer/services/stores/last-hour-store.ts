@@ -1,0 +1,53 @@
+import { defineStore } from 'pinia'
+import { shallowRef, watch } from 'vue'
+import type { PastCluster } from '../../../src-main/tools/inspection/last-hour/hour-recorder'
+import type { LastHour } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+import { useSessionStore } from './session-store'
+
+/** A copy of what the program has recorded of a remote or saved cluster. */
+export const useLastHourStore = defineStore('lastHour', () => {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const hour = shallowRef<LastHour>()
+  /** The cluster during the failure that the user looks at. */
+  const past = shallowRef<PastCluster & { readonly eventId: number }>()
+  const hourRequest = new LatestRequest()
+  const pastRequest = new LatestRequest()
+
+  function receive(next: LastHour | undefined): void {
+    hourRequest.forget()
+    hour.value = next
+  }
+
+  function showPast(eventId: number): Promise<void> {
+    const request = client.inspection.pastCluster.query({ eventId })
+    return pastRequest.load(request, (answer) => (past.value = answer && { ...answer, eventId }))
+  }
+
+  function showNow(): void {
+    pastRequest.forget()
+    past.value = undefined
+  }
+
+  watch(
+    () => session.generation,
+    () => {
+      receive(undefined)
+      showNow()
+    },
+    { flush: 'sync' },
+  )
+  // The session has its new view only after the new generation.
+  watch(
+    () => session.generation,
+    () => {
+      if (session.remote === undefined || session.labEvent !== undefined) return
+      void hourRequest.load(client.inspection.lastHour.query(), receive)
+    },
+    { immediate: true },
+  )
+
+  return { hour, past, receive, showPast, showNow }
+})

@@ -1,0 +1,34 @@
+import { defineStore } from 'pinia'
+import { computed, shallowRef } from 'vue'
+import type { LessonProgress, LessonSummary } from '../../../src-main/tools/lessons/lesson'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+export const useLessonStore = defineStore('lesson', () => {
+  const client = useApiClient()
+  const progress = shallowRef<LessonProgress>()
+  const lessons = shallowRef<readonly LessonSummary[]>([])
+  const latestRequest = new LatestRequest()
+  /** Each lesson belongs to one of four screens. */
+  const onStorage = computed(() => (progress.value?.picture === 'storage' ? progress.value : undefined))
+  const onSearch = computed(() => (progress.value?.picture === 'search' ? progress.value : undefined))
+  const inLab = computed(() => (progress.value?.lab === undefined ? undefined : progress.value))
+  const onLive = computed(() => ((onStorage.value ?? onSearch.value ?? inLab.value) ? undefined : progress.value))
+  /** The screen must not show the answer yet. */
+  const isGuessing = computed(() => ['see', 'guess'].includes(progress.value?.part ?? ''))
+
+  function receive(next: LessonProgress | undefined): void {
+    latestRequest.forget()
+    progress.value = next
+  }
+
+  /** Loads the progress. It shows no error, because the connection reports those. */
+  const load = () => latestRequest.load(client.lessons.progress.query(), receive)
+
+  /** @throws API errors */
+  async function loadList(): Promise<void> {
+    lessons.value = await client.lessons.list.query()
+  }
+
+  return { progress, onLive, onStorage, onSearch, inLab, isGuessing, lessons, receive, load, loadList }
+})

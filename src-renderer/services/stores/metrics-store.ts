@@ -1,0 +1,41 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef } from 'vue'
+import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+/** Then the server's history replaces them, in which older samples are thinned. */
+const MAX_SAMPLES = 1_000
+
+/** Recent samples, oldest first. */
+export const useMetricsStore = defineStore('metrics', () => {
+  const client = useApiClient()
+  const samples = shallowRef<readonly MetricsSample[]>([])
+  /** Whether a visible screen draws them. Then there are four samples per second. */
+  const isDrawn = ref(false)
+  const latestRequest = new LatestRequest()
+  const { error, isLoading } = latestRequest
+
+  function receive(sample: MetricsSample): void {
+    const last = samples.value.at(-1)
+    if (last !== undefined && sample.atMs <= last.atMs) return
+    samples.value = [...samples.value.slice(-(MAX_SAMPLES - 1)), sample]
+    if (samples.value.length === MAX_SAMPLES && !isLoading.value) void load()
+  }
+
+  /** Keeps samples that are newer than the server's history. */
+  const load = () =>
+    latestRequest.load(client.inspection.metrics.query(), (history) => {
+      const came = samples.value
+      samples.value = history
+      for (const sample of came) receive(sample)
+    })
+
+  /** Also ignores an answer that is still to come from the closed cluster. */
+  function clear(): void {
+    latestRequest.forget()
+    samples.value = []
+  }
+
+  return { samples, error, isDrawn, receive, load, clear }
+})

@@ -1,0 +1,83 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef } from 'vue'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { toApiError, useApiClient } from '../connection/api-client'
+
+export const nodeActions = ['start', 'stop', 'restart', 'kill', 'pause', 'resume'] as const
+export type NodeAction = (typeof nodeActions)[number]
+export type LinkAction = 'disconnectLink' | 'reconnectLink'
+export type DelayAction = 'delayLink' | 'clearDelay'
+/** `one-way`: from the first node to the second. */
+export type LinkWays = 'both' | 'one-way'
+
+export interface FailedAction {
+  readonly action: NodeAction | LinkAction | DelayAction | 'reconnectAll' | 'addStore' | 'removeStore'
+  /** The node, or both ends of the link; empty for `reconnectAll` and `addStore`. */
+  readonly nodeIds: readonly number[]
+  /** For `delayLink` only. */
+  readonly delayMs?: number
+  readonly error: SerializedSandboxError
+}
+
+/** Controls nodes and links. The session store has their states. */
+export const useNodeControlStore = defineStore('nodeControl', () => {
+  const client = useApiClient()
+  /** The last action that failed. */
+  const failed = shallowRef<FailedAction>()
+
+  const isAddingStore = ref(false)
+  /** The store that was added last. */
+  const addedStoreId = ref<number>()
+  /** Until the user has confirmed or cancelled its removal. */
+  const storeToRemove = ref<number>()
+
+  /** Runs an action, and puts its error into `failed` instead of rejecting. */
+  async function run(action: Omit<FailedAction, 'error'>, ask: () => Promise<unknown>): Promise<void> {
+    try {
+      await ask()
+    } catch (thrown) {
+      failed.value = { ...action, error: toApiError(thrown) }
+    }
+  }
+
+  function onNode(action: NodeAction, nodeId: number): Promise<void> {
+    return run({ action, nodeIds: [nodeId] }, () => client.nodes[action].mutate({ nodeId }))
+  }
+
+  function onLink(action: LinkAction, from: number, to: number, direction: LinkWays): Promise<void> {
+    return run({ action, nodeIds: [from, to] }, () => client.nodes[action].mutate({ from, to, direction }))
+  }
+
+  /** @param delayMs 0 removes the delay */
+  function onDelay(delayMs: number, from: number, to: number, direction: LinkWays): Promise<void> {
+    const action = delayMs === 0 ? 'clearDelay' : 'delayLink'
+    return run({ action, nodeIds: [from, to], delayMs }, () =>
+      client.nodes.delayLink.mutate({ from, to, direction, delayMs }),
+    )
+  }
+
+  function reconnectAll(): Promise<void> {
+    return run({ action: 'reconnectAll', nodeIds: [] }, () => client.nodes.reconnectAll.mutate())
+  }
+
+  /** Resolves when the store is running. */
+  async function addStore(): Promise<void> {
+    isAddingStore.value = true
+    addedStoreId.value = undefined
+    await run({ action: 'addStore', nodeIds: [] }, async () => {
+      addedStoreId.value = (await client.nodes.addStore.mutate()).nodeId
+    })
+    isAddingStore.value = false
+  }
+
+  /** @param force although regions lose a replica */
+  function removeStore(nodeId: number, force: boolean): Promise<void> {
+    if (addedStoreId.value === nodeId) addedStoreId.value = undefined
+    return run({ action: 'removeStore', nodeIds: [nodeId] }, () => client.nodes.removeStore.mutate({ nodeId, force }))
+  }
+
+  return {
+    ...{ failed, onNode, onLink, onDelay, reconnectAll },
+    ...{ isAddingStore, addedStoreId, storeToRemove, addStore, removeStore },
+  }
+})

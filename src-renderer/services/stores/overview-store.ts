@@ -1,0 +1,53 @@
+import { defineStore } from 'pinia'
+import { computed, ref, shallowRef } from 'vue'
+import type { ClusterOverview, StoreView } from '../../../src-main/tools/inspection/health/overview'
+import { nodeNamesOf } from '../../../src-main/database/model/node-names'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+export const useOverviewStore = defineStore('overview', () => {
+  const client = useApiClient()
+  const overview = shallowRef<ClusterOverview>()
+  const latestRequest = new LatestRequest()
+  /** Wall time in ms since when all overviews have had replicas with another epoch. */
+  const epochsDifferSinceMs = ref<number>()
+  const storesById = computed(
+    () => new Map<number, StoreView>(overview.value?.stores.map((store) => [store.storeId, store])),
+  )
+  const names = computed(() => nodeNamesOf(overview.value))
+  /** `S1`, or the id in a cluster of DingoDB. */
+  const storeName = (storeId: number): string => storesById.value.get(storeId)?.name ?? names.value.short(storeId)
+  /** The stores that can have a replica of a region with these stores: those of the same type. */
+  function storesLike([first = 0]: readonly number[]) {
+    const wanted = storesById.value.get(first)?.type
+    return (overview.value?.stores ?? []).filter(({ type }) => type === wanted)
+  }
+
+  function receive(next: ClusterOverview): void {
+    latestRequest.forget()
+    overview.value = next
+    epochsDifferSinceMs.value =
+      next.concerns['other-epoch'] > 0 ? (epochsDifferSinceMs.value ?? next.takenAtMs) : undefined
+  }
+
+  function clear(): void {
+    latestRequest.forget()
+    overview.value = undefined
+    epochsDifferSinceMs.value = undefined
+  }
+
+  const load = () => latestRequest.load(client.inspection.overview.query(), receive)
+
+  return {
+    overview,
+    error: latestRequest.error,
+    epochsDifferSinceMs,
+    storesById,
+    names,
+    storeName,
+    storesLike,
+    receive,
+    clear,
+    load,
+  }
+})

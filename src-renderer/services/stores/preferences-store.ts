@@ -1,0 +1,34 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef } from 'vue'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { Preferences } from '../../../src-main/app/session/preferences'
+import type { LanguagePreference, ThemePreference } from '../../../src-main/app/session/common/preference-choices'
+import { toApiError, useApiClient } from '../connection/api-client'
+
+/** A copy of the server's preferences. */
+export const usePreferencesStore = defineStore('preferences', () => {
+  const client = useApiClient()
+  const theme = ref<ThemePreference>('system')
+  const language = ref<LanguagePreference>('system')
+  const finishedLessons = shallowRef<readonly string[]>([])
+  const error = shallowRef<SerializedSandboxError>()
+
+  function receive(preferences: Preferences): void {
+    theme.value = preferences.theme
+    language.value = preferences.language
+    finishedLessons.value = preferences.finishedLessons
+  }
+
+  /** Applies a change even if saving fails. */
+  async function change(choices: Partial<Preferences>): Promise<void> {
+    receive({ theme: theme.value, language: language.value, finishedLessons: finishedLessons.value, ...choices })
+    try {
+      await client.preferences.change.mutate(choices)
+      error.value = undefined
+    } catch (thrown) {
+      error.value = toApiError(thrown)
+    }
+  }
+
+  return { theme, language, finishedLessons, error, receive, change }
+})

@@ -1,0 +1,22 @@
+import { defineStore } from 'pinia'
+import { shallowRef } from 'vue'
+import type { RaftBenchView } from '../../../src-main/app/session/workbench/raft-bench'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+/** The Raft that is chosen on the Workbench. Its tests are in `raft-tests-store.ts`, which is loaded with the screen. */
+export const useRaftBenchStore = defineStore('raftBench', () => {
+  const client = useApiClient()
+  /** Undefined until loaded. */
+  const view = shallowRef<RaftBenchView>()
+  const latestRequest = new LatestRequest()
+
+  function receive(next: RaftBenchView): void {
+    latestRequest.forget()
+    view.value = next
+  }
+
+  const load = () => latestRequest.load(client.raftBench.get.query(), receive)
+
+  return { view, error: latestRequest.error, receive, load }
+})

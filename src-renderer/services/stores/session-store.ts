@@ -1,0 +1,55 @@
+import { defineStore } from 'pinia'
+import { computed, ref, shallowRef } from 'vue'
+import type { SessionView } from '../../../src-main/app/session/session-view'
+import { servedEngines } from '../../../src-main/database/model/rows/table-description'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+/** Compares the start too, because events may have been missed. */
+const isSameCluster = (before: SessionView | undefined, next: SessionView): boolean =>
+  before?.phase === 'running' &&
+  before.clusterId === next.clusterId &&
+  before.readyMs === next.readyMs &&
+  before.remote?.connectionId === next.remote?.connectionId &&
+  before.remote?.savedAtMs === next.remote?.savedAtMs
+
+/** A copy of the server's session. */
+export const useSessionStore = defineStore('session', () => {
+  const client = useApiClient()
+  const view = shallowRef<SessionView>()
+  const latestRequest = new LatestRequest()
+  const isRunning = computed(() => view.value?.phase === 'running')
+  /** Undefined unless a remote cluster is open. */
+  const remote = computed(() => view.value?.remote)
+  /** The event of a simulated cluster that is shown; undefined for others. */
+  const labEvent = computed(() => remote.value?.lab?.event)
+  /** For a cluster in a file, and for one event of a cluster in the Lab. */
+  const neverChanges = computed(() => remote.value?.savedAtMs !== undefined)
+  const isSaved = computed(() => neverChanges.value && labEvent.value === undefined)
+  /** The engines that new tables of the open cluster can have. Only our own nodes can be inspected. */
+  const engines = computed(() => servedEngines(view.value?.capabilities.inspect === true))
+  /** Changes with each cluster start, which makes older data invalid. */
+  const generation = ref(0)
+
+  function receive(next: SessionView): void {
+    latestRequest.forget()
+    if (next.phase === 'running' && !isSameCluster(view.value, next)) generation.value += 1
+    view.value = next
+  }
+
+  const load = () => latestRequest.load(client.session.get.query(), receive)
+
+  return {
+    view,
+    error: latestRequest.error,
+    isRunning,
+    remote,
+    neverChanges,
+    isSaved,
+    labEvent,
+    engines,
+    generation,
+    receive,
+    load,
+  }
+})

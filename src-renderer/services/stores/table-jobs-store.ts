@@ -1,0 +1,41 @@
+import { defineStore } from 'pinia'
+import { computed, shallowRef } from 'vue'
+import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+export const useTableJobsStore = defineStore('tableJobs', () => {
+  const client = useApiClient()
+  const latestRequest = new LatestRequest()
+  const byId = shallowRef<ReadonlyMap<string, TableJob>>(new Map())
+  /** Newest first. */
+  const jobs = computed(() => [...byId.value.values()].sort((one, other) => other.startedAtMs - one.startedAtMs))
+
+  /** The deletion that the user waits for in a dialog. */
+  const awaitedDropId = shallowRef<string>()
+
+  /** Newer than the answer to the current request. */
+  let received = new Map<string, TableJob>()
+
+  function receive(job: TableJob): void {
+    received.set(job.jobId, job)
+    byId.value = new Map(byId.value).set(job.jobId, job)
+  }
+
+  /** @throws API errors */
+  const load = () =>
+    latestRequest.run(async (isLatest) => {
+      received = new Map()
+      const known = await client.tables.jobs.query()
+      if (!isLatest()) return
+      byId.value = new Map([...known.map((job): [string, TableJob] => [job.jobId, job]), ...received])
+    })
+
+  /** When the cluster closes: its jobs report nothing more. */
+  function clear(): void {
+    latestRequest.forget()
+    byId.value = new Map()
+  }
+
+  return { jobs, byId, awaitedDropId, receive, load, clear }
+})

@@ -1,0 +1,142 @@
+import { defineStore } from 'pinia'
+import { computed, shallowRef } from 'vue'
+import { criticalPath, inOrder, stageId } from '../../../src-main/database/tracing/common/trace-order'
+import type {
+  TracingState,
+  PausedOperation,
+  StageNews,
+  TraceView,
+} from '../../../src-main/database/tracing/tracing-views'
+import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
+import { useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+export const useTracingStore = defineStore('tracing', () => {
+  const client = useApiClient()
+  const state = shallowRef<TracingState>()
+  const traces = shallowRef<ReadonlyMap<string, TraceView>>(new Map())
+  const pauses = computed<readonly PausedOperation[]>(() => state.value?.pauses ?? [])
+  const stateRequest = new LatestRequest()
+  /** Events that arrive while a trace loads. */
+  const opening = new Map<string, StageNews[]>()
+  const openIds = new Set<string>()
+  /** Identifies the cluster, to ignore outdated answers. */
+  let generation = 0
+
+  function receive(next: TracingState): void {
+    stateRequest.forget()
+    state.value = next
+  }
+
+  /** The server sends each stage once, because its data is large. */
+  function receiveStages(news: StageNews): void {
+    const { traceId } = news.summary
+    opening.get(traceId)?.push(news)
+    const trace = traces.value.get(traceId)
+    if (trace !== undefined) storeTrace(withNewStages(trace, news))
+  }
+
+  const load = () => stateRequest.load(client.tracing.state.query(), receive)
+
+  /** Keeps the trace up to date until it is closed. @throws API errors */
+  async function openTrace(traceId: string): Promise<void> {
+    openIds.add(traceId)
+    const generationBefore = generation
+    const news: StageNews[] = []
+    opening.set(traceId, news)
+    try {
+      const answer = await client.tracing.trace.query({ traceId })
+      if (generationBefore !== generation || !openIds.has(traceId)) return
+      storeTrace(news.reduce(withNewStages, answer))
+    } finally {
+      if (opening.get(traceId) === news) opening.delete(traceId)
+    }
+  }
+
+  function closeTrace(traceId: string): void {
+    openIds.delete(traceId)
+    const left = new Map(traces.value)
+    left.delete(traceId)
+    traces.value = left
+  }
+
+  /** @returns the time between two wall times, without that in which the clocks of the nodes were stopped */
+  function runningMs(fromMs: number, toMs: number): number {
+    const stoppedMs = (state.value?.frozenTimes ?? []).map(
+      (frozen) => Math.min(frozen.toMs ?? toMs, toMs) - Math.max(frozen.fromMs, fromMs),
+    )
+    return stoppedMs.reduce((left, ms) => left - Math.max(0, ms), toMs - fromMs)
+  }
+
+  function clear(): void {
+    generation += 1
+    stateRequest.forget()
+    state.value = undefined
+    traces.value = new Map()
+    opening.clear()
+    openIds.clear()
+  }
+
+  /** Reads everything again, because events were missed. */
+  async function reload(): Promise<void> {
+    await Promise.all([load(), ...[...traces.value.keys()].map(readTrace)])
+  }
+
+  async function readTrace(traceId: string): Promise<void> {
+    const generationBefore = generation
+    try {
+      const answer = await client.tracing.trace.query({ traceId })
+      if (generationBefore === generation && traces.value.has(traceId)) storeTrace(answer)
+    } catch {
+      // Keep showing it. The connection reports a lost server.
+    }
+  }
+
+  function storeTrace(trace: TraceView): void {
+    const { traceId } = trace.summary
+    const stages = reuseStages(trace.stages, traces.value.get(traceId)?.stages ?? [])
+    traces.value = new Map(traces.value).set(traceId, { ...trace, stages })
+  }
+
+  return {
+    state,
+    error: stateRequest.error,
+    traces,
+    pauses,
+    runningMs,
+    receive,
+    receiveStages,
+    load,
+    openTrace,
+    closeTrace,
+    clear,
+    reload,
+  }
+})
+
+function withNewStages(trace: TraceView, { summary, stages: news, ahead, replicas }: StageNews): TraceView {
+  const byId = new Map(trace.stages.map((event) => [stageId(event), event]))
+  for (const event of news) {
+    const before = byId.get(stageId(event))
+    // The answer may be newer than this event.
+    if (before === undefined || before.endedAtMs <= event.endedAtMs) byId.set(stageId(event), event)
+  }
+  const stages = inOrder(byId.values())
+  return { summary, stages, criticalPath: criticalPath(stages), ahead, replicas }
+}
+
+/** Reuses unchanged stages, to avoid redrawing them. */
+function reuseStages(stages: readonly StageEvent[], known: readonly StageEvent[]): readonly StageEvent[] {
+  const byId = new Map(known.map((event) => [stageId(event), event]))
+  return stages.map((event) => {
+    const before = byId.get(stageId(event))
+    return before !== undefined && isSame(before, event) ? before : event
+  })
+}
+
+/** A stage changes when it resumes and when it ends. */
+const isSame = (one: StageEvent, other: StageEvent) =>
+  one.endedAtMs === other.endedAtMs &&
+  one.heldMs === other.heldMs &&
+  one.after.length === other.after.length &&
+  one.error?.code === other.error?.code

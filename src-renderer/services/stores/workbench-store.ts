@@ -1,0 +1,102 @@
+import { defineStore } from 'pinia'
+import { computed, ref, shallowRef, watch } from 'vue'
+import type { FileSystem } from '../../../src-main/base/env/common/file-systems'
+import type { ShownStep, SpeedChoice, WorkbenchView } from '../../../src-main/app/session/workbench/workbench-view'
+import type { RunName } from '../../../src-main/tools/workbench/run-events'
+import { mayDiscardAll } from '../../ui/fields/unsaved-input'
+import { useApiClient } from '../connection/api-client'
+import { onWebsite } from '../commands/platform'
+import { CrashMark } from '../crash-mark'
+import { LatestRequest } from '../connection/latest-request'
+
+/** The raw engine under test. */
+export const useWorkbenchStore = defineStore('workbench', () => {
+  const client = useApiClient()
+  /** Undefined until loaded. */
+  const view = shallowRef<WorkbenchView>()
+  const latestRequest = new LatestRequest()
+  /** Of the last defect whose steps were asked for; undefined until the engine has repeated them. */
+  const steps = shallowRef<readonly ShownStep[]>()
+  const replays = new LatestRequest()
+  const crashMark = new CrashMark('engine')
+
+  /** Only on the website does the user's code run in the page, and can crash it. */
+  function isTestingInPage(): boolean {
+    const { engine, error, runs = [] } = view.value ?? {}
+    return (
+      onWebsite() && engine?.kind === 'example' && error === undefined && runs.some(({ state }) => state !== 'ended')
+    )
+  }
+  watch(
+    isTestingInPage,
+    (isTesting, _before, onCleanup) => {
+      if (isTesting) onCleanup(crashMark.set())
+    },
+    { flush: 'sync' },
+  )
+
+  const wantedId = ref<string>()
+  /** The chosen example while its saved code waits for the user, because its last test did not finish. */
+  const withheld = computed(() => {
+    const wanted = view.value?.engines.find(({ engineId }) => engineId === wantedId.value)
+    return crashMark.isLeft.value && wanted?.kind === 'example' ? wanted : undefined
+  })
+
+  async function choose(engineId: string): Promise<void> {
+    wantedId.value = engineId
+    if (withheld.value === undefined) await client.workbench.choose.mutate({ engineId })
+  }
+
+  async function testWithheld(): Promise<void> {
+    if (withheld.value !== undefined) await client.workbench.choose.mutate({ engineId: withheld.value.engineId })
+  }
+
+  async function changeExample(code?: string): Promise<void> {
+    await client.workbench.changeExample.mutate({ code })
+    await testWithheld()
+  }
+
+  function receive(next: WorkbenchView): void {
+    latestRequest.forget()
+    view.value = next
+  }
+
+  const load = () => latestRequest.load(client.workbench.get.query(), receive)
+
+  /** Repeats the operations of a defect. Without an answer, there are only the operations. */
+  async function replay(run: RunName, finding: number): Promise<void> {
+    const isLatest = replays.ask()
+    steps.value = undefined
+    const answer = await client.workbench.replay.mutate({ run, finding }).catch(() => [])
+    if (isLatest()) steps.value = answer
+  }
+
+  function forgetSteps(): void {
+    replays.forget()
+    steps.value = undefined
+  }
+
+  return {
+    ...{ view, error: latestRequest.error, steps, receive, load, replay, forgetSteps },
+    withheld,
+    /** All of them throw API errors. */
+    choose,
+    testWithheld,
+    chooseFile: () => client.workbench.chooseFile.mutate(),
+    openCode: (line: number) => client.workbench.openCode.mutate({ line }),
+    /** Only in a browser tab. */
+    exampleCode: () => client.workbench.exampleCode.query(),
+    changeExample,
+    runFile: (engineId: string) => client.workbench.runFile.mutate({ engineId }),
+    stopFile: () => client.workbench.stopFile.mutate(),
+    chooseFileSystem: (fileSystem: FileSystem) => client.workbench.chooseFileSystem.mutate({ fileSystem }),
+    testAgain: () => client.workbench.testAgain.mutate(),
+    compareSpeed: (choice: SpeedChoice) => client.workbench.compareSpeed.mutate(choice),
+    /** @returns false if the user wants to keep what would be lost */
+    startCluster: async (engineId: string): Promise<boolean> => {
+      if (!(await mayDiscardAll())) return false
+      await client.workbench.startCluster.mutate({ engineId })
+      return true
+    },
+  }
+})

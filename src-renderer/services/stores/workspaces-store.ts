@@ -1,0 +1,82 @@
+import { defineStore } from 'pinia'
+import { shallowRef } from 'vue'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { OpenRequest, RecentWorkspace } from '../../../src-main/app/session/session-view'
+import { mayDiscardAll } from '../../ui/fields/unsaved-input'
+import { toApiError, useApiClient } from '../connection/api-client'
+import { LatestRequest } from '../connection/latest-request'
+
+/** The session store has the open workspace. */
+export const useWorkspacesStore = defineStore('workspaces', () => {
+  const client = useApiClient()
+  /** Newest first; undefined until loaded. */
+  const recent = shallowRef<readonly RecentWorkspace[]>()
+  const list = new LatestRequest()
+  /** Why the last action failed. */
+  const error = shallowRef<SerializedSandboxError>()
+  /** The last action, until it has ended. */
+  let last: { readonly name: string; readonly ended: Promise<boolean> } | undefined
+
+  /** Keeps the old data while loading. */
+  const load = () => list.load(client.session.recent.query(), (answer) => (recent.value = answer))
+
+  /**
+   * The server accepts one action at a time, so each waits for the one before. A double click counts once.
+   *
+   * @param work returns false if the user does not want it after all
+   */
+  function ask(name: string, work: () => Promise<unknown>): Promise<boolean> {
+    if (last?.name === name) return last.ended
+    const own = { name, ended: perform(last?.ended, work) }
+    last = own
+    void own.ended.then(() => {
+      if (last === own) last = undefined
+    })
+    return own.ended
+  }
+
+  async function perform(before: Promise<boolean> | undefined, work: () => Promise<unknown>): Promise<boolean> {
+    await before
+    error.value = undefined
+    try {
+      return (await work()) !== false
+    } catch (thrown) {
+      error.value = toApiError(thrown)
+      return false
+    } finally {
+      await load()
+    }
+  }
+
+  /** Closes the open workspace first. New clusters get the table `people`. @returns whether the call succeeded */
+  function open(request: OpenRequest): Promise<boolean> {
+    return ask(`open ${JSON.stringify(request)}`, async () => {
+      if (!(await mayDiscardAll())) return false
+      await client.session.close.mutate()
+      const { where, topology, engine } = request
+      await client.session.open.mutate({
+        where,
+        ...(topology === undefined ? {} : { topology }),
+        ...(engine === undefined ? {} : { engine }),
+        exampleTable: true,
+      })
+      return true
+    })
+  }
+
+  function openFolder(directory: string): Promise<boolean> {
+    return open({ where: { kind: 'directory', directory }, topology: undefined, engine: undefined })
+  }
+
+  /** Closes the cluster if it is open, and deletes its files. */
+  function remove(directory: string): Promise<boolean> {
+    return ask(`remove ${directory}`, async () => {
+      const isOpen = recent.value?.some((each) => each.directory === directory && each.state === 'open') === true
+      if (isOpen && !(await mayDiscardAll())) return false
+      await client.session.remove.mutate({ directory })
+      return true
+    })
+  }
+
+  return { recent, listError: list.error, error, load, open, openFolder, remove }
+})

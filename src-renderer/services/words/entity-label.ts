@@ -1,0 +1,34 @@
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import { nodeNamesOf } from '../../../src-main/database/model/node-names'
+import type { Entity } from '../entity'
+
+/** Longer keys are shortened. */
+const LONGEST_HEX = 24
+
+/**
+ * `S1`, `C1`, `R80001`, `#7`, or a table's name; not translated.
+ *
+ * @param overview without it, ids are shown
+ */
+export function entityLabel(entity: Entity, overview: ClusterOverview | undefined): string {
+  switch (entity.kind) {
+    case 'store': {
+      const store = overview?.stores.find(({ storeId }) => storeId === entity.storeId)
+      return store?.name ?? nodeNamesOf(overview).short(entity.storeId)
+    }
+    case 'coordinator': {
+      const at = overview?.coordinators.findIndex(({ nodeId }) => nodeId === entity.nodeId) ?? -1
+      return at === -1 ? nodeNamesOf(overview).short(entity.nodeId) : `C${at + 1}`
+    }
+    case 'region':
+      return `R${entity.regionId}`
+    case 'table':
+      return overview?.tiles.find(({ tableId }) => tableId === entity.tableId)?.tableName ?? `T${entity.tableId}`
+    case 'key':
+      return entity.hex.length > LONGEST_HEX ? `0x${entity.hex.slice(0, LONGEST_HEX)}…` : `0x${entity.hex}`
+    case 'entry':
+      return `#${entity.index}`
+    case 'job':
+      return `J${entity.jobId}`
+  }
+}

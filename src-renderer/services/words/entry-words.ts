@@ -1,0 +1,42 @@
+import { useI18n } from 'vue-i18n'
+import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
+import { useIndexWords } from './index-words'
+
+const kindsWithRow: ReadonlySet<ShortEntry['kind']> = new Set<ShortEntry['kind']>(['put', 'delete', 'prewrite'])
+
+/** Whether an entry changes a row. The others are internal. */
+export const hasRow = ({ kind, key }: ShortEntry): boolean => key !== undefined && kindsWithRow.has(kind)
+
+/** Whether an entry changes a row or vectors, so that pictures give it room for its label. */
+export const hasData = (entry: ShortEntry): boolean => hasRow(entry) || entry.vectorCount !== undefined
+
+/** Names log entries, on all screens alike. */
+export function useEntryWords() {
+  const { t } = useI18n()
+  const { vectors } = useIndexWords()
+
+  /** `lock`, `new term`, `add 139 vectors` */
+  const word = ({ kind, vectorCount }: ShortEntry) =>
+    t(`logEntry.word.${kind}`, { vectors: vectorCount === undefined ? '' : vectors(vectorCount) })
+
+  /** `+139` for vectors: a narrow cell would cut the number in their word. */
+  const shortWord = (entry: ShortEntry) =>
+    entry.vectorCount === undefined
+      ? word(entry)
+      : `${entry.kind === 'vector-add' ? '+' : '−'}${String(entry.vectorCount)}`
+
+  /** `ada = blue`, `ada` if it is deleted, or the word of an internal entry. */
+  function label(entry: ShortEntry): string {
+    const { key = '', value } = entry
+    if (!hasRow(entry)) return word(entry)
+    return value === undefined ? key : t('logEntry.row', { key, value })
+  }
+
+  /** `Entry 5: term 2 begins` */
+  function sentence(entry: ShortEntry): string {
+    const { kind, index, term, key = '' } = entry
+    return t(`logEntry.about.${kind}`, { index, term, key, row: label(entry) })
+  }
+
+  return { word, shortWord, label, sentence }
+}

@@ -1,0 +1,69 @@
+import { useI18n } from 'vue-i18n'
+import type { ComposerTranslation } from 'vue-i18n'
+import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
+import { formatDurationMs, formatList } from '../../ui/format'
+import { maxOf } from '../../../src-main/base/collections'
+import type { Messages } from '../../../src-main/words/messages'
+import { nodeLabel } from './node-label'
+import { useOverviewStore } from '../stores/overview-store'
+
+/** More nodes are not listed. */
+const MAX_NAMES = 3
+
+/** Returns a sentence for an event, such as "You killed S1". */
+export function useHistoryWords(): (event: HistoryEvent) => string {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  return (event) =>
+    historySentence(t, locale.value, event, (nodeId) => nodeLabel(nodeId, overview.overview) ?? String(nodeId))
+}
+
+/** @param label returns a node's short name, such as `S1` */
+export function historySentence(
+  t: ComposerTranslation<{ en: Messages }>,
+  locale: string,
+  { by, kind, nodeId, links, regions }: HistoryEvent,
+  label: (nodeId: number) => string,
+): string {
+  const node = nodeId === undefined ? '' : label(nodeId)
+  switch (kind) {
+    case 'links-cut':
+    case 'links-slowed':
+    case 'links-repaired': {
+      const delay = formatDurationMs(
+        maxOf(
+          links.map(({ delayMs }) => delayMs),
+          0,
+        ),
+        locale,
+      )
+      const ends = endsOf(links)
+      if (ends === undefined) return t(`history.${kind}.several`, { delay })
+      const names = ends.others.map(label)
+      const others = names.length > MAX_NAMES ? t('history.others') : formatList(names, locale)
+      return t(`history.${kind}.one`, { node: label(ends.node), others, delay })
+    }
+    case 'election-started':
+    case 'leader-elected':
+    case 'leader-lost': {
+      const [region] = regions
+      if (regions.length !== 1 || region === undefined)
+        return t(`history.${kind}.several`, { node, count: regions.length })
+      return t(`history.${kind}.one`, { node, term: region.term })
+    }
+    case 'disk-slowed':
+    case 'disk-repaired':
+      return t(`history.${kind}`, { node })
+    default:
+      return t(`history.${kind}.${by}`, { node })
+  }
+}
+
+/** Undefined if the links have no node in common. */
+function endsOf(links: HistoryEvent['links']) {
+  const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))]
+  const isEndOf = (node: number) => links.every(({ from, to }) => from === node || to === node)
+  // Of a single link, both ends qualify.
+  const node = nodes.find(isEndOf)
+  return node === undefined ? undefined : { node, others: nodes.filter((each) => each !== node).sort((a, b) => a - b) }
+}

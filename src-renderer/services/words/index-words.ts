@@ -1,0 +1,35 @@
+import { useI18n } from 'vue-i18n'
+import type { IndexSummary } from '../../../src-main/database/model/index-summary'
+import { indexSummaryText, vectorCountText } from '../../../src-main/database/model/index-summary'
+import type { IndexEvent } from '../../../src-main/database/model/index-state'
+import { formatCount, formatDurationMs } from '../../ui/format'
+import { textWords } from './text-words'
+
+/** Words for vector indexes, in the language of the page. */
+export function useIndexWords() {
+  const { t, locale } = useI18n()
+  const format = (count: number) => formatCount(count, locale.value)
+  /** `ready, 139 vectors` */
+  const state = (index: IndexSummary) => textWords(t, indexSummaryText(index, format))
+  /** `139 vectors` */
+  const vectors = (count: number) => textWords(t, vectorCountText(count, format))
+
+  /** For the card of the store that has the index: `Building its index: 60 of 139`. */
+  function line(index: IndexSummary): string {
+    const { count, build } = index
+    if (count !== undefined) return t('indexState.card.ready', { vectors: vectors(count) })
+    if (build === undefined) return t('indexState.card.other', { state: state(index) })
+    if (build.total === undefined) return t('indexState.card.building')
+    return t('indexState.card.buildingWith', { done: format(build.done), total: format(build.total) })
+  }
+
+  /** `S2 has built the index of 139 vectors in 4 ms` */
+  const sentence = (event: IndexEvent, store: string) =>
+    t(`indexState.event.${event.kind}`, {
+      store,
+      vectors: 'count' in event ? vectors(event.count) : '',
+      time: 'durationMs' in event ? formatDurationMs(event.durationMs, locale.value) : '',
+    })
+
+  return { state, vectors, line, sentence }
+}

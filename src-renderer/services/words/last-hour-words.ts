@@ -1,0 +1,48 @@
+import type { HourEvent } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
+import { isChangeFinding } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
+import { eventText } from '../../../src-main/tools/inspection/last-hour/common/hour-event-text'
+import type { Text } from '../../../src-main/words/text'
+import { text } from '../../../src-main/words/text'
+
+/** The possible lengths of a step, in seconds. */
+const STEPS = [5, 10, 30, 60, 300, 600, 3_600]
+/** If the shortest and the longest possible duration differ by more, and by more than half, both are named. */
+const WIDEST_GUESS_MS = 30_000
+
+/** With the duration, as exactly as it is known. */
+export function eventLabel(event: HourEvent): Text {
+  const words = eventText(event)
+  const took = isChangeFinding(event) ? undefined : durationText(event)
+  if (took === undefined) return words
+  return event.times > 1
+    ? text('overview.hour.repeated', { words, count: event.times, took })
+    : text('overview.hour.for', { words, took })
+}
+
+function durationText({ afterMs, fromMs, lastMs, toMs, isLasting }: HourEvent): Text | undefined {
+  const leastMs = lastMs - fromMs
+  if (afterMs === undefined || toMs === undefined) {
+    if (leastMs < 5_000) return undefined
+    const time = rounded(leastMs, 0, Math.floor)
+    return isLasting ? text('overview.hour.soFar', { time }) : text('overview.hour.atLeast', { time })
+  }
+  const mostMs = toMs - afterMs
+  const most = rounded(mostMs, 0, Math.ceil)
+  if (leastMs < 5_000) return text('overview.hour.atMost', { time: most })
+  const spreadMs = mostMs - leastMs
+  if (spreadMs > Math.max(WIDEST_GUESS_MS, leastMs / 2)) {
+    return text('overview.hour.between', { least: rounded(leastMs, 0, Math.floor), most })
+  }
+  return text('overview.hour.about', { time: rounded(leastMs + spreadMs / 2, spreadMs / 3, Math.round) })
+}
+
+/** In steps that are no finer than `errorMs`, and than a twentieth of the duration. */
+function rounded(durationMs: number, errorMs: number, round: (steps: number) => number): Text {
+  const leastStep = Math.max(errorMs, Math.min(durationMs / 20, 600_000)) / 1000
+  const step = STEPS.find((each) => each >= leastStep) ?? 3_600
+  const seconds = Math.max(1, round(durationMs / 1000 / step)) * step
+  const minutes = round(seconds / 60)
+  if (seconds < 120) return text('overview.hour.seconds', { count: seconds })
+  if (minutes < 180) return text('overview.hour.minutes', { count: minutes })
+  return text('overview.hour.hours', { count: round(minutes / 60) })
+}

@@ -1,0 +1,18 @@
+import type { TextValue } from '../../../src-main/words/text'
+
+/** `t` of vue-i18n. Its own type makes the compiler compare all ids with all keys. */
+type Translate = (key: string, parameters: Readonly<Record<string, string | number>>) => string
+
+/** Returns a text in the language of the page. Words of other programs, which are not texts, stay as they are. */
+export function textWords(t: Translate, said: TextValue): string {
+  if (typeof said !== 'object') return String(said)
+  if (!('id' in said)) {
+    const sentences = said.map((each) => textWords(t, each))
+    return sentences.length === 0 ? '' : sentences.reduce((first, second) => t('sentences', { first, second }))
+  }
+  const values = Object.entries(said.parameters).map(([name, value]) => {
+    // vue-i18n chooses the plural only by a number.
+    return [name, typeof value === 'number' ? value : textWords(t, value)] as const
+  })
+  return t(said.id, Object.fromEntries(values))
+}

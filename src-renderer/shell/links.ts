@@ -1,0 +1,102 @@
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { isColourTable } from '../../src-main/database/client/common/colour-vector'
+import {
+  COLOUR_SEARCH_PATH,
+  colourSearchParameters,
+  LINK_SCHEME,
+  runTooLongForLink,
+} from '../../src-main/tools/lab/common/links'
+import { WEBSITE_URL } from '../../src-main/app/browser/common/website'
+import { ReportedError } from '../services/connection/api-client'
+import { inBrowser, onWebsite } from '../services/commands/platform'
+import { embedCode } from './embed-code'
+import { useLabStore } from '../services/stores/lab-store'
+import { useLessonStore } from '../services/stores/lesson-store'
+import { screenOfLesson, useLessonText } from '../services/lessons'
+import { useTablesStore } from '../services/stores/tables-store'
+
+/** The content currently on screen. */
+interface Place {
+  /** Within the page, such as `/live`. @throws API errors */
+  readonly address: () => string | Promise<string>
+  /** Of its iframe. Missing if it cannot be embedded. */
+  readonly subject?: string | undefined
+  /** Why there is no link to it. */
+  readonly refusal?: string | undefined
+}
+
+/** @param address within the page, such as `/live` */
+function linkTo(address: string): string {
+  if (onWebsite()) return `${window.location.href.replace(/#.*/, '')}#${address}`
+  if (WEBSITE_URL !== undefined) return `${WEBSITE_URL}#${address}`
+  // Without the query, which can have the code for signing in.
+  if (inBrowser()) return `${window.location.origin}${window.location.pathname}#${address}`
+  return `${LINK_SCHEME}:/${address}`
+}
+
+function refuseLongRun(): never {
+  throw new ReportedError(runTooLongForLink().serialize())
+}
+
+function usePlace(): () => Place {
+  const { t } = useI18n()
+  const router = useRouter()
+  const lab = useLabStore()
+  const lessons = useLessonStore()
+  const tables = useTablesStore()
+  const lessonText = useLessonText()
+
+  function vectorSearch(): Place {
+    const { params, query } = router.currentRoute.value
+    const { name = '', vectorIndex: index } = tables.tablesById.get(Number(params['table'])) ?? {}
+    if (index === undefined || !isColourTable({ name, index })) {
+      return { address: () => '/data', refusal: t('sharing.onlyColours') }
+    }
+    const known = Object.fromEntries(colourSearchParameters.map((each) => [each, query[each]]))
+    const address = () => router.resolve({ path: COLOUR_SEARCH_PATH, query: known }).fullPath
+    return { address, subject: t('sharing.search') }
+  }
+
+  return () => {
+    const { name, path, query, fullPath } = router.currentRoute.value
+    if (name === 'raft-run') {
+      return { address: () => (query['run'] === undefined ? refuseLongRun() : fullPath), subject: t('sharing.run') }
+    }
+    if (name === 'raft-course') {
+      const step = String(Number(query['step']) || 1)
+      return { address: () => `${path}?step=${step}`, subject: t('sharing.courseStep', { step }) }
+    }
+    if (name === 'watch-search' || (name === 'data' && query['view'] === 'search')) return vectorSearch()
+    const { progress: lesson } = lessons
+    if (lesson && screenOfLesson(lesson) === name) {
+      return { address: () => `/learn?lesson=${lesson.lessonId}`, subject: lessonText(lesson.title) }
+    }
+    const [, screen = ''] = path.split('/')
+    if (screen === 'lab') return { address: lab.link, subject: lab.view?.run && t('sharing.run') }
+    return { address: () => `/${screen}` }
+  }
+}
+
+/** The link and the embed code for the current view: a lesson, an event of a run, a vector search, or a screen. */
+export function useSharing() {
+  const { t } = useI18n()
+  const place = usePlace()
+
+  /** @throws API errors */
+  async function code(): Promise<string> {
+    const { address, subject } = place()
+    const linked = await address()
+    // Only this tab has such a run.
+    if (/[?&]long=/.test(linked)) refuseLongRun()
+    return embedCode(window.location.href, linked, t('sharing.frameTitle', { subject }))
+  }
+
+  return {
+    /** @throws API errors */
+    link: async () => linkTo(await place().address()),
+    whyNoLink: () => place().refusal,
+    code,
+    whyNoCode: () => place().refusal ?? (place().subject === undefined ? t('sharing.nothingToEmbed') : undefined),
+  }
+}

@@ -1,0 +1,69 @@
+<script setup lang="ts">
+import { ChevronDown } from '@lucide/vue'
+import {
+  AutocompleteAnchor,
+  AutocompleteContent,
+  AutocompleteInput,
+  AutocompleteItem,
+  AutocompletePortal,
+  AutocompleteRoot,
+} from 'reka-ui'
+import { computed, ref } from 'vue'
+import '../overlays/menu.css'
+
+/** A list that typing narrows. Other text stays in the field, so that the form can say what is wrong with it. */
+defineOptions({ inheritAttrs: false })
+const { options } = defineProps<{ options: readonly string[] }>()
+const text = defineModel<string>({ required: true })
+
+const isOpen = ref(false)
+/** The text that filters the options. It is empty after a click, so that all are shown. */
+const search = ref('')
+const found = computed(() => {
+  const wanted = search.value.trim().toLowerCase()
+  const place = (option: string) => option.toLowerCase().indexOf(wanted)
+  return options.filter((option) => place(option) >= 0).sort((one, other) => place(one) - place(other))
+})
+
+function show(open: boolean): void {
+  isOpen.value = open
+  if (!open) search.value = ''
+}
+</script>
+
+<template>
+  <AutocompleteRoot v-model="text" :open="isOpen && found.length > 0" ignore-filter open-on-click @update:open="show">
+    <AutocompleteAnchor class="relative">
+      <AutocompleteInput
+        v-bind="$attrs"
+        class="control mono"
+        spellcheck="false"
+        @focus="($event.target as HTMLInputElement).select()"
+        @input="search = ($event.target as HTMLInputElement).value"
+        @blur="found.length === 0 && show(false)"
+      />
+      <ChevronDown class="arrow quiet" :size="14" aria-hidden="true" />
+    </AutocompleteAnchor>
+    <AutocompletePortal>
+      <AutocompleteContent class="menu choices" position="popper" align="start" :side-offset="4" :collision-padding="8">
+        <AutocompleteItem v-for="option in found" :key="option" :value="option" class="menu-item mono">{{
+          option
+        }}</AutocompleteItem>
+      </AutocompleteContent>
+    </AutocompletePortal>
+  </AutocompleteRoot>
+</template>
+
+<style scoped>
+.control {
+  width: 100%;
+  padding-right: 24px;
+}
+
+.arrow {
+  position: absolute;
+  top: calc(50% - 7px);
+  right: 7px;
+  pointer-events: none;
+}
+</style>

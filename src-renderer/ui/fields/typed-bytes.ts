@@ -1,0 +1,56 @@
+import { bytesToHex, hexToBytes } from '../../../src-main/base/bytes/hex'
+import { decodeText, visibleText } from '../../../src-main/base/strings/visible-text'
+import type { TypedBytes } from '../../../src-main/tools/inspection/keys/keyspace'
+import { isWellFormed } from '../../../src-main/base/strings/well-formed-text'
+
+export type BytesForm = 'text' | 'hex'
+
+export interface BytesInput {
+  readonly form: BytesForm
+  readonly text: string
+  /** The original bytes until the user types; text may not represent them exactly. */
+  readonly filled?: Uint8Array | undefined
+}
+
+export const NO_INPUT: BytesInput = { form: 'text', text: '' }
+
+/** Undefined if hex is invalid, or if the text has half of a surrogate pair. */
+export function bytesOfInput({ form, text, filled }: BytesInput): Uint8Array | undefined {
+  if (filled !== undefined) return filled
+  if (form === 'hex') return hexToBytes(text.trim())
+  return isWellFormed(text) ? new TextEncoder().encode(text) : undefined
+}
+
+/** Says why {@link bytesOfInput} has returned no bytes for an input of this form. */
+export const problemOfForm = (form: BytesForm): 'notHex' | 'notText' => (form === 'hex' ? 'notHex' : 'notText')
+
+/** Converts an input to the form that the API takes. */
+export function typedOfInput({ form, text, filled }: BytesInput): TypedBytes {
+  if (filled !== undefined) return { hex: bytesToHex(filled) }
+  return form === 'hex' ? { hex: text.trim() } : text
+}
+
+/** As text if it can be typed, otherwise as hex. */
+export function inputOfBytes(bytes: Uint8Array, form: BytesForm = 'text'): BytesInput {
+  const text = form === 'text' ? typeableText(bytes) : undefined
+  return text === undefined
+    ? { form: 'hex', text: bytesToHex(bytes), filled: bytes }
+    : { form: 'text', text, filled: bytes }
+}
+
+/** Typed text keeps its characters, filled-in values their bytes. */
+export function inForm(input: BytesInput, form: BytesForm): BytesInput {
+  return input.filled === undefined ? { form, text: input.text } : inputOfBytes(input.filled, form)
+}
+
+/**
+ * Undefined if an input would lose or hide a character.
+ *
+ * @param allowed extra characters that this field can show
+ */
+export function typeableText(bytes: Uint8Array, allowed = /\\/g): string | undefined {
+  const text = decodeText(bytes)
+  if (text === undefined) return undefined
+  const rest = text.replace(allowed, '')
+  return visibleText(rest) === rest ? text : undefined
+}

@@ -1,0 +1,60 @@
+<script setup lang="ts">
+import {
+  DialogClose,
+  DialogContent,
+  DialogDescription,
+  DialogOverlay,
+  DialogPortal,
+  DialogRoot,
+  DialogTitle,
+} from 'reka-ui'
+import { X } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import { closesWithScreen } from './closes-with-screen'
+import { unsavedInputOfDialog } from '../fields/unsaved-input'
+
+defineProps<{
+  title: string
+  wide?: boolean
+  /** The text takes the focus, so that keys can scroll it. */
+  reading?: boolean
+}>()
+const open = defineModel<boolean>('open', { required: true })
+
+closesWithScreen(open)
+const unsaved = unsavedInputOfDialog()
+const { t } = useI18n()
+
+/** By Escape, a click outside, or the button. */
+function change(isOpen: boolean): void {
+  if (isOpen || unsaved === undefined) open.value = isOpen
+  else void unsaved.leave(() => (open.value = false))
+}
+
+/** Focuses the first field instead of the button that closes the dialog. */
+function focusField(event: Event): void {
+  const dialog = event.target instanceof HTMLElement ? event.target : undefined
+  const field = dialog?.querySelector<HTMLElement>('input:checked, input:not([type=radio]), select, textarea')
+  if (!field) return
+  event.preventDefault()
+  field.focus()
+}
+</script>
+
+<template>
+  <DialogRoot :open @update:open="change">
+    <DialogPortal>
+      <DialogOverlay class="dialog-shade" />
+      <DialogContent class="dialog" :class="{ wide }" @open-auto-focus="focusField">
+        <header>
+          <DialogTitle as="h2">{{ title }}</DialogTitle>
+          <DialogClose class="icon-button" :aria-label="t('action.close')"
+            ><X :size="16" aria-hidden="true"
+          /></DialogClose>
+        </header>
+        <DialogDescription as="div" class="dialog-body" :tabindex="reading ? 0 : undefined"><slot /></DialogDescription>
+        <footer v-if="$slots['footer']"><slot name="footer" /></footer>
+      </DialogContent>
+    </DialogPortal>
+  </DialogRoot>
+</template>

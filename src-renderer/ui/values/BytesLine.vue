@@ -1,0 +1,72 @@
+<script setup lang="ts">
+import { computed, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { BytesForm, BytesInput } from '../fields/typed-bytes'
+import { inForm, typeableText } from '../fields/typed-bytes'
+
+/** Always shows the format, because `0x42` could be text or hex. */
+const {
+  label,
+  lineId = undefined,
+  noteId = undefined,
+  placeholder = undefined,
+} = defineProps<{
+  /** For screen readers, if no visible label names {@link lineId}. */
+  label: string
+  lineId?: string | undefined
+  /** The id of the element with the hint or error message. */
+  noteId?: string | undefined
+  isWrong?: boolean
+  placeholder?: string | undefined
+  required?: boolean
+}>()
+const input = defineModel<BytesInput>({ required: true })
+
+const { t } = useI18n()
+const line = useTemplateRef<HTMLInputElement>('line')
+const text = computed({
+  get: () => input.value.text,
+  set: (next) => (input.value = { form: input.value.form, text: next }),
+})
+const form = computed({
+  get: () => input.value.form,
+  set: (next: BytesForm) => (input.value = inForm(input.value, next)),
+})
+const isOnlyHex = computed(() => input.value.filled !== undefined && typeableText(input.value.filled) === undefined)
+
+defineExpose({ focus: () => line.value?.focus() })
+</script>
+
+<template>
+  <div class="bytes stack gap-1">
+    <input
+      :id="lineId"
+      ref="line"
+      v-model="text"
+      class="control mono"
+      type="text"
+      spellcheck="false"
+      autocomplete="off"
+      autocapitalize="off"
+      :placeholder
+      :aria-label="lineId === undefined ? label : undefined"
+      :aria-required="required || undefined"
+      :aria-invalid="isWrong || undefined"
+      :aria-describedby="noteId"
+    />
+    <select v-model="form" class="control" :aria-label="t('ui.bytesForm.label')">
+      <option value="text" :disabled="isOnlyHex">{{ t('ui.bytesForm.text') }}</option>
+      <option value="hex">{{ t('ui.bytesForm.hex') }}</option>
+    </select>
+  </div>
+</template>
+
+<style scoped>
+.bytes {
+  grid-template-columns: minmax(0, 1fr) auto;
+}
+
+select.control {
+  padding: 0 var(--space-1);
+}
+</style>

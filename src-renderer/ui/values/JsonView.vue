@@ -1,0 +1,68 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import CopyButton from '../CopyButton.vue'
+import { idsDownTo, jsonTree } from './json-tree'
+import TreeView from './TreeView.vue'
+import { visibleLines } from './tree'
+
+/** A collapsible tree; other text is shown as it is. */
+const {
+  json,
+  label = undefined,
+  depth = 2,
+  mostRows = 24,
+} = defineProps<{
+  json: string
+  label?: string
+  /** Levels expanded at first. */
+  depth?: number
+  /** Lines before it scrolls. */
+  mostRows?: number
+}>()
+
+const { t } = useI18n()
+const ROW_PX = 22
+const root = computed(() => jsonTree(json))
+const expanded = ref<readonly string[]>([])
+watch(root, (tree) => (expanded.value = tree ? idsDownTo(tree, depth) : []), { immediate: true })
+const lines = computed(() => (root.value ? visibleLines([root.value], new Set(expanded.value)).length : 0))
+</script>
+
+<template>
+  <div class="relative">
+    <CopyButton
+      class="copy"
+      :text="json"
+      :label="t('action.copy')"
+      :done-label="t('action.copied')"
+      description="JSON"
+    />
+    <pre v-if="root === undefined" class="mono scroll small" tabindex="0">{{ json }}</pre>
+    <div v-else :style="{ height: `${Math.min(lines, mostRows) * ROW_PX}px` }">
+      <TreeView v-model:expanded="expanded" :nodes="[root]" :label="label ?? 'JSON'" :row-height="ROW_PX">
+        <template #node="{ node }">
+          <span class="mono line">
+            <span v-if="node.name !== undefined" class="name">{{ node.name }}: </span>
+            <span :class="node.kind">{{ node.value }}</span>
+          </span>
+        </template>
+      </TreeView>
+    </div>
+  </div>
+</template>
+
+<style scoped src="./json-lines.css"></style>
+<style scoped>
+.copy {
+  position: absolute;
+  z-index: 1;
+  top: 0;
+  right: var(--space-4);
+}
+
+pre {
+  max-height: 480px;
+  white-space: pre-wrap;
+}
+</style>

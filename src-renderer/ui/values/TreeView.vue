@@ -1,0 +1,185 @@
+<script setup lang="ts" generic="Node extends TreeNode">
+import { computed, ref, useId, useTemplateRef } from 'vue'
+import { visibleLines } from './tree'
+import type { TreeLine, TreeNode } from './tree'
+import { useVirtualRows } from '../grid/virtual-rows'
+
+/** Draws only the rows in view. `v-model:expanded` is optional. */
+const {
+  nodes,
+  label,
+  rowHeight = 24,
+} = defineProps<{
+  nodes: readonly Node[]
+  label: string
+  /** In px. */
+  rowHeight?: number
+}>()
+const expanded = defineModel<readonly string[]>('expanded', { default: () => [] })
+defineSlots<{ node?: (props: { node: Node; isExpanded: boolean }) => unknown }>()
+
+const id = useId()
+const scroller = useTemplateRef<HTMLElement>('scroller')
+const open = computed(() => new Set(expanded.value))
+const lines = computed(() => visibleLines(nodes, open.value))
+const { rows, totalHeightPx, scrollTo } = useVirtualRows(
+  scroller,
+  () => lines.value.length,
+  () => rowHeight,
+)
+const drawn = computed(() =>
+  rows.value.flatMap(({ index }) => {
+    const line = lines.value[index]
+    return line === undefined ? [] : [{ ...line, index }]
+  }),
+)
+
+const active = ref(0)
+const activeIndex = computed(() => Math.min(active.value, lines.value.length - 1))
+
+function moveTo(index: number): void {
+  active.value = Math.max(0, Math.min(lines.value.length - 1, index))
+  scrollTo(active.value)
+}
+
+function setOpen(line: TreeLine<Node>, isOpen: boolean): void {
+  const { id: nodeId } = line.node
+  expanded.value = isOpen ? [...expanded.value, nodeId] : expanded.value.filter((each) => each !== nodeId)
+}
+
+function press(line: TreeLine<Node> & { readonly index: number }): void {
+  active.value = line.index
+  if (line.node.children) setOpen(line, !open.value.has(line.node.id))
+}
+
+function onKey(event: KeyboardEvent): void {
+  if (event.target !== scroller.value || event.ctrlKey || event.metaKey || event.altKey) return
+  const line = lines.value[activeIndex.value]
+  if (line === undefined) return
+  const isOpen = open.value.has(line.node.id)
+  switch (event.key) {
+    case 'ArrowDown':
+      moveTo(activeIndex.value + 1)
+      break
+    case 'ArrowUp':
+      moveTo(activeIndex.value - 1)
+      break
+    case 'Home':
+      moveTo(0)
+      break
+    case 'End':
+      moveTo(lines.value.length - 1)
+      break
+    case 'ArrowRight':
+      if (line.node.children && !isOpen) setOpen(line, true)
+      else if (isOpen) moveTo(activeIndex.value + 1)
+      break
+    case 'ArrowLeft':
+      if (line.node.children && isOpen) setOpen(line, false)
+      else moveTo(lines.value.findIndex(({ node }) => node.id === line.parentId))
+      break
+    case 'Enter':
+    case ' ':
+      press({ ...line, index: activeIndex.value })
+      break
+    default:
+      return
+  }
+  event.preventDefault()
+}
+</script>
+
+<template>
+  <div
+    ref="scroller"
+    class="tree relative scroll full-height"
+    role="tree"
+    tabindex="0"
+    :aria-label="label"
+    :aria-activedescendant="lines.length > 0 ? `${id}-${activeIndex}` : undefined"
+    @keydown="onKey"
+  >
+    <div class="relative" role="presentation" :style="{ height: `${totalHeightPx}px` }">
+      <div
+        v-for="line in drawn"
+        :id="`${id}-${line.index}`"
+        :key="line.node.id"
+        role="treeitem"
+        class="line row gap-1 nowrap"
+        :class="{ active: line.index === activeIndex }"
+        :aria-level="line.level"
+        :aria-posinset="line.place"
+        :aria-setsize="line.siblings"
+        :aria-expanded="line.node.children ? open.has(line.node.id) : undefined"
+        :style="{
+          height: `${rowHeight}px`,
+          paddingLeft: `${8 + (line.level - 1) * 14}px`,
+          transform: `translateY(${line.index * rowHeight}px)`,
+        }"
+        @click="press(line)"
+      >
+        <span
+          class="twist inline-row rigid full-height"
+          aria-hidden="true"
+          @click.stop="line.node.children && setOpen(line, !open.has(line.node.id))"
+        >
+          <svg v-if="line.node.children" viewBox="0 0 10 10" :class="{ open: open.has(line.node.id) }">
+            <path d="M3.5 2 6.5 5 3.5 8" />
+          </svg>
+        </span>
+        <slot name="node" :node="line.node" :is-expanded="open.has(line.node.id)">
+          <span class="label clipped">{{ line.node.label }}</span>
+          <span v-if="line.node.note" class="note at-end small quiet">{{ line.node.note }}</span>
+        </slot>
+      </div>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.tree {
+  min-height: 0;
+}
+
+.tree:focus-visible {
+  outline-offset: -2px;
+}
+
+.line {
+  position: absolute;
+  inset: 0 0 auto;
+  padding-right: var(--space-2);
+}
+
+.line:hover {
+  background: var(--color-hover);
+}
+
+.tree:focus-visible .active {
+  box-shadow: inset 2px 0 0 var(--color-accent);
+}
+
+.twist {
+  width: 14px;
+}
+
+svg {
+  width: 10px;
+  height: 10px;
+  fill: none;
+  stroke: var(--color-text-muted);
+  stroke-width: 1.5;
+}
+
+.open {
+  transform: rotate(90deg);
+}
+
+.label {
+  text-overflow: ellipsis;
+}
+
+.note {
+  padding-left: var(--space-2);
+}
+</style>
