@@ -48,7 +48,7 @@ export function lowerBound<Item>(
   return low
 }
 
-/** In any order. Neither list may contain an item twice. */
+/** Whether two lists have the same items, in any order. Neither list may contain an item twice. */
 export const haveSameItems = <Item>(left: readonly Item[], right: readonly Item[]): boolean =>
   left.length === right.length && left.every((item) => right.includes(item))
 

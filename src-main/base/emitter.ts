@@ -45,7 +45,7 @@ export class Emitter<Event> {
   }
 }
 
-/** For emitters whose listeners do a part of the owner's work, which must not continue without it. */
+/** An error handler for emitters whose listeners do a part of the owner's work, which must not continue without it. */
 export function rethrow(thrown: unknown): never {
   throw thrown
 }
@@ -57,7 +57,7 @@ const listenerErrors = new Emitter<unknown>(print)
 /** Errors of listeners in this thread, for its log. While nothing listens here, they are printed. */
 export const onListenerError = listenerErrors.event
 
-/** For owners that call their listeners without an emitter. */
+/** Reports the error of a listener, for owners that call their listeners without an emitter. */
 export function reportListenerError(thrown: unknown): void {
   if (listenerErrors.hasListeners) listenerErrors.fire(thrown)
   else print(thrown)

@@ -1,7 +1,7 @@
 import { SandboxError } from './errors/sandbox-error'
 import type { SerializedSandboxError } from './errors/sandbox-error'
 
-/** To a question with this number. Plain data. */
+/** The answer to the question with this number, or its refusal. Plain data. */
 export type Reply<Answer = unknown> =
   | { readonly kind: 'answer'; readonly question: number; readonly answer: Answer }
   | { readonly kind: 'refusal'; readonly question: number; readonly error: SerializedSandboxError }

@@ -170,7 +170,7 @@ function sentenceOf(error: unknown): string {
     : 'The program failed unexpectedly. See its log for details.'
 }
 
-/** Until a page reconnects, in ms. Browsers wait 3 s by default. */
+/** How long a page waits before it reconnects. Browsers wait 3 s by default. */
 const RECONNECT_DELAY_MS = 500
 
 /** Adds the reconnection delay to an event stream. @param onEnd called once, when either side ends it */

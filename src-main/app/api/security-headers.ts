@@ -1,6 +1,6 @@
 /**
- * Only files of the same origin: nothing inline, no `eval`. No file with this policy can be in a frame, which leaves only the
- * one with {@link codeFramePolicy}. The website has it in its page.
+ * Allows only files of the same origin: nothing inline, no `eval`. No file with this policy can be in a frame, which
+ * leaves only the one with {@link codeFramePolicy}. The website has it in its page.
  */
 export const contentSecurityPolicy = [
   "default-src 'none'",
@@ -31,7 +31,10 @@ export const developmentContentSecurityPolicy = [
   "frame-ancestors 'none'",
 ].join('; ')
 
-/** Of the frame for code that users type. It takes the origin away; the policy in the frame's file forbids the network. */
+/**
+ * The policy of the frame that runs code which users type. It takes the origin away; the policy in the frame's file
+ * forbids the network.
+ */
 export const codeFramePolicy = "sandbox allow-scripts; frame-ancestors 'self'"
 
 /** The headers of every response. */

@@ -11,7 +11,7 @@ export function stageForPage(event: StageEvent): StageEvent {
   return { ...event, before: before.map(cut), after: after.map(cut) }
 }
 
-/** As {@link stageForPage}, with uncut data. */
+/** Converts a stage like {@link stageForPage}, but does not shorten its data. */
 export function wholeStageForPage(event: StageEvent): StageEvent {
   return { ...event, before: event.before.map(readable), after: event.after.map(readable) }
 }

@@ -106,7 +106,7 @@ export class DiskJournal implements DiskKeeper {
     this.#beginJournal()
   }
 
-  /** With all current files, in the spare file. */
+  /** Starts a new journal in the spare file, and writes all current files into it. */
   #beginJournal(): void {
     const [older, newer] = [this.#journal, this.#spare]
     const writer = new ChangeWriter(this.tree.root)
@@ -132,7 +132,10 @@ function append(journal: JournalFile, changes: Changes): void {
   if (changes.length > 0) journal.append(toBinary(DiskChangesSchema, create(DiskChangesSchema, { changes })))
 }
 
-/** After an error, the journal still has all data. If it cannot grow, the next sync reports that. */
+/**
+ * Runs `action` and ignores a SandboxError. After an error, the journal still has all data. If it cannot grow, the next
+ * sync reports that.
+ */
 function inBackground(action: () => void): void {
   try {
     action()

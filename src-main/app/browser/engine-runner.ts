@@ -11,7 +11,7 @@ export interface EngineRunnerParts {
   readonly clock: Clock
   /** Has the code of engines. */
   readonly disk: Pick<Disk, 'readFile'>
-  /** To the frame that starts workers. */
+  /** The port to the frame that starts workers. */
   readonly frame: Pick<MessagePort, 'postMessage'>
   /** Ends all work. */
   readonly interrupt: AbortSignal

@@ -60,7 +60,7 @@ export class JournalFile {
     return this.#generation
   }
 
-  /** In bytes. */
+  /** The size of the file in bytes. */
   get size(): number {
     return this.#size
   }
@@ -88,7 +88,10 @@ export class JournalFile {
     if (position < this.#flushedBytes) throw damagedAt(position)
   }
 
-  /** After an error, the next record overwrites this one. @throws SandboxError DISK_FULL, DISK_IO */
+  /**
+   * Appends a record. If that fails, the next record overwrites this one.
+   * @throws SandboxError DISK_FULL, DISK_IO
+   */
   append(payload: Uint8Array): void {
     const record = new Uint8Array(RECORD_HEADER_BYTES + payload.length)
     const header = new DataView(record.buffer)

@@ -7,12 +7,12 @@ export const LAB = 'lab'
 /** The name of the cluster's thread in an embedded page. It stores nothing, and opens no cluster by itself. */
 export const TEMPORARY = 'temporary'
 
-/** From an embedded page: whether its cluster's clock is paused. */
+/** An embedded page reports with this message whether its cluster's clock is paused. */
 export interface RestMessage {
   readonly isResting: boolean
 }
 
-/** From the page: a request with a port for its response. */
+/** A request from the page, with a port for its response. */
 export interface CarriedRequest {
   readonly url: string
   readonly method: string
@@ -27,7 +27,7 @@ export interface ResponseHead {
   readonly headers: Record<string, string>
 }
 
-/** To the frame that runs engines, through a port that the worker of the cluster posts to the page. */
+/** A message to the frame that runs engines, through a port that the worker of the cluster posts to the page. */
 export interface EngineStart {
   /** Connects to a new worker. Gets one {@link EngineWorkMessage}, and then null to end each pause. */
   readonly worker: MessagePort
@@ -37,7 +37,7 @@ export interface EngineStart {
 
 export interface EngineWorkMessage {
   readonly job: EngineJob
-  /** Of the engine's module, if the user wrote it. */
+  /** The source code of the engine's module, if the user wrote it. */
   readonly code: string | undefined
 }
 

@@ -25,7 +25,7 @@ export interface BrowserDisk {
 
 /** The names of the error for a file that is open elsewhere. The second one is Safari's. */
 const IN_USE = new Set(['NoModificationAllowedError', 'InvalidStateError'])
-/** After a reload, the worker of the old page may still have the files open. */
+/** How often to try to open the files. After a reload, the worker of the old page may still have the files open. */
 const MOST_ATTEMPTS = 20
 const PAUSE_MS = 100
 

@@ -10,9 +10,11 @@ export interface TypedRaft {
 
 /** The first message on the port of a worker of raft-worker.ts, which decides what the worker is for. */
 export type RaftWorkerRole =
-  /** It gets a {@link TypedRaftJob} for each job, and starts workers with an `EngineStart` to `starts`. */
+  /**
+   * This worker gets a {@link TypedRaftJob} for each job, and starts workers by posting an `EngineStart` to `starts`.
+   */
   | { readonly starts: MessagePort }
-  /** It runs the user's code, and posts `RaftJobEvent`s. */
+  /** This worker runs the user's code, and posts `RaftJobEvent`s. */
   | { readonly raft: TypedRaft; readonly order: RaftJobOrder }
 
 export interface TypedRaftJob {

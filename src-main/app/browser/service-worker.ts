@@ -80,12 +80,18 @@ async function keepFiles(): Promise<void> {
   )
 }
 
-/** Of this version, of an older one that a tab still runs, or from the server. */
+/**
+ * Returns a file from this version's cache, else from that of an older version that a tab still runs, else from the
+ * server.
+ */
 async function keptFile(address: string): Promise<Response> {
   return (await inCache(address, OWN_CACHE)) ?? (await inCache(address)) ?? fetch(address)
 }
 
-/** If the browser's storage fails, the server still has the file. */
+/**
+ * Looks a file up in the cache. A failure of the browser's storage counts as a miss, because the server still has the
+ * file.
+ */
 function inCache(address: string, cacheName?: string): Promise<Response | undefined> {
   return caches.match(address, { ignoreVary: true, ...(cacheName && { cacheName }) }).catch(() => undefined)
 }
@@ -108,7 +114,7 @@ function inSandbox(response: Response): Response {
   return copy
 }
 
-/** Only if no other tab may need them. */
+/** Deletes the caches of other versions, but only if no other tab may need them. */
 async function deleteOldFiles(): Promise<void> {
   const names = await caches.keys()
   const tabs = await serviceWorker.clients.matchAll({ includeUncontrolled: true })

@@ -35,7 +35,7 @@ export function startFrameWorker<Event>(
   }
 }
 
-/** Not all browsers can iterate over a stream. */
+/** Yields the values of a stream, because not all browsers can iterate over one. */
 async function* valuesOfStream<Value>(stream: ReadableStream<Value>): AsyncGenerator<Value> {
   const reader = stream.getReader()
   for (;;) {

@@ -18,9 +18,9 @@ export const commandTasks = {
 
 /** A command as the overview of `--help` shows it. */
 export interface ListedCommand {
-  /** Such as `['table', 'create']`. */
+  /** The words that name the command, such as `['table', 'create']`. */
   readonly path: readonly string[]
-  /** Its group in the help. */
+  /** The group in which the help lists the command. */
   readonly task: keyof typeof commandTasks
   /** Arguments for the help: `NAME`. */
   readonly words: string

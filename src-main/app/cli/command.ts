@@ -61,10 +61,10 @@ export interface CommandWorld extends EngineRunner {
   startProgram(args: readonly string[]): Promise<number>
   /** @throws SandboxError CANCELLED */
   readStandardInput(): Promise<Uint8Array>
-  /** Of standard input, as they come. Ends at the signal. */
+  /** Yields the lines of standard input as they come. Ends at the signal. */
   readLines(): AsyncIterable<string>
   connect(options: ConnectionOptions): ClusterClient
-  /** Without it, there is no SSH. */
+  /** Opens connections to remote machines. Without it, there is no SSH. */
   readonly access: RemoteAccess | undefined
   /** The connections that the window has saved. @throws SandboxError DISK_IO */
   savedConnections(): Promise<readonly KnownConnection[]>
@@ -99,7 +99,7 @@ export interface CommandWorld extends EngineRunner {
 export interface Command {
   /** More text for `COMMAND --help`. */
   readonly details?: string
-  /** For the command's own help. Default: the meanings in {@link exitStatus}. */
+  /** Explains the exit statuses in the command's own help. Default: the meanings in {@link exitStatus}. */
   readonly exitStatusHelp?: string
   readonly options: readonly Option[]
   /** @returns the exit status */
@@ -139,7 +139,10 @@ export async function printResult(
 /** The error for Ctrl+C when there are no details to report. */
 export const commandInterrupted = (): SandboxError => new SandboxError('CANCELLED', 'The command was interrupted.')
 
-/** For work that takes no signal. @throws SandboxError CANCELLED, and then ignores the result */
+/**
+ * Waits for work that takes no signal, until the signal aborts.
+ * @throws SandboxError CANCELLED, and then ignores the result
+ */
 export function unlessInterrupted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
   const interrupted = untilAborted(signal).then((): never => {
     throw commandInterrupted()
@@ -179,7 +182,7 @@ export const exitStatus = {
   notFound: 3,
   /** A write may or may not have taken effect. */
   outcomeUnknown: 4,
-  /** Of `doctor` and `region compare`: the cluster has problems. */
+  /** `doctor` or `region compare` has found problems in the cluster. */
   findings: 5,
   /** Shells report this status for a program that SIGINT has ended. */
   interrupted: 130,

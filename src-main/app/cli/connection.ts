@@ -27,7 +27,7 @@ import { openSavedFile } from './cluster/saved-file'
 
 const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
 export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
-/** In ms, until the user learns what the command waits for. */
+/** After this time, the command says what it is waiting for. */
 const WAIT_NOTICE_AFTER_MS = 1_000
 
 /** @throws SandboxError INVALID_ARGUMENT */
@@ -57,7 +57,7 @@ export interface CommandCluster {
   readonly connection: ConnectionOptions
   /** Reads the cluster's maps and tables. */
   readonly reader: ClusterReader
-  /** Its tables. With {@link withTable}, this may have only that of `--table`. */
+  /** Reads the cluster's tables. With {@link withTable}, it may know only the table of `--table`. */
   readonly tables: TableReader
 }
 
@@ -71,12 +71,12 @@ type ClientUse<Result> = readonly [
 /** Connects to the cluster that the options name, runs the step, and closes the connection. */
 export const withClient = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient('cluster', ...use)
 
-/** As {@link withClient} with fewer calls, for commands that need no other table than that of `--table`. */
+/** Works like {@link withClient} with fewer calls, for commands that need no other table than that of `--table`. */
 export const withTable = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient('table', ...use)
 
 /**
- * As {@link withClient}, for commands that say what is wrong. If the coordinators have no leader, it asks each of them, and throws an
- * error that `outageOf` understands.
+ * Works like {@link withClient}, for commands that say what is wrong. If the coordinators have no leader, it asks each
+ * of them, and throws an error that `outageOf` understands.
  */
 export const withExaminedCluster = <Result>(...use: ClientUse<Result>): Promise<Result> =>
   runWithClient('health', ...use)

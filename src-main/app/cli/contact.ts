@@ -9,7 +9,7 @@ import type { CommandWorld, ConnectionOptions } from './command'
 
 /** The user gets an answer within 5 s, which includes the start of this program. */
 const TIMEOUT_MS = 3_000
-/** Enough to connect to a coordinator nearby and to follow its redirection. */
+/** This time is enough to connect to a coordinator nearby and to follow its redirection. */
 const SOON_MS = 300
 
 /** False if the answer is undefined, an error, or late. The caller must still await it. */

@@ -23,7 +23,7 @@ const isHelp = (word: string | undefined): boolean => word === '--help' || word 
 export const commandGroup = (first: string | undefined): readonly ListedCommand[] =>
   commands.filter(({ path }) => path.length > 1 && path[0] === first)
 
-/** Without a command, the program opens the screens. */
+/** The options of the program without a command, when it opens the screens. */
 export const screenOptions: readonly Option[] = [
   { name: 'headless', help: 'serve the screens and print their address, but open nothing' },
   ...startOptionsUsage,
@@ -50,7 +50,7 @@ ${helpColumns([
 ${wrapHelp(commonExitStatus, 'Exit status: ')}`
 }
 
-/** For commands with the same first word. */
+/** Returns the help for commands with the same first word. */
 function groupHelp(commands: readonly ListedCommand[], name: string): string {
   return `${wrapHelp(`${name} ${commands[0]?.path[0] ?? ''} COMMAND [options]`, 'Usage: ')}
 

@@ -12,7 +12,7 @@ export interface Option extends OptionHelp {
 
 export const helpOption: Option = { name: 'help', help: 'print this' }
 
-/** For commands that read from a cluster. */
+/** The options of commands that read from a cluster. */
 export const clusterOptions: readonly Option[] = [
   {
     name: 'coordinators',
@@ -44,7 +44,7 @@ export const clusterOptions: readonly Option[] = [
   { name: 'json', help: 'print JSON instead of text' },
 ]
 
-/** For commands that can change a cluster. */
+/** The options of commands that can change a cluster. */
 export const writingOptions: readonly Option[] = clusterOptions.filter(
   ({ name }) => name !== 'connection' && name !== 'saved',
 )

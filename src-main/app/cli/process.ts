@@ -98,7 +98,9 @@ export function watchNpm(world: ParentWorld, onGone: () => void): () => void {
   }
 }
 
-/** Of a file or standard input. Saved clusters are the largest files that commands read. */
+/**
+ * The most that a command reads from a file or standard input. Saved clusters are the largest files that commands read.
+ */
 const MOST_INPUT_BYTES = MOST_FILE_BYTES
 const MOST_LINE_CHARACTERS = 64 * 1024 * 1024
 

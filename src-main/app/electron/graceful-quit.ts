@@ -27,7 +27,7 @@ export class GracefulQuit {
     return this.#wanted.signal
   }
 
-  /** If false, the call counts as a request to quit by the user. */
+  /** Whether the program may exit now. If not, the call counts as a request by the user to quit. */
   mayLeave(): boolean {
     if (this.#state === 'ended') return true
     if (this.#state === 'ending') this.#parts.exitAtOnce()

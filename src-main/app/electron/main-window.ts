@@ -7,7 +7,7 @@ import type { ProgramLog } from '../session/program-log'
 import type { MenuLanguage } from './menu/labels'
 import { labels } from './menu/labels'
 
-/** As `--color-bar` and `--color-text-muted` in src-renderer/ui/tokens.css. */
+/** These colours repeat `--color-bar` and `--color-text-muted` of src-renderer/ui/tokens.css. */
 export const frameColors = {
   light: { frame: '#efeff1', symbols: '#5a5e68', panel: '#ffffff' },
   dark: { frame: '#191a1e', symbols: '#a0a4ae', panel: '#1a1c20' },

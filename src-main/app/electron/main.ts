@@ -41,7 +41,7 @@ import { askBeforeUnload, mayChangeCluster, mayClosePage } from './unsaved-input
 import { parseWindowCommandLine } from './window-command-line'
 import { COMMAND_CHANNEL } from './preload/window-host'
 
-/** Then the cluster starts even if the page does not load. */
+/** After this time, the cluster starts even if the page has not loaded. */
 const PAGE_USABLE_WITHIN_MS = 3000
 
 function main(): void {
@@ -225,7 +225,7 @@ function focusWindow(): void {
   window.focus()
 }
 
-/** For native dialogs and the menu. */
+/** Applies the preferences to native dialogs and the menu, now and after each change. */
 function followPreferences(sandbox: Sandbox): void {
   const { preferences } = sandbox
   const target = commandTarget(sandbox)

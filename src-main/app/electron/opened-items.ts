@@ -6,7 +6,7 @@ import { LINK_SCHEME } from '../../tools/lab/common/links'
  * command line.
  */
 export class OpenedItems {
-  /** Not opened yet. */
+  /** The items that have not been opened yet. */
   #waiting: string[] = []
   #open: ((item: string) => void) | undefined
 

@@ -12,7 +12,7 @@ import { parseWindowCommandLine } from './window-command-line'
 const ANSWER_WITHIN_MS = 30_000
 const LOOK_EVERY_MS = 50
 const MOST_ARGUMENTS = 100
-/** Of an argument, which can be a link. */
+/** The longest argument, which can be a link. */
 const MOST_CHARACTERS = 100_000
 
 /** A second start sends this to the running program, and ends when it has the answer. */

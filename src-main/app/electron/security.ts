@@ -49,8 +49,8 @@ export function confineContents(contents: WebContents): void {
 }
 
 /**
- * Only https: other schemes can start programs (`file:`, `smb:`, `ms-msdt:`), and addresses with a password are made to
- * deceive.
+ * Allows only https: other schemes can start programs (`file:`, `smb:`, `ms-msdt:`), and addresses with a password are
+ * made to deceive.
  */
 export function isOpenableExternally(address: string): boolean {
   let url: URL

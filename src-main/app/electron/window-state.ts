@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 
-/** In device-independent pixels. */
+/** The position and size of a window, in device-independent pixels. */
 export interface Bounds {
   readonly x: number
   readonly y: number
@@ -9,7 +9,7 @@ export interface Bounds {
 }
 
 export interface WindowState {
-  /** While the window is not maximized. */
+  /** The bounds that the window has while it is not maximized. */
   readonly bounds: Bounds
   readonly maximized: boolean
 }

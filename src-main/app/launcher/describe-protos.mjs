@@ -105,7 +105,7 @@ const typeOf = (/** @type {protobuf.FieldBase} */ { type, resolvedType }) =>
     ? { type: scalar(type) }
     : { type: resolvedType instanceof Enum ? ENUM : MESSAGE, typeName: resolvedType.fullName }
 
-/** As protoc names the message for the entries of a map. */
+/** Returns the name that protoc gives to the message for the entries of a map. */
 const entryName = (/** @type {protobuf.FieldBase} */ { name }) =>
   `${name.replace(/(?:^|_)(.)/g, (_, /** @type {string} */ first) => first.toUpperCase())}Entry`
 

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout } from 'node:timers/promises'
 import { BUILD_INPUTS, buildWhenStale, fingerprint, forgetBuild, projectDir, UserError } from './build.mjs'
 
-/** What Chromium prints on every machine without D-Bus or a graphics card. */
+/** Chromium prints these lines on every machine without D-Bus or a graphics card. */
 const NOISE = [
   /:ERROR:[\w/]*(bus|object_proxy)\.cc[(:]/,
   /:ERROR:[\w/]*(viz_main_impl|gpu_\w+|gl_\w+|angle_platform_impl|command_buffer_proxy_impl|vaapi_wrapper)\.cc[(:]/,

@@ -277,7 +277,7 @@ function isOwnHost(host: string, bindHost: string, port: number): boolean {
   return name.startsWith('[') ? isIP(name.slice(1, -1)) === 6 : isIP(name) === 4
 }
 
-/** For a browser on this machine. */
+/** Returns the host at which a browser on this machine reaches the server. */
 function addressName(bindHost: string): string {
   if (bindHost === '0.0.0.0' || bindHost === '::') return '127.0.0.1'
   return bindHost.includes(':') ? `[${bindHost}]` : bindHost

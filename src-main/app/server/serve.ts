@@ -25,7 +25,7 @@ export interface ServeOptions {
   readonly surroundings: StartSurroundings
   /** Absolute, in the system's notation. */
   readonly rendererDirectory: string
-  /** For the Workbench. The first one is tested at once. */
+  /** The engines to add to the Workbench. The first one is tested at once. */
   readonly testEngines: readonly UserEngine[]
   readonly testRafts: readonly UserEngine[]
   readonly report: (error: unknown, where: string) => void
@@ -45,7 +45,7 @@ export interface HeadlessHost {
   stop(): Promise<void>
 }
 
-/** In ms, for the last event to reach the pages. */
+/** How long the server waits for the last event to reach the pages. */
 const LAST_EVENT_MS = 500
 
 /**

@@ -73,7 +73,7 @@ export class ClusterHeat {
     return { source: 'remote', measures, columns: history.columns, known, usualIntervalMs, changes }
   }
 
-  /** Also for a remote cluster before its first overview. */
+  /** Returns a map without data. A remote cluster also has one before its first overview. */
   #emptyMap({ measure, spanMs }: HeatWindow): HeatMap {
     const { isRemote, isSaved, nowMs } = this.#parts.reader
     const isComing = isRemote && !isSaved

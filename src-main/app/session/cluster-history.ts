@@ -12,7 +12,7 @@ import type { LeaderChange } from '../../database/cluster/node/leader-changes'
 import type { Session } from './session'
 
 const MOST_EVENTS = 500
-/** When a store is lost, the elections of its regions take a few seconds. */
+/** Events within this time are grouped. When a store is lost, the elections of its regions take a few seconds. */
 const GROUPED_WITHIN_MS = 1_000
 
 export type HistoryEventKind =
@@ -69,7 +69,7 @@ export class ClusterHistory {
   readonly #leaders = new Map<number, { readonly nodeId: number; readonly term: number }>()
   readonly #states = new Map<number, ClusterNodeState>()
   #slowDisks: readonly SlowDisk[] = []
-  /** Before that, the program starts the nodes, not the user. */
+  /** Until the cluster is ready, it is the program that starts the nodes, not the user. */
   #isReady = false
 
   constructor(clock: Clock, session: Pick<Session, 'onChange' | 'onClusterEvent'>) {

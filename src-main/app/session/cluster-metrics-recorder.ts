@@ -10,10 +10,10 @@ import { EventLoopDelayMeter } from '../../database/cluster/node/event-loop-dela
 import type { MetricsReading } from './metrics-samples'
 import { MetricsSamples } from './metrics-samples'
 
-/** In ms, while a page draws the samples or a write load runs. */
+/** The interval while a page draws the samples or a write load runs. */
 export const FAST_INTERVAL_MS = 250
 export const BUSY_INTERVAL_MS = 2_000
-/** Without requests. Also the interval of older samples. */
+/** The interval while there are no requests. It is also the interval of older samples. */
 export const QUIET_INTERVAL_MS = 10_000
 /** Slower stores are missing in the sample. */
 const TIMEOUT_MS = 1_500
@@ -54,7 +54,7 @@ export class ClusterMetricsRecorder {
     this.#onSessionChange()
   }
 
-  /** Of the last hour, oldest first; see {@link MetricsSamples}. */
+  /** Returns the samples of the last hour, oldest first; see {@link MetricsSamples}. */
   history(): readonly MetricsSample[] {
     // A remote cluster may be shown in front of the open one.
     return this.#parts.session.view.remote === undefined ? (this.#samples?.all ?? []) : []
@@ -148,7 +148,7 @@ export class ClusterMetricsRecorder {
     }
   }
 
-  /** By store id; without stores that do not answer. Adds a column to the heat map when one is due. */
+  /** Returns the counters of the stores that answer, by store id. Adds a column to the heat map when one is due. */
   async #readCounters({ heat }: Run): Promise<Map<number, GetMetricsResponse>> {
     const { session, clock } = this.#parts
     const askedMs = clock.wallTimeMs()

@@ -32,7 +32,7 @@ export type OpenedRaftFile = { readonly fileId: number; readonly name: string } 
   | ShownLogRun
 )
 
-/** Of files that are text. No run or list of operations is longer, and the clusters wait while it is read. */
+/** The size limit of text files. No run or list of operations is longer, and the clusters wait while it is read. */
 const MOST_TEXT_BYTES = 64 * 1024 * 1024
 
 export interface FileOpenerParts {
@@ -59,7 +59,7 @@ export class FileOpener {
     this.#parts = parts
   }
 
-  /** For pages that were loaded later. */
+  /** The item that was opened last, for pages that were loaded later. */
   get last(): OpenedItem | undefined {
     return this.#last
   }

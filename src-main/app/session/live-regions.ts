@@ -14,7 +14,7 @@ const ANSWER_TIMEOUT_MS = 1_000
 export interface LiveRegionsParts {
   readonly clock: Clock
   readonly session: Pick<Session, 'view' | 'onChange'>
-  /** To InspectionService.WatchReplica of the node with this address. */
+  /** Opens a stream to InspectionService.WatchReplica of the node with this address. */
   readonly openStream: (address: string) => Promise<ByteStream>
 }
 

@@ -39,7 +39,7 @@ export class LoadKeys {
     return (number) => loadKey(start, 1 + (number % KEYS_PER_STEM))
   }
 
-  /** For each region, the keys from `a` to `z` that it contains, or else keys at its start. */
+  /** Chooses, for each region, the keys from `a` to `z` that it contains, or else keys at its start. */
   spread(starts: readonly Uint8Array[]): KeyOfWrite[] {
     const stems = LETTERS.split('').flatMap((letter) => this.#stems(letter))
     const all = stems.flatMap((stem) => this.#numbered(stem, EVEN_KEYS_PER_LETTER))
@@ -62,7 +62,7 @@ export class LoadKeys {
     return () => loadKey(stem, ++this.#appended, APPENDED_DIGITS)
   }
 
-  /** With hash partitions, there is one in each partition. */
+  /** Returns the encoded prefixes for `text`. With hash partitions, there is one in each partition. */
   #stems(text: string): Uint8Array[] {
     return this.#table.encodePrefix(new TextEncoder().encode(text))
   }

@@ -18,7 +18,7 @@ export interface Machine {
   /** Why clusters end with the program. Undefined if they are kept. */
   readonly notKept?: SandboxError | undefined
   readonly env: Env
-  /** To nodes of all kinds of clusters. */
+  /** Connects to nodes of all kinds of clusters. */
   readonly rpc: Pick<RpcTransport, 'createChannels' | 'openStream'>
   /** @throws as ClusterHost.open */
   openHost(options: Omit<ClusterOptions, 'env' | 'entries'>): Promise<ClusterHost>

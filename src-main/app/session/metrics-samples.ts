@@ -16,7 +16,7 @@ export interface MetricsReading {
   readonly atMs: number
   readonly host: HostFigures
   readonly eventLoopDelay: EventLoopDelay
-  /** By store id; without stores that did not answer. */
+  /** The metrics of the stores that answered, by store id. */
   readonly stores: ReadonlyMap<number, GetMetricsResponse>
 }
 
@@ -35,7 +35,7 @@ export class MetricsSamples {
   #lastThinned: MetricsReading
   #recent: readonly KeptSample[] = []
   #thinned: readonly KeptSample[] = []
-  /** By store id, also of stores that no longer answer. */
+  /** The last known Raft logs by store id, including those of stores that no longer answer. */
   readonly #logs = new Map<number, RaftLogs>()
 
   constructor(first: MetricsReading) {

@@ -2,7 +2,7 @@ import type { ByteStream } from '../../database/rpc/byte-stream'
 
 export interface NodeWatchListener {
   frame(bytes: Uint8Array): void
-  /** Also called if the stream cannot be opened. */
+  /** Called when the stream has ended, or cannot be opened. */
   ended(): void
 }
 

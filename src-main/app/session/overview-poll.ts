@@ -3,11 +3,10 @@ import { Emitter } from '../../base/emitter'
 import type { ClusterOverview, StoreView } from '../../tools/inspection/health/overview'
 import type { Clock, Timer } from '../../base/env'
 
-/** In ms. */
 const ACTIVE_INTERVAL_MS = 1_000
 const IDLE_INTERVAL_MS = 10_000
 const IDLE_AFTER_MS = 10_000
-/** For remote clusters, whose stores report to the coordinators every few seconds. */
+/** The interval for remote clusters, whose stores report to the coordinators every few seconds. */
 const REMOTE_INTERVAL_MS = 5_000
 /**
  * The pause after an overview of a remote cluster is at least this many times as long as reading it took. One silent store
@@ -20,7 +19,7 @@ const NORMAL_HEARTBEAT_AGE_MS = 3_000
 export interface OverviewPollParts {
   readonly clock: Clock
   readonly session: Pick<Session, 'view' | 'onChange'>
-  /** Before each overview. Connecting can take long, but costs the cluster nothing. */
+  /** Called before each overview. Connecting can take long, but costs the cluster nothing. */
   readonly connect?: (() => Promise<boolean>) | undefined
   /** @throws if the overview cannot be read */
   readonly overview: () => Promise<ClusterOverview>
@@ -40,9 +39,9 @@ export class OverviewPoll {
   #isPolling = false
   /** Increases when a cluster closes, so that late answers are ignored. */
   #clusterNumber = 0
-  /** In ms of the monotonic clock. */
+  /** The time of the last poll, on the monotonic clock. */
   #polledMs = Number.NEGATIVE_INFINITY
-  /** After a slow overview of a remote cluster. */
+  /** The shortest pause before the next poll, which a slow overview of a remote cluster sets. */
   #leastPauseMs = 0
   #activeUntilMs = Number.NEGATIVE_INFINITY
   /** The last overview that was reported, without the values that always change. */
@@ -163,13 +162,13 @@ export class OverviewPoll {
   }
 }
 
-/** In steps of 1% of the disk, and finer when it is nearly full. */
+/** Rounds a store's free space in steps of 1% of the disk, and finer when it is nearly full. */
 function freeSpaceOf({ freeBytes, totalBytes }: StoreView): unknown {
   if (freeBytes === undefined || totalBytes === undefined) return undefined
   return [Math.round((100 * freeBytes) / totalBytes), Math.round(4 * Math.log2(freeBytes + 1))]
 }
 
-/** Without the time, and the ages of timely heartbeats. */
+/** Returns the overview as a text to compare, without the time and the ages of timely heartbeats. */
 function visiblePartOf(overview: ClusterOverview): string {
   const stores = overview.stores.map((store) => {
     const { heartbeatAgeMs = 0, answers } = store

@@ -8,7 +8,7 @@ import { logDefect } from './program-log'
 
 /** Short, because the user waits for the program to end. */
 const CLOSE_WITHIN_MS = 8_000
-/** In ms; the disk may hang. */
+/** How long to wait for the log to be written, because the disk may hang. */
 const WRITE_WITHIN_MS = 1_000
 
 /** @returns whether the work ends in time @throws the error of the work */

@@ -59,7 +59,10 @@ export class SessionStepping {
     await this.#end()
   }
 
-  /** Of the open cluster. Call it for each operation. @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE */
+  /**
+   * Returns the stepping of the open cluster. Call it for each operation.
+   * @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE
+   */
   running(): ClusterStepping {
     if (this.#current !== undefined) return this.#current.stepping
     // Throws if there is no cluster that can be traced.

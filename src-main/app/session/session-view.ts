@@ -63,7 +63,7 @@ export interface SessionView {
   readonly phase: 'closed' | 'starting' | 'running' | 'closing'
   readonly workspace: WorkspaceReference | undefined
   readonly topology: ClusterTopology | undefined
-  /** As shown: `rocksdb`, `my-engine.mjs`. */
+  /** The name of the raw engine as it is shown: `rocksdb`, `my-engine.mjs`. */
   readonly engine: string | undefined
   readonly isolation: NodeIsolation | undefined
   readonly clusterId: number | undefined
@@ -79,7 +79,7 @@ export interface SessionView {
   readonly needsRepair: boolean
   /** Changes every second while it runs. */
   readonly writeLoad: WriteLoadView | undefined
-  /** At most 100, the newest last. */
+  /** The last 100 warnings at most, the newest last. */
   readonly warnings: readonly SessionWarning[]
   readonly capabilities: SessionCapabilities
   readonly error: SerializedSandboxError | undefined
@@ -101,7 +101,7 @@ export interface OpenRequest {
   readonly exampleTable?: boolean | undefined
   /** Default: as in the workspace, or DingoDB's ports. See {@link ClusterOptions.basePort}. */
   readonly basePort?: number | undefined
-  /** In ms; 0 for ever. Default: as in the workspace, or ten minutes. */
+  /** How long old versions of keys are kept; 0 for ever. Default: as in the workspace, or ten minutes. */
   readonly keepVersionsMs?: number | undefined
 }
 

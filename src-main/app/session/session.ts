@@ -29,7 +29,7 @@ export interface RunningCluster {
 /** A cluster whose nodes this program runs. */
 export interface HostedCluster extends RunningCluster {
   readonly host: ClusterControl
-  /** For another client, which closes them. */
+  /** Creates channels for another client, which must close them. */
   readonly createChannels: () => RpcChannels
 }
 
@@ -43,13 +43,13 @@ export interface SessionParts {
   readonly isolation?: NodeIsolation | undefined
   readonly recents: RecentWorkspaces
   openHost(options: Omit<ClusterOptions, 'env' | 'entries'>): Promise<ClusterHost>
-  /** For clients of the open cluster. */
+  /** Creates channels for clients of the open cluster. */
   readonly createChannels: () => RpcChannels
-  /** In the background. Called once for a new cluster, when it is running. */
+  /** Creates the example table in the background. Called once for a new cluster, when it is running. */
   readonly createExampleTable: () => void
   /** Nodes start after this, because other work is more urgent. */
   readonly startsAfter?: Promise<void> | undefined
-  /** For new workspaces; absolute, in the system's notation. */
+  /** The folder for new workspaces, as an absolute path in the system's notation. */
   readonly workspacesDirectory: string
 }
 
@@ -67,9 +67,9 @@ export class Session {
   #open: OpenCluster | undefined
   /** Shown instead of the open cluster, which keeps running. */
   #inFront: OpenCluster | undefined
-  /** Unless the user closed the last cluster. */
+  /** The error that ended the last cluster. There is none if the user closed it. */
   #error: SerializedSandboxError | undefined
-  /** From before a cluster was opened; shown with the next one. */
+  /** Warnings from before a cluster was opened. They are shown with the next one. */
   #earlyWarnings: readonly SessionWarning[] = []
   #view: SessionView
 
@@ -96,7 +96,10 @@ export class Session {
     throw notRunningError(cluster)
   }
 
-  /** For what only the program that runs the nodes can do. @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE */
+  /**
+   * Returns the open cluster with its host, for actions that only the program that runs the nodes can take.
+   * @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE
+   */
   hosted(): HostedCluster {
     const { client } = this.running()
     const { host, remote } = this.#shown ?? {}

@@ -12,7 +12,7 @@ import type { KeyOfWrite } from './load-keys'
 import type { Session } from './session'
 import type { LoadRate, WriteLoadView } from './session-view'
 
-/** In flight, or one for each region if there are more regions. */
+/** The number of writes in flight. If there are more regions than that, each region gets one. */
 const WRITERS = 24
 /** The even load beside a hot key or range. It stays light at the maximum rate, too. */
 const BACKGROUND_WRITERS = 8

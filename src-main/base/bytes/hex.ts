@@ -8,7 +8,7 @@ export function bytesToHex(bytes: Uint8Array): string {
   return hex
 }
 
-/** As {@link bytesToHex}, with `…` in place of what follows the first `mostBytes` bytes. */
+/** Works like {@link bytesToHex}, but writes `…` for everything after the first `mostBytes` bytes. */
 export function shortHex(bytes: Uint8Array, mostBytes = 32): string {
   return bytes.length > mostBytes ? `${bytesToHex(bytes.subarray(0, mostBytes))}…` : bytesToHex(bytes)
 }

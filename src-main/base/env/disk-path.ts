@@ -47,7 +47,7 @@ export function isAtOrBelow(path: string, directory: string): boolean {
   return path === directory || path.startsWith(directory.endsWith('/') ? directory : `${directory}/`)
 }
 
-/** By UTF-8 bytes, the order of {@link Disk.list}. */
+/** Compares names by their UTF-8 bytes, which is the order of {@link Disk.list}. */
 export function compareNames(left: string, right: string): number {
   const length = Math.min(left.length, right.length)
   for (let position = 0; position < length; position++) {

@@ -1,7 +1,7 @@
 export interface OpenOptions {
   /** `open` needs an existing file, `create` a missing one. */
   readonly mode: 'open' | 'create' | 'open-or-create'
-  /** Only with the mode `open`. Default false. */
+  /** Opens the file only for reading; this needs the mode `open`. Default false. */
   readonly readOnly?: boolean
 }
 
@@ -12,13 +12,13 @@ export interface DirectoryEntry {
 
 export interface FileStatus {
   readonly kind: 'file' | 'directory'
-  /** In bytes; 0 for a directory. */
+  /** The size in bytes; 0 for a directory. */
   readonly size: number
 }
 
 export interface DiskCapacity {
   readonly totalBytes: number
-  /** Without what is reserved for the superuser. */
+  /** The free space, without the part that is reserved for the superuser. */
   readonly freeBytes: number
 }
 

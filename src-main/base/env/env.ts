@@ -28,7 +28,7 @@ export interface MemoryUsage {
   /** Counts only the heap of the calling thread. */
   readonly heapUsedBytes: number
   readonly externalBytes: number
-  /** Of the process. Undefined if it cannot be read. */
+  /** The resident memory of the process. Undefined if it cannot be read. */
   readonly residentBytes: number | undefined
   /** The most that the process has used so far. */
   readonly peakResidentBytes: number

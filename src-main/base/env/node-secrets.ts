@@ -13,7 +13,7 @@ export interface NodeSecret {
   withdraw(): Promise<void>
 }
 
-/** Only programs of the same account can read them. */
+/** Creates and finds the secrets of nodes. Only programs of the same account can read them. */
 export interface NodeSecrets {
   create(): NodeSecret
   /** @param address `host:port`, at which the node is called: another machine may announce the same one */

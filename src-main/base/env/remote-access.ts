@@ -25,7 +25,7 @@ export interface RemoteAccess {
 }
 
 export interface PageLimits {
-  /** Until the end of the answer. */
+  /** The time limit until the end of the answer. */
   readonly timeoutMs: number
   readonly maxBytes: number
 }

@@ -22,7 +22,10 @@ export const jsonText = (value: unknown): string =>
     typeof each === 'bigint' || (typeof each === 'number' && !Number.isFinite(each)) ? String(each) : each,
   )
 
-/** As `JSON.parse`, with an {@link ExactNumber} for each number. @throws SyntaxError */
+/**
+ * Works like `JSON.parse`, but returns an {@link ExactNumber} for each number.
+ * @throws SyntaxError
+ */
 export function parseExactJson(text: string): unknown {
   const plain: unknown = JSON.parse(text)
   const quoted = withQuotedNumbers(text)

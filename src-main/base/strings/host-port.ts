@@ -26,7 +26,7 @@ export function isHostPort(text: string): boolean {
   return name === undefined ? ipOf(ipv6 ?? '') !== undefined : isHostName(name)
 }
 
-/** Without a dot at the end. */
+/** The longest host name, not counting a dot at the end. */
 const MOST_NAME_CHARACTERS = 253
 /** RFC 1123, section 2.1. Names of containers often have underscores as well. */
 const namePattern = /^[a-z\d_](?:[a-z\d_-]{0,61}[a-z\d_])?(?:\.[a-z\d_](?:[a-z\d_-]{0,61}[a-z\d_])?)*$/i

@@ -9,7 +9,7 @@ const JOINED = ['Arab', 'Syrc', 'Nkoo', 'Mong', 'Deva', 'Beng', 'Guru', 'Gujr', 
   .map((script) => String.raw`\p{Script_Extensions=${script}}`)
   .join('')
 
-/** After these characters, U+FE0F changes nothing. */
+/** Matches one emoji. It takes U+FE0F only after characters whose look that selector changes. */
 const EMOJI = String.raw`(?:(?!\p{Emoji_Presentation})\p{Extended_Pictographic}\uFE0F|\p{Extended_Pictographic})\p{Emoji_Modifier}?`
 
 /** Invisible characters that change how the text looks. */
@@ -62,7 +62,7 @@ export function printableText(text: string): string {
   )
 }
 
-/** As {@link printableText}, but on one line. For names. */
+/** Works like {@link printableText}, but also escapes line breaks and tabs. Use it for names. */
 export const printableLine = (text: string): string =>
   printableText(text).replace(/[\n\r\t]/g, (character) => escaped(character))
 
@@ -97,7 +97,7 @@ export function textOfBytes(bytes: Uint8Array): string {
   return `\\x${bytesToHex(bytes)}`
 }
 
-/** At most `mostBytes` bytes, without splitting a UTF-8 character. */
+/** Returns at most `mostBytes` bytes, without splitting a UTF-8 character. */
 export function beginningOf(bytes: Uint8Array, mostBytes: number): Uint8Array {
   if (bytes.length <= mostBytes) return bytes
   let end = mostBytes

@@ -102,7 +102,7 @@ export class ClientChannels implements RpcChannels {
     return response
   }
 
-  /** Not cached: after a restart, another kind of node can have the address. */
+  /** Asks a node for its role. The answer is not cached: after a restart, another kind of node can have the address. */
   async #roleOf(address: string, { timeoutMs, signal }: CallOptions): Promise<ClusterRole | undefined> {
     const { nodeInfo } = await this.#call(address, NodeService.method.getNodeInfo, {}, { timeoutMs, signal })
     return nodeInfo?.role

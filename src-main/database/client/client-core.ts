@@ -22,7 +22,7 @@ import { storeKeyText } from '../model/keys/store-key'
 import { text } from '../../words/text'
 
 export const DEFAULT_TIMEOUT_MS = 10_000
-/** For all regions of a cluster: a large answer over a slow line. */
+/** The time limit for reading all regions of a cluster, which can be a large answer over a slow line. */
 const MAP_TIMEOUT_MS = 30_000
 
 export interface MapOptions extends OperationOptions, Pick<CallOptions, 'onLeftOut'> {
@@ -30,7 +30,7 @@ export interface MapOptions extends OperationOptions, Pick<CallOptions, 'onLeftO
   readonly onSlice?: CallOptions['onSlice']
 }
 
-/** For scans of ranges that may include the regions of vector indexes and document indexes. */
+/** Options for scans of ranges that may include the regions of vector indexes and document indexes. */
 export interface IndexRegionOptions {
   /** If set, the scan leaves out the regions of index nodes and document nodes, which have no pairs, and reports each here. */
   readonly onIndexRegion?: ((route: RegionRoute) => void) | undefined
@@ -51,7 +51,7 @@ export class ClientCore {
   readonly channels: RpcChannels
   readonly coordinators: CoordinatorChannel
   readonly caller: RegionCaller
-  /** For reads that must not burden a cluster of others. */
+  /** The caller for reads that must not burden a cluster of others. */
   readonly throttledCaller: RegionCaller
   /** Scans use version 1 as soon as a store has refused version 2. */
   readonly learned: { scanVersion: 1 | 2 }
@@ -147,7 +147,7 @@ export class ClientCore {
     )
   }
 
-  /** Like {@link ask}, for answers with all regions of the cluster or of a store. */
+  /** Works like {@link ask}, for answers with all regions of the cluster or of a store. */
   askForMap<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
     request: PlainFields<MessageShape<Input>>,
@@ -164,8 +164,7 @@ export class ClientCore {
   }
 
   /**
-   * Like {@link ask}, for idempotent changes.
-   *
+   * Works like {@link ask}, for idempotent changes.
    * @throws SandboxError CLIENT_OUTCOME_UNKNOWN if the change may have been made
    */
   change<Input extends DescMessage, Output extends DescMessage>(
@@ -176,7 +175,7 @@ export class ClientCore {
     return this.#change(method, request, deadline, true)
   }
 
-  /** Like {@link change}, without repeating a call that may have taken effect. */
+  /** Works like {@link change}, but does not repeat a call that may have taken effect. */
   changeOnce<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
     request: PlainFields<MessageShape<Input>>,

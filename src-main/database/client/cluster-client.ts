@@ -33,7 +33,7 @@ export interface ClusterClientOptions {
   readonly channels: RpcChannels
   readonly clock: Clock
   readonly random: Random
-  /** For nodes that announce addresses which cannot be reached from here. */
+  /** Translates the addresses that nodes announce, if they cannot be reached from here. */
   readonly addressMap?: Pick<AddressMap, 'resolve'> | undefined
   /** See {@link ClusterClient.isReadOnly}. Default false. */
   readonly readOnly?: boolean | undefined

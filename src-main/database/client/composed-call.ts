@@ -15,11 +15,11 @@ export interface ComposedCall {
   readonly effect: CallEffect
   /** The client completes `context`. */
   readonly request: Message & { readonly context?: Context }
-  /** At least one; all in the same region. */
+  /** The keys of the call. There is at least one, and all are in the same region. */
   readonly keys: readonly Uint8Array[]
 }
 
-/** By method name. */
+/** The effect of each method, by its name. */
 const effects: Readonly<Record<string, CallEffect>> = {
   KvGet: 'read',
   KvBatchGet: 'read',

@@ -64,7 +64,7 @@ import { NodeNames, ownNodeNames } from '../model/node-names'
 
 const MAX_FINISHED_JOBS = 1_000
 
-/** For answers that are collected from all nodes. */
+/** Adds a small budget to the options, for answers that are collected from all nodes. */
 const ofSmallAnswer = (options: NodeCallOptions): NodeCallOptions => ({
   ...options,
   budget: new Budget('node', { bytes: MEBIBYTE / 8, entries: 1_000 }),
@@ -99,14 +99,14 @@ export class InspectionClient {
     return (await this.#core.ask(method, { epoch: 0n }, this.#core.deadline(options))).storemap
   }
 
-  /** Without metrics. More than 200,000 regions need `onLeftOut`. */
+  /** Returns the map of all regions, without metrics. More than 200,000 regions need `onLeftOut`. */
   async regionMap(options: MapOptions = {}): Promise<RegionMap | undefined> {
     const method = CoordinatorService.method.getRegionMap
     const request = { epoch: 0n, tenantId: ALL_TENANTS }
     return (await this.#core.askForMap(method, request, options)).regionmap
   }
 
-  /** Like `regions.scan`, but with all that the coordinators say about each region. */
+  /** Works like `regions.scan`, but with all that the coordinators say about each region. */
   async scanRegions(range: KeyRange, options: OperationOptions = {}): Promise<ScanRegionInfo[]> {
     return askForRegionsIn(this.#core, range, options)
   }
@@ -116,7 +116,7 @@ export class InspectionClient {
     return Number((await this.#core.ask(method, { epoch: 0n }, this.#core.deadline(options))).regionCount)
   }
 
-  /** Such as `v4.0.0`; empty for a build without a version. */
+  /** Returns the coordinators' version, such as `v4.0.0`; empty for a build without a version. */
   async versionTag(options: OperationOptions = {}): Promise<string> {
     const request = { isJustVersionInfo: true }
     const { versionInfo } = await this.#core.ask(CoordinatorService.method.hello, request, this.#core.deadline(options))
@@ -140,7 +140,7 @@ export class InspectionClient {
     return clusterState ?? create(ClusterStateSchema)
   }
 
-  /** Of garbage collection, for the default tenant. */
+  /** Returns the safe point of garbage collection for the default tenant. */
   safePoint(options: OperationOptions = {}): Promise<GetGCSafePointResponse> {
     return this.#core.ask(CoordinatorService.method.getGCSafePoint, {}, this.#core.deadline(options))
   }
@@ -203,7 +203,7 @@ export class NodeInspection {
     return nodeIdentityOf(await this.#call(NodeService.method.getNodeInfo, {}, ofSmallAnswer(options)))
   }
 
-  /** Such as `v4.0.0`; empty for a build without a version. */
+  /** Returns the node's version, such as `v4.0.0`; empty for a build without a version. */
   async versionTag(role: 'coordinator' | StoreRole, options: OperationOptions = {}): Promise<string> {
     const request = { isJustVersionInfo: true }
     const small = ofSmallAnswer(options)

@@ -80,7 +80,7 @@ export class KvClient {
     return found?.value
   }
 
-  /** In any order, without missing ones. */
+  /** Returns the pairs of the keys that exist, in any order. */
   async batchGet(keys: readonly Uint8Array[], options: KvReadOptions = {}): Promise<KeyValue[]> {
     const found: KeyValue[] = []
     await forEachRegion(
@@ -292,7 +292,7 @@ export class KvClient {
     }
   }
 
-  /** By key. Continues when regions move or split. */
+  /** Yields the pairs of a range in key order. Continues when regions move or split. */
   scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
     checkClientRange(range)
     return scanRegions(this.#core, range, options)

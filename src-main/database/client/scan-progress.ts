@@ -8,7 +8,10 @@ import { text } from '../../words/text'
 import type { RegionRoute } from './regions/region-route'
 
 const MOST_IDLE_ANSWERS = 1_000
-/** In a row. A store examines many old versions for each answer, so a correct one stays far below this. */
+/**
+ * The most empty answers in a row that a scan accepts. A store examines many old versions for each answer, so a correct
+ * one stays far below this.
+ */
 const MOST_EMPTY_ANSWERS = 10_000
 /** Stores accept no key of this length. */
 const MOST_KEY_BYTES = 64 * 1024

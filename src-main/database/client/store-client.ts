@@ -8,7 +8,7 @@ const CHANGE_TIMEOUT_MS = 60_000
 
 export interface AddedStore {
   readonly storeId: number
-  /** Such as `store-4`. */
+  /** The name of the new store, such as `store-4`. */
   readonly name: string
   /** `host:port` */
   readonly serverAddress: string
@@ -34,8 +34,7 @@ export class StoreClient {
   }
 
   /**
-   * Also deletes the data of the store.
-   *
+   * Removes a store, and deletes its data.
    * @param options.force even if regions have replicas there
    * @throws SandboxError DINGODB_ERROR ESTORE_IN_USE, ESTORE_NOT_FOUND, ENOT_SUPPORT; CLIENT_OUTCOME_UNKNOWN
    */

@@ -83,15 +83,17 @@ export class TableClient {
     return this.#named(name, options.schema, this.#core.deadline(options))
   }
 
-  /** With a single call, because the schema DINGO has a fixed id. Undefined if it has no table with this name. */
+  /**
+   * Finds a table with a single call, which is possible because the schema DINGO has a fixed id. Undefined if it has no
+   * table with this name.
+   */
   async findInDefaultSchema(name: string, options: OperationOptions = {}): Promise<DefinedTable | undefined> {
     const schema = { id: ReservedSchemaIds.DINGO_SCHEMA, name: DEFAULT_SCHEMA }
     return this.#find(name, schema, this.#core.deadline(options))
   }
 
   /**
-   * After a cancelled wait or a timeout, the cluster continues to create the regions.
-   *
+   * Creates a table. After a cancelled wait or a timeout, the cluster continues to create the regions.
    * @throws SandboxError INVALID_ARGUMENT for an invalid description; DINGODB_ERROR: ETABLE_EXISTS, or the stores'
    * error if too many of them refuse a region
    */
@@ -129,8 +131,7 @@ export class TableClient {
   }
 
   /**
-   * Without `wait`, the cluster deletes the regions afterwards.
-   *
+   * Drops a table. Without `wait`, the cluster deletes the regions afterwards.
    * @param which a name; or a table, so that a newer one with the same name is kept
    * @throws SandboxError CLIENT_OUTCOME_UNKNOWN if too few stores have finished in time; the cluster continues
    */

@@ -87,8 +87,7 @@ function propertiesOf({ partitions, storeId }: TableDescription): Record<string,
 }
 
 /**
- * For `CreateTables`, because DingoDB cannot drop tables that `CreateTable` has created.
- *
+ * Builds a request for `CreateTables`, because DingoDB cannot drop tables that `CreateTable` has created.
  * @param ids one partition id for each partition of `partitionCountOf`
  */
 export function createTablesRequest(
@@ -172,7 +171,7 @@ export type PartitionLayout =
   | { readonly strategy: 'single' }
   /** Ascending keys at which the second and all later partitions start. */
   | { readonly strategy: 'range'; readonly boundaries: readonly Uint8Array[] }
-  /** Without a ring: MurmurHash3 (32 bits, seed 0) of the key, modulo the number of partitions. */
+  /** Without a ring, a key's partition is its MurmurHash3 (32 bits, seed 0) modulo the number of partitions. */
   | { readonly strategy: 'hash'; readonly ring: HashRing | undefined }
   /** Tables of other programs may not define it. */
   | { readonly strategy: 'unknown' }

@@ -11,7 +11,7 @@ export type ClusterNodeState = 'stopped' | 'starting' | 'running' | 'paused' | '
 export interface ClusterNodeInfo {
   readonly nodeId: NodeId
   readonly role: NodeRole
-  /** Such as `store-1`. */
+  /** The name of the node, such as `store-1`. */
   readonly name: string
   readonly state: ClusterNodeState
   readonly isolation: NodeIsolation
@@ -44,7 +44,7 @@ export interface LinkState extends DelayedLink {
 
 export interface SlowDisk {
   readonly nodeId: NodeId
-  /** Above 0; added to each sync. */
+  /** The time that is added to each sync. It is above 0. */
   readonly delayMs: number
 }
 
@@ -77,7 +77,7 @@ export interface ClusterAddresses {
   readonly stores: readonly string[]
 }
 
-/** In ms since the start began. */
+/** The times of a cluster's start, in ms since the start began. */
 export interface ClusterStartReport {
   /** All nodes have started or failed. */
   readonly nodesMs: number

@@ -6,9 +6,8 @@ import type { ClusterNode } from './cluster-node'
 import type { LinkRule } from './node/containers/node-link'
 import { isPlainLink } from './node/containers/node-link'
 
-/** In ms. Callers would give up before a longer delay ends. */
+/** Callers would give up before a longer delay ends. */
 export const MAX_LINK_DELAY_MS = 60_000
-/** In ms. */
 export const MAX_DISK_DELAY_MS = 10_000
 
 type LinkDirection = 'both' | 'one-way'
@@ -17,7 +16,7 @@ type LinkDirection = 'both' | 'one-way'
 export class ClusterFaults {
   readonly #node: (nodeId: NodeId) => ClusterNode
   readonly #onEvent: (event: ClusterEvent) => void
-  /** Only those with a fault, by direction. */
+  /** The links that have a fault, with one entry for each direction. */
   readonly #links = new Map<string, LinkState>()
   readonly #diskDelays = new Map<NodeId, number>()
 
@@ -31,7 +30,7 @@ export class ClusterFaults {
     return this.#links.size > 0 || this.#diskDelays.size > 0
   }
 
-  /** In the order of disconnection. */
+  /** The disconnected links, in the order in which they were disconnected. */
   get cutLinks(): readonly DisconnectedLink[] {
     return [...this.#links.values()].filter(({ isCut }) => isCut).map(({ from, to }) => ({ from, to }))
   }
@@ -46,13 +45,13 @@ export class ClusterFaults {
     return [...this.#diskDelays].map(([nodeId, delayMs]) => ({ nodeId, delayMs }))
   }
 
-  /** For the next start of a node. */
+  /** Returns the link rules for the next start of a node. */
   linkRulesOf(nodeId: NodeId): readonly LinkRule[] {
     const rules = [...this.#links.values()].flatMap(rulesOf)
     return rules.flatMap(({ at, rule }) => (at === nodeId && !isPlainLink(rule) ? [rule] : []))
   }
 
-  /** For the next start of a node. */
+  /** Returns the disk delay in ms for the next start of a node. */
   diskDelayOf(nodeId: NodeId): number {
     return this.#diskDelays.get(nodeId) ?? 0
   }
@@ -144,7 +143,7 @@ export class ClusterFaults {
   }
 }
 
-/** For both ends of a link. */
+/** Returns the rules for both ends of a link. */
 function rulesOf({ from, to, isCut: cut, delayMs }: LinkState): ReadonlyArray<{ at: NodeId; rule: LinkRule }> {
   return [
     { at: from, rule: { peer: to, direction: 'outgoing', cut, delayMs } },

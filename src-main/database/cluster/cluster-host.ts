@@ -197,7 +197,7 @@ export class ClusterHost implements TraceableNodes {
   }
 
   /**
-   * Until it is resumed, the node neither processes nor sends anything.
+   * Pauses a node. Until it is resumed, it neither processes nor sends anything.
    * @throws SandboxError NODE_NOT_FOUND, NODE_NOT_SUPPORTED, NODE_WRONG_STATE, NODE_FAILED
    */
   async pauseNode(nodeId: NodeId): Promise<void> {
@@ -252,7 +252,7 @@ export class ClusterHost implements TraceableNodes {
     await Promise.all([...this.#nodes.values()].map((node) => node.settled()))
   }
 
-  /** Also unlocks the workspace, and removes an ephemeral one. May be called twice. */
+  /** Stops the cluster, unlocks the workspace, and removes an ephemeral one. May be called twice. */
   close(): Promise<void> {
     return (this.#closing ??= this.#close())
   }
@@ -269,7 +269,7 @@ export class ClusterHost implements TraceableNodes {
     }
   }
 
-  /** For the configurations of the workspace. Existing nodes use them from their next start on. */
+  /** Creates the nodes for the configurations of the workspace. Existing nodes use them from their next start on. */
   #createNodes(): void {
     for (const config of nodeConfigs(this.#workspace, this.#options)) {
       const { nodeId } = config

@@ -62,7 +62,7 @@ export class ClusterNode {
   #config: NodeConfig
   #state: ClusterNodeState = 'stopped'
   #run: NodeRun | undefined
-  /** To make when the node is resumed. */
+  /** The changes to make when the node is resumed. */
   #missedChanges: NodeChange[] = []
   #lastError: SerializedSandboxError | undefined
 
@@ -151,7 +151,7 @@ export class ClusterNode {
     return this.#change((handle) => handle.slowDisk(delayMs))
   }
 
-  /** Also true for a paused node, or one with a failed part. */
+  /** Whether the node runs. That includes a paused node, and one with a failed part. */
   get isUp(): boolean {
     return this.#run?.wanted === 'running' && upStates.has(this.#state)
   }
@@ -344,7 +344,7 @@ export class ClusterNode {
   }
 }
 
-/** Not if it was asked to end. */
+/** Kills a node that has failed, unless it was already asked to end. */
 async function killFailed(run: NodeRun): Promise<void> {
   if (run.wanted !== 'running') return
   run.wanted = 'killed'

@@ -44,15 +44,18 @@ export interface ClusterOptions {
    * DingoDB's.
    */
   readonly basePort?: number | undefined
-  /** At which the nodes reach each other, so not 0.0.0.0. Default 127.0.0.1, even if the last start used another. */
+  /**
+   * The address at which the nodes reach each other, so it cannot be 0.0.0.0. Default 127.0.0.1, even if the last start
+   * used another.
+   */
   readonly host?: string | undefined
-  /** As in NodeConfig, for this start only. */
+  /** The permissions for other machines (see NodeConfig). They apply to this start only. */
   readonly remoteAccess?: readonly RemotePermission[] | undefined
   /** Applies to this start only, and is not saved with the cluster. */
   readonly recording?: RecordingOptions | undefined
-  /** For worker threads and child processes. */
+  /** The files that worker threads and child processes start with. */
   readonly entries?: NodeEntries | undefined
   readonly settings?: Partial<NodeSettings> | undefined
-  /** For a new cluster; an existing one keeps its setting. Default `off`. */
+  /** The mode of the schedulers in a new cluster; an existing one keeps its setting. Default `off`. */
   readonly schedulers?: NodeSettings['schedulers'] | undefined
 }

@@ -25,12 +25,12 @@ export interface ClusterRecord {
   /** The removed stores whose folders are still to be deleted. Later, a folder with such a name belongs to the user. */
   readonly undeletedStores: readonly number[]
   readonly engine: RawEngineSpec
-  /** Of the last start. Not reused: a folder from another machine must not open this one to others. */
+  /** The host of the last start. It is not reused: a folder from another machine must not open this one to others. */
   readonly host: string
   readonly settings: NodeSettings
   /** The ports of the nodes. The next start uses them again if they are free. */
   readonly ports: readonly NodePorts[]
-  /** If the folder of one is missing, its data is lost. */
+  /** The nodes that have been started before. If the folder of one is missing, its data is lost. */
   readonly startedNodes: readonly number[]
 }
 

@@ -21,7 +21,7 @@ import { awaitReadiness } from './cluster-readiness'
 import type { ClusterWorkspace } from './workspace/cluster-workspace'
 
 const REGISTERED_WITHIN_MS = 30_000
-/** While regions list a removed store. */
+/** The pause between attempts to forget a removed store, while regions still list it. */
 const FORGET_EVERY_MS = 10_000
 
 const { getRegionMap, getStoreMap, updateStore, deleteStore } = CoordinatorService.method

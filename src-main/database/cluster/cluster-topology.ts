@@ -19,9 +19,9 @@ export const TOPOLOGY_LIMITS: ClusterTopology = { coordinators: 5, stores: 9 }
 export interface TopologyNode {
   readonly nodeId: NodeId
   readonly role: NodeRole
-  /** Such as `store-1`; also the name of its folder. */
+  /** The name of the node and of its folder, such as `store-1`. */
   readonly name: string
-  /** From 0, among all nodes that its role ever had. */
+  /** The position among all nodes that this role ever had, from 0. */
   readonly index: number
 }
 

@@ -6,7 +6,7 @@ import type { ErrorCode } from '../../base/errors/error-codes'
 /** Reads untrusted data field by field. Errors name the invalid field. */
 export class PlainData {
   readonly #value: unknown
-  /** Such as `settings.raft.tickMs`. */
+  /** Where this value is in the whole data, such as `settings.raft.tickMs`. */
   readonly #path: string
   readonly #document: string
   readonly #code: ErrorCode

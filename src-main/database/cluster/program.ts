@@ -3,7 +3,7 @@ import { name, version } from '../../../package.json'
 export const program = {
   /** Shown to users. */
   title: 'DingoDB Store Sandbox',
-  /** For folders and command lines. */
+  /** The name for folders and command lines. */
   name,
   version,
 } as const
@@ -11,7 +11,7 @@ export const program = {
 /** `headless` serves a browser, `browser` runs in one of its tabs. */
 export type HostKind = 'electron' | 'headless' | 'browser'
 
-/** For bug reports; null if missing. */
+/** The versions of the runtime, for bug reports. A part that is missing is null. */
 export interface RuntimeVersions {
   readonly electron: string | null
   readonly chromium: string | null
@@ -21,9 +21,9 @@ export interface RuntimeVersions {
 
 export interface RuntimeDescription {
   readonly versions: RuntimeVersions
-  /** As in Node: `linux`, `darwin`, `win32`. */
+  /** Node's `process.platform`: `linux`, `darwin`, `win32`. */
   readonly operatingSystem: string
-  /** As in Node: `x64`, `arm64`. */
+  /** Node's `process.arch`: `x64`, `arm64`. */
   readonly architecture: string
 }
 

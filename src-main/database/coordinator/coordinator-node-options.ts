@@ -29,7 +29,7 @@ export type CoordinatorSettings = Readonly<typeof defaultCoordinatorSettings>
 
 /** One of the coordinators of a cluster. */
 export interface CoordinatorMember {
-  /** Also its member id in the coordinators' Raft group. */
+  /** The id of the coordinator, which is also its member id in the coordinators' Raft group. */
   readonly id: number
   readonly serverLocation: NodeLocation
   readonly raftLocation: NodeLocation
@@ -54,7 +54,7 @@ export interface CoordinatorNodeOptions {
   readonly rawEngine: RawEngine
   /** Gets one Raft group, region 0. */
   readonly raftManager: RaftNodeManager
-  /** To the stores, for pushed commands. */
+  /** The channels to the stores, for pushed commands. */
   readonly channels: RpcChannels
   readonly settings?: Partial<CoordinatorSettings>
   /** Default: records of transactions are only removed up to the safe point that clients set. */

@@ -58,13 +58,13 @@ export class CoordinatorNode {
   readonly #keyrings: Random
   #services: CoordinatorServiceContext | undefined
   #duties: LeaderDuties | undefined
-  /** For the next campaign, or the next attempt to reopen the Raft node. */
+  /** The timer for the next campaign, or the next attempt to reopen the Raft node. */
   #campaignTimer: Timer | undefined
   #reopenTimer: Timer | undefined
   #lifecycle: 'new' | 'started' | 'stopped' = 'new'
   #isRaftNodeOpen = false
   #stopping: Promise<void> | undefined
-  /** After data loss: see `RaftNodeOptions`. */
+  /** This is set after data loss; see `RaftNodeOptions`. */
   #lostBeforeTerm: number | undefined
   /** Whether it lost its data and waits for the others to elect a leader. */
   #mustRejoin = false
@@ -93,7 +93,7 @@ export class CoordinatorNode {
     return this.#leadership.node?.leader ?? 0
   }
 
-  /** As far as this coordinator has applied the log, by id. */
+  /** The stores by id, as far as this coordinator has applied the log. */
   get stores(): ReadonlyMap<number, Store> {
     const known = this.#services?.machine.state.list(stores) ?? []
     return new Map(known.map((store) => [store.id, store]))

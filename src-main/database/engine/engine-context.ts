@@ -14,7 +14,7 @@ export const readModes: readonly ReadMode[] = ['read-index', 'lease', 'leader', 
 
 /** Where a request spent its time in the engine. */
 export interface EngineTimes {
-  /** Of its last log entry. Undefined for reads, and for an engine without a log. */
+  /** The moments of the request's last log entry. Undefined for reads, and for an engine without a log. */
   write: WriteMoments | undefined
   /** How long it waited for the proof that the replica is up to date. */
   confirmMs: number

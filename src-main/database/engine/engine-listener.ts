@@ -13,7 +13,10 @@ export interface EngineListener {
   readonly writing?: (regionId: number) => void
   /** Commands were applied with these operations. Called in order, before their clients get an answer. */
   readonly written?: (regionId: number, operations: readonly RawWriteOperation[]) => void
-  /** Not repeated after a crash. @param trace undefined unless the change is traced */
+  /**
+   * Called after a change of regions was written. The call is not repeated after a crash.
+   * @param trace undefined unless the change is traced
+   */
   readonly regionsChanged?: (event: RegionEvent, trace?: Tracer) => void
   /** The replica accepts no requests until the region is added again. */
   readonly failed?: (regionId: number, error: Error) => void

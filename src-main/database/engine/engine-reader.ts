@@ -42,10 +42,10 @@ export interface MeasureOptions {
 
 export interface RangeMeasure {
   readonly keyCount: number
-  /** Of the counted keys and their values, without old versions. Infinity if large values were not read. */
+  /** The size of the counted keys and their values, without old versions. Infinity if large values were not read. */
   readonly currentBytes: number
   readonly minKey?: Uint8Array
-  /** Also undefined if counting stopped early and the last 64 keys are deleted. */
+  /** The last key. It is also undefined if counting stopped early and the last 64 keys are deleted. */
   readonly maxKey?: Uint8Array
   /** First uncounted key; undefined if all were counted. */
   readonly endKey?: Uint8Array
@@ -64,7 +64,7 @@ export interface SplitPosition {
 export interface EngineReader {
   /** @param ts default: the newest version */
   kvGet(key: Uint8Array, ts?: bigint): Promise<Uint8Array | undefined>
-  /** In the order of the keys. */
+  /** Returns the values in the order of the keys. */
   kvBatchGet(keys: readonly Uint8Array[], ts?: bigint): Promise<ReadonlyArray<Uint8Array | undefined>>
   /**
    * Reads vectors from one snapshot, which is taken at once and closes when `read` has settled.

@@ -15,7 +15,7 @@ import type { WriteDatum, WriteResult } from './write-data'
 
 /** Optional capabilities of an engine. Check these, not its name. */
 export interface EngineSupport {
-  /** If false, status and peers describe the only replica. */
+  /** Whether the engine replicates its regions. If not, status and peers describe the only replica. */
   readonly replicated: boolean
   /** Whether acknowledged writes survive a power loss. */
   readonly durable: boolean

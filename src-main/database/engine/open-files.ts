@@ -3,7 +3,10 @@ import { dingoError } from '../rpc/errors/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { text } from '../../words/text'
 
-/** For clients and raw engines, which do not recover if they cannot open a file. */
+/**
+ * The share of the limit of open files that is kept for clients and raw engines, which do not recover if they cannot
+ * open a file.
+ */
 const RESERVED_PART = 1 / 8
 
 /**

@@ -38,7 +38,7 @@ export interface MergeChange extends ChangeOfJob {
 /** A change of regions by a log entry. */
 export type RegionChange = SplitChange | FreezeChange | UnfreezeChange | MergeChange
 
-/** After a change of regions was written. */
+/** Reports a change of regions after it was written. */
 export type RegionEvent =
   | { readonly kind: 'changed'; readonly regionId: number }
   /** `isHere` is false if this store must not create the child's replica. */

@@ -69,7 +69,7 @@ export interface DeleteVersionRangesDatum {
 export interface VectorAddDatum {
   readonly kind: 'vector-add'
   readonly vectors: readonly EncodedVector[]
-  /** Only logged: as in DingoDB, it changes nothing. */
+  /** This flag is only logged: as in DingoDB, it changes nothing. */
   readonly isUpdate: boolean
   readonly expiresAtMs?: number | undefined
 }
@@ -77,7 +77,7 @@ export interface VectorAddDatum {
 /** Deletes vectors. The state of an id is whether it existed before the request. */
 export interface VectorDeleteDatum extends DecidedDatum {
   readonly kind: 'vector-delete'
-  /** From 0. */
+  /** The ids of the vectors to delete. None is negative. */
   readonly ids: readonly bigint[]
 }
 
@@ -108,7 +108,7 @@ export interface WriteMoments {
   readonly proposedMs: number
   /** Undefined if unknown. */
   readonly commit?: CommitMoment | undefined
-  /** When its batch began to be applied. */
+  /** When the write's batch began to be applied. */
   readonly applyBeganMs: number
   readonly storeWriteMs: number
   readonly appliedMs: number

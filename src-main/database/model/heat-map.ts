@@ -8,7 +8,10 @@ export type HeatMeasure = (typeof heatMeasures)[number]
 export const UNKNOWN_HEAT = -1
 export const MOST_HEAT_ROWS = 400
 export const MOST_HEAT_COLUMNS = 400
-/** In bytes. In a store's sample, a checksum of 4 bytes replaces the rest of a longer key, so that such keys still differ. */
+/**
+ * The longest key that a store's sample keeps whole, in bytes. In a store's sample, a checksum of 4 bytes replaces the
+ * rest of a longer key, so that such keys still differ.
+ */
 export const LONGEST_SAMPLED_KEY = 96
 
 /** Returns a sampled key in hex without its checksum. Only this part says where the key is among the others. */
@@ -24,7 +27,7 @@ export interface HeatKeys {
 export interface HeatWindow {
   /** A cluster that does not have it answers with its first measure. */
   readonly measure: HeatMeasure
-  /** At most an hour. */
+  /** The length of the window, which is at most an hour. */
   readonly spanMs: number
   /** Wall time. Default: the end of the newest column. */
   readonly untilMs?: number | undefined
@@ -40,7 +43,7 @@ export interface HeatWindow {
 export interface HeatRow extends HeatKeys {
   /** A whole number, relative to the other rows. */
   readonly height: number
-  /** Its first key without the table, such as `m`; empty at the start of a table. */
+  /** The row's first key without the table, such as `m`; empty at the start of a table. */
   readonly label: string
   /** Whether the row is one key, which gets much of the load. */
   readonly isHotKey: boolean
@@ -72,11 +75,14 @@ export interface HeatMark {
   /** The position in `rows`. A split or merge concerns the upper edge of its row. */
   readonly row: number
   readonly count: number
-  /** Of the newest change, like the fields below. */
+  /** The region of the newest change, which the fields below describe, too. */
   readonly regionId: number
   /** The store that got the replica or the leadership. */
   readonly toStoreId: number | undefined
-  /** For `decisionSentence`. Undefined if a user made the change, and on remote clusters, which do not report who did. */
+  /**
+   * The scheduler's decision, for `decisionSentence`. Undefined if a user made the change, and on remote clusters,
+   * which do not report who did.
+   */
   readonly decision: DecisionView | undefined
 }
 
@@ -85,7 +91,7 @@ export interface BusyRegion extends HeatKeys {
   readonly regionId: number
   readonly tableId: number | undefined
   readonly tableName: string
-  /** Its boundaries without the table; empty at the ends of the table. */
+  /** The region's boundaries without the table; empty at the ends of the table. */
   readonly startLabel: string
   readonly endLabel: string
   readonly leaderId: number | undefined
@@ -100,7 +106,7 @@ export interface BusyRegion extends HeatKeys {
 
 /** A key that is often in the sample. */
 export interface BusyKey {
-  /** In hex. */
+  /** The key in hex. */
   readonly key: string
   readonly label: string
   readonly tableName: string
@@ -122,9 +128,9 @@ export interface HeatTotals {
   readonly tablesWithHalf: readonly string[]
   /** The load of the quietest region. */
   readonly leastCount: number
-  /** At most 20, busiest first. */
+  /** The 20 busiest regions at most, busiest first. */
   readonly regions: readonly BusyRegion[]
-  /** At most 5, busiest first. Empty for remote clusters. */
+  /** The 5 busiest keys at most, busiest first. Empty for remote clusters. */
   readonly keys: readonly BusyKey[]
   /** The load of the regions that each running store leads now. */
   readonly stores: ReadonlyArray<{ readonly storeId: number; readonly count: number }>
@@ -144,16 +150,16 @@ export interface HeatMap {
   /** `remote` has no rows within regions. `none` is empty: saved and simulated clusters have no map. */
   readonly source: 'own' | 'remote' | 'none'
   readonly measure: HeatMeasure
-  /** Those that this cluster has. */
+  /** The measures that this cluster has. */
   readonly measures: readonly HeatMeasure[]
   /** The window, in wall time. The columns may cover only a part of it. */
   readonly fromMs: number
   readonly untilMs: number
   /** The time since the end of the newest column that was recorded; undefined before the first. */
   readonly ageMs: number | undefined
-  /** About how often a column is added. */
+  /** The approximate time between two columns. */
   readonly intervalMs: number
-  /** In key order. */
+  /** The rows, in key order. */
   readonly rows: readonly HeatRow[]
   /** The key at which the last row ends, without the table; empty at the end of a table. */
   readonly endLabel: string
@@ -161,13 +167,13 @@ export interface HeatMap {
   /** Oldest first. */
   readonly columns: readonly HeatColumn[]
   /**
-   * Per second, or {@link UNKNOWN_HEAT}, at `row * columns.length + column`. A row of several regions has the value of its busiest
-   * one, so that it stays visible among thousands; {@link HeatSpot} has the sum.
+   * The load per second, or {@link UNKNOWN_HEAT}, at `row * columns.length + column`. A row of several regions has the
+   * value of its busiest one, so that it stays visible among thousands; {@link HeatSpot} has the sum.
    */
   readonly cells: readonly number[]
   /** The largest cell. */
   readonly most: number
-  /** At most 200, oldest first. */
+  /** At most 200 marks, oldest first. */
   readonly marks: readonly HeatMark[]
   readonly totals: HeatTotals
   readonly judged: JudgedHeat
@@ -187,9 +193,9 @@ export interface HeatSpot {
     readonly measure: HeatMeasure
     readonly count: number
     readonly perSecond: number
-    /** Its part of the whole cluster's load at that time, from 0 to 1. */
+    /** The spot's share of the whole cluster's load at that time, from 0 to 1. */
     readonly share: number
-    /** Of the regions that have these keys now. Undefined without load. */
+    /** The busiest of the regions that have these keys now. Undefined without load. */
     readonly busiest: { readonly regionId: number; readonly count: number } | undefined
   }>
   /** Whether the figures come from the sample, because the keys were only a part of a region. */
@@ -200,7 +206,7 @@ export interface HeatSpot {
   readonly regionId: number | undefined
   readonly regionCount: number
   readonly tableName: string
-  /** Without the table; empty at its ends. */
+  /** The spot's boundaries without the table; empty at the ends of the table. */
   readonly startLabel: string
   readonly endLabel: string
 }

@@ -9,7 +9,7 @@ export interface IndexCounts {
 
 /** The vector index of a region, as its leader has it. Other replicas have none. */
 export interface RegionIndexState {
-  /** Otherwise searches and writes are refused. */
+  /** Whether the index is ready. If not, searches and writes are refused. */
   readonly isReady: boolean
   /** Undefined while the index is not ready, and until a store of DingoDB has measured it. */
   readonly counts: IndexCounts | undefined

@@ -4,9 +4,10 @@ import type { Text } from '../../words/text'
 import { text } from '../../words/text'
 
 /**
- * In the first three states, searches work. `rebuilding`: the index from before a split, or one with many deleted vectors, still
- * answers. `not-ready`: a DingoDB store is loading or building it. `closed`: the store has not opened the region since it started.
- * `absent`: of a follower. `incomplete`: the store calls it ready, but it lacks stored vectors.
+ * The state of a replica's vector index. In the first three states, searches work. `rebuilding`: the index from before
+ * a split, or one with many deleted vectors, still answers. `not-ready`: a DingoDB store is loading or building it.
+ * `closed`: the store has not opened the region since it started. `absent`: of a follower. `incomplete`: the store
+ * calls it ready, but it lacks stored vectors.
  */
 export type IndexCondition =
   | 'ready'
@@ -30,7 +31,7 @@ export interface IndexSummary {
   readonly stored?: number | undefined
   /** The first ids of stored vectors whose field `dimension` is missing or wrong. Only if they were looked for. */
   readonly invalidIds?: readonly string[] | undefined
-  /** Only in the state `building`. */
+  /** The progress of the build. Only the state `building` has it. */
   readonly build?: RegionIndexState['build']
   /** Why the last build failed. DingoDB stores do not report it. */
   readonly failure?: string | undefined
@@ -75,7 +76,7 @@ export function vectorCountText(count: number, format = inEnglish): Text {
   return { id, parameters: { ...parameters, count } }
 }
 
-/** Such as `ready, 139 vectors` or `not ready: searches fail`. */
+/** Describes an index, as in `ready, 139 vectors` or `not ready: searches fail`. */
 export function indexSummaryText({ state, count, stored, build }: IndexSummary, format = inEnglish): Text {
   if (state === 'incomplete') {
     if (stored === undefined) return text('indexState.state.incomplete')

@@ -8,9 +8,9 @@ import type { ReplicaStateName } from './replica'
 /** A change of regions that the coordinators carry out step by step (`Job` in DingoDB's coordinator.proto). */
 export interface Job {
   readonly id: number
-  /** Such as `SplitRegion`. */
+  /** The kind of the job, such as `SplitRegion`. */
   readonly name: string
-  /** Such as `RUNNING` or `DONE`. DingoDB uses other words, such as `success`. */
+  /** The state of the job, such as `RUNNING` or `DONE`. DingoDB uses other words, such as `success`. */
   readonly status: string
   /** A step begins when all operations of the previous one are done. DingoDB calls a step a `Task`. */
   readonly steps: ReadonlyArray<readonly JobOperation[]>
@@ -42,7 +42,7 @@ export type JobCheck = EntryCheck | ReplicaCheck
 interface RegionCondition {
   readonly regionId: number
   readonly range?: KeyRange | undefined
-  /** In any order. */
+  /** The expected peers, in any order. */
   readonly peers?: readonly Peer[] | undefined
 }
 

@@ -3,7 +3,7 @@ import { shortNodeName } from './node-number'
 
 interface NamedStore {
   readonly id: number
-  /** Its `StoreType`. */
+  /** The store's `StoreType`. */
   readonly type?: string | undefined
 }
 

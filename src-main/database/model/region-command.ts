@@ -42,7 +42,7 @@ export interface CommandError {
   readonly words: string
   /** For ERAFT_NOTLEADER, the store that leads the region; 0 if it is unknown. */
   readonly leaderStoreId: number
-  /** For ERAFT_NOTLEADER. The host is empty and the port is 0 if it is unknown. */
+  /** For ERAFT_NOTLEADER, the address of the leader. The host is empty and the port is 0 if it is unknown. */
   readonly leaderLocation: NodeLocation
 }
 
@@ -89,7 +89,7 @@ interface MergeAction extends PlannedAtEpoch {
   readonly targetId: number
   /** `FREEZE` makes the source refuse requests, and `ROLLBACK` undoes that. `COMMIT` gives the source's range to the target. */
   readonly phase: DingoName<'FREEZE' | 'COMMIT' | 'ROLLBACK'>
-  /** Only for `COMMIT`, and only after all replicas of the source are frozen. */
+  /** The source is given only for `COMMIT`, and only after all its replicas are frozen. */
   readonly source?: MergeSource | undefined
 }
 
@@ -106,7 +106,7 @@ interface ChangePeerAction extends PlannedAtEpoch {
   readonly region: Region
 }
 
-/** These need only the id of the region, or this program does not read their arguments. */
+/** Commands of these types need only the id of the region, or this program does not read their arguments. */
 type TypeWithoutArguments = DingoName<`CMD_${
   | 'NONE'
   | 'SNAPSHOT'

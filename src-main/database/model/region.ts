@@ -15,7 +15,7 @@ export interface Region {
   readonly id: number
   readonly name: string
   readonly epoch: Epoch
-  /** Its keys are in the form that clients use, not in the encoding of the engine. */
+  /** The region's keys, in the form that clients use, not in the encoding of the engine. */
   readonly range: KeyRange
   readonly peers: readonly Peer[]
   readonly storeEngine: DingoName<'STORE_ENG_RAFT_STORE' | 'STORE_ENG_MONO_STORE' | 'STORE_ENG_MEMORY'>
@@ -28,7 +28,10 @@ export interface Region {
   readonly partitionId: number
   /** For the region of an index: DingoDB's `IndexParameter`, encoded. */
   readonly indexParameter: Uint8Array | undefined
-  /** What `indexParameter` says, if the region has vectors. Only `indexParameter` is stored and sent: set both with `indexFieldsOf`. */
+  /**
+   * The decoded `indexParameter`, if the region has vectors. Only `indexParameter` is stored and sent: set both with
+   * `indexFieldsOf`.
+   */
   readonly vectorIndex?: VectorIndexDefinition | undefined
   /** The revision of DingoDB's metadata in which the region was defined; 0 if it is not recorded. */
   readonly revision: number

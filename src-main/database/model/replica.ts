@@ -18,8 +18,8 @@ export interface Replica extends Region {
   /** True until a replica that joins a running group has received keys and members from it. */
   readonly isJoining: boolean
   /**
-   * Only for a replica that was lost with its disk. It may have voted in the terms below this one, and has forgotten for whom.
-   * 0 if the group had never been used, so that this replica may found it.
+   * This is set only for a replica that was lost with its disk. It may have voted in the terms below this one, and has
+   * forgotten for whom. 0 if the group had never been used, so that this replica may found it.
    */
   readonly lostBeforeTerm: number | undefined
   /** Set while another region is about to take this one over. Then no command is applied. */

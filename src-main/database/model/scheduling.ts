@@ -1,4 +1,4 @@
-/** In the order in which they run. */
+/** The schedulers, in the order in which they run. */
 export const schedulerNames = ['repair', 'drain', 'split', 'merge', 'balance-leaders', 'balance-regions'] as const
 export type SchedulerName = (typeof schedulerNames)[number]
 
@@ -6,7 +6,10 @@ export type SchedulerName = (typeof schedulerNames)[number]
 export const schedulerModes = ['off', 'suggest', 'on'] as const
 export type SchedulerMode = (typeof schedulerModes)[number]
 
-/** Their settings, with DingoDB's names where there are any. `drain` is always on, because it only works for users who drain a store. */
+/**
+ * The settings that switch the schedulers, with DingoDB's names where there are any. `drain` is always on, because it
+ * only works for users who drain a store.
+ */
 export const schedulerSwitches: Readonly<Record<Exclude<SchedulerName, 'drain'>, string>> = {
   repair: 'enable_repair_replica',
   split: 'region_enable_auto_split',
@@ -24,7 +27,7 @@ export const KEEP_LEADERS_UNTIL = 'keep_leaders_until_ms'
 /** If the leader or replica counts of two stores differ by less, moving one does not make them more even. */
 export const LEAST_DIFFERENCE = 2
 
-/** When regions are split and merged, as settings. */
+/** Presets of the settings that decide when regions are split and merged. */
 export const limitPresets = {
   /** Small enough for a user who adds two megabytes to see a split. */
   sandbox: {

@@ -19,7 +19,7 @@ export interface Store {
   readonly resourceTag: string
   /** The secret with which the store proves who it is. Never show or log it. */
   readonly keyring: string
-  /** Its share of the leaders, relative to the other stores. */
+  /** The store's share of the leaders, relative to the other stores. */
   readonly leaderWeight: number
   /** How often the coordinators have changed this record. DingoDB calls it `epoch`. */
   readonly changeCount: number

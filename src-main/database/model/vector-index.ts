@@ -36,7 +36,7 @@ const SCALAR_TYPE_NAMES = [
 /** DingoDB's `ScalarFieldType`. */
 export type ScalarTypeName = DingoName<(typeof SCALAR_TYPE_NAMES)[number]>
 
-/** Also accepts a number, for types that a newer DingoDB may add. */
+/** Whether `name` names a scalar type. It also accepts a number, for types that a newer DingoDB may add. */
 export const isScalarTypeName = (name: unknown): name is ScalarTypeName =>
   typeof name === 'string' && (/^\d{1,9}$/.test(name) || SCALAR_TYPE_NAMES.some((each) => each === name))
 
@@ -54,7 +54,7 @@ export interface VectorIndexDefinition {
   readonly metric: VectorMetric
   /** Numbers per vector; for binary vectors, bits. */
   readonly dimension: number
-  /** Only for the type `hnsw`. */
+  /** The parameters of the graph. Only the type `hnsw` has them. */
   readonly hnsw?: HnswDefinition | undefined
   /** Empty if any scalar values are allowed. */
   readonly scalarSchema: readonly ScalarColumn[]

@@ -16,7 +16,7 @@ export const WATCH_LIMITS = {
   dimensionWithValues: 4,
   /** Vectors of a remote table that the program copies. */
   copied: 10_000,
-  /** Their numbers together, so fewer vectors are copied if they are very long. */
+  /** The limit for the numbers of all copied vectors together, so fewer vectors are copied if they are very long. */
   copiedNumbers: 16_000_000,
   /** Characters. */
   name: 80,
@@ -30,13 +30,16 @@ export interface RankedVector {
 
 /** A vector in the picture. */
 export interface DrawnVector extends RankedVector {
-  /** Its direction from the query in radians, from -π to π, in the plane in which the drawn vectors differ most. */
+  /**
+   * The vector's direction from the query in radians, from -π to π, in the plane in which the drawn vectors differ
+   * most.
+   */
   readonly angle: number
   /** The highest level of HNSW that has it; 0 in a flat index. */
   readonly level: number
   /** See {@link nameKeyOf}. */
   readonly name?: string | undefined
-  /** Only for few dimensions. With the metric `cosine`, they are scaled to the length 1. */
+  /** The vector's numbers, if it has few dimensions. With the metric `cosine`, they are scaled to the length 1. */
   readonly values?: readonly number[] | undefined
   /** Why the search can pass through it, but not return it. `filter`: it is the query's own row, or belongs to another region since a split. */
   readonly excluded?: 'deleted' | 'filter' | undefined
@@ -132,7 +135,7 @@ export interface LeaderRecord {
 /** A region that has answered a search of its table. */
 export interface SearchedRegion {
   readonly regionId: number
-  /** Its leader. */
+  /** The store that leads the region. */
   readonly storeId: number
   /** How many of its vectors are in the answer of the table. */
   readonly inAnswer: number
@@ -143,7 +146,10 @@ export type NamedResult = RankedVector & Pick<DrawnVector, 'name'>
 
 /** Whose index was watched. */
 export type WatchedSource =
-  /** That of a region's leader, while it answered. The answers of all `regions` were merged into `tableAnswer`. */
+  /**
+   * The search that a region's leader made while it answered. The answers of all `regions` were merged into
+   * `tableAnswer`.
+   */
   | {
       readonly kind: 'leader'
       readonly regionId: number

@@ -4,7 +4,7 @@ import { text } from '../../words/text'
 
 export const defaultColumnFamily = 'default'
 
-/** For the engines' own records. */
+/** The column family for the engines' own records. */
 export const systemColumnFamily = '__engine'
 
 const namePattern = /^[A-Za-z][A-Za-z0-9_.-]{0,62}$/

@@ -38,7 +38,7 @@ export interface IngestResult {
   readonly atomic: boolean
 }
 
-/** Its range has only part of the data. */
+/** An ingest that has not finished, so its range has only part of the data. */
 export interface IncompleteIngest {
   readonly id: string
   readonly range: KeyBounds

@@ -3,7 +3,7 @@ export interface ColumnFamilyProperties {
   readonly name: string
   /** May include deleted and overwritten entries. */
   readonly estimatedEntries?: number
-  /** In table files, or in memory for engines without files. */
+  /** The bytes in table files, or in memory for engines without files. */
   readonly storedBytes?: number
   /** The size of the data that is not in table files yet. */
   readonly memtableBytes?: number
@@ -66,7 +66,7 @@ export interface RocksBlockCache {
 
 export interface RocksCompaction {
   readonly pending?: boolean
-  /** To be rewritten until all levels have their target size. */
+  /** The estimated bytes that must be rewritten until all levels have their target size. */
   readonly estimatedPendingBytes?: number
   /** The compactions that are running, in all column families. */
   readonly running?: number
@@ -75,7 +75,7 @@ export interface RocksCompaction {
   /** Current limit of the write rate; 0 if unlimited. */
   readonly delayedWriteBytesPerSecond?: number
   readonly writesStopped?: boolean
-  /** Since opening, by RocksDB's name of the cause. */
+  /** The number of write stalls since opening, by RocksDB's name of the cause. */
   readonly stallCounts?: Readonly<Record<string, number>>
 }
 
@@ -125,5 +125,8 @@ export interface RocksInspection {
   readonly backgroundErrors?: number
 }
 
-/** In a file: its position among the files whose range covers the key, in the order in which a read checks them. */
+/**
+ * Where a key is: in the memtable, or in a file. The number is the file's position among those whose range covers the
+ * key, in the order in which a read checks them.
+ */
 export type KeyPosition = 'memtable' | number

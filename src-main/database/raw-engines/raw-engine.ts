@@ -16,9 +16,9 @@ export interface RawEngineSupport {
   /** Resolved writes survive the death of the process without a flush. */
   readonly survivesProcessDeath: boolean
   readonly syncWrites: boolean
-  /** Without it, families are key prefixes that share settings and statistics. */
+  /** Whether the library has column families. If not, families are key prefixes that share settings and statistics. */
   readonly nativeColumnFamilies: boolean
-  /** Without it, a delete range reads and deletes each key. */
+  /** Whether the library can delete a range. If not, a delete range reads and deletes each key. */
   readonly nativeDeleteRange: boolean
   readonly inspection: boolean
   /** A damaged file causes an error, and never wrong data. The workbench tests an engine that promises it. */
@@ -43,7 +43,7 @@ export interface ReadOptions extends CallCause {
 export interface IterateOptions extends ReadOptions {
   /** Default: all keys. The bounds are copied. */
   readonly range?: KeyBounds | undefined
-  /** From the last key to the first. Default false. */
+  /** Iterates from the last key to the first. Default false. */
   readonly reverse?: boolean | undefined
   /** Default: no limit. */
   readonly limit?: number | undefined
@@ -115,7 +115,7 @@ export interface RawReader {
 
 /** A consistent state. Keeps old data on disk, so close it soon. */
 export interface RawSnapshot extends RawReader {
-  /** Also closes its iterators. */
+  /** Closes the snapshot and its iterators. */
   close(): Promise<void>
 }
 
@@ -127,7 +127,7 @@ export interface RawSnapshot extends RawReader {
  * - After {@link close}, new calls fail with ENGINE_CLOSED, and running calls still complete.
  */
 export interface RawEngine extends RawReader {
-  /** For display only. Branch on {@link supports} instead. */
+  /** The engine's name, for display only. Branch on {@link supports} instead. */
   readonly name: string
   readonly supports: RawEngineSupport
   /** `default` first, then by name. */
@@ -154,7 +154,7 @@ export interface RawEngine extends RawReader {
    * @throws SandboxError ENGINE_CLOSED, ENGINE_IO
    */
   sync(): Promise<void>
-  /** As {@link sync}, and also frees the write-ahead log, which takes longer. */
+  /** Works like {@link sync}, and also frees the write-ahead log, which takes longer. */
   flush(): Promise<void>
   /** Rewrites a range to free the space of deleted data. Can take long. Default: all of `default`. */
   compact(options?: { readonly range?: KeyBounds | undefined } & ReadOptions): Promise<void>

@@ -86,7 +86,9 @@ export class AddressMap {
 /** Whether the address leads to different machines, depending on where it is used. */
 export const isLocal = (host: string): boolean => leadsToSelf(host) || isLinkLocal(host) || hasZone(host)
 
-/** Such as `fe80::1%eth0` (RFC 4007). The zone is a network interface of the node's machine. */
+/**
+ * Whether a host has a zone, as in `fe80::1%eth0` (RFC 4007). The zone is a network interface of the node's machine.
+ */
 const hasZone = (host: string): boolean => host.includes('%')
 
 /** Whether a rule can lead elsewhere from this announced address: `host:port`, also with the zone of an IPv6 address. */
@@ -122,7 +124,7 @@ function localAddress(address: string): SandboxError {
 }
 
 interface Place {
-  /** In lower case, an IPv6 address in brackets. */
+  /** The host in lower case. An IPv6 address is in brackets. */
   readonly host: string
   readonly first: number
   /** Number of ports; 0 if only the host is given. */

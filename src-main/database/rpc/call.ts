@@ -2,7 +2,7 @@ import type { DescMethodUnary, DescService, MessageInitShape, MessageShape } fro
 import type { SandboxError } from '../../base/errors/sandbox-error'
 
 export interface CallContext {
-  /** Such as `dingodb.pb.store.StoreService/KvGet`. */
+  /** The full name of the method, such as `dingodb.pb.store.StoreService/KvGet`. */
   readonly method: string
   /** `host:port` of the caller, or its name within the process. */
   readonly peer: string
@@ -22,7 +22,7 @@ export interface CallContext {
   failed?(error: SandboxError): void
 }
 
-/** For DingoDB's services, exceptions become the response's `error` field. */
+/** Answers one request. For DingoDB's services, exceptions become the response's `error` field. */
 export type UnaryHandler<Method extends DescMethodUnary> = (
   request: MessageShape<Method['input']>,
   call: CallContext,

@@ -22,12 +22,12 @@ export interface CoordinatorChannelOptions {
   readonly addresses: readonly string[]
   readonly clock: Clock
   readonly random: Random
-  /** For all attempts together. Default 10 s. */
+  /** The time limit for all attempts together. Default 10 s. */
   readonly timeoutMs?: number
 }
 
 export interface CoordinatorCallOptions extends Pick<CallOptions, 'budget' | 'onLeftOut'> {
-  /** For all attempts together. Default: that of the channel. */
+  /** The time limit for all attempts together. Default: that of the channel. */
   readonly timeoutMs?: number | undefined
   readonly signal?: AbortSignal | undefined
   /** See trace-id.ts. */
@@ -84,8 +84,8 @@ export class CoordinatorChannel {
   }
 
   /**
-   * If an attempt may have taken effect before the timeout, the error has `details.mayBeDone`.
-   *
+   * Calls the coordinators' leader. If an attempt may have taken effect before the timeout, the error has
+   * `details.mayBeDone`.
    * @throws SandboxError DINGODB_ERROR with hints; after the timeout the last error, or RPC_DEADLINE_EXCEEDED;
    * RPC_UNAVAILABLE if no coordinator was ever reached, if none leads, or if the leader cannot be reached (`details.leader`);
    * CANCELLED; RPC_FAILED
@@ -177,7 +177,10 @@ export class CoordinatorChannel {
     return response
   }
 
-  /** Only the leader answers this request. A follower names the leader, which the user may not have listed. */
+  /**
+   * Asks a coordinator for the leader, with a request that only the leader answers. A follower names the leader, which
+   * the user may not have listed.
+   */
   async #askForLeader(address: string, timeoutMs: number): Promise<string> {
     const { getCoordinatorMap } = CoordinatorService.method
     try {

@@ -1,6 +1,7 @@
 /**
- * When the values of a write expire: wall time in ms. DingoDB's requests only have `ttl`, which starts when the store checks the
- * request, so every delay before that moves the expiry. Our stores prefer this header; DingoDB ignores it.
+ * The header that says when the values of a write expire, as wall time in ms. DingoDB's requests only have `ttl`, which
+ * starts when the store checks the request, so every delay before that moves the expiry. Our stores prefer this header;
+ * DingoDB ignores it.
  */
 export const EXPIRY_HEADER = 'x-dingo-expires-at'
 

@@ -32,12 +32,12 @@ export class LeaderReports {
     this.#set(address, { kind: 'follows', leader })
   }
 
-  /** Its machine can be reached, but it does not run. */
+  /** Notes that a coordinator does not run, although its machine can be reached. */
   isDown(address: string): void {
     this.#set(address, { kind: 'down' })
   }
 
-  /** It cannot be reached from here, but it may run. */
+  /** Notes that a coordinator cannot be reached from here, although it may run. */
   isAway(address: string): void {
     this.#set(address, { kind: 'away' })
   }

@@ -9,7 +9,7 @@ import { wrapChannels } from './rpc-channel'
 /** The direction of a link, as seen by the node that owns it. */
 export type LinkDirection = 'outgoing' | 'incoming'
 
-/** Only links that are cut or delayed. */
+/** The state of a link to a peer. Only links that are cut or delayed have one. */
 export interface NodeLinkState extends LinkFaults {
   readonly peer: number
   readonly direction: LinkDirection

@@ -29,7 +29,10 @@ export interface Caller {
   readonly isOnSameMachine: boolean
 }
 
-/** Of this program: nodes call each other, and those who may call the coordinators may also ask what they decide. */
+/**
+ * The services of this program that need no secret: nodes call each other, and callers of the coordinators may also ask
+ * what they decide.
+ */
 const openServices: ReadonlySet<string> = new Set([
   'dingodb.sandbox.peer.PeerService',
   SplitKeyService.typeName,
@@ -42,8 +45,7 @@ export function needsSecret({ typeName }: DescService): boolean {
 }
 
 /**
- * For methods of services that need the node's secret.
- *
+ * Checks a call to a service that needs the node's secret.
  * @returns the error if the call must be refused
  */
 export function accessRefusalOf(

@@ -66,11 +66,14 @@ export const atPastTimestamp: ReadCondition = (request, { currentTimestamp = 0n 
   return `Its start_ts ${String(startTs)} could delay later transactions. Read with ReadCommitted and start_ts 1, or ask the coordinators for the current timestamp first.`
 }
 
-/** Without a type name, protobuf completes the fields of the copy, as it does not for messages. */
+/**
+ * Returns a copy of a request with changes. The copy has no type name, so protobuf completes its fields, which it does
+ * not do for messages.
+ */
 const changed = (request: ConditionalRequest, changes: ConditionalRequest): ConditionalRequest =>
   Object.assign({}, request, changes, { $typeName: undefined })
 
-/** Otherwise the node keeps a snapshot for 60 s. */
+/** Makes a request close its stream. Otherwise the node keeps a snapshot for 60 s. */
 const closingStream = (request: ConditionalRequest): ConditionalRequest =>
   changed(request, { streamMeta: changed(request.streamMeta ?? {}, { close: true }) })
 

@@ -168,7 +168,7 @@ const methodsOfSomeNodes: readonly string[] = [
   'dingodb.pb.debug.DebugService.TriggerRebuildVectorIndex',
 ]
 
-/** By full name of the service. */
+/** The reading methods, by the full name of their service. */
 export const methodsByService: ReadonlyMap<string, ReadingMethods> = new Map(Object.entries(services))
 
 /** @param method such as `dingodb.pb.store.StoreService/KvGet` */

@@ -13,7 +13,7 @@ export interface RpcServeOptions extends NodeAccess {
   readonly host?: string
   /** 0 selects a free port. */
   readonly port: number
-  /** For requests and responses. Default 64 MiB. */
+  /** The size limit for requests and responses. Default 64 MiB. */
   readonly maxMessageBytes?: number
   readonly env: Pick<Env, 'clock' | 'openFiles'>
   /** Reports a lack of resources. */
@@ -26,7 +26,7 @@ export interface RpcServeOptions extends NodeAccess {
 export interface RpcServer {
   /** Refuses new calls, and cancels those that are still in flight after `graceMs` (default 500). */
   close(options?: { readonly graceMs?: number }): Promise<void>
-  /** Like a killed node: breaks all connections within the call. Resolves when the port is free. */
+  /** Breaks all connections within the call, like a killed node. Resolves when the port is free. */
   closeNow(): Promise<void>
 }
 
@@ -41,8 +41,8 @@ export interface ConnectionTuning {
 }
 
 /**
- * For clusters of others, which can be far away. Servers of DingoDB may close connections with more pings, and firewalls
- * may take many attempts for an attack.
+ * The tuning for clusters of others, which can be far away. Servers of DingoDB may close connections with more pings,
+ * and firewalls may take many attempts for an attack.
  */
 export const distantNodes: ConnectionTuning = {
   keepAliveMs: 30_000,
@@ -54,7 +54,7 @@ export interface ChannelOptions extends ConnectionTuning {
   readonly env: { readonly clock: Clock; readonly secrets?: Pick<NodeSecrets, 'find'> | undefined }
   /** Default 30 s. */
   readonly timeoutMs?: number
-  /** In both directions. Default 64 MiB. */
+  /** The size limit of a message in both directions. Default 64 MiB. */
   readonly maxMessageBytes?: number
   /**
    * Default true. Otherwise a channel refuses all calls after the end of its first connection, because another node may

@@ -2,7 +2,7 @@ import { SandboxError } from '../../base/errors/sandbox-error'
 
 export const TRACE_ID_HEADER = 'x-dingo-trace-id'
 
-/** As in W3C trace contexts. Limited, because ids come from outside. */
+/** A trace id is hexadecimal, as in W3C trace contexts. Its length is limited, because ids come from outside. */
 const tracePattern = /^[0-9a-f]{1,64}$/
 
 /** @returns undefined for an invalid id: the call is then not traced */

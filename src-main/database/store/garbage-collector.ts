@@ -51,7 +51,6 @@ export class GarbageCollector {
     return this.#figures
   }
 
-  /** By region id. */
   get removals(): ReadonlyMap<number, RegionRemoval> {
     return this.#removals
   }

@@ -45,7 +45,7 @@ export interface StoreNodeOptions extends StoreIdentity {
   /** Called once. The node closes the engines. */
   readonly createEngines: (dependencies: EngineDependencies) => readonly Engine[]
   readonly coordinators: CoordinatorCalls
-  /** To restore lost replicas. Default: they are not restored. */
+  /** The channels to other stores, which are needed to restore lost replicas. Default: they are not restored. */
   readonly stores?: RpcChannels | undefined
   readonly settings?: StoreSettings | undefined
   /** Default: none. */

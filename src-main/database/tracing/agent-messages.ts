@@ -47,7 +47,7 @@ export interface PausedStage {
 
 /** A report of a node to the controller. */
 export type AgentReport =
-  /** At most 256 stages. `lost`: how many were dropped. */
+  /** Reports at most 256 stages. `lost` says how many were dropped. */
   | { readonly kind: 'stages'; readonly events: readonly StageEvent[]; readonly lost: number }
   | { readonly kind: 'held'; readonly held: PausedStage }
   | { readonly kind: 'released'; readonly pauseId: string }

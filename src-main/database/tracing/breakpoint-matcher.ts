@@ -30,7 +30,10 @@ export class BreakpointMatcher {
   /** Includes disabled breakpoints, so that they keep their counts. */
   #breakpoints: readonly CountedBreakpoint[] = []
   #enabled: readonly CountedBreakpoint[] = []
-  /** Those of other nodes, too: an operation that one of them may pause must be traced from the start. */
+  /**
+   * The enabled breakpoints, including those of other nodes: an operation that one of them may pause must be traced
+   * from the start.
+   */
   #enabledAnywhere: readonly Breakpoint[] = []
   #unreported = new Map<string, number>()
 

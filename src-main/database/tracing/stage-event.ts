@@ -42,7 +42,7 @@ export interface StageEvent {
   readonly peerId: number | undefined
   /** Matches `raft.send` to `raft.receive`, and a response to its request. */
   readonly messageId: string | undefined
-  /** If a paused message was not simply delivered. */
+  /** Says what happened to a paused message that was not simply delivered. */
   readonly fate: MessageFate | undefined
   /** Wall time with fractions. */
   readonly startedAtMs: number

@@ -5,7 +5,7 @@ import type { StageName } from './common/stages'
 
 /** Records stages of a traced request, or of the traced entries of a batch. */
 export interface Tracer<Subject = void> {
-  /** Of the request, if there is only one. */
+  /** The trace id of the request, if there is only one. */
   readonly traceId?: string | undefined
   enter(stage: StageName, describe: (subject: Subject) => StageDescription): OpenStage
 }
@@ -37,7 +37,7 @@ async function runStage<T>(
   }
 }
 
-/** Like {@link stage}, for a step that only forwards an answer; it starts when the answer arrives. */
+/** Works like {@link stage}, for a step that only forwards an answer; it starts when the answer arrives. */
 export async function stageOfAnswer<T>(
   trace: Tracer | undefined,
   name: StageName,
@@ -56,9 +56,8 @@ export async function stageOfAnswer<T>(
 }
 
 /**
- * Like {@link stage}, for a step that proposes a log entry. It ends when the entry is in the log, and the trace follows
- * the entry from there.
- *
+ * Works like {@link stage}, for a step that proposes a log entry. It ends when the entry is in the log, and the trace
+ * follows the entry from there.
  * @param propose calls `appended` when there is an entry
  */
 export async function stageOfEntry<T>(

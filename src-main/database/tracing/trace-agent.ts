@@ -16,7 +16,7 @@ import type { StageName } from './common/stages'
 
 export interface TraceAgentOptions {
   readonly nodeId: number
-  /** Such as `store-2`. */
+  /** The name of the node, such as `store-2`. */
   readonly nodeName: string
   readonly nameOf: (nodeId: number) => string
   /** Continues while the node's clock is paused. */
@@ -36,7 +36,7 @@ const noRule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, oper
 const messageStages: ReadonlySet<StageName> = new Set<StageName>(['raft.send', 'raft.receive', 'raft.ack'])
 const parts: ReadonlySet<StageName> = new Set<StageName>(partStages)
 
-/** By the node's clock. Overlapping pauses count once. */
+/** The time spent paused, by the node's clock. Overlapping pauses count once. */
 interface PausedTime {
   totalMs: number
   untilMs: number
@@ -52,7 +52,10 @@ interface Subject {
 export class TraceAgent implements TraceProbe {
   readonly #options: TraceAgentOptions
   readonly #breakpoints: BreakpointMatcher
-  /** With fractions of a ms, to order stages of nodes on one machine. */
+  /**
+   * The wall time at which the monotonic clock was 0. It gives times with fractions of a ms, to order stages of nodes
+   * on one machine.
+   */
   readonly #wallOriginMs: number
   readonly #tracedEntries = new TracedEntries()
   readonly #pauses = new PausedStages()

@@ -42,10 +42,10 @@ export interface OpenStage {
 export interface RequestTrace {
   readonly traceId: string
   readonly operation: OperationName
-  /** By the node's clock, so 0 in all-stop mode. */
+  /** How long the request has been paused. It goes by the node's clock, so it is 0 in all-stop mode. */
   readonly heldMs: number
   enter(stage: StageName, describe: () => StageDescription): OpenStage
-  /** Also traces the request's log entry. */
+  /** Extends the trace to the request's log entry. */
   follows(entry: { readonly regionId: number; readonly term: number; readonly index: number }): void
 }
 
@@ -74,7 +74,7 @@ export interface TraceProbe {
   /** Whether a breakpoint matches messages outside traced operations. */
   wantsMessage(messageType: string): boolean
   enterMessage(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage
-  /** For work that belongs to no request. Undefined unless a breakpoint names this stage. */
+  /** Enters a stage for work that belongs to no request. Undefined unless a breakpoint names this stage. */
   enterBackground(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage | undefined
 }
 

@@ -14,7 +14,7 @@ export interface TracedEntry extends TracedOperation {
   readonly index: number
 }
 
-/** After a change of leader some entries are never applied. */
+/** The number of traced entries needs a limit, because some are never applied after a change of leader. */
 const MAX_ENTRIES = 4096
 
 const none: readonly TracedEntry[] = []

@@ -30,18 +30,18 @@ export interface TraceSummary {
   readonly key: string
   readonly startedAtMs: number
   /**
-   * Until the client had its response, without pauses. For a table operation of another program: until the stores were
-   * done.
+   * The time until the client had its response, without pauses. For a table operation of another program: until the
+   * stores were done.
    */
   readonly durationMs: number | undefined
   readonly state: 'running' | 'held' | 'done' | 'failed' | 'unknown'
   readonly error: SerializedSandboxError | undefined
   readonly stageCount: number
-  /** Only of a request that was composed here, once it has succeeded. */
+  /** Where the time went. Only a request that was composed here has this, once it has succeeded. */
   readonly times?: RequestTimes | undefined
 }
 
-/** In which the clocks of the nodes were stopped, in wall time. `toMs` is undefined while they are. */
+/** A period in which the clocks of the nodes were stopped, in wall time. `toMs` is undefined while they are. */
 export interface FrozenTime {
   readonly fromMs: number
   readonly toMs: number | undefined

@@ -44,7 +44,7 @@ export function distanceOfSquares(sum: number): number {
   return Number.isNaN(sum) ? Infinity : Math.fround(sum)
 }
 
-/** As {@link distanceOfSquares}, for a dot product. */
+/** Works like {@link distanceOfSquares}, for a dot product. */
 export function distanceOfProducts(sum: number): number {
   return distanceOfSquares(1 - Math.fround(sum))
 }
@@ -119,7 +119,7 @@ function differentBits(a: Float32Array, i: number, b: Float32Array, j: number, l
   return count
 }
 
-/** They use only operations that IEEE 754 defines exactly, so every machine gets the same results. */
+/** These functions use only operations that IEEE 754 defines exactly, so every machine gets the same results. */
 export const distanceFunctions: Readonly<Record<VectorMetric, DistanceFunction>> = {
   l2: (a, i, b, j, length) => distanceOfSquares(sumOfSquares(a, i, b, j, length)),
   'inner-product': oneMinusProduct,

@@ -54,7 +54,7 @@ export class HnswGraph {
     return this.#get(slot, LEVEL)
   }
 
-  /** Without the link of the ring. */
+  /** Returns the neighbours of a slot on a level, without the link of the ring. */
   links(slot: number, level: number): number[] {
     const rows = level === 0 ? this.#base : this.#upper
     const row = this.#rowOf(slot, level)

@@ -10,7 +10,7 @@ import { StepReporter } from './step-reporter'
 import type { FoundVector, IndexContents, IndexSearch, VectorIndex, VectorIndexOptions } from './vector-index'
 import { hashVectorId, VectorSlots } from './vector-slots'
 
-/** As in a new graph of DingoDB. */
+/** The default is that of a new graph in DingoDB. */
 export const DEFAULT_EF = 10
 
 /** Follows links between near vectors, so it compares a query with few of them and may miss some. */

@@ -105,7 +105,10 @@ function assemble(term: Term): Uint8Array {
 
 const modules: { squares?: object; products?: object } = {}
 
-/** Its memory is empty. @throws if the processor has no SIMD, or the address space is limited, as with `ulimit -v` */
+/**
+ * Creates a kernel whose memory is empty.
+ * @throws if the processor has no SIMD, or the address space is limited, as with `ulimit -v`
+ */
 export function createSimdKernel(terms: 'squares' | 'products'): SimdKernel {
   modules[terms] ??= new WebAssembly.Module(assemble(terms === 'squares' ? square : product))
   return new WebAssembly.Instance(modules[terms]).exports

@@ -4,7 +4,7 @@ export class SlotHeap {
   readonly #keys: number[] = []
   readonly #slots: number[] = []
 
-  /** Only if the heap is not empty. */
+  /** The key at the top. The heap must not be empty. */
   get topKey(): number {
     return this.#keys[0] as number
   }

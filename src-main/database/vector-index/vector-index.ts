@@ -6,7 +6,7 @@ import type { SlotOptions, VectorSlots } from './vector-slots'
 
 /** How an index is built. A `VectorIndexDefinition` fits. */
 export interface VectorIndexOptions extends SlotOptions {
-  /** Without it, the index is flat. */
+  /** The parameters of the HNSW graph. Without them, the index is flat. */
   readonly hnsw?: Pick<HnswDefinition, 'nlinks' | 'efConstruction'> | undefined
   /** Decides, together with its id, which levels of HNSW a vector is on. Default: 0. */
   readonly seed?: number

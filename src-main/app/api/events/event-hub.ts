@@ -7,7 +7,7 @@ import { assert } from '../../../base/errors/assert'
 export interface EventHubOptions {
   /** Events kept for pages that reconnect. Default 8192. */
   readonly capacity?: number
-  /** In ms. Default 40. */
+  /** How long the hub collects events for one batch, in ms. Default 40. */
   readonly batchIntervalMs?: number
   /** Default 500. */
   readonly batchSize?: number

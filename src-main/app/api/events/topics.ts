@@ -26,9 +26,9 @@ export interface TopicData {
   readonly session: SessionView
   /** Sent when it has changed, and read only while this topic is followed. */
   readonly overview: ClusterOverview
-  /** Of a remote cluster: sent with each overview, and while its coordinators do not answer. */
+  /** The last hour of a remote cluster. It is sent with each overview, and while the coordinators do not answer. */
   readonly lastHour: LastHour
-  /** Of the regions of `inspection.watchRegion`, which are watched only while this topic is followed. */
+  /** News of the regions named in `inspection.watchRegion`, which are watched only while this topic is followed. */
   readonly live: ReplicaMoment
   /** Replaces an earlier event with the same id. */
   readonly history: HistoryEvent
@@ -47,7 +47,7 @@ export interface TopicData {
   readonly workbench: WorkbenchView
   /** Sent when the user chooses a Raft, or saves its code. */
   readonly raftBench: RaftBenchView
-  /** Of the nodes that pages follow with `callsNodeId`. */
+  /** The engine calls of the nodes that pages follow with `callsNodeId`. */
   readonly engineCalls: EngineCallNews
   readonly callRecording: RecordingView
   /** Sent ten times a second while a run is recorded. */

@@ -113,7 +113,7 @@ export const writeLoadRouter = router({
   start: procedure
     .input(z.strictObject({ tableId: id, rate: z.enum(loadRates), pattern: z.enum(loadPatterns).optional() }))
     .mutation(({ ctx, input }) => ctx.writeLoad.start(input.tableId, input.rate, input.pattern)),
-  /** Also removes the keys, in the background. */
+  /** Stops the load, and removes its keys in the background. */
   stop: procedure.mutation(({ ctx }) => ctx.writeLoad.stop()),
 })
 

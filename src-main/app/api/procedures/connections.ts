@@ -38,7 +38,7 @@ const settingsOf = (input: z.infer<typeof settings>): ConnectionSettings => ({
 export const connectionsRouter = router({
   /** The last saved or opened first. */
   list: procedure.query(({ ctx }) => ctx.connections.list()),
-  /** Without `connectionId`, a new one. Returns the saved connection. */
+  /** Saves a connection and returns it. Without `connectionId`, it adds a new one. */
   save: procedure
     .input(settings)
     .mutation(({ ctx, input }) => ctx.connections.save(settingsOf(input), input.connectionId)),
@@ -57,7 +57,10 @@ export const connectionsRouter = router({
   open: procedure
     .input(connection.extend({ accept: z.boolean().optional() }))
     .mutation(({ ctx, input }) => ctx.connections.open(input.connectionId, input.accept === true)),
-  /** Until `readOnly`, or until the cluster closes. `name` is the connection's, typed by the user. */
+  /**
+   * Allows changes to the remote cluster until `readOnly` is called or the cluster closes. `name` is the connection's,
+   * typed by the user.
+   */
   allowWriting: procedure.input(z.strictObject({ name: text })).mutation(({ ctx, input }) => {
     ctx.session.remote().allowWriting(input.name)
   }),

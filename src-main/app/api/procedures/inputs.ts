@@ -15,7 +15,7 @@ export const bytesUpTo = (most: number) =>
     `at most ${String(most)} bytes`,
   )
 
-/** In bytes; more than stores accept, so that they report their own limit. */
+/** The longest key that the API takes, in bytes. It is more than stores accept, so that they report their own limit. */
 const LONGEST_KEY = 64 * 1024
 
 export const keyBytes = bytesUpTo(LONGEST_KEY)
@@ -27,7 +27,7 @@ export const typedBytes = z.union([
   z.strictObject({ hex }),
 ]) satisfies z.ZodType<TypedBytes>
 
-/** In characters; the limit of a value in the protocol. */
+/** The longest text that the API takes, in characters. It is the limit of a value in the protocol. */
 const LONGEST_TEXT = 8 * 1024 * 1024
 
 export const scalar = z.union([

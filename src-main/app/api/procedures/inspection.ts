@@ -63,7 +63,7 @@ export const inspectionRouter = router({
   remoteOverview: procedure.query(async ({ ctx }) =>
     readRemoteOverview(await readRegionFacts(ctx.reader), ctx.reader.clock),
   ),
-  /** What failed and changed in a remote or saved cluster. The topic `lastHour` sends later ones. */
+  /** Returns what failed and changed in a remote or saved cluster. The topic `lastHour` sends later ones. */
   lastHour: procedure.query(({ ctx }) => ctx.lastHour.view()),
   /** The cluster at the worst moment of a failure of the last hour. */
   pastCluster: procedure
@@ -124,7 +124,7 @@ export const inspectionRouter = router({
     .query(({ ctx, input: { tableId, regionId, limit } }) =>
       readSelectedLocks(ctx.reader, { tableId, regionId, limit }),
     ),
-  /** What `endTransaction` would do, for the user's confirmation. */
+  /** Returns what `endTransaction` would do, for the user's confirmation. */
   planEnd: procedure
     .input(z.strictObject({ key: keyInput }))
     .query(async ({ ctx, input }) => planEnd(ctx.reader, await keyOfInput(input.key, ctx.reader))),

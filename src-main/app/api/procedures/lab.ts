@@ -28,9 +28,9 @@ export const labRouter = router({
   open: procedure.input(z.strictObject({ text: z.string() })).mutation(({ ctx, input }) => ctx.lab.open(input.text)),
   /** The run that the present one has replaced. */
   openPrevious: procedure.mutation(({ ctx }) => ctx.lab.openPrevious()),
-  /** For the time bar. Only of a branch that is `done`. */
+  /** Returns the recording of a branch for the time bar. The branch must be `done`. */
   recording: procedure.input(z.strictObject({ branch })).query(({ ctx, input }) => ctx.lab.recording(input.branch)),
-  /** To draw a region at any event of the branch. */
+  /** Returns the data that a page needs to draw a region at any event of the branch. */
   region: procedure
     .input(z.strictObject({ branch, regionId: id }))
     .query(({ ctx, input }) => ctx.lab.region(input.branch, input.regionId)),

@@ -22,7 +22,7 @@ export interface SystemInfo {
   readonly runtime: RuntimeDescription
   /** Why clusters end with the program. Undefined if they are kept. */
   readonly notKept?: SerializedSandboxError | undefined
-  /** Of the open cluster; absolute, in the system's notation. */
+  /** The folder of the open cluster, as an absolute path in the system's notation. */
   readonly workspaceDirectory: string | undefined
   /** Absolute, in the system's notation. */
   readonly logsDirectory: string
@@ -102,7 +102,7 @@ const following = z.strictObject({
   liveRegionId: id.exactOptional(),
   /** The node whose engine the page shows, for the topic `engineCalls`. */
   callsNodeId: id.exactOptional(),
-  /** From `events.cursor`; tRPC replaces it when it reconnects. */
+  /** The position after which the stream starts. It comes from `events.cursor`; tRPC replaces it when it reconnects. */
   lastEventId: z.string().max(64).nullish(),
 })
 

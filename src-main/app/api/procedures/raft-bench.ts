@@ -59,11 +59,14 @@ export const raftBenchRouter = router({
   }),
   /** The text of its source file. Undefined if it has none. */
   code: procedure.input(raft).query(({ ctx, input }) => ctx.raftBench.readCode(input.raftId)),
-  /** In the desktop window, opens its source file. The page names only the line. */
+  /** Opens the Raft's source file; only the desktop window can do that. The page names only the line. */
   openCode: procedure
     .input(raft.extend(codeLine.shape))
     .mutation(({ ctx, input }) => openCodeFile(ctx, ctx.raftBench.codeFileOf(input.raftId), input.line)),
-  /** Only in a browser tab, where the code runs without any rights. Default: the code of the program. */
+  /**
+   * Replaces the code of the example. This works only in a browser tab, where the code runs without any rights.
+   * Default: the code of the program.
+   */
   changeExample: procedure.input(exampleCode).mutation(({ ctx, input }) => ctx.raftBench.changeExample(input.code)),
   /** Returns the id of the job at once. Not in a browser tab, where the page runs the code in a frame. */
   startJob: procedure

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { procedure, router } from '../trpc'
 import { id, typedBytes } from './inputs'
 
-/** More than any region has. */
+/** This limit of the input is more replicas than any region has. */
 const MOST_REPLICAS = 100
 
 const change = z.discriminatedUnion('kind', [
@@ -37,7 +37,7 @@ export const regionsRouter = router({
   transfer: procedure
     .input(z.strictObject({ regionId: id, storeId: id, force: z.boolean() }))
     .mutation(({ ctx, input }) => ctx.regionChanges.transfer(input.regionId, input.storeId, input.force)),
-  /** What `cancel` would leave behind. */
+  /** Returns what `cancel` would leave behind. */
   planCancel: procedure
     .input(z.strictObject({ jobId: id }))
     .query(({ ctx, input }) => ctx.regionChanges.planCancel(input.jobId)),

@@ -49,14 +49,14 @@ export const tablesRouter = router({
     .mutation(({ ctx, input }) => ctx.tables.giveUp(input.jobId)),
 })
 
-/** In bytes; the limit of a request in the protocol. */
+/** The largest value that the API takes, in bytes. It is the limit of a request in the protocol. */
 const LARGEST_VALUE = 8 * 1024 * 1024
 const value = bytesUpTo(LARGEST_VALUE)
 /** Clusters can have larger ones than a request can write. */
 const presentValue = bytesUpTo(8 * LARGEST_VALUE)
 
 export const keyspaceRouter = router({
-  /** At most 500 regions, of all or of one table. */
+  /** Returns at most 500 regions, of all tables or of one. */
   line: procedure
     .input(z.strictObject({ tableId: id.optional(), regionId: id.optional(), from: keyBytes.optional() }))
     .query(({ ctx, input }) => ctx.keyspace.line(input)),

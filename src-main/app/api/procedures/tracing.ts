@@ -9,11 +9,11 @@ import { traceForPage, wholeStageForPage } from '../stage-shape'
 import { procedure, router } from '../trpc'
 import { id, keyBytes, traceId } from './inputs'
 
-/** Enough for the protocol's largest value in base64. */
+/** The limit of a request's length is enough for the protocol's largest value in base64. */
 const LONGEST_REQUEST = 12 * 1024 * 1024
 const LONGEST_DELAY_MS = 600_000
 
-/** Such as `20001.17`. */
+/** Accepts the id of a stage, such as `20001.17`. */
 const stageId = z.string().regex(/^\d{1,12}\.\d{1,15}$/)
 const breakpointId = z.string().max(64)
 const pause = z.strictObject({ pauseId: stageId })

@@ -68,7 +68,7 @@ export const vectorsRouter = router({
   put: procedure
     .input(put)
     .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.vectors.put(tableId, row, replaces)),
-  /** As `put`, but traced and paused at each stage. Returns the trace id at once. */
+  /** Puts a vector like `put`, but traces the request and pauses it at each stage. Returns the trace id at once. */
   watchPut: procedure.input(put).mutation(async ({ ctx, input: { tableId, replaces, ...wanted } }) => {
     const stepping = ctx.stepping.running()
     const { table, row } = await ctx.vectors.checkPut(tableId, wanted, replaces)

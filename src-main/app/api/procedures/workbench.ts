@@ -40,7 +40,10 @@ export const workbenchRouter = router({
     .input(codeLine)
     .mutation(({ ctx, input }) => openCodeFile(ctx, ctx.workbench.codeFile, input.line)),
   exampleCode: procedure.query(({ ctx }) => ctx.workbench.readExample()),
-  /** Only in a browser tab, where the code runs without any rights. Default: the code of the program. */
+  /**
+   * Replaces the code of the example. This works only in a browser tab, where the code runs without any rights.
+   * Default: the code of the program.
+   */
   changeExample: procedure.input(exampleCode).mutation(({ ctx, input }) => ctx.workbench.changeExample(input.code)),
   testAgain: procedure.mutation(({ ctx }) => {
     ctx.workbench.testAgain()
@@ -56,7 +59,10 @@ export const workbenchRouter = router({
   stopFile: procedure.mutation(({ ctx }) => {
     ctx.workbench.stopFile()
   }),
-  /** Of the calls of a node's engine; undefined before the first one. The topic `callRecording` reports changes. */
+  /**
+   * Returns the recording of a node's engine calls, or undefined before the first recording. The topic `callRecording`
+   * reports changes.
+   */
   recording: procedure.query(({ ctx }) => ctx.callRecorder.view),
   /** Replaces the last recording. */
   recordCalls: procedure.input(z.strictObject({ nodeId: id })).mutation(({ ctx, input }) => {

@@ -4,7 +4,7 @@ import { text } from '../../../words/text'
 /** The address at which this program is published as a website, with a slash at its end. Undefined until it is. */
 export const WEBSITE_URL: string | undefined = undefined
 
-/** Of the website, in the browser's storage (OPFS). Other pages of the same site can have files there, too. */
+/** The website's own files in the browser's storage (OPFS). Other pages of the same site can have files there, too. */
 export const KEPT_FILES = ['disk-a.journal', 'disk-b.journal'] as const
 
 /** The file beside `index.html` that keeps the others for use offline. */
@@ -16,6 +16,8 @@ export const PREVIEW_PICTURE = 'preview.png'
 /** The file beside `index.html` in which code runs that users type. It is the only frame of the page, on all hosts. */
 export const CODE_FRAME = 'engine-frame.html'
 
-/** For a part of the page that the browser cannot load. A newer version may have replaced its file. */
+/**
+ * Returns the error for a part of the page that the browser cannot load. A newer version may have replaced its file.
+ */
 export const missingFile = () =>
   new SandboxError('DISK_NOT_FOUND', text('diskErrors.missingFile'), { advice: text('diskErrors.reloadPage') })

@@ -11,7 +11,9 @@ const replacements: Readonly<Record<string, string>> = {
   'node:util': here('util.ts'),
 }
 
-/** For the build of the worker: fails if its code needs anything else of Node. */
+/**
+ * Replaces Node's modules in the build of the worker. The build fails if the code imports one without a replacement.
+ */
 export const replaceNodeModules = (): Plugin => ({
   name: 'replace-node-modules',
   enforce: 'pre',

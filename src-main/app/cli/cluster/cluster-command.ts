@@ -28,7 +28,7 @@ import { DEFAULT_COORDINATORS } from '../connection'
 import { rawEngineFrom, refuseUnusedSettings } from './engine-option'
 import { refused } from '../options'
 
-/** In the working directory. */
+/** The default folder of the cluster, relative to the working directory. */
 const DEFAULT_DIRECTORY = 'dingo-sandbox-data'
 const folderErrors: ReadonlySet<string> = new Set<ErrorCode>([
   'WORKSPACE_NOT_USABLE',
@@ -256,7 +256,7 @@ export function problemPrinter(
   note: (line: string) => void,
   json: boolean,
 ): (event: ClusterEvent) => void {
-  /** By node: a failed start is reported both as a state and as a warning. */
+  /** The last message of each node. A failed start is reported both as a state and as a warning. */
   const lastMessages = new Map<number | undefined, string>()
   const print = (nodeId: number | undefined, error: SerializedSandboxError, about: string | undefined) => {
     if (lastMessages.get(nodeId) === error.message) return

@@ -87,7 +87,7 @@ function missingLines({ storeIds, regionIds, sqlTables }: MissingParts): readonl
 
 export const snapshotCommands = { save: saveCommand, open: openCommand, diff: diffCommand }
 
-/** Such as `Region 80001 (people): leader is S2, was S1.` */
+/** Describes a difference in a sentence, such as `Region 80001 (people): leader is S2, was S1.` */
 export function differenceSentence(
   { thing, id, name, field, before, after }: ClusterDifference,
   nodes: NodeNames,

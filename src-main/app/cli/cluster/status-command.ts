@@ -98,7 +98,7 @@ function faultsAt({ conditions }: ClusterOverview, address: string) {
 type StatusRead = Awaited<ReturnType<typeof readStatus>>
 type ClusterStatus = StatusRead['status']
 
-/** By the id of the store. */
+/** A count for each store id. */
 type Counts = Readonly<Record<string, number>>
 
 function storeStatus(store: Store, replicas: Counts, leaders: Counts) {

@@ -42,7 +42,7 @@ Regions with a majority of their replicas on other stores keep working.`,
 
 export const storeCommands = { add: addCommand, remove: removeCommand }
 
-/** For a rejected call: says how to list the stores if there is no such store. */
+/** Returns a `catch` handler that adds how to list the stores if the error says that there is no such store. */
 export const explainStore =
   (storeId: number) =>
   (thrown: unknown): never => {

@@ -7,9 +7,12 @@ export const WIDEST_NAME = 24
 
 /** An option as the help shows it. */
 export interface OptionHelp {
-  /** Without the dashes. */
+  /** The name of the option, without the dashes. */
   readonly name: string
-  /** Such as `FILE`. Without it, the option is a flag, which takes no value. */
+  /**
+   * The word for the option's value in the help, such as `FILE`. Without it, the option is a flag, which takes no
+   * value.
+   */
   readonly placeholder?: string
   readonly help: string
 }

@@ -1,6 +1,9 @@
 import type { OptionHelp } from './help-layout'
 
-/** Of the program with its screens. Not beside the code that reads the options, because the help of commands shows them, too. */
+/**
+ * The options for starting the program with its screens. They are not beside the code that reads them, because the help
+ * of commands shows them, too.
+ */
 export const startOptionsUsage: readonly OptionHelp[] = [
   {
     name: 'workspace',

@@ -36,10 +36,10 @@ export async function answerShell(args: readonly string[], world: CommandWorld):
   return exitStatus.ok
 }
 
-/** It can follow `sudo` or variables. */
+/** Whether a word names this program, which can follow `sudo` or variables. */
 const isProgram = (word: string): boolean => /(?:^|\/)dingo-sandbox$/.test(word)
 
-/** Also completes what opens the screens: options and files in the place of a command. */
+/** Completes a command line. In the place of a command, it also offers the options and files that open the screens. */
 function completeOutside(
   words: readonly string[],
   names: NameLookup,
@@ -91,7 +91,7 @@ function bashList(candidates: readonly Candidate[], typed: TypedLine, replaced: 
   })
 }
 
-/** For `_describe`, which quotes the word when it inserts it. */
+/** Formats a candidate for zsh's `_describe`, which quotes the word when it inserts it. */
 function zshLine({ word, description }: Candidate): string {
   const name = word.replace(/[\\:]/g, '\\$&')
   return description === '' ? name : `${name}:${description.replaceAll('\\', '\\\\')}`

@@ -59,7 +59,7 @@ async function tableNames(reader: TableReader, { typed, options }: NameQuestion)
   ]
 }
 
-/** If the line names a region, only the nodes whose role can host it. */
+/** Suggests stores. If the line names a region, only the nodes whose role can host it. */
 async function storeNames(
   reader: TableReader,
   { typed, region = '' }: NameQuestion,
@@ -82,7 +82,7 @@ async function storeNames(
   })
 }
 
-/** For a table with columns, the values of the first key column. */
+/** Suggests keys. For a table with columns, it suggests the values of the first key column. */
 async function keyNames(
   reader: TableReader,
   { typed, options }: NameQuestion,

@@ -31,7 +31,10 @@ export interface NameQuestion {
   readonly region?: string | undefined
 }
 
-/** Such as `clusterNames`. Its answer may have names that do not fit, or are hostile. Its errors are ignored. */
+/**
+ * Looks up names to suggest, as `clusterNames` does. Its answer may have names that do not fit, or are hostile. Its
+ * errors are ignored.
+ */
 export type NameLookup = (question: NameQuestion) => Promise<readonly Candidate[]>
 
 /** The arguments that a command accepts. */
@@ -75,7 +78,7 @@ function nextCommandWords(before: readonly string[]): readonly Candidate[] {
   })
 }
 
-/** As {@link completeWords}, for what follows the name of a command. */
+/** Completes the words that follow the name of a command; see {@link completeWords}. */
 export async function completeArguments(
   listed: Arguments,
   args: readonly string[],
@@ -176,7 +179,7 @@ const valuesByPlaceholder: Readonly<Record<string, Value>> = {
 /** Options with these names take such a name. */
 const namedKinds = ['table', 'schema', 'region', 'connection'] as const
 
-/** Of `FILE`, `on|off`, or `rocksdb|level|MODULE`. */
+/** Returns the values that fit a placeholder such as `FILE`, `on|off`, or `rocksdb|level|MODULE`. */
 function valueOf(placeholder: string): Value {
   const parts = placeholder.split('|')
   const choices = parts.filter((part) => parts.length > 1 && !Object.hasOwn(valuesByPlaceholder, part))
@@ -195,7 +198,7 @@ function valueOfWord({ path: [group, verb] }: Arguments, placeholder: string): V
   return valueOf(placeholder)
 }
 
-/** Of the first form, if the command has several. */
+/** Returns the placeholders of a command's arguments. If the command has several forms, the first one counts. */
 const placeholdersOf = ({ words }: Arguments): readonly string[] => words.split(' | ')[0]?.match(/[^ [\]]+/g) ?? []
 
 /** Leaves out words with control characters: escaped, they would be other names. */

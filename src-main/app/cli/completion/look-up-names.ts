@@ -5,7 +5,7 @@ import type { ParsedOptions } from '../options'
 import { clusterNames } from './cluster-names'
 import type { Candidate, NameQuestion } from './complete-words'
 
-/** Enough for a cluster on another continent. The user cannot type meanwhile. */
+/** The wait for names is long enough for a cluster on another continent. The user cannot type meanwhile. */
 const MOST_WAIT_MS = 1_000
 
 /**

@@ -44,7 +44,10 @@ function findingsText(findings: readonly DoctorFinding[], extent: string, option
   return [...findings.map(doctorFindingText), ...howToReach(findings, options), summary].join('\n\n')
 }
 
-/** Without these options, a suggested command would go to a cluster on this machine. */
+/**
+ * Returns a note on the options that reach this cluster. Without them, a suggested command would go to a cluster on
+ * this machine.
+ */
 export function howToReach(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
   if (!findings.some(({ advice }) => /"(?:region|lock|jobs) /.test(advice))) return []
   const given = ['coordinators', 'ssh', 'address'].flatMap((name) =>

@@ -20,7 +20,11 @@ export async function glanceAtCluster({ signal }: CommandWorld, reader: ClusterR
   return judge(reader, await new OverviewReader(reader).readNow(signal), undefined, signal)
 }
 
-/** Also compares the replicas and reads the locks. Takes ten seconds longer if it must look twice. @throws the errors of the client */
+/**
+ * Examines the whole cluster; this includes comparing the replicas and reading the locks. Takes ten seconds longer if
+ * it must look twice.
+ * @throws the errors of the client
+ */
 export async function examineCluster(world: CommandWorld, reader: ClusterReader) {
   const { signal } = world
   const overviews = new OverviewReader(reader)
@@ -42,7 +46,10 @@ export async function examineCluster(world: CommandWorld, reader: ClusterReader)
   return judge(reader, await overviews.readNow(signal), comparisonViewOf(compared, locks), signal)
 }
 
-/** As {@link glanceAtCluster}, and compares the replicas of one region. @throws the errors of the client */
+/**
+ * Works like {@link glanceAtCluster}, and also compares the replicas of one region.
+ * @throws the errors of the client
+ */
 export async function examineRegion(world: CommandWorld, reader: ClusterReader, regionId: number) {
   const { signal } = world
   const comparison = comparisonViewOf(await compareRegions(world, reader, regionId), { oldLocks: [] })
@@ -67,9 +74,9 @@ async function judge(
   })
   return {
     ...examined,
-    /** With the ids of nodes, for `--json`. */
+    /** These findings name nodes by their ids, for `--json`. */
     findings: problems.map((problem) => findingOf(problem, examined)),
-    /** With the names that users know. */
+    /** These findings name nodes as users know them. */
     namedFindings: problems.map((problem) => findingOf(problem, { ...examined, nodes: reader.nodeNames })),
   }
 }

@@ -33,7 +33,7 @@ const places = { jobs: '"jobs --finished"', route: '--address or --ssh' }
 /** The nodes, regions and keys that a finding names. */
 export interface FindingFacts
   extends Pick<DoctorFinding, 'details'>, Partial<Pick<DoctorFinding, 'regionIds' | 'storeIds'>> {
-  /** In hex. */
+  /** The locked key that the advice names, in hex. */
   readonly lockedKey?: string
   /** The nodes, for the first sentence. */
   readonly named?: string | undefined
@@ -105,7 +105,7 @@ export function doctorFindingText({ severity, message, details, advice }: Doctor
   return [first, ...shown, ...more, `  What to do: ${advice}`].join('\n')
 }
 
-/** Such as `region 1055 (SHOP.ORDERS) on store 20001: 1-0, coordinators: 1-1`. */
+/** Describes a difference in one line, such as `region 1055 (SHOP.ORDERS) on store 20001: 1-0, coordinators: 1-1`. */
 export function detailOf(difference: RegionDifference): string {
   const { kind, regionId, tableName, storeId, coordinators, store } = difference
   const region = regionId === undefined ? '' : `region ${String(regionId)}`
@@ -121,7 +121,7 @@ export function detailOf(difference: RegionDifference): string {
   return `${place}: ${store || 'none'}, coordinators: ${coordinators || 'none'}`
 }
 
-/** What to do about a region without a leader. */
+/** Says what to do about a region without a leader. */
 export function adviceForLeaderless(regionId: number, voters: readonly Voter[]): string {
   const words = problemWords.en.leaderless
   const { advice, stores, storeText, parameters } = leaderlessAdvice(regionId, voters)

@@ -23,7 +23,7 @@ export interface Examined {
   readonly known: FactsOfMaps
   readonly nodes: NodeNames
   readonly versions: readonly NodeVersion[]
-  /** With all differences. Undefined after a quick look. */
+  /** The comparison of the replicas, with all differences. Undefined after a quick look. */
   readonly comparison: ComparisonView | undefined
 }
 

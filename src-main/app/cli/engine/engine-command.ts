@@ -19,7 +19,7 @@ export const timeOption: Option = {
   placeholder: 'SECONDS',
   help: 'the most for each run, without waits for a processor (default: 10, for "volume" 15, for "conformance" no limit)',
 }
-/** In ms. */
+/** Returns the value of `--time` in ms. */
 export function timeLimit(options: ParsedOptions): number | undefined {
   const seconds = options.wholeNumber('time', 1, 1_000_000)
   return seconds && 1000 * seconds
@@ -33,9 +33,11 @@ export const engineCommand = (command: Command): Command => ownCodeCommand('engi
 /** An engine as the user named it. */
 export interface NamedEngine {
   readonly spec: RawEngineSpec
-  /** For commands that use it again, with its settings. */
+  /** The arguments that name the engine and its settings, for commands that use it again. */
   readonly words: string
-  /** For assistants and reports: with placeholders for settings and arguments, which can be passwords. */
+  /**
+   * The same arguments for assistants and reports. Placeholders replace settings and arguments, which can be passwords.
+   */
   readonly sharedWords: string
 }
 

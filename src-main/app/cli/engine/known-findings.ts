@@ -9,14 +9,17 @@ import type { SavedFinding } from './findings'
 
 /** A run beside the baseline. Without one, all findings are new. */
 export interface ComparedRun {
-  /** With only the new findings. */
+  /** The result of the run, with only the new findings. */
   readonly result: TestResult<SavedFinding>
   readonly known: readonly Finding[]
   /** Titles. */
   readonly gone: readonly string[]
 }
 
-/** Also if its operations fail in the same way, without any fault, in an earlier run that has only known defects. */
+/**
+ * Whether the baseline knows a finding. It also counts as known if its operations fail in the same way, without any
+ * fault, in an earlier run that has only known defects.
+ */
 export function isKnownFinding(
   baseline: Baseline | undefined,
   earlier: ReadonlyMap<RunName, ComparedRun>,

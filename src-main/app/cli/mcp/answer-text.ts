@@ -25,7 +25,7 @@ function cleanLine(line: string, most: number): string {
 /** Marks a name or another text of the cluster: on one line, bounded, and unable to end its own marks. */
 export const marked = (name: string, most = LONGEST_NAME): string => `«${cleanLine(name, most).replace(/[«»]/g, '"')}»`
 
-/** As {@link marked}, for a sentence of this program that contains names. */
+/** Works like {@link marked}, for a sentence of this program that contains names. */
 export const oneLine = (sentence: string): string => cleanLine(sentence, LONGEST_LINE)
 
 /** The text that the assistant gets. */
@@ -43,7 +43,7 @@ export function answerText(source: AssistantTool['source'], { lines, next }: Too
   ].join('\n')
 }
 
-/** These arise before any key is read. */
+/** Errors with these codes arise before any key is read. */
 const keylessCodes: ReadonlySet<string> = new Set<ErrorCode>([
   'COORDINATOR_NOT_REACHED',
   'CLUSTER_TOO_OLD',
@@ -74,10 +74,10 @@ export function clusterErrorText(thrown: unknown, showsRows: boolean): string {
 /** @param address such as `/regions/1055` */
 export const windowLink = (address: string): string => `${LINK_SCHEME}://${address.slice(1)}`
 
-/** For a screen about the cluster. The website cannot connect to one. */
+/** Returns a line with a link to a screen about the cluster, in the window. The website cannot connect to one. */
 export const clusterLink = (address: string): string => `In the window, with this cluster open: ${windowLink(address)}`
 
-/** For a run that the address contains. None if it is too long. */
+/** Returns a line with a link to the run that the address contains, or no line if the address is too long. */
 export function runLink(address: string | undefined, website: string | undefined): readonly string[] {
   if (address === undefined || address.length > LONGEST_LINK) return []
   return [`Step through it: ${website === undefined ? windowLink(address) : `${website}#${address}`}`]

@@ -7,7 +7,7 @@ import type { NamedRaft } from '../raft/named-raft'
 
 /** The user's choices at the start. An assistant cannot change them. */
 export interface AssistantSettings {
-  /** They name the cluster. */
+  /** The options that name the cluster. */
   readonly options: ParsedOptions
   /** Whether answers may contain keys and values. */
   readonly showsRows: boolean

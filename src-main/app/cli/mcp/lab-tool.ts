@@ -17,7 +17,7 @@ import { runLink } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool, withTimeLimit } from './assistant-tool'
 
-/** As in `lab search`, so that a seed is the same run. */
+/** A run has the same number of events as in `lab search`, so that a seed gives the same run. */
 const EVENTS = 20_000
 
 const bugs: Readonly<Record<PlantedBugName, string>> = {

@@ -45,7 +45,10 @@ const keysText = (range: KeyRange | undefined, names: Catalogue): string =>
     .map((end) => marked(end))
     .join(' to ')
 
-/** For sorting: the SQL layer has about fifty tables of its own, which would fill the lists. */
+/**
+ * Returns 1 for a table of users, else 0, for sorting. The SQL layer has about fifty tables of its own, which would
+ * fill the lists.
+ */
 const ofUsers = (table: { readonly schema: string } | undefined): number =>
   Number(table !== undefined && !/^(?:mysql|information_schema|meta)$/i.test(table.schema))
 

@@ -1,6 +1,9 @@
 import { LINK_SCHEME } from '../../../tools/lab/common/links'
 import { WEBSITE_URL } from '../../browser/common/website'
 
-/** To the website if it is published, otherwise to the desktop program. @param address within the page, such as `/live` */
+/**
+ * Returns a link to the website if it is published, otherwise to the desktop program.
+ * @param address within the page, such as `/live`
+ */
 export const linkToPage = (address: string): string =>
   WEBSITE_URL === undefined ? `${LINK_SCHEME}:/${address}` : `${WEBSITE_URL}#${address}`

@@ -6,12 +6,12 @@ import { mentionsStoreKeys, withTableNames } from '../../../database/model/keys/
 import { tableLabel } from '../../../tools/inspection/common/table-label'
 import type { TableReader } from '../tables/find-table'
 
-/** In ms. The command has already failed, perhaps because the coordinators do not answer. */
+/** How long to wait for the names. The command has already failed, perhaps because the coordinators do not answer. */
 const PATIENCE_MS = 1_000
 
 interface KnownCluster {
   readonly client: ClusterClient
-  /** Its version tag; undefined if the command has not asked for it. */
+  /** The cluster's version tag; undefined if the command has not asked for it. */
   readonly tag: string | undefined
   readonly tables: TableReader | undefined
 }

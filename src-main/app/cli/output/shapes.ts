@@ -53,7 +53,7 @@ export const regionJson = ({ entry, leaderStoreId, concerns, figures, index }: R
   schemaId: String(entry.schemaId),
   tableId: String(entry.tableId),
   partitionId: String(entry.partitionId),
-  /** Only for a region with vectors. */
+  /** Only a region with vectors has an index. */
   ...(index && { index }),
 })
 
@@ -110,7 +110,7 @@ export function textTable(headings: readonly string[], texts: ReadonlyArray<read
     .join('\n')
 }
 
-/** Such as `3 stores`, or `4 stores, 3 index nodes, and 1 document node`. */
+/** Counts the nodes by role, as in `3 stores`, or `4 stores, 3 index nodes, and 1 document node`. */
 export function nodeCountText(nodes: ReadonlyArray<{ readonly type?: string | undefined }>): string {
   const parts = storeRoles.flatMap((role) => {
     const { length } = nodes.filter((node) => roleOfStore(node) === role)

@@ -62,7 +62,7 @@ export function timeLines(times: RequestTimes, caller: Caller = {}): readonly st
   ]
 }
 
-/** For `--json`. */
+/** Returns the times of a request for `--json`. */
 export const timesJson = (times: RequestTimes, caller: Caller = {}) => ({
   ...times,
   sentence: sentenceOf(times, caller),

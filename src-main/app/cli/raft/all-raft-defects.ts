@@ -14,7 +14,7 @@ export interface RaftDefect {
   readonly signature: DefectSignature
   /** The saved run that still fails. */
   readonly savedFile?: string | undefined
-  /** Of the random run. */
+  /** The seed of the random run that found the defect. */
   readonly seed?: number | undefined
   /** The Raft's output during this run. */
   readonly printed: string

@@ -41,16 +41,19 @@ const moduleEndings = ['.mjs', '.js', '.cjs']
 export interface NamedRaft {
   /** The file or command, as it was typed. */
   readonly title: string
-  /** Without folders and code, for links. */
+  /** The name for links, without folders and code. */
   readonly name: string
   /** A file that is not yet built has a compiler. */
   readonly source: RaftSource | { readonly compiler: (executable: string) => readonly string[] }
   /** Absolute paths, for watching and for quoting lines of code. */
   readonly files: readonly string[]
-  /** For commands that use it again. */
+  /** The arguments that name this Raft, for commands that use it again. */
   readonly testWords: string
   readonly replayWords: string
-  /** As `testWords`, for assistants and reports: without the arguments of a command, which can be passwords. */
+  /**
+   * The same as `testWords`, for assistants and reports. It leaves out the arguments of a command, which can be
+   * passwords.
+   */
   readonly sharedWords: string
 }
 

@@ -59,7 +59,7 @@ interface Replayed {
 /** The result of one test. */
 interface Outcome {
   readonly replayed: readonly Replayed[]
-  /** Of the search, or of the saved run that still fails. */
+  /** The result of the search, or of the saved run that still fails. */
   readonly result: RaftJobResult
   readonly defects: RaftDefects
   readonly impossible?: ReadonlyMap<RaftCheck, readonly string[]>
@@ -190,7 +190,7 @@ export class PrintedRaftTest {
     return lines.join('\n')
   }
 
-  /** Also saves its run. */
+  /** Describes a defect, and saves its run. */
   async #described(defect: RaftDefect): Promise<DescribedDefect> {
     const [world, { raft, search }] = [this.#world, this.#options]
     const { savedFile, result, recording, signature, seed = search.seed } = defect

@@ -7,7 +7,7 @@ import { EXECUTABLE_ENDING, programCommand } from '../user-code/own-code'
 
 /** A test file, because only those can use `testing/synctest`. */
 export const MIT_ADAPTER_FILE = 'dingo_test.go'
-/** Without the name of the executable, which follows. */
+/** The build command up to the name of the executable, which the caller appends. */
 export const mitBuildCommand = 'go test -c -vet=off -tags dingo -ldflags=-checklinkname=0 -o'
 /** The lab is in `src/raft1` since 2025. */
 const MIT_FOLDERS = ['.', 'raft1', 'raft', 'src/raft1', 'src/raft']

@@ -113,7 +113,7 @@ function failureTitle({ known, recording }: RaftJobResult): string {
   return english(known.goal.role === undefined ? text('raftCourse.noCommit') : text('raftCourse.noLeader'))
 }
 
-/** With a line break at the end. */
+/** Wraps a paragraph at 100 columns, and ends it with a line break. */
 const wrapped = (paragraph: string): string => paragraph.replace(/(\S.{0,99})(?: |$)/g, '$1\n')
 
 const taskText = (step: number, { title, about, task, tools }: CourseTask): string =>

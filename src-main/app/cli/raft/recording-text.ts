@@ -7,9 +7,9 @@ import { shortenedLine } from '../user-code/own-code'
 import { textTable } from '../output/shapes'
 import type { CodeAtPlace } from './named-raft'
 
-/** Of a run that could not be shortened, only the end is worth reading. */
+/** The most steps that are printed. Of a run that could not be shortened, only the end is worth reading. */
 const MOST_SHOWN = 40
-/** After the repair, the same few things happen again and again. */
+/** The most steps that are printed after the repair. After the repair, the same few things happen again and again. */
 const MOST_AFTER_REPAIR = 12
 const LONGEST_STEP = 160
 const MOST_TERMS = 20
@@ -18,7 +18,7 @@ const MOST_SKIPPED = 10
 
 const noCode: CodeAtPlace = () => undefined
 
-/** Such as `Two nodes lead the same term`. Empty if the run breaks no rule. */
+/** Returns the title of the broken rule, such as `Two nodes lead the same term`. Empty if the run breaks no rule. */
 export const raftVerdictTitle = ({ violation }: RaftRecording): string =>
   violation === undefined ? '' : english(text(`ownRaft.title.${violation.check}`))
 
@@ -105,7 +105,7 @@ const numbersOf = ({ first, last, times }: StepGroup): string =>
 
 const sentenceOf = (moment: RaftMoment): string => `${shortenedLine(english(moment.text))}.`
 
-/** What concerns all nodes has only its sentence. */
+/** Returns the log line of a step. A step that concerns all nodes has none, only its sentence. */
 function lineOf({ last: { line, node }, times }: Pick<StepGroup, 'last' | 'times'>): readonly string[] {
   if (node === undefined || line === '') return []
   const [step = '', cut = ''] = line.split(/(?= {2}power cut after \d+ outputs?$)/)
@@ -161,7 +161,7 @@ const snapshotText = (snapshot: ShownState['snapshot']): string =>
 const termsOf = (log: ReadonlyArray<{ readonly term: number }>): string =>
   `[${[...(log.length > MOST_TERMS ? ['…'] : []), ...log.slice(-MOST_TERMS).map(({ term }) => term)].join(' ')}]`
 
-/** For `--json` (docs/command-line.md). */
+/** Returns a recording for `--json` (docs/command-line.md). */
 export function raftRecordingJson(recording: RaftRecording) {
   const { violation, advice, moments, runText, skipped, skippedLines = [] } = recording
   return {

@@ -7,11 +7,11 @@ import { english, text as words } from '../../../words/text'
 import type { CommandWorld } from '../command'
 import { raftVerdictTitle } from './recording-text'
 
-/** In the working directory. */
+/** The folder of the saved runs, relative to the working directory. */
 export const RAFT_FAILURES = 'raft-failures'
 
 export interface SavedRaftRun {
-  /** Such as `raft-failures/1.run`. */
+  /** The path of the run's file, such as `raft-failures/1.run`. */
   readonly file: string
   readonly text: string
 }

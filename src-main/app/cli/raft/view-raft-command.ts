@@ -13,7 +13,10 @@ import { refused } from '../options'
 import { ownCodeCommand, programCommand } from '../user-code/own-code'
 import { raftRecordingJson, raftRecordingText, raftVerdictTitle } from './recording-text'
 
-/** Of the steps before the broken rule: those that change a role, term or vote, and any others. */
+/**
+ * How many of the steps before the broken rule are shown: first of those that change a role, term or vote, then of any
+ * others.
+ */
 const MOST_OF_ELECTIONS = 10
 const MOST_OTHERS = 5
 
@@ -103,7 +106,7 @@ function jsonOf({ recording, events, otherLines, notes, doubts }: CheckedRaftLog
   }
 }
 
-/** Only position 0, and the few steps that explain the broken rule. Most of a log is heartbeats. */
+/** Keeps only position 0, and the few steps that explain the broken rule. Most of a log is heartbeats. */
 function leadingSteps(recording: RaftRecording): RaftRecording {
   const { moments, requests, violation } = recording
   if (violation === undefined) return { ...recording, moments: [] }

@@ -245,7 +245,7 @@ export function parseRegionId(word: string): number {
   throw refused(`"${word}" is not a region id`, 'Give a whole number above 0; see "region list"')
 }
 
-/** For a vector region, these are ids. */
+/** Returns the start and end of a region as texts. For a vector region, these are ids. */
 function endsOf(region: Region, names: Catalogue): readonly [start: string, end: string] {
   if (region.vectorIndex === undefined) return rangeTexts(region.range, names)
   const { from, to } = vectorIdRange(region.range, names.table(ownTableIdOf(region))?.partitions ?? [])

@@ -131,7 +131,10 @@ export function recordsText({ replicas }: RegionDetail, names: NodeNames): strin
 const recordContent = ({ bytes, json }: NonNullable<ReplicaView['record']>): object =>
   plainMessage(RegionSchema.typeName, bytes) ?? (JSON.parse(json) as object)
 
-/** As in protobuf's text format, a repeated field appears once for each item. */
+/**
+ * Formats the fields of a message, one on each line. As in protobuf's text format, a repeated field appears once for
+ * each item.
+ */
 function fieldLines(message: object, indent: string): string[] {
   return Object.entries(message).flatMap(([name, value]: [string, unknown]) =>
     [value]

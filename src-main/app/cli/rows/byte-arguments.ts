@@ -112,7 +112,7 @@ export function explainMissingRegion(thrown: unknown, options: ParsedOptions): u
   return new SandboxError(code, sentence, { details, cause: thrown })
 }
 
-/** On one line, shortened to `mostBytes`. */
+/** Returns bytes as text on one line, shortened to `mostBytes`. */
 export function readable(bytes: Uint8Array, mostBytes = 120): string {
   const text = textOfBytes(beginningOf(bytes, mostBytes))
   return bytes.length <= mostBytes ? text : `${text}… (${counted(bytes.length, 'byte')})`

@@ -17,7 +17,9 @@ interface ReadingOptions {
   readonly keysOnly?: boolean
   readonly signal: AbortSignal
   onRegion(regionId: number): Promise<void> | void
-  /** Without it, a region of index nodes or document nodes ends the reading with an error. */
+  /**
+   * Called for each region of index nodes or document nodes. Without it, such a region ends the reading with an error.
+   */
   readonly onIndexRegion?: (route: RegionRoute) => void
 }
 

@@ -13,13 +13,13 @@ export const showTimeOption: Option = {
 export interface RequestTimer {
   /** Make the request with this client, within {@link run}. */
   readonly client: ClusterClient
-  /** If the request fails after it has called the cluster, this shows the times. */
+  /** Runs the request. If it fails after it has called the cluster, this shows the times. */
   run<Result>(request: () => Promise<Result>): Promise<Result>
   /** Prints the times of everything that has run. */
   print(): Promise<void>
 }
 
-/** Without `--time`, the timer does nothing, and no code for it is loaded. */
+/** Returns a timer for requests. Without `--time`, the timer does nothing, and no code for it is loaded. */
 export async function requestTimer(
   client: ClusterClient,
   options: ParsedOptions,
@@ -48,7 +48,7 @@ export async function requestTimer(
   return { client: client.timed(stopwatch), run, print }
 }
 
-/** For a request that prints its own result. */
+/** Runs a request that prints its own result, and then prints its times. */
 export async function runAndPrintTimes<Result>(
   timer: RequestTimer,
   request: (client: ClusterClient) => Promise<Result>,

@@ -45,7 +45,7 @@ type StatementResult =
   | { readonly rows: readonly KeyValue[] }
   | { readonly outcome: 'committed' | 'rolled back' }
 
-/** Of a scan, which is printed only when it is complete. */
+/** The most rows of a scan, which is printed only when it is complete. */
 const MOST_ROWS = 500_000
 
 const help = `Reads lines from FILE, or from standard input:
@@ -130,7 +130,7 @@ class TransactionSession {
   readonly #options: ParsedOptions
   readonly #world: CommandWorld
   readonly #open = new Map<string, Transaction>()
-  /** From `begin` until the times are printed. */
+  /** The timer of each transaction, from `begin` until its times are printed. */
   readonly #timers = new Map<string, RequestTimer>()
   /** Names of transactions with a line that failed. To commit the other lines could lose half of a transfer. */
   readonly #failed = new Set<string>()

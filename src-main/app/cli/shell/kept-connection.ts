@@ -7,7 +7,7 @@ export class KeptConnection {
   readonly #world: CommandWorld
   #route: string | undefined
   #tunnel: Tunnel | undefined
-  /** By the options that a client cannot change later. */
+  /** One client for each set of the options that a client cannot change later. */
   readonly #clients = new Map<string, ClusterClient>()
 
   constructor(world: CommandWorld) {
@@ -36,7 +36,10 @@ export class KeptConnection {
     }
   }
 
-  /** Also ends the calls that an interrupted command has left behind. The next command connects again. */
+  /**
+   * Closes the clients and the tunnel, which also ends the calls that an interrupted command has left behind. The next
+   * command connects again.
+   */
   async close(): Promise<void> {
     const open = [...this.#clients.values(), ...(this.#tunnel === undefined ? [] : [this.#tunnel])]
     this.#clients.clear()

@@ -10,7 +10,7 @@ export class PagedOutput implements Output {
   #held = ''
   #mayPage = true
   #pager: Pager | undefined
-  /** They would corrupt the pager's screen. */
+  /** Notes wait here while the pager runs, because they would corrupt its screen. */
   readonly #notes: string[] = []
 
   /** @param onQuit called when the user has left the pager before the end of the answer */
@@ -44,7 +44,7 @@ export class PagedOutput implements Output {
     if (this.#pager === undefined) this.#output.progress(line)
   }
 
-  /** For an interactive command. */
+  /** Writes the output that is waiting, and starts no pager, because the command is interactive. */
   stopPaging(): void {
     this.#mayPage = this.#pager !== undefined
     this.#flush()

@@ -7,7 +7,7 @@ import { routeArguments } from './shell-defaults'
 import { ShellSession } from './shell-session'
 import type { ShellTerminal, ShellWorld } from './shell-world'
 
-/** So that `put` and `begin` work at once in a new cluster. */
+/** A new cluster gets this table, so that `put` and `begin` work at once. */
 const FIRST_TABLE = 'demo'
 
 /** Runs `shell`, and closes the terminal. @param terminal undefined to read standard input without prompts @returns the exit status */

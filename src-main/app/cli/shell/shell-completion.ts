@@ -36,7 +36,7 @@ export async function completeLine(
   return [names.map((name) => raw + escaped(name.slice(typed.length), quote) + end), raw]
 }
 
-/** As the command outside of the shell that takes the same arguments. */
+/** Translates the start of a line into the words of the command outside of the shell that takes the same arguments. */
 function wordsBefore(start: string): readonly string[] {
   const { words } = typedWords(ourLine(start.replace(watchPrefix, '')))
   if (words.length === 0) return []

@@ -9,7 +9,7 @@ export const clusterChoices = ['coordinators', 'connection', 'saved']
 const routeOptions = [...clusterChoices, 'ssh', 'address']
 const takeKeys = /^(?:put|get|delete|scan|txn|trace \w+|lock resolve|region split)$/
 
-/** Not `cluster`, whose `--coordinators` is a number. */
+/** Whether a command connects to a cluster. `cluster` does not: its `--coordinators` is a number. */
 export const usesCluster = ({ options }: Command): boolean =>
   options.some((option) => option.name === 'coordinators' && clusterOptions.includes(option))
 
@@ -20,7 +20,7 @@ export const routeArguments = (options: ParsedOptions): readonly string[] =>
 /** The settings that a shell gives to its commands. */
 export interface ShellDefaults {
   readonly options: ParsedOptions
-  /** Of `use`. */
+  /** The table that `use` has chosen. */
   readonly table: string | undefined
 }
 

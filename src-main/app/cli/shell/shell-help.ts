@@ -1,7 +1,7 @@
 /** The commands that exist only in the shell. */
 export const shellCommandNames = ['use', 'begin', 'watch', 'clear', 'help', 'exit', 'quit']
 
-/** For `help` in the shell, and for `shell --help`. */
+/** The text of `help` in the shell, and of `shell --help`. */
 export const shellHelp = `In the shell:
 
   use TABLE             select the table for put, get, delete, scan and txn

@@ -28,9 +28,9 @@ type Words = readonly string[]
 
 const CLEAR_SCREEN = '\u001b[H\u001b[2J'
 const commandNames = [...new Set(commands.map(({ path }) => path[0] ?? ''))]
-/** After these, the connection may be broken, or calls may still be running. */
+/** After these exit statuses, the connection may be broken, or calls may still be running. */
 const reconnectAfter: readonly number[] = [exitStatus.failed, exitStatus.outcomeUnknown, exitStatus.interrupted]
-/** They need the terminal or the process for themselves. */
+/** These commands need the terminal or the process for themselves. */
 const onlyOutside = /^(?:shell|mcp|store|coordinator)$/
 
 /** Reads commands and runs them, with one connection. */

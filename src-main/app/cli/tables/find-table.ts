@@ -10,7 +10,7 @@ import { refused } from '../options'
 
 export const fullName = ({ schema, name }: Pick<CatalogueTable, 'schema' | 'name'>): string => `${schema}.${name}`
 
-/** Without the schema DINGO, as users type it. */
+/** Returns a table's name as users type it, without the schema DINGO. */
 export const shortName = (table: Pick<CatalogueTable, 'schema' | 'name'>): string =>
   table.schema === DEFAULT_SCHEMA ? table.name : fullName(table)
 
@@ -34,8 +34,8 @@ export async function findTable(...search: Search): Promise<CatalogueTable> {
 }
 
 /**
- * As {@link findTable}, to change something. It needs the exact name: after `table drop people`, the same command must
- * not drop PEOPLE, or a table of another schema.
+ * Works like {@link findTable}, for a command that changes the table. It needs the exact name: after
+ * `table drop people`, the same command must not drop PEOPLE, or a table of another schema.
  */
 export async function findTableToChange(...search: Search): Promise<CatalogueTable> {
   const { exact, missing } = await tablesNamed(...search)
@@ -43,7 +43,10 @@ export async function findTableToChange(...search: Search): Promise<CatalogueTab
   return exact
 }
 
-/** As {@link findTableToChange}. @throws SandboxError INVALID_ARGUMENT as {@link expectChangeable} */
+/**
+ * Works like {@link findTableToChange}, and also checks that the table may be changed.
+ * @throws SandboxError INVALID_ARGUMENT as {@link expectChangeable}
+ */
 export async function findOwnTable(...search: Search): Promise<CatalogueTable> {
   const table = await findTableToChange(...search)
   expectChangeable(table)
@@ -56,7 +59,7 @@ export async function findVectorTable(...[reader, name, schema, signal]: Search)
   return tables.some(isNamed(name, schema)) ? undefined : vectorTables.find(isNamed(name, schema))
 }
 
-/** As {@link findTable}, for a vector index of the SQL layer. Undefined for other names. */
+/** Works like {@link findTable}, for a vector index of the SQL layer. Undefined for other names. */
 export async function findSqlVectors(...search: Search): Promise<VectorTable | undefined> {
   const [reader, , , signal] = search
   let found = await tablesNamed(...search)
@@ -69,7 +72,7 @@ export async function findSqlVectors(...search: Search): Promise<VectorTable | u
   return (exact ?? (similar.length === 1 ? similar[0] : undefined))?.vectors
 }
 
-/** As {@link findVectorTable}, for `--table`. */
+/** Calls {@link findVectorTable} with the name in `--table`, if there is one. */
 export async function vectorTableOption(reader: TableReader, options: ParsedOptions, signal: AbortSignal) {
   const name = options.text('table')
   return name === undefined ? undefined : findVectorTable(reader, name, options.text('schema'), signal)

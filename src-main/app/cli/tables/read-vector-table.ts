@@ -7,7 +7,7 @@ import { findSqlVectors, findVectorTable } from './find-table'
 import type { Option, ParsedOptions } from '../options'
 import { refused } from '../options'
 
-/** For the commands that use {@link vectorTableToRead}. */
+/** An option of the commands that use {@link vectorTableToRead}. */
 export const scalarsOption: Option = {
   name: 'scalars',
   help: 'read the scalar values of vectors from DingoDB, even though that can crash a node',
@@ -17,9 +17,8 @@ const DANGER = 'a DingoDB 4.0 node crashes when it reads them for a vector that 
 const ADVICE = 'If the table has no such vectors, add --scalars'
 
 /**
- * As `findVectorTable`, but also finds the vector indexes of the SQL layer, and leaves out scalar values and `table_data` if reading
- * them could crash a node.
- *
+ * Works like `findVectorTable`, but also finds the vector indexes of the SQL layer, and leaves out scalar values and
+ * `table_data` if reading them could crash a node.
  * @param scalars how much the command needs them: without them, it prints a note, or fails
  * @throws SandboxError INVALID_ARGUMENT if they are `needed`, and the user has not allowed reading them
  */

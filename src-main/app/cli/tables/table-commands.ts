@@ -254,7 +254,7 @@ function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) 
 interface ShownIndex {
   readonly id: string
   readonly name: string
-  /** Of its key: those of the table's key come last. */
+  /** The columns of the index's key. Those of the table's key come last. */
   readonly columns: readonly string[]
 }
 

@@ -82,11 +82,11 @@ function scalarColumnOf({ name, sqlType }: ColumnDescription): ScalarColumn {
   throw refused(`A vector table has no columns of the type ${sqlType}`, `Use ${[...SCALAR_TYPES.keys()].join(', ')}`)
 }
 
-/** Such as `64 numbers, cosine, hnsw`. */
+/** Describes an index, as in `64 numbers, cosine, hnsw`. */
 export const indexSummary = (index: VectorIndexDefinition): string =>
   `${counted(index.dimension, isBinaryIndex(index) ? 'bit' : 'number')}, ${index.metric}, ${index.type}`
 
-/** As for other tables, with `vectors` in addition. */
+/** Returns the same JSON as for other tables, with `vectors` in addition. */
 export function vectorTableJson(table: VectorTable, regions?: readonly RangeDistribution[]) {
   const { dimension, metric, type, hnsw, scalarSchema } = table.index
   return {
@@ -113,7 +113,7 @@ export function vectorTableJson(table: VectorTable, regions?: readonly RangeDist
   }
 }
 
-/** For `table show`. */
+/** Describes a vector table for `table show`. */
 export function vectorTableText(
   table: VectorTable,
   regions: readonly RangeDistribution[],

@@ -113,7 +113,7 @@ interface TracedOperation {
   /** The key or the table, as the headline shows it. */
   readonly subject: string
   readonly start: (stepping: ClusterStepping, step: boolean) => Promise<{ readonly traceId: string }>
-  /** Only for a read: its key in the store. */
+  /** The key in the store that a read asks for. Other operations have none. */
   readonly readKey?: Uint8Array | undefined
 }
 

@@ -34,8 +34,7 @@ const partOf = /^(?:log\.record|rawEngine\.columnFamily)$/
 const milliseconds = (ms: number) => ms.toFixed(2)
 
 /**
- * In the order of time; a star marks the critical path.
- *
+ * Formats the stages of a trace in the order of time; a star marks the critical path.
  * @param columns the width of the terminal, if there is one
  * @param outcome a line to add to the headline
  */

@@ -31,7 +31,7 @@ export interface KnownDefect {
 export interface Baseline {
   readonly file: string
   readonly defects: readonly KnownDefect[]
-  /** That test stopped at a first defect, so it may have missed others. */
+  /** Whether the earlier test stopped at a first defect, so that it may have missed others. */
   readonly isPartial: boolean
   /** The command that writes it again. */
   readonly update: string
@@ -136,7 +136,10 @@ export interface BaselineComparison {
 const ENDED_EARLY = 'Ended early, so other defects may be hidden'
 const LEFT_OUT = 'Left out after a crash, so other defects may be hidden'
 
-/** Of a case without new defects. JUnit has no word for an expected failure; pytest also reports one as skipped. */
+/**
+ * Returns the outcome of a case without new defects. JUnit has no word for an expected failure; pytest also reports one
+ * as skipped.
+ */
 export function knownOutcome(
   known: number,
   endedEarly: boolean,

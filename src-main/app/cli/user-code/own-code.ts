@@ -7,9 +7,9 @@ import { refused } from '../options'
 
 // Shared by the commands for a user's raw engine and for a user's Raft.
 
-/** Only of these commands; for others, 3 means that a key or table does not exist. */
+/** The exit status if the user's code does not load. For other commands, 3 means that a key or table does not exist. */
 const DOES_NOT_LOAD = 3
-/** In characters. Terminals would wrap longer texts over many lines. */
+/** Longer lines are shortened to this number of characters. Terminals would wrap longer texts over many lines. */
 const LONGEST_LINE = 300
 
 /** The file extension of programs on this system. */

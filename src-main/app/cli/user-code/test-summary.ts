@@ -17,7 +17,7 @@ export const summaryOption: Option = {
 /** A defect that fails the test. */
 export interface ReportedDefect {
   readonly title: string
-  /** As the terminal shows it. */
+  /** The description of the defect, as the terminal shows it. */
   readonly details: string
   /** Undefined if no single run shows it. */
   readonly file: string | undefined
@@ -51,7 +51,7 @@ export interface TestSubject {
 
 type World = Pick<CommandWorld, 'program'>
 
-/** With these, a summary stays far below the 1 MiB that GitHub accepts from a step. */
+/** With these limits, a summary stays far below the 1 MiB that GitHub accepts from a step. */
 const MOST_SHOWN = 10
 const MOST_CASES = 40
 const LONGEST_DETAILS = 4_000
@@ -162,7 +162,7 @@ const withoutControls = (text: string): string =>
 const plain = (text: string): string =>
   withoutControls(shortenedLine(text.replace(/\s+/g, ' '))).replace(/[\\`*_[\]<>|&~#!$@]|:(?=\S)|(?<=www)\./g, '\\$&')
 
-/** Its fence is longer than any in the text. */
+/** Returns a Markdown code block whose fence is longer than any in the text. */
 function codeBlock(text: string, language = 'text'): string {
   const fence = '`'.repeat(
     maxOf(

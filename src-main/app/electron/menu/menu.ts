@@ -17,7 +17,7 @@ export function menuTemplate(
   const text = labels[language]
   const chosen = target.preferences()
   const menu = (name: MenuText, submenu: Item[]): Item => ({ label: text[name], submenu })
-  /** Only shows the keys: the page handles them, because browsers have no menu. */
+  /** Returns a menu item that only shows its keys. The page handles them, because browsers have no menu. */
   const inPage = (name: keyof typeof pageCommands): Item => {
     const command = pageCommands[name]
     return { ...command, label: text[name], registerAccelerator: false, click: () => target.runInPage(command.id) }

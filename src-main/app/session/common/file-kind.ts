@@ -4,7 +4,7 @@ import { text } from '../../../words/text'
 /** The files that the program opens. */
 export type FileKind = 'run' | 'savedCluster' | 'operations' | 'raftLog' | 'raftRun'
 
-/** Their names end with these. Only {@link fileKind} decides: anybody can rename a file. */
+/** The endings of the file names of each kind. Only {@link fileKind} decides: anybody can rename a file. */
 export const fileEndings = { run: '.lab', savedCluster: '.dingo-cluster', operations: '.ops' } as const
 
 /** Usual for the logs and runs of a user's Raft. Other programs use them, too, so installers do not claim them. */

@@ -1,7 +1,7 @@
-/** In the order of the menus. */
+/** The themes, in the order of the menus. */
 export const themePreferences = ['system', 'light', 'dark'] as const
 export type ThemePreference = (typeof themePreferences)[number]
 
-/** In the order of the menus. */
+/** The languages, in the order of the menus. */
 export const languagePreferences = ['system', 'en', 'zh-CN'] as const
 export type LanguagePreference = (typeof languagePreferences)[number]

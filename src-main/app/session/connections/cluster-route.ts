@@ -15,7 +15,7 @@ export interface RouteParts {
   readonly clock: Clock
   readonly random: Random
   readonly disk: Pick<Disk, 'readFile'>
-  /** Without it, there is no SSH. */
+  /** Opens connections to remote machines. Without it, there is no SSH. */
   readonly access: RemoteAccess | undefined
   readonly createChannels: (options?: RouteChannelOptions) => RpcChannels
 }
@@ -74,7 +74,7 @@ export class ClusterRoute {
     return new ClientChannels(this.channels, this.addressMap, true)
   }
 
-  /** Only reads. Do not close it: it ends with this route. */
+  /** Opens a client that can only read. Do not close it: it ends with this route. */
   openClient(coordinators: readonly string[], channels = this.channels): ClusterClient {
     const { clock, random } = this.#parts
     const { addressMap, timeoutMs } = this

@@ -20,7 +20,7 @@ export interface ConnectionSettings {
   readonly sshHost: string | undefined
   /** Absolute path of a file with the nodes' secrets, for a cluster of this program on other machines. */
   readonly secretFile: string | undefined
-  /** For small calls, in ms. Default 5,000. */
+  /** The time limit of small calls, in ms. Default 5,000. */
   readonly timeoutMs: number | undefined
   /** IANA name for columns of type TIMESTAMP. Default: the time zone of the cluster, or UTC. */
   readonly timeZone: string | undefined
@@ -78,9 +78,12 @@ export interface RemoteClusterView {
   readonly state: 'connected' | 'reconnecting'
   /** Set while `reconnecting`. */
   readonly error: SerializedSandboxError | undefined
-  /** Only for a saved cluster: wall time in ms. It never changes, cannot be written to, and has no connection. */
+  /**
+   * When the cluster was saved, as wall time in ms. Only a saved cluster has it; such a cluster never changes, cannot
+   * be written to, and has no connection.
+   */
   readonly savedAtMs?: number | undefined
-  /** Only for a simulated cluster: the position that is shown. */
+  /** The position that is shown. Only a simulated cluster has one. */
   readonly lab?: LabPosition | undefined
 }
 
@@ -99,7 +102,7 @@ export interface ShownCluster {
   readOnly(): void
   /** Undefined if there are no nodes. @param storeId only this store @throws SandboxError if the coordinators do not answer */
   readonly requests?: (storeId: number | undefined) => Promise<readonly NodeRequests[]>
-  /** Only shows it: `Connections` saves it. */
+  /** Changes the setting in the view only; `Connections` saves it. */
   readonly readRequests?: (isOn: boolean) => void
   /** May be called twice. */
   close(): Promise<void>
@@ -120,7 +123,7 @@ export type ContactFailure =
   | 'http'
   | 'tls'
   | 'ssh'
-  /** It closes the connection without an answer. */
+  /** The other side closes the connection without an answer. */
   | 'closed'
   /** This machine has no file descriptors, ports or memory left. */
   | 'own-limit'

@@ -103,7 +103,10 @@ export class Connections {
     return nodes
   }
 
-  /** For the open remote cluster, and the next time that it is opened. @throws SandboxError CLUSTER_NOT_RUNNING, DISK_* */
+  /**
+   * Sets `readsRequests` for the open remote cluster, and saves it for the next time that the cluster is opened.
+   * @throws SandboxError CLUSTER_NOT_RUNNING, DISK_*
+   */
   async readRequests(isOn: boolean): Promise<void> {
     const { session, saved } = this.#parts
     const remote = session.remote()

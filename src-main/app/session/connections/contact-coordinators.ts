@@ -17,7 +17,7 @@ export interface Contact {
   readonly knowsAll: boolean
 }
 
-/** After the first answer, in ms. Later ones are not compared. */
+/** How long to wait for the other coordinators after the first answer. Later answers are not compared. */
 const WAIT_FOR_OTHERS_MS = 1_000
 
 /**

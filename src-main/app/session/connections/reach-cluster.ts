@@ -16,7 +16,7 @@ import { contactCoordinators } from './contact-coordinators'
 
 export interface ReachedCluster {
   readonly route: ClusterRoute
-  /** Such as `DingoDB 4.0.0`. Undefined for a build without a version. */
+  /** The version of the cluster, such as `DingoDB 4.0.0`. Undefined for a build without a version. */
   readonly version: string | undefined
   readonly stores: readonly Store[]
   /** The announced `host:port` of all coordinators; empty if they are not known. */

@@ -28,13 +28,13 @@ import { differentCluster, reachCluster, requireStores } from './reach-cluster'
 
 export interface RemoteConnection extends ConnectionSettings {
   readonly connectionId: string
-  /** Of the cluster that is expected; empty for any. */
+  /** The fingerprint of the cluster that is expected; empty if any will do. */
   readonly fingerprint: Fingerprint
   /** Becomes RemoteClusterView.readsRequests. Default false. */
   readonly readsRequests?: boolean
 }
 
-/** After a failed login by SSH, in ms: servers and login policies lock out accounts that try too often. */
+/** The first pause after a failed login by SSH. Servers and login policies lock out accounts that try too often. */
 const FIRST_LOGIN_PAUSE_MS = 5_000
 const LONGEST_LOGIN_PAUSE_MS = 60_000
 
@@ -56,7 +56,7 @@ export class RemoteCluster implements ShownCluster {
   readonly #changes = new Emitter<void>()
   readonly onChange = this.#changes.event
   #route: ClusterRoute
-  /** For changes, and for calls with a secret. */
+  /** The connections for changes, and for calls with a secret. */
   readonly #checked = new CheckedConnections({
     open: (node) => this.#route.channelsTo(node),
     check: (node, channels) => this.#checkNode(node, channels),

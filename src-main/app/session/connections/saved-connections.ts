@@ -9,7 +9,10 @@ import type { ConnectionSettings, SavedConnection } from './connection'
 import { connectionColours } from './connection'
 import { MOST_TIMEOUT_MS } from './connection-settings'
 
-/** With the fingerprint of the cluster that it last led to; empty if it is not known. */
+/**
+ * A saved connection with the fingerprint of the cluster that it last led to. The fingerprint is empty if it is not
+ * known.
+ */
 export interface KnownConnection extends SavedConnection {
   readonly fingerprint: Fingerprint
   /** Becomes RemoteClusterView.readsRequests. */

@@ -7,7 +7,7 @@ import type { PlantedBugName } from '../../../tools/simulation/cluster/planted-b
 import type { StartLabThread } from '../../../tools/lab/lab-thread'
 import { LabThread } from '../../../tools/lab/lab-thread'
 
-/** Of each run, with load and faults. Then everything is repaired and checked. */
+/** The number of events with load and faults in each run. Then everything is repaired and checked. */
 const EVENTS = 10_000
 /** Most people understand best that a row is lost. So if another rule is broken first, a few more runs are tried. */
 const RUNS_AFTER_OTHER_RULE = 12
@@ -43,7 +43,7 @@ export class RunSearch {
   #opened: string | undefined
   #isStopped = false
   #runsLeft = Infinity
-  /** Of the seeds that are being tried, by thread. */
+  /** For each thread, the number of events of the seed that it is trying. */
   readonly #underWay: number[]
   #eventsBefore = 0
 
@@ -102,7 +102,10 @@ export class RunSearch {
     this.#report()
   }
 
-  /** Until a run is found and shortened, or the search is stopped. @throws SandboxError of a thread */
+  /**
+   * Searches until a run is found and shortened, or the search is stopped.
+   * @throws SandboxError of a thread
+   */
   async run(): Promise<void> {
     try {
       const thread = await Promise.any(this.#threads.map((each, at) => this.#tryMany(each, at)))

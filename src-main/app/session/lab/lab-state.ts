@@ -4,7 +4,7 @@ import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
 
 /** A run that comes with the program. */
 export interface LabExample {
-  /** Such as `2-split-vote`. */
+  /** The id of the example, such as `2-split-vote`. */
   readonly exampleId: string
   readonly title: RunTitle
 }
@@ -20,9 +20,9 @@ export interface LabView {
   readonly runId: number
   /** Undefined before the first run, and after the Lab's thread has failed. */
   readonly run: LabRunView | undefined
-  /** Of the open run, if it comes with the program. */
+  /** The id of the open run, if it comes with the program. */
   readonly exampleId: string | undefined
-  /** Of the open run; undefined if its text has none. */
+  /** The title of the open run; undefined if its text has none. */
   readonly title: RunTitle | undefined
   /** The run that was open before, if it would otherwise be lost. */
   readonly previous: RunTitle | undefined

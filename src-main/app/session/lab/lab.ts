@@ -54,7 +54,7 @@ export class Lab {
   /** @returns unsubscribes */
   readonly onChange = this.#changes.event
   readonly #writes = new SerialQueue()
-  /** So that the run that was asked for last stays open. */
+  /** Runs are opened one after the other, so that the one that was asked for last stays open. */
   readonly #openings = new SerialQueue()
   #links = new KnownLinks()
   readonly #current: CurrentSearch
@@ -282,7 +282,10 @@ export class Lab {
     return addressOfRun(await this.#linkTo(position))
   }
 
-  /** As {@link link}, but for the address bar: a run that is too long has only its fingerprint. @throws SandboxError INVALID_ARGUMENT */
+  /**
+   * Works like {@link link}, but for the address bar: a run that is too long has only its fingerprint.
+   * @throws SandboxError INVALID_ARGUMENT
+   */
   async address(position: LinkedPosition): Promise<string> {
     const link = await this.#linkTo(position)
     return addressOfRun({ ...link, fingerprint: runFingerprintOf(link.text), exampleId: this.#view.exampleId })
@@ -306,7 +309,7 @@ export class Lab {
     await this.#writes.run(() => Promise.resolve())
   }
 
-  /** Without it, only the next start of the program has one run less. */
+  /** Saves the run for the next start of the program. A failure is ignored, because it only costs that run. */
   #keep(text: string): void {
     const { disk, keptRun } = this.#parts
     const write = () => disk.replaceFile(keptRun, new TextEncoder().encode(text))

@@ -4,7 +4,10 @@ import { ruleOf } from '../../../tools/lab/common/lab-rules'
 import type { LinkedPosition } from '../../../tools/lab/common/links'
 import { md5 } from '../../../base/bytes/md5'
 
-/** For links: hashes of single actions would double the length. The last one shows whether another version behaves differently. */
+/**
+ * Shortens a run for a link, because the hashes of single actions would double its length. The last one shows whether
+ * another version behaves differently.
+ */
 export const withoutActionHashes = (text: string): string =>
   text.replace(/\s+#[0-9a-f]{16}$|^program .*\n/gm, '').replace(/^(@\S+ +violation \S+) .*/gm, '$1 ""')
 
@@ -21,7 +24,10 @@ export class KnownLinks {
     this.#branches.set(runFingerprintOf(text), run?.branches.map(({ name }) => name) ?? [])
   }
 
-  /** Also if the run has gained branches since, but not if it has lost one. */
+  /**
+   * Whether the link with this fingerprint leads to `run`. It still does if the run has gained branches since, but not
+   * if it has lost one.
+   */
   leadsTo(fingerprint: string, run: LabRunView | undefined): boolean {
     const isThere = (name: string) => run?.branches.some((branch) => branch.name === name) === true
     return run !== undefined && this.#branches.get(fingerprint)?.every(isThere) === true

@@ -18,13 +18,13 @@ export interface RecordingView {
   readonly isRunning: boolean
   readonly calls: number
   readonly characters: number
-  /** On the engine of the workbench; undefined if it was not asked for. */
+  /** The replay of the recording on the engine of the workbench; undefined if it was not asked for. */
   readonly replay: EngineReplay | undefined
 }
 
 export interface CallRecorderParts {
   readonly session: Pick<Session, 'view'>
-  /** To InspectionService.WatchEngineCalls of the node with this address. */
+  /** Opens a stream to InspectionService.WatchEngineCalls of the node with this address. */
   readonly openStream: (address: string) => Promise<ByteStream>
   readonly workbench: Pick<Workbench, 'view' | 'replayFile'>
 }

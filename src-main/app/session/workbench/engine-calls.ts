@@ -26,7 +26,7 @@ export interface EngineCallNews {
 export interface EngineCallsParts {
   readonly clock: Clock
   readonly session: Pick<Session, 'view' | 'onChange'>
-  /** To InspectionService.WatchEngineCalls of the node with this address. */
+  /** Opens a stream to InspectionService.WatchEngineCalls of the node with this address. */
   readonly openStream: (address: string) => Promise<ByteStream>
   readonly tableNames: () => Promise<TableNames>
 }

@@ -4,7 +4,7 @@ import { SerialQueue } from '../../../base/queues'
 import type { Finding, RunName } from '../../../tools/workbench/run-events'
 import { runNames } from '../../../tools/workbench/run-events'
 
-/** What identifies a bug for its reader. */
+/** The fields of a finding by which a reader recognises a bug. */
 export type KnownBug = Pick<Finding, 'title' | 'rule' | 'operations' | 'expected' | 'actual' | 'crash'>
 
 /** The results of the last time that the engine was tested. */
@@ -29,7 +29,7 @@ export interface EngineHistoryParts {
   readonly path: string
 }
 
-/** After such a pause, the last results are those of an earlier day. */
+/** After a pause of this length, the last results count as those of an earlier day. */
 const PAUSE_MS = 6 * 3_600_000
 const MOST_ENGINES = 50
 

@@ -34,7 +34,7 @@ export class OwnEngines {
     return this.#engines
   }
 
-  /** For an engine that the user has just named. */
+  /** Adds an engine that the user has just named, unless it is known. */
   add(engine: UserEngine): void {
     if (this.indexOf(engine) < 0) this.#engines = [...this.#engines, engine]
   }
@@ -56,7 +56,11 @@ export class OwnEngines {
     return true
   }
 
-  /** With other settings, it is another engine: the same code may do other things. @returns -1 if it is unknown */
+  /**
+   * Returns the position of an engine in the list. With other settings, it is another engine: the same code may do
+   * other things.
+   * @returns -1 if it is unknown
+   */
   indexOf(engine: UserEngine): number {
     return this.#engines.findIndex((known) => identityOf(known) === identityOf(engine))
   }

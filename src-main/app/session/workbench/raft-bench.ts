@@ -20,7 +20,7 @@ export interface RaftChoice {
   readonly raftId: string
   /** `my-raft.mjs` */
   readonly title: string
-  /** Of an example, such as `Go`. Undefined for a file of the user. */
+  /** The language of an example, such as `Go`. Undefined for a file of the user. */
   readonly language: string | undefined
   /** The path or command; in a browser tab, only the name of the file. */
   readonly location: string
@@ -53,7 +53,7 @@ interface KnownRaft {
   readonly example?: ExampleCopy
 }
 
-/** By the ending of their files. A browser tab has only the first. */
+/** The languages of the examples, by the ending of their files. A browser tab has only the first. */
 const exampleLanguages = Object.entries({ mjs: 'JavaScript', go: 'Go', py: 'Python', rs: 'Rust' })
 const MOST_CODE_BYTES = 1_000_000
 
@@ -99,7 +99,10 @@ export class RaftBench {
     if (await own.allow(raft)) await this.choose(ownId(own.indexOf(raft)))
   }
 
-  /** In the system's notation. Undefined for a compiled program. @throws SandboxError INVALID_ARGUMENT */
+  /**
+   * Returns the path of a Raft's source file, in the system's notation. Undefined for a compiled program.
+   * @throws SandboxError INVALID_ARGUMENT
+   */
   codeFileOf(raftId: string): string | undefined {
     return sourceOf(this.#find(raftId).code)
   }

@@ -30,7 +30,7 @@ const NEWS_EVERY_MS = 200
 export class RaftJobs {
   readonly #clock: Clock
   readonly #jobs = new Map<number, StartedJob>()
-  /** Also of cancelled jobs, whose processes may still run. */
+  /** The endings of all jobs, including cancelled ones, whose processes may still run. */
   readonly #endings = new Set<Promise<void>>()
   #lastId = 0
   #isClosed = false

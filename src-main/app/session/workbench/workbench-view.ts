@@ -49,9 +49,9 @@ export interface SpeedView {
   /** The others are compared with the last one. */
   readonly engines: readonly string[]
   readonly isRunning: boolean
-  /** In the order of `engines`; undefined until measured. */
+  /** Each workload has its figures in the order of `engines`; a figure is undefined until it is measured. */
   readonly workloads: ReadonlyArray<{
-    /** Such as `A`, of YCSB. */
+    /** The name of the workload in YCSB, such as `A`. */
     readonly name: string
     readonly figures: ReadonlyArray<SpeedFigure | undefined>
   }>
@@ -69,7 +69,7 @@ export interface WorkbenchView {
   readonly observed: TestedEngineView | undefined
   readonly needed: TestedEngineView['declared']
   readonly runs: readonly RunView[]
-  /** Of the last time; undefined until the first run of an engine of the user has ended. */
+  /** The results of the last time; undefined until the first run of a user's engine has ended. */
   readonly before: PastResults | undefined
   /** Why the engine cannot be tested, such as a syntax error. */
   readonly error: SerializedSandboxError | undefined

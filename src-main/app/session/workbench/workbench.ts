@@ -52,7 +52,7 @@ export class Workbench {
     | { readonly stop: AbortController; readonly ended: Promise<void>; again: (task: 'test' | 'bench') => void }
     | undefined
   #file: OperationsFile | undefined
-  /** Of {@link replayFile}, by whether it reports each step. */
+  /** Stops the replays of {@link replayFile}. The key says whether a replay reports each step. */
   readonly #replays = new Map<boolean, AbortController>()
   #isClosed = false
   #fileSystem: FileSystem = 'ext4'
@@ -115,7 +115,7 @@ export class Workbench {
     this.#work?.again('bench')
   }
 
-  /** Of the module that is tested, in the system's notation. Undefined for other engines. */
+  /** The path of the module that is tested, in the system's notation. Undefined for other engines. */
   get codeFile(): string | undefined {
     const engine = this.#engineId === undefined ? undefined : this.specOf(this.#engineId)
     return typeof engine === 'object' && 'module' in engine ? engine.module : undefined
@@ -263,7 +263,7 @@ export class Workbench {
   #start(engine: RawEngineSpec): void {
     const stop = new AbortController()
     let isComparing = false
-    /** Not tested since the last change of the code. */
+    /** The runs that have not been tested since the last change of the code. */
     const left = new Set<RunName>(runNames)
     const tests = new EngineTests<Finding>(this.#parts.runner, {
       engine,
@@ -377,7 +377,7 @@ export class Workbench {
     this.#change({ runs })
   }
 
-  /** After a change of the code, they begin again. */
+  /** Takes the interrupted runs out of the state `running`. After a change of the code, they begin again. */
   #endInterrupted(): void {
     const runs = this.#state.runs.map((run) =>
       run.state === 'running'

@@ -104,7 +104,7 @@ function fileWorld(lockFile: string, own: ProcessIdentity): LockWorld<ProcessIde
   }
 }
 
-/** Before it is linked, so that a power loss cannot leave an empty lock file. */
+/** Writes and syncs a file before it is linked, so that a power loss cannot leave an empty lock file. */
 async function writeDurably(path: string, text: string): Promise<void> {
   const handle = await fs.open(path, 'w', PRIVATE_FILE_MODE)
   try {

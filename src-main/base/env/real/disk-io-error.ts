@@ -23,7 +23,7 @@ const ADVICE_FOR: Readonly<Record<string, Text>> = {
   EROFS: text('diskErrors.writableDisk'),
 }
 
-/** Such as ENOENT. */
+/** Returns the system's code of an error, such as ENOENT. */
 export function systemErrorName(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error)) return undefined
   return typeof error.code === 'string' ? error.code : undefined

@@ -193,7 +193,10 @@ async function freePort(): Promise<number> {
   return port
 }
 
-/** At any free port of this machine. @throws the errors of listenError */
+/**
+ * Listens at any free port of this machine.
+ * @throws the errors of listenError
+ */
 async function listenHere(server: Server): Promise<void> {
   const endpoint = { host: '127.0.0.1', port: 0 }
   server.listen(endpoint)

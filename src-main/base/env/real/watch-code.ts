@@ -6,9 +6,12 @@ import { basename, dirname, join } from 'node:path'
 const QUIET_MS = 100
 /** The nearest ones: the engine may be in the home folder. */
 const MOST_FOLDERS = 200
-/** Not the data that tests and clusters write. */
+/** Matches files with code, but not the data that tests and clusters write. */
 const codeFile = /\.(?:[cm]?[jt]s|wasm|node|py)$/
-/** Only for the name `*`: an executable that is named must not be tested before it is built again. */
+/**
+ * Matches the sources of compiled languages. They count only for the name `*`: an executable that is named must not be
+ * tested before it is built again.
+ */
 const compiledFile = /\.(?:go|rs|java|kt|scala|c|cc|cpp|h|hpp|cs|zig|rb|exs?|hs|ml|clj)$/
 const skipped = /^(?:node_modules$|\.)/
 
@@ -39,7 +42,7 @@ export function watchCode(files: readonly string[], onChange: () => void): () =>
   }
 }
 
-/** Without those that cannot be read, or do not exist. */
+/** Returns the folders to watch in and below `highest`, without those that cannot be read or do not exist. */
 function foldersIn(highest: readonly string[]): readonly string[] {
   const found = [...highest]
   const readable: string[] = []

@@ -3,7 +3,7 @@ const PAGE_BYTES = 4096
 /** The content of a simulated file. Copies share each page until one of them changes it, because most files exist twice. */
 export class ByteStore {
   #pages: Uint8Array[] = []
-  /** By page: whether it is not shared. */
+  /** For each page, whether only this store has it; other pages are shared. */
   #isOwn: boolean[] = []
   #size = 0
 

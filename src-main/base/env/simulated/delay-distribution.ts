@@ -1,7 +1,7 @@
 import { SandboxError } from '../../errors/sandbox-error'
 import type { Random } from '../random'
 
-/** In ms. Exponential delays are added to the minimum. */
+/** A simulated delay in ms. Exponential delays are added to the minimum. */
 export type DelayDistribution =
   | number
   | { readonly kind: 'uniform'; readonly minMs: number; readonly maxMs: number }
@@ -28,12 +28,15 @@ export function drawDelayMs(distribution: DelayDistribution, random: Random): nu
   return minMs + drawExponential(distribution.meanMs - minMs, random)
 }
 
-/** From 0 up, with the given mean. */
+/** Draws an exponentially distributed number from 0 up, with the given mean. */
 export function drawExponential(mean: number, random: Random): number {
   return -naturalLogarithm(1 - random.fraction()) * mean
 }
 
-/** Of a number above 0 and up to 1. `Math.log` may differ in the last bit between versions of V8, and so between runs. */
+/**
+ * Returns the logarithm of a number above 0 and up to 1. `Math.log` may differ in the last bit between versions of V8,
+ * and so between runs.
+ */
 function naturalLogarithm(number: number): number {
   let mantissa = number
   let halvings = 0

@@ -17,7 +17,10 @@ import type { NameChange, StoredDirectory } from './stored-directory'
 import type { FailureExtent, StoredFile } from './stored-file'
 import { StoredTree } from './stored-tree'
 
-/** With 0, the default, operations complete without an event of the clock. */
+/**
+ * How long the operations of a simulated disk take. With 0, the default, operations complete without an event of the
+ * clock.
+ */
 export interface DiskLatency {
   readonly read?: DelayDistribution
   /** The time of a write or a truncation. */
@@ -32,7 +35,7 @@ export interface DiskLatency {
 export interface CrashPoint {
   /** Counted from 1; see {@link DiskDevice.mutationCount}. */
   readonly mutation: number
-  /** If given, the first operation of this kind from there on. */
+  /** If given, the crash waits for the first operation of this kind from that point on. */
   readonly operation?: DiskOperation
   /** `after`: the operation takes full effect, but its caller never gets an answer. */
   readonly moment: 'before' | 'after'
@@ -239,7 +242,7 @@ export class DiskDevice {
     return distribution === undefined ? 0 : drawDelayMs(distribution, this.random)
   }
 
-  /** Up to `end`, as far as the space allows. */
+  /** Returns how far a file can grow towards `end` with the space that is left. */
   roomFor(file: StoredFile, end: number): number {
     return Math.min(end, Math.max(0, file.visible.size + this.#capacityBytes - this.#usedBytes))
   }

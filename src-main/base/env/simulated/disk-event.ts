@@ -10,7 +10,7 @@ export interface DiskEvent {
 
 /** An operation that can change what a crash leaves. */
 export interface Mutation extends DiskEvent {
-  /** Its position among the mutations of its disk, from 1. */
+  /** The position of this mutation among those of its disk, from 1. */
   readonly number: number
   /** The new path of a rename. */
   readonly otherPath: string | undefined

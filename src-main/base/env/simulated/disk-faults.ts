@@ -10,9 +10,9 @@ export type DiskFault =
    */
   | { readonly kind: 'fail'; readonly code?: DiskErrorCode; readonly extent?: FailureExtent }
   | { readonly kind: 'delay'; readonly delayMs: number }
-  /** Only a crash ends it. */
+  /** The operation hangs until the disk crashes. */
   | { readonly kind: 'hang' }
-  /** Only in the result of a read, not in the stored data. Default 1. */
+  /** Flips bits in the result of a read, not in the stored data. `bits` is 1 by default. */
   | { readonly kind: 'flip-bits'; readonly bits?: number }
 
 /** All conditions must match. */

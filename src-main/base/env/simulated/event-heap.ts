@@ -1,6 +1,6 @@
 /** Stores its own heap index, which makes cancelling fast. */
 export abstract class SimulatedEvent {
-  /** In whole microseconds of simulated time. */
+  /** When the event is due, in whole microseconds of simulated time. */
   dueUs = 0
   sequence = 0
   /** -1 while not scheduled. */

@@ -9,7 +9,7 @@ import { EventHeap, SimulatedEvent } from './event-heap'
 export const DEFAULT_EPOCH_MS = 1_767_225_600_000
 
 export interface RunLimit {
-  /** In ms of simulated time. Default: no limit. */
+  /** How long to run at most, in ms of simulated time. Default: no limit. */
   readonly timeMs?: number
   /** Default: no limit. */
   readonly events?: number
@@ -72,7 +72,7 @@ export class SimulatedClock implements Clock {
     return this.#heap.size
   }
 
-  /** In ms of {@link monotonicMs}; undefined if none is pending. */
+  /** When the next event is due, in ms of {@link monotonicMs}; undefined if none is pending. */
   get nextEventMs(): number | undefined {
     const next = this.#heap.peek()
     return next === undefined ? undefined : next.dueUs / 1000
@@ -241,7 +241,7 @@ export class SimulatedClock implements Clock {
     return next !== undefined && next.dueUs <= endUs
   }
 
-  /** They would change the time for each other. */
+  /** Refuses a second caller: both would advance the same clock. */
   async #drive<T>(run: () => Promise<T>): Promise<T> {
     assert(!this.#driven && !this.#firing, 'only one caller at a time may drive a simulated clock')
     this.#driven = true

@@ -12,7 +12,10 @@ export interface OperationSteps<T> {
   readonly path: string
   /** The second path of a rename. */
   readonly otherPath?: string
-  /** What happens when the operation arrives: checks, visible effects, the result. `part`: only a beginning of it, where that exists. */
+  /**
+   * Runs when the operation arrives: it makes the checks and the visible changes, and returns the result. With `part`,
+   * it does only the beginning of an operation that can be divided.
+   */
   readonly start: (extent: 'part' | 'all') => T
   /** Effects when the operation ends, before the caller is notified. `extent`: how much of a failed operation took effect. */
   readonly finish?: (extent: FailureExtent) => void

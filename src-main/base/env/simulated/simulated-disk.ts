@@ -25,7 +25,7 @@ export interface SimulatedDiskOptions {
   readonly clock?: SimulatedClock
   /** Default: operations complete at once. */
   readonly latency?: DiskLatency
-  /** Then operations fail with DISK_FULL. Default: no limit. */
+  /** Operations that need more space than this fail with DISK_FULL. Default: no limit. */
   readonly capacityBytes?: number
   readonly trace?: (event: DiskEvent) => void
   /** Called before each operation that can change what a crash leaves. May {@link SimulatedDisk.fork} the disk. */
@@ -106,7 +106,7 @@ export class SimulatedDisk extends ForwardingDisk {
     return fork
   }
 
-  /** For another process. Ends with the next crash. */
+  /** Returns access to this disk for another process. It ends with the next crash. */
   mount(clock: Clock = this.#clock): Disk {
     return this.#newMount(clock)
   }
@@ -116,7 +116,7 @@ export class SimulatedDisk extends ForwardingDisk {
     if (mount instanceof DiskMount && mount.device === this.#device) this.#device.endMount(mount)
   }
 
-  /** Like {@link unmount} for the process that uses this object. The next process can use it again. */
+  /** Ends the process that uses this object, like {@link unmount}. The next process can use it again. */
   endProcess(): void {
     this.#device.endMount(this.#mount)
     this.#mount = this.#newMount(this.#clock)
@@ -135,7 +135,7 @@ export class SimulatedDisk extends ForwardingDisk {
     return fates()
   }
 
-  /** Like {@link crash}, but nothing survives. Faults and counters remain. */
+  /** Replaces the disk with an empty one: like {@link crash}, but nothing survives. Faults and counters remain. */
   replace(): void {
     this.#device.replace()
     this.#mount = this.#newMount(this.#clock)
@@ -174,7 +174,7 @@ export class SimulatedDisk extends ForwardingDisk {
     }
   }
 
-  /** By path. Not counted as an operation. */
+  /** Returns the contents of all files by path, as a process sees them. This does not count as an operation. */
   visibleFiles(): ReadonlyMap<string, Uint8Array> {
     return this.#device.tree.files('visible')
   }

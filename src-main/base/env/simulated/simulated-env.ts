@@ -21,13 +21,13 @@ export interface SimulationEvent {
 export interface SimulationOptions {
   /** The same seed and code give the same run. */
   readonly seed: RandomSeed
-  /** For runs that may be shortened, see {@link TimedRandom}. Default false. */
+  /** Uses {@link TimedRandom}, for runs that may be shortened. Default false. */
   readonly drawsByTime?: boolean
   /** Wall time at the start. Default 2026-01-01. */
   readonly epochMs?: number
-  /** For all disks. Default: none. */
+  /** The latency of all disks. Default: none. */
   readonly diskLatency?: DiskLatency
-  /** Per disk. Default: no limit. */
+  /** The capacity of each disk. Default: no limit. */
   readonly diskCapacityBytes?: number
   readonly trace?: (event: SimulationEvent) => void
 }
@@ -36,7 +36,7 @@ export interface SimulationOptions {
 export class Simulation {
   readonly clock: SimulatedClock
   readonly network = new SimulatedNetwork()
-  /** For the test. Does not affect the generators of the simulation. */
+  /** A generator for the test itself. Its use does not affect the generators of the simulation. */
   readonly random: Random
   readonly #root: Random
   readonly #options: SimulationOptions
@@ -55,8 +55,7 @@ export class Simulation {
   }
 
   /**
-   * With an empty disk and a running process.
-   *
+   * Adds a node with an empty disk and a running process.
    * @throws SandboxError INVALID_ARGUMENT if the name is taken
    */
   addNode(name: string, clock: NodeClockOptions = {}): SimulatedNode {

@@ -63,8 +63,7 @@ export class SimulatedNode {
   }
 
   /**
-   * To pause the process or change its time.
-   *
+   * The clock of the running process, with which a test can pause it or change its time.
    * @throws SandboxError INVALID_ARGUMENT if it is not running
    */
   get clock(): SimulatedNodeClock {
@@ -88,7 +87,7 @@ export class SimulatedNode {
     return this.#run.env
   }
 
-  /** Like SIGKILL: written data remains, synced or not. */
+  /** Kills the process like SIGKILL: written data remains, synced or not. */
   kill(): void {
     const run = this.#run
     if (run === undefined) return

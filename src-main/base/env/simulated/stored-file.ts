@@ -47,7 +47,7 @@ export class StoredFile {
   unlinked = false
   released = false
 
-  /** With the same unsynced changes, but no open handles. */
+  /** Returns a copy with the same unsynced changes, but no open handles. */
   copy(): StoredFile {
     const copy = new StoredFile()
     copy.visible.copyFrom(this.visible)

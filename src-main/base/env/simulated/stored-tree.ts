@@ -12,7 +12,7 @@ export interface TreeSlot {
 export interface UnsyncedFile {
   readonly path: string
   readonly isContentUnsynced: boolean
-  /** It was created, renamed or removed. */
+  /** Whether the file was created, renamed or removed since its directory was last synced. */
   readonly isNameUnsynced: boolean
 }
 

@@ -9,7 +9,7 @@ export interface Freezer {
 }
 
 interface Waiting {
-  /** In ms of this clock's monotonic time. */
+  /** When the timer is due, in this clock's monotonic time. */
   dueMs: number
   readonly callback: () => void
   readonly periodMs: number | undefined

@@ -3,7 +3,7 @@ import type { CommitWait, EngineStep, RequestTimes } from '../../tracing/common/
 
 /** Where the time of one call or pause went. */
 export interface CallTimes {
-  /** They add up to its duration. */
+  /** The parts of the call's time, which add up to its duration. */
   readonly parts: RequestTimes['parts']
   readonly commitWait?: CommitWait | undefined
   readonly engineSteps?: readonly EngineStep[]
@@ -12,7 +12,7 @@ export interface CallTimes {
 
 /** The clocks of two machines can differ a little in speed and in resolution. */
 const CLOCK_TOLERANCE = 1.05
-/** For figures that are each rounded to nanoseconds. */
+/** The tolerance for sums of figures that are each rounded to nanoseconds. */
 const ROUNDING_MS = 0.001
 /** DingoDB reports at most ten for a call. */
 export const MOST_ENGINE_STEPS = 12

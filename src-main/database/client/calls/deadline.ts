@@ -16,7 +16,10 @@ export interface OperationOptions {
   readonly observer?: CallObserver | undefined
   /** Whether the user has asked for this operation, which allows expensive calls. */
   readonly isRequested?: boolean | undefined
-  /** For all answers together, also those of other operations: CLIENT_TOO_LARGE. Only for reads. */
+  /**
+   * Limits the size of all answers together, including those of other operations with the same budget. Above it, the
+   * operation fails with CLIENT_TOO_LARGE. Only reads use it.
+   */
   readonly budget?: Budget | undefined
   /** Default: that of `ClusterClient.timed`. Set it to undefined for calls that the user does not wait for. */
   readonly stopwatch?: Stopwatch | undefined
@@ -89,7 +92,7 @@ export class Deadline {
   }
 }
 
-/** For the end of a message. Nothing if there was no error. */
+/** Returns a sentence about the last error for the end of a message, or none if there was no error. */
 export const lastError = (failure: unknown): readonly Text[] =>
   failure instanceof Error ? [text('requestErrors.lastError', { reason: SandboxError.from(failure).words })] : []
 

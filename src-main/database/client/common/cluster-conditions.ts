@@ -30,7 +30,7 @@ export interface RunningBackup {
   readonly name: string
 }
 
-/** It is `none` only if all coordinators have said so. */
+/** The running backup, if there is one. The state is `none` only if all coordinators have said so. */
 export type BackupState = RunningBackup | 'none' | 'unknown'
 
 /** Automatic work that is switched off on at least one node. */
@@ -167,7 +167,7 @@ function switchedOffWords(
   return { title, effect, advice }
 }
 
-/** Such as "a, b and c", in the reader's language. */
+/** Joins texts to a list such as "a, b and c", in the reader's language. */
 function joined([first, ...others]: readonly Text[]): Text | string {
   if (first === undefined || others.length === 0) return first ?? ''
   const rest = joined(others)
@@ -213,6 +213,6 @@ function readOnlyWords(shortages: readonly Shortage[], reason: string, list: Con
   }
 }
 
-/** By the beginnings of DingoDB's sentences (store_metrics_manager.cc). */
+/** Recognises the scarce resource by the beginning of DingoDB's sentence (store_metrics_manager.cc). */
 export const resourceOf = ({ reason }: Shortage) =>
   reason.startsWith('Disk') ? 'disk' : reason.startsWith('Memory') ? 'memory' : 'other'

@@ -1,7 +1,7 @@
 import { vectorOfColour } from './colour-vector'
 import type { VectorRow } from '../../model/vector-row'
 
-/** From CSS Color Module Level 4. Of several names for one colour, only the first. */
+/** The named colours of CSS Color Module Level 4. If a colour has several names, only the first is here. */
 const NAMED_COLOURS = `
   aliceblue:f0f8ff antiquewhite:faebd7 aqua:00ffff aquamarine:7fffd4 azure:f0ffff beige:f5f5dc bisque:ffe4c4
   black:000000 blanchedalmond:ffebcd blue:0000ff blueviolet:8a2be2 brown:a52a2a burlywood:deb887 cadetblue:5f9ea0

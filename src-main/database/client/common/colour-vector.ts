@@ -16,7 +16,10 @@ export const COLOUR_INDEX = {
   scalarSchema: [{ key: 'name', type: 'STRING', isSpedUp: false }],
 } as const
 
-/** With it, the three levels have 139, 35 and 6 colours. Other indexes get a random seed, but lessons rely on this graph. */
+/**
+ * With this seed, the three levels of the graph have 139, 35 and 6 colours. Other indexes get a random seed, but
+ * lessons rely on this graph.
+ */
 export const COLOUR_SEED = 75
 
 /** A lesson writes the colours to a table of its own. */

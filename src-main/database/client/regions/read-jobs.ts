@@ -9,7 +9,7 @@ import type { Deadline } from '../calls/deadline'
 
 /** An id has a few bytes. */
 const MOST_IDS = 1_000_000
-/** Of one answer. A job has about twenty. */
+/** The most parts that one answer may have. A job has about twenty. */
 const MOST_PARTS = 500_000
 
 /**

@@ -58,9 +58,12 @@ export interface RegionAnswer<Output extends DescMessage> {
   readonly isRepeated: boolean
 }
 
-/** After more redirects, wait until the nodes agree on the leader and the epoch. */
+/** After more redirects than this, the client pauses so that the nodes can agree on the leader and the epoch. */
 const REDIRECTS_WITHOUT_PAUSE = 2
-/** More than the pause before an attempt and a store's wait for its index together. */
+/**
+ * With less time left than this, an attempt counts as the last. It is more than the pause before an attempt and a
+ * store's wait for its index together.
+ */
 const LAST_ATTEMPT_MS = 1_500
 
 /** Finds the leader, uses the hints in errors, and retries until the deadline. */

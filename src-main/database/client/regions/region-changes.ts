@@ -13,7 +13,9 @@ import type { Deadline, OperationOptions } from '../calls/deadline'
 import { PollPace } from '../calls/deadline'
 import { findJob, readJobs } from './read-jobs'
 
-/** For splits, merges and moves. `timeoutMs` limits the request, and then the wait; default 10,000 and 300,000. */
+/**
+ * Options for splits, merges and moves. `timeoutMs` limits the request, and then the wait; default 10,000 and 300,000.
+ */
 export interface ChangeRegionOptions extends OperationOptions {
   /** Waits until the stores have made the change. Default false: only until the coordinators have accepted it. */
   readonly wait?: boolean | undefined
@@ -94,7 +96,7 @@ export async function findNewestJob(
   return undefined
 }
 
-/** What last went wrong in a job. */
+/** Returns the last error of a job, if it has one. */
 export function lastErrorOf({ steps }: Job): ErrorMessage | undefined {
   const errors = steps.flat().flatMap((operation) => operation.errors)
   const last = errors.findLast(({ errno }) => errno !== 0)

@@ -37,7 +37,10 @@ import { listedRouteOf } from './region-route'
 import { storageEngineOf } from '../table-description'
 import { ALL_TENANTS } from '../../model/region'
 
-/** Both keys of its range start with the same namespace byte (`r`, `t`, `w` or `x`) and have at least 8 bytes. */
+/**
+ * A region to create. Both keys of its range start with the same namespace byte (`r`, `t`, `w` or `x`) and have at
+ * least 8 bytes.
+ */
 export interface RegionToCreate extends Pick<Region, 'name' | 'range'> {
   /** Default: {@link RegionClient.defaultReplicas}. */
   readonly replicas?: number | undefined
@@ -67,7 +70,7 @@ export class RegionClient {
     this.#core = core
   }
 
-  /** Without sizes, and without merged regions, which keep an empty range for a while. */
+  /** Lists the regions without their sizes. It leaves out merged regions, which keep an empty range for a while. */
   async list(options: MapOptions = {}): Promise<MappedRegion[]> {
     const method = CoordinatorService.method.getRegionMap
     const request = { epoch: 0n, tenantId: ALL_TENANTS }
@@ -93,8 +96,7 @@ export class RegionClient {
   }
 
   /**
-   * Like {@link defaultReplicas}, but waits up to 5 s for the stores of a new cluster.
-   *
+   * Works like {@link defaultReplicas}, but waits up to 5 s for the stores of a new cluster.
    * @param onWait called once if it waits
    */
   async replicasToCreate(
@@ -172,8 +174,7 @@ export class RegionClient {
   }
 
   /**
-   * Like {@link transferLeadership}, but as a job of the coordinators.
-   *
+   * Works like {@link transferLeadership}, but as a job of the coordinators.
    * @param options.force transfers even if the region has had a request in the last 6 s, which DingoDB otherwise refuses
    * @throws with `wait` as {@link awaitRegionChange}, with `needsForce` in the details after such a refusal
    */

@@ -171,7 +171,7 @@ export async function awaitLeaders(
   }
 }
 
-/** After a timeout or when cancelled, adds the progress of the creation. */
+/** Adds the progress of the creation to the error of a wait that timed out or was cancelled. */
 function waitError(thrown: unknown, deadline: Deadline, progress: Text): unknown {
   const { timeoutMs } = deadline
   if (deadline.signal?.aborted === true) {

@@ -24,11 +24,11 @@ export function addressOf(location: Pick<Location, 'host' | 'port'> | undefined)
   return formatHostPort(location)
 }
 
-/** As {@link addressOf}; empty if it is not reachable. */
+/** Works like {@link addressOf}, but returns an empty text if the location is not reachable. */
 export const formatLocation = (location: Pick<Location, 'host' | 'port'> | undefined): string =>
   addressOf(location) ?? ''
 
-/** More than any Raft group has. The client calls them all at once. */
+/** This limit is more voters than any Raft group has. The client calls them all at once. */
 const MOST_VOTERS = 100
 
 /** A copy: decoded keys keep their whole answer in memory. */
@@ -51,14 +51,17 @@ function scannedRouteOf(info: ScanRegionInfo): RegionRoute {
   }
 }
 
-/** For sending requests. Undefined for placeholders without a range or epoch. */
+/** Returns a region's route for sending requests. Undefined for placeholders without a range or epoch. */
 export const routeOfScan = (info: ScanRegionInfo): RegionRoute | undefined =>
   info.range === undefined || info.regionEpoch === undefined ? undefined : scannedRouteOf(info)
 
-/** For lists. A placeholder has an empty range, and numbers above 2^53 become the largest safe integer. */
+/**
+ * Returns a region's route for lists. A placeholder has an empty range, and numbers above 2^53 become the largest safe
+ * integer.
+ */
 export const listedRouteOf = lenient(scannedRouteOf)
 
-/** From an EREGION_VERSION error; undefined without a range or epoch. */
+/** Reads a route from an EREGION_VERSION error; undefined without a range or epoch. */
 export function routeOfHint(
   info: StoreRegionInfo,
   { leader, type }: Pick<RegionRoute, 'leader' | 'type'>,
@@ -76,7 +79,10 @@ export function routeOfHint(
   }
 }
 
-/** What each request to a region carries, so that its store can refuse one that was meant for other keys. */
+/**
+ * Returns the context that each request to a region carries, so that its store can refuse one that was meant for other
+ * keys.
+ */
 export const requestContextOf = ({ id, epoch }: Pick<RegionRoute, 'id' | 'epoch'>) => ({
   regionId: BigInt(id),
   regionEpoch: epochMessage(epoch),

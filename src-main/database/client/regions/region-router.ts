@@ -129,12 +129,12 @@ function noRegion(key: Uint8Array): SandboxError {
   })
 }
 
-/** Such ranges are short-lived; the oldest are dropped. */
+/** The most vacated ranges that the router remembers. They are short-lived; the oldest are dropped. */
 const MAX_VACATED = 256
 
-/** Enough for 200,000 regions, and for the largest answer. */
+/** The cache is large enough for 200,000 regions, and for the largest answer. */
 const MAX_CACHE_BYTES = 128 * MEBIBYTE
-/** Of the objects of a route, without keys and addresses. */
+/** The estimated size of the objects of a route, without keys and addresses. */
 const ROUTE_BYTES = 400
 
 const bytesOf = ({ range: { start, end }, voters }: RegionRoute): number =>

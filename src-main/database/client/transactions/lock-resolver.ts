@@ -227,7 +227,7 @@ export class LockResolver {
     await callRegion(this.#core, txnResolveLock, key, (context) => ({ context, ...resolved }), deadline) // @stage client.resolveLock
   }
 
-  /** Without keys whose table was dropped. */
+  /** Returns the keys that still have a region, which leaves out those whose table was dropped. */
   async #withRegion(keys: readonly Uint8Array[], deadline: Deadline): Promise<readonly Uint8Array[]> {
     const found = []
     for (const key of keys) {

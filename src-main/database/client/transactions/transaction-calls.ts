@@ -41,7 +41,7 @@ const stageOf: Readonly<Record<string, StageName>> = {
   TxnResolveLock: 'client.resolveLock',
 }
 
-/** Only these can have committed the transaction if their answer is lost. */
+/** Only these methods can have committed the transaction if their answer is lost. */
 const committing: ReadonlySet<string> = new Set(['TxnPrewrite', 'TxnCommit'])
 
 /**
@@ -55,7 +55,7 @@ export async function callRegion<Input extends DescMessage, Output extends DescM
   return (await askRegion(...call)).response
 }
 
-/** As {@link callRegion}, with the store that has answered. */
+/** Works like {@link callRegion}, and also returns the store that has answered. */
 export function askRegion<Input extends DescMessage, Output extends DescMessage>(
   core: ClientCore,
   method: DescMethodUnary<Input, Output>,

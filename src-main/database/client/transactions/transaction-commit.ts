@@ -26,15 +26,15 @@ import { markCovered } from '../../../base/coverage-points'
 
 /** DingoDB's C++ client has the same limit. */
 const MOST_KEYS_OF_ASYNC_COMMIT = 256
-/** After the answer to the user. */
+/** The time limit of the work that remains after the user has the answer. */
 const FINISH_WITHIN_MS = 20_000
 
 export interface CommittedWrites {
   readonly startTs: bigint
-  /** Its lock decides whether the transaction has committed. */
+  /** The key whose lock decides whether the transaction has committed. */
   readonly primaryKey: Uint8Array
   readonly writes: readonly Mutation[]
-  /** By key in hexadecimal form. */
+  /** The pessimistic locks of the transaction, by key in hex. */
   readonly locked: ReadonlyMap<string, { readonly forUpdateTs: bigint }>
   readonly lockTtl: () => bigint
   /** Called each time that rows are locked, first with the primary key. */
@@ -52,7 +52,7 @@ export class TransactionCommit {
   readonly #resolver: LockResolver
   readonly #parts: CommittedWrites
   readonly #primaryKey: Uint8Array
-  /** From now on, an answer that gets lost could say that the transaction is committed. */
+  /** Whether a call has been sent whose answer, if it gets lost, could have said that the transaction is committed. */
   #mayBeCommitted = false
   /** A prewrite whose response was lost may have locked these keys. If a split moves some to a later call, that call's failure proves nothing. */
   readonly #keysInDoubt = new Set<Uint8Array>()
@@ -60,7 +60,7 @@ export class TransactionCommit {
   #onePcCommitTs = 0n
   /** Why a region has not locked its rows. Without them, the transaction cannot commit. */
   #refusal: unknown
-  /** At which all keys can commit; 0 as soon as one needs an ordinary commit. */
+  /** The timestamp at which all keys can commit; 0 as soon as one needs an ordinary commit. */
   #asyncCommitTs: bigint | undefined
   /** Resolves when all locks are removed, or left to others. */
   finished: Promise<void> = Promise.resolve()
@@ -267,7 +267,7 @@ const isConflict = (result: TxnResultInfo | undefined): result is TxnResultInfo 
     (reason) => reason !== undefined,
   )
 
-/** For the error at the time limit of a transaction that waits. */
+/** Returns the error for a transaction that reaches its time limit while it waits for a lock. */
 export const lockedByAnother = (): SandboxError => new SandboxError('CLIENT_CONFLICT', text('requestErrors.rowLocked'))
 
 export function conflictWith({ writeConflict, txnNotFound }: TxnResultInfo): SandboxError {

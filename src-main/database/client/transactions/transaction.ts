@@ -29,7 +29,7 @@ import { alreadyExists, conflictWith, lockedByAnother, TransactionCommit } from 
 const LOCK_LIFE_MS = 20_000
 const HEARTBEATS_PER_LIFE = 4
 const PAGE_ROWS = 1_000
-/** Of a cancelled transaction, whose user no longer waits for anything else. */
+/** The time limit for releasing the locks of a cancelled transaction, whose user no longer waits for anything else. */
 const RELEASE_WITHIN_MS = 3_000
 
 export interface TransactionOptions extends OperationOptions {
@@ -66,7 +66,7 @@ export class Transaction {
   /** The locks that it holds, by key in hex. */
   readonly #locked = new Map<string, PessimisticLock>()
   readonly #resolved = new Set<bigint>()
-  /** With the state at its beginning, not the newest one. */
+  /** The ranges that the transaction has read in the state at its beginning, not in the newest one. */
   readonly #read: KeyRange[] = []
   /** Named by its locks. Rows that are locked at the same time can name several. */
   readonly #primaryKeys = new Map<string, Uint8Array>()
@@ -91,7 +91,7 @@ export class Transaction {
     return this.#getStored(key)
   }
 
-  /** Like {@link get}, with one call for each region. In any order, without missing rows. */
+  /** Works like {@link get}, with one call for each region. It returns the rows that exist, in any order. */
   async batchGet(keys: readonly Uint8Array[]): Promise<KeyValue[]> {
     this.#begin()
     const found: KeyValue[] = []
@@ -154,7 +154,7 @@ export class Transaction {
     }
   }
 
-  /** By key, with the transaction's own writes. */
+  /** Yields the rows of a range in key order, including the transaction's own writes. */
   async *scan(range: KeyRange): AsyncGenerator<KeyValue, void, undefined> {
     checkClientRange(range)
     this.#begin()
@@ -180,7 +180,7 @@ export class Transaction {
     return this.#write(Op.Put, key, value)
   }
 
-  /** Like {@link put}, but this or the commit fails with CLIENT_KEY_EXISTS if there is a row already. */
+  /** Works like {@link put}, but this or the commit fails with CLIENT_KEY_EXISTS if there is a row already. */
   insert(key: Uint8Array, value: Uint8Array): Promise<void> {
     return this.#write(Op.PutIfAbsent, key, value)
   }
@@ -319,7 +319,7 @@ export class Transaction {
     return this.#release([...this.#locked.values()])
   }
 
-  /** Until when others must leave the locks alone, in ms of the coordinators' clock. */
+  /** The time until which others must leave the locks alone, in ms of the coordinators' clock. */
   get lockTtl(): bigint {
     const passedMs = BigInt(Math.round(this.#core.clock.monotonicMs() - this.#startedMs))
     return physicalMs(this.startTs) + passedMs + BigInt(this.#lockLifeMs)
@@ -424,7 +424,10 @@ export class Transaction {
     }
   }
 
-  /** Also when the transaction is cancelled. @returns whether all are removed; others end by themselves */
+  /**
+   * Removes pessimistic locks, even if the transaction is cancelled.
+   * @returns whether all are removed; others end by themselves
+   */
   async #release(locks: readonly PessimisticLock[]): Promise<boolean> {
     const { txnPessimisticRollback } = StoreService.method
     const { startTs } = this

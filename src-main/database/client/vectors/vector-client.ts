@@ -85,12 +85,12 @@ export class VectorClient {
     return table
   }
 
-  /** Those that the coordinators list; DingoDB's SQL layer keeps its own. */
+  /** Returns the vector tables that the coordinators list. DingoDB's SQL layer keeps a list of its own. */
   async list(options: InSchema = {}): Promise<VectorTable[]> {
     return (await this.listWithDocuments(options)).vectorTables
   }
 
-  /** As {@link list}, with the document indexes, which the coordinators return in the same answers. */
+  /** Works like {@link list}, and also returns the document indexes, which come in the same answers. */
   async listWithDocuments(options: InSchema = {}): Promise<ListedIndexes> {
     const listed = await listInSchemas(
       this.#core,
@@ -188,7 +188,7 @@ export class VectorClient {
     }
   }
 
-  /** In the order of the ids; undefined for those without a vector. */
+  /** Returns the rows in the order of the ids; undefined for those without a vector. */
   async get(
     table: VectorTable,
     ids: readonly bigint[],
@@ -241,7 +241,7 @@ export class VectorClient {
     return ids.map((id) => existed.has(id))
   }
 
-  /** By id. Continues when regions move or split. */
+  /** Yields the vectors in the order of their ids. Continues when regions move or split. */
   scan(table: VectorTable, options: VectorListOptions = {}): AsyncGenerator<VectorRow, void, undefined> {
     return scanVectors(this.#core, table, options)
   }

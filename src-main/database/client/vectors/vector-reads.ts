@@ -39,7 +39,7 @@ export interface NearestOptions extends OperationOptions {
   readonly isWide?: boolean | undefined
   /** Compares with all vectors instead of using the index. */
   readonly isExact?: boolean | undefined
-  /** Only vectors with these scalar values. */
+  /** Finds only vectors with these scalar values. */
   readonly where?: ScalarCells | undefined
   /** Leaves out this vector, such as the one whose numbers are searched for. The search can still pass it. */
   readonly except?: bigint | undefined

@@ -36,7 +36,7 @@ export interface VectorTableDescription {
   readonly namespace?: 'r' | 'w' | undefined
 }
 
-/** What DingoDB calls a vector index. */
+/** A table of vectors, which DingoDB calls a vector index. */
 export interface VectorTable {
   readonly indexId: number
   readonly name: string
@@ -46,7 +46,7 @@ export interface VectorTable {
   readonly tenant?: string | undefined
   readonly replicas: number
   readonly index: VectorIndexDefinition
-  /** By their first ids. */
+  /** The partitions, sorted by their first ids. */
   readonly partitions: readonly VectorPartition[]
   /** Makes all reads and searches leave out the scalar values; see `areScalarsSafe`. */
   readonly withoutScalars?: true
@@ -115,7 +115,7 @@ export function checkVectorTable({ name, boundaries = [] }: VectorTableDescripti
   throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.boundaries'))
 }
 
-/** As DingoDB's SDK sends it. */
+/** Builds the request that creates an index, as DingoDB's SDK sends it. */
 export function createIndexRequest(
   description: VectorTableDescription,
   ids: { readonly schemaId: number; readonly indexId: number; readonly partitionIds: readonly number[] },

@@ -16,9 +16,9 @@ export interface OpenRawEngineOptions {
   readonly directory: string
   /** The column families in addition to `default`. */
   readonly columnFamilies: readonly string[]
-  /** Of a user's engine: capabilities that it does not declare. */
+  /** Capabilities that a user's engine was seen to have, but does not declare. */
   readonly observed?: Partial<EngineCapabilities> | undefined
-  /** Of a user's engine: called after each call that it has answered. */
+  /** Called after each call that a user's engine has answered. */
   readonly onAnswer?: (() => void) | undefined
   /** Observes a user's engine during a test. */
   readonly watcher?: EngineWatcher | undefined

@@ -2,15 +2,15 @@ import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { loadBinding } from '../../raw-engines/load-binding'
 
-/** In the order on screens; the first is the default. */
+/** The built-in raw engines in the order on screens; the first is the default. */
 export const rawEngineNames = ['rocksdb', 'level', 'memory'] as const
 export type RawEngineName = (typeof rawEngineNames)[number]
 
 export interface RawEngineStatus {
   readonly name: RawEngineName
-  /** Of the native binding, if there is one. */
+  /** The npm package of the native binding, if there is one. */
   readonly package: string | null
-  /** Of the package, or else of this program. */
+  /** The version of the package, or else of this program. */
   readonly version: string
   /** ENGINE_NOT_AVAILABLE, or null. */
   readonly error: SerializedSandboxError | null

@@ -26,7 +26,7 @@ export type WorkbenchSubject = 'engine' | 'raft'
 /** Built in, or the user's own. */
 export type RawEngineSpec = RawEngineName | UserEngine
 
-/** Before the command of an engine that is an executable. */
+/** This prefix marks the command of an engine that is an executable. */
 export const EXECUTABLE = 'exec:'
 
 /** @param text the path of a module, or `exec:` and a command */
@@ -43,7 +43,7 @@ export const codeFilesOf = (engine: UserEngine): readonly string[] =>
     ? [engine.module]
     : engine.command.filter((word) => /[/\\.]/.test(word)).map((word) => resolve(word))
 
-/** For display: `rocksdb`, `my-engine.mjs`, `./my-engine --flag`. */
+/** Returns an engine's name for display: `rocksdb`, `my-engine.mjs`, `./my-engine --flag`. */
 export function rawEngineTitle(engine: RawEngineSpec): string {
   if (typeof engine === 'string') return engine
   return 'command' in engine ? quotedLine(engine.command) : basename(engine.module)

@@ -13,7 +13,7 @@ export interface LearnedStores {
 export class AddressBook {
   readonly #raftAddresses: ReadonlyMap<NodeId, string>
   readonly #nodeIds: ReadonlyMap<string, NodeId>
-  /** Also stores that joined after this node had started. */
+  /** The stores that the node has learned of, including those that joined after it had started. */
   learned: LearnedStores | undefined
 
   constructor({ coordinators, stores }: Pick<NodeConfig, 'coordinators' | 'stores'>) {

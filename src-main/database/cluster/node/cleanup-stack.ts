@@ -1,4 +1,4 @@
-/** Otherwise as after a kill, with few writes. */
+/** How a node closes its parts. Unless it is orderly, they close as after a kill, with few writes. */
 export interface CleanupMode {
   readonly isOrderly: boolean
 }

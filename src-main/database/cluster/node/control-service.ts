@@ -16,7 +16,7 @@ export interface ControlledNode {
   setLink(rule: LinkRule): void
   /** Links that are disconnected or delayed. */
   links(): readonly LinkRule[]
-  /** Only after the response was sent. */
+  /** Shuts the node down, but only after the response was sent. */
   shutDown(): void
   readonly changeStores: OnStoreRequest
 }

@@ -2,7 +2,10 @@ import { maxOf } from '../../../base/collections'
 import type { Clock, Timer } from '../../../base/env'
 import type { EventLoopDelay } from './node-status'
 
-/** Not shorter, because measuring wakes up an idle thread, and the same for all, so that reads change nothing. */
+/**
+ * The period is not shorter because measuring wakes up an idle thread. It is the same for all, so that reads change
+ * nothing.
+ */
 const PERIOD_MS = 5_000
 const KEPT_SAMPLES = 5
 
@@ -30,7 +33,7 @@ export class EventLoopDelayMeter {
     this.#timer = undefined
   }
 
-  /** Of the last five measurements. Zeros before the first. */
+  /** Returns the mean and maximum of the last five measurements, or zeros before the first. */
   read(): EventLoopDelay {
     const delaysMs = this.#delaysMs.subarray(0, Math.min(this.#samples, KEPT_SAMPLES))
     if (delaysMs.length === 0) return { meanMs: 0, maxMs: 0 }

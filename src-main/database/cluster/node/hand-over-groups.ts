@@ -11,7 +11,7 @@ export async function handOverGroups(groups: readonly ManagedNode[], clock: Cloc
   isOver.abort()
 }
 
-/** To the most up-to-date follower, if there is one. */
+/** Transfers the leadership of a group to the most up-to-date follower, if there is one. */
 async function handOverGroup(group: ManagedNode): Promise<void> {
   const { raftState, stableFollowers } = group.status()
   if (raftState !== 'STATE_LEADER') return

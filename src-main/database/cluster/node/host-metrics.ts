@@ -2,7 +2,10 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Env } from '../../../base/env'
 import type { HostMetrics } from '../../store/store-node-options'
 
-/** For the coordinators, in the units of DingoDB's stores. Unknown values are missing. @param directory a Disk path */
+/**
+ * Returns the machine's figures for the coordinators, in the units of DingoDB's stores. Unknown values are missing.
+ * @param directory a Disk path
+ */
 export async function hostMetrics(
   { disk, memory }: Pick<Env, 'disk' | 'memory'>,
   directory: string,

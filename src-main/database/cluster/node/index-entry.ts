@@ -16,7 +16,7 @@ if (host === null)
 
 const openIndex = indexesWithSimd(new RealClock())
 const indexes = new Map<number, RunningIndex>()
-/** By the id of the call. */
+/** The running searches, by the id of their call. */
 const searches = new Map<number, AbortController>()
 const answer = (message: MessageFromIndexThread) => host.postMessage(message)
 

@@ -1,6 +1,6 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
 
-/** In ms. */
+/** The shortest and longest time for which old versions can be kept, in ms. */
 export const KEEP_VERSIONS_LIMITS = { least: 10_000, most: 365 * 86_400_000 } as const
 
 const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }

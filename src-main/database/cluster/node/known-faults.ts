@@ -65,7 +65,7 @@ export class KnownFaults {
   }
 }
 
-/** Without the advice of the error, because each kind has its own. */
+/** Converts an error to a fault. It drops the error's advice, because each kind of fault has its own. */
 const faultOf = (kind: NodeFaultKind, { text, message }: SandboxError): NodeFault => ({
   kind,
   reason: text === undefined ? message : english(text),

@@ -28,10 +28,10 @@ export interface NodeMember {
 export interface NodeConfig {
   /** Identifies the cluster; above 0. */
   readonly clusterId: number
-  /** Also the peer id in Raft groups. */
+  /** The id of the node, which is also its peer id in Raft groups. */
   readonly nodeId: NodeId
   readonly role: NodeRole
-  /** Such as `store-1`. */
+  /** The name of the node, such as `store-1`. */
   readonly name: string
   /** A Disk path, with `data/`, `raft/` and `snapshot/`. */
   readonly directory: string
@@ -40,7 +40,7 @@ export interface NodeConfig {
   /** Where the node listens for Raft messages. */
   readonly raft: NodeEndpoint
   readonly engine: RawEngineSpec
-  /** By id; the first one of a new cluster campaigns at once. */
+  /** The coordinators, sorted by id. The first one of a new cluster campaigns at once. */
   readonly coordinators: readonly NodeMember[]
   /** The stores known at the start. The node learns of others from the coordinators. */
   readonly stores: readonly NodeMember[]

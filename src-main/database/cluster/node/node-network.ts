@@ -22,7 +22,7 @@ export interface NodeNetworkOptions {
   readonly wrapTransport: ((transport: RaftTransport) => RaftTransport) | undefined
   readonly config: NodeConfig
   readonly links: readonly LinkRule[]
-  /** While it is closed, nothing leaves or reaches the node. */
+  /** While this gate is closed, nothing leaves or reaches the node. */
   readonly gate: PauseGate
   readonly onWarning: (error: SandboxError) => void
 }

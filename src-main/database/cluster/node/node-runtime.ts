@@ -48,7 +48,7 @@ interface NodeParts {
 
 /** A store or a coordinator with everything below it. */
 export class NodeRuntime implements RunnableNode {
-  /** Its clock stops while a debugger has paused the cluster. */
+  /** The node's Env, whose clock stops while a debugger has paused the cluster. */
   readonly #env: Env
   readonly #disk: SlowableDisk
   readonly #surroundings: NodeSurroundings

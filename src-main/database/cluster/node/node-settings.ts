@@ -6,7 +6,7 @@ import { schedulerModes } from '../../model/scheduling'
 import type { PlainData } from '../plain-data'
 import { KEEP_VERSIONS_LIMITS } from './keep-versions'
 
-/** Of all nodes of a cluster. Times in ms, sizes in bytes. */
+/** The settings that all nodes of a cluster share. Times are in ms, sizes in bytes. */
 export interface NodeSettings {
   readonly raft: RaftTiming
   /** How reads are served if a request names no mode. */
@@ -16,13 +16,13 @@ export interface NodeSettings {
   readonly storeOfflineMs: number
   /** Coordinators also check their jobs after changes. */
   readonly jobIntervalMs: number
-  /** Of old versions of keys; 0 for ever. */
+  /** How long old versions of keys are kept; 0 for ever. */
   readonly keepVersionsMs: number
   /** Whether regions are split, merged and moved automatically, unless the cluster's own settings say otherwise. */
   readonly schedulers: SchedulerMode
   /** The limit for both requests and responses. */
   readonly maxMessageBytes: number
-  /** For calls in flight when a node stops. */
+  /** How long a node that stops waits for calls in flight. */
   readonly stopGraceMs: number
   /** Replicas that a store opens at its start. Others stay closed until they are needed, unless they have work to do. */
   readonly openAtStart: number

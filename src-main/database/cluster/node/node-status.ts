@@ -37,7 +37,7 @@ export interface NodeStartPhases {
   readonly engineMs: number
   /** Raft groups and services have started. */
   readonly nodeMs: number
-  /** Both ports listen. */
+  /** The time until both ports listen. */
   readonly serveMs: number
 }
 

@@ -9,7 +9,10 @@ import type { CreateNode } from './runnable-node'
 /** Creates nodes that speak gRPC and can use all engines. */
 export const createRealNode = (env: Env): CreateNode => createNode({ env, rpc: grpcTransport, openRawEngine })
 
-/** As {@link createRealNode}, with one more thread for their vector indexes. Only for the bundled program. */
+/**
+ * Works like {@link createRealNode}, with one more thread for the nodes' vector indexes. Only the bundled program can
+ * use it.
+ */
 export function createBundledNode(env: Env): CreateNode {
   const openIndex = indexesInThread(join(__dirname, 'index-worker.cjs'))
   return createNode({ env, rpc: grpcTransport, openRawEngine, openIndex })

@@ -30,7 +30,7 @@ export interface RoleNode {
   stop(): Promise<void>
   silence(): void
   endWaitingCalls(): void
-  /** Of engines without Raft; missing in a coordinator. */
+  /** Returns the ids of the regions whose engines have no Raft. A coordinator lacks this method. */
   regionsWithoutRaft?(): ReadonlySet<number>
   /** Returns the raw engine that has the row with this key. Missing in a coordinator, which has only one. */
   rawEngineOfKey?(key: Uint8Array): RawEngine
@@ -120,7 +120,7 @@ async function currentFaults({ rawEngine, faults }: RoleNodeParts): Promise<read
   return faults.list()
 }
 
-/** More often if versions are kept for less than four minutes. */
+/** Returns the interval of garbage collection: a minute, or less if versions are kept for less than four minutes. */
 function gcIntervalMs({ keepVersionsMs }: NodeSettings): number {
   return keepVersionsMs === 0 ? 60_000 : Math.min(60_000, Math.max(1_000, Math.round(keepVersionsMs / 4)))
 }

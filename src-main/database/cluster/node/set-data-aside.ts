@@ -1,7 +1,10 @@
 import type { Disk } from '../../../base/env'
 import { joinDiskPath } from '../workspace/disk-path'
 
-/** In this order: if a crash left the data without its log, the store would have forgotten its votes. */
+/**
+ * The folders are moved in this order: if a crash left the data without its log, the store would have forgotten its
+ * votes.
+ */
 const FOLDERS = ['data', 'snapshot', 'raft'] as const
 
 /**

@@ -7,7 +7,7 @@ export type StoreRequest =
 
 export interface AddedStoreNode {
   readonly nodeId: NodeId
-  /** Such as `store-4`. */
+  /** The name of the new store, such as `store-4`. */
   readonly name: string
   /** `host:port` for clients. */
   readonly serverAddress: string

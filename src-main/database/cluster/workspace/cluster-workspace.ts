@@ -45,13 +45,16 @@ export interface ClusterWorkspace {
   readonly record: ClusterRecord
   /** Replacements for ports that were taken. */
   readonly portChanges: readonly PortChange[]
-  /** If other machines could connect after the last start, but cannot now. */
+  /** The host of the last start, if other machines could connect then but cannot now. */
   readonly formerHost: string | undefined
   /** Replaces taken ports while no node runs. @returns the changes */
   chooseAgain(): Promise<readonly PortChange[]>
   /** Records a new store, with an id that the cluster never had. @throws SandboxError STORE_LIMIT, DISK_* */
   addStore(): Promise<NodeId>
-  /** From here on, the store is gone, also after a crash. May be called twice. @throws SandboxError DISK_* */
+  /**
+   * Removes a store for good: a crash does not bring it back. May be called twice.
+   * @throws SandboxError DISK_*
+   */
   removeStore(storeId: NodeId): Promise<void>
   /** The next start does it, too. @throws SandboxError DISK_* */
   deleteRemovedFolders(): Promise<void>
@@ -59,7 +62,7 @@ export interface ClusterWorkspace {
   hasLostData(node: Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>): Promise<boolean>
   /** @throws SandboxError DISK_* */
   noteStarted(node: Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>): Promise<void>
-  /** Also removes an ephemeral folder. May be called twice. */
+  /** Closes the workspace, and removes an ephemeral folder. May be called twice. */
   close(): Promise<void>
 }
 
@@ -229,7 +232,7 @@ async function keepPrivate(disk: Disk, directory: string): Promise<void> {
   if ((await disk.list(directory)).every(({ name }) => isOurs(name))) await disk.makePrivate(directory)
 }
 
-/** Without the record, the cluster of these nodes is unknown. */
+/** Refuses a folder that has nodes but no record, because the cluster of these nodes is unknown. */
 async function checkHasNoNodes({ disk }: Env, directory: string): Promise<void> {
   const names = (await disk.list(directory)).map(({ name }) => name).filter((name) => NODE_FOLDER.test(name))
   if (names.length === 0) return

@@ -5,7 +5,10 @@ import { SECRET_FILE } from '../../rpc/node-access'
 import { joinDiskPath } from './disk-path'
 import type { ClusterNodeInfo } from '../cluster-events'
 
-/** Also works where the account cannot write to its configuration folder, as in many containers. */
+/**
+ * Finds the secrets of nodes in their own folders. This also works where the account cannot write to its configuration
+ * folder, as in many containers.
+ */
 export function nodeFolderSecrets(
   disk: Pick<Disk, 'readFile'>,
   nodes: () => ReadonlyArray<Pick<ClusterNodeInfo, 'serverAddress' | 'directory'>>,

@@ -2,13 +2,13 @@ import { join } from 'node:path'
 import { program } from '../program'
 
 export interface UserDataSurroundings {
-  /** As in Node: `linux`, `darwin`, `win32`. */
+  /** Node's `process.platform`: `linux`, `darwin`, `win32`. */
   readonly operatingSystem: string
   readonly environment: Readonly<Record<string, string | undefined>>
   readonly homeDirectory: string
 }
 
-/** As Electron chooses it, so that the window and the HTTP server share their data. */
+/** Returns the folder that Electron would choose, so that the window and the HTTP server share their data. */
 export function userDataDirectory({ operatingSystem, environment, homeDirectory }: UserDataSurroundings): string {
   return join(applicationDataDirectory(), program.name)
 

@@ -16,14 +16,14 @@ export interface WorkspaceChoice {
   readonly workingDirectory: string
 }
 
-/** From the option, else from the environment; absolute. */
+/** Returns the absolute path of the workspace that the option names, or else the environment. */
 export function namedWorkspaceDirectory(choice: WorkspaceChoice): string | undefined {
   const named = choice.option || choice.environment[WORKSPACE_VARIABLE]
   if (!named) return undefined
   return isAbsolute(named) ? named : resolve(choice.workingDirectory, named)
 }
 
-/** For users who have not chosen one. */
+/** Returns the workspace folder for users who have not chosen one. */
 export function defaultWorkspaceDirectory(userDataDirectory: string): string {
   return join(userDataDirectory, 'my-first-cluster')
 }

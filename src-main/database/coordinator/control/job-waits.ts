@@ -6,14 +6,14 @@ import type { Clock } from '../../../base/env'
  */
 export class JobWaits {
   readonly #clock: Pick<Clock, 'monotonicMs'>
-  /** By job, on the monotonic clock. */
+  /** When the wait of each job began, on the monotonic clock. */
   readonly #begunMs = new Map<number, number>()
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
   }
 
-  /** Since the first call for this job. */
+  /** Returns the time since the first call for this job. */
   elapsedMs(jobId: number): number {
     const now = this.#clock.monotonicMs()
     const begunMs = this.#begunMs.get(jobId) ?? now

@@ -11,7 +11,7 @@ import { throwIfError } from '../../rpc/errors/response-error'
 import type { CoordinatorNodeOptions } from '../coordinator-node-options'
 import { markCovered } from '../../../base/coverage-points'
 
-/** Not in the family `meta`, which a snapshot replaces as a whole. */
+/** The term is not kept in the family `meta`, which a snapshot replaces as a whole. */
 const TERM_FAMILY = 'default'
 const TERM_KEY = new TextEncoder().encode('LOST_BEFORE_TERM')
 const CALL_TIMEOUT_MS = 2_000

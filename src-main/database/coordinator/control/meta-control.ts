@@ -72,7 +72,7 @@ export class MetaControl {
     })
   }
 
-  /** As {@link run}, but plans on the applied state first, and writes nothing if that changes nothing. */
+  /** Works like {@link run}, but plans on the applied state first, and writes nothing if that changes nothing. */
   async runIfNeeded(plan: ControlFunction<void>): Promise<void> {
     const probe = new MetaDraft(this.#machine.state)
     plan(probe)

@@ -33,7 +33,7 @@ interface RegionWatch {
 export class RegionWatches {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #watches = new Map<bigint, RegionWatch>()
-  /** As of the last look. Up to date only while there are watches. */
+  /** The regions as they were last read. They are up to date only while there are watches. */
   #regions: readonly RegionEntry[] = []
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {

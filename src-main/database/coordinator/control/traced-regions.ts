@@ -26,7 +26,10 @@ const MOST_REGIONS = 256
 export class TracedRegions {
   readonly #control: MetaControl
   readonly #traces = new LRUCache<number, RequestTrace>({ max: MOST_REGIONS })
-  /** By trace id. A report must see the effect of the one before it, or two stores would both be counted as the first. */
+  /**
+   * Runs the reports of each trace one after the other. A report must see the effect of the one before it, or two
+   * stores would both be counted as the first.
+   */
   readonly #reports = new KeyedQueue<string>()
 
   constructor(control: MetaControl) {

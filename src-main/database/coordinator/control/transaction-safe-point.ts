@@ -5,8 +5,8 @@ import type { ResolveOldLocks } from '../coordinator-node-options'
 import type { MetaControl } from './meta-control'
 
 /**
- * Up to here, stores may remove records of transactions. An older lock would lose its transaction's commit, and be rolled back
- * by the next reader. So all old locks go first.
+ * Advances the timestamp up to which stores may remove records of transactions. An older lock would lose its
+ * transaction's commit, and be rolled back by the next reader. So all old locks go first.
  */
 export class TransactionSafePoint {
   readonly #control: MetaControl

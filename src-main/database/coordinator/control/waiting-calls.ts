@@ -74,7 +74,7 @@ export class WaitingCalls {
     for (const { fail } of this.#calls) fail()
   }
 
-  /** As {@link end}, and refuses new calls. */
+  /** Works like {@link end}, and also refuses new calls. */
   close(): void {
     this.#isClosed = true
     this.end()

@@ -119,7 +119,9 @@ export class RegionReports implements ReplicaReports {
     return leader !== undefined && !this.#isSilent(leader.storeId)
   }
 
-  /** For a region whose replicas are all closed. Different ones for different regions. */
+  /**
+   * Chooses the store that should lead a region whose replicas are all closed. The choice varies with the region id.
+   */
   #nextLeaderOf(regionId: number): number {
     const closed: number[] = []
     for (const [storeId, replicas] of this.#byStore)

@@ -40,7 +40,7 @@ function codec<Desc extends DescMessage, Row>(
   return { encode: (row) => toBinary(schema, toMessage(row)), decode: (bytes) => read(fromBinary(schema, bytes)) }
 }
 
-/** For rows that the coordinators mostly pass on to clients as they are. */
+/** Returns a codec for rows that the coordinators mostly pass on to clients as they are. */
 export const messageCodec = <Desc extends DescMessage>(schema: Desc): RowCodec<MessageShape<Desc>> =>
   codec(
     schema,
@@ -90,7 +90,7 @@ export interface IndexEntry {
   readonly id: number
   readonly schemaId: number
   readonly tenantId: number
-  /** As the client wrote it, with the defaults of the coordinators. */
+  /** The definition as the client wrote it, with the defaults of the coordinators. */
   readonly definition: IndexDefinition
 }
 

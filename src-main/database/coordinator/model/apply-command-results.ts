@@ -32,9 +32,9 @@ const FINAL: ReadonlySet<Errno> = new Set([
 
 /** A store's answer to a command. */
 export interface CommandResult {
-  /** Its `storeId` is the store that answered. */
+  /** The command, whose `storeId` is the store that answered. */
   readonly command: RegionCommand
-  /** Its errno is OK for success. */
+  /** The store's answer. Its errno is OK for success. */
   readonly error: CommandError
 }
 

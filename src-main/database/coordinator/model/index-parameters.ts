@@ -18,7 +18,7 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { vectorIndexKindOf, vectorIndexOf, vectorMetricOf } from '../../rpc/messages/vector-index'
 
 const MAX_LINKS = 4_096
-/** What DingoDB's shipped settings allow for the graph of one region. */
+/** The memory that DingoDB's shipped settings allow for the graph of one region. */
 const GRAPH_BYTES = 2 ** 31
 
 /** Each is a record with the name in its key, also for a delete. All replicas must be able to apply 4,096 deletes at once. */

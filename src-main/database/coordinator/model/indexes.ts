@@ -44,7 +44,7 @@ export function requireVectorTable(view: MetaView, indexId: number): IndexEntry 
 export const vectorTablesOf = (view: MetaView, schema: Schema): readonly IndexEntry[] =>
   view.list(indexes).filter(({ schemaId }) => schemaId === schema.id)
 
-/** By key. Leaves out those of an earlier index with the same id. */
+/** Returns the regions of an index in key order. It leaves out those of an earlier index with the same id. */
 export function regionsOfIndex(view: MetaView, { id }: IndexEntry): readonly RegionEntry[] {
   return view
     .list(regions)

@@ -54,7 +54,10 @@ export function obstacleTo(view: MetaView, job: Job): CancelObstacle | undefined
   }
 }
 
-/** Then the job only waits until all replicas have merged. Deleting those that never do is left to their reports. */
+/**
+ * Whether a running merge has already removed its source region. Then the job only waits until all replicas have
+ * merged. Deleting those that never do is left to their reports.
+ */
 export function isMerged(view: MetaView, job: Job): boolean {
   const [command] = commandsOf(job)
   return (

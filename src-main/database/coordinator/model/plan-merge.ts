@@ -19,7 +19,7 @@ import type { RegionEntry } from '../../model/region'
 import { storeIdsOf, usesRaft } from '../../model/region'
 import type { RegionCommand } from '../../model/region-command'
 
-/** For all replicas of the source to freeze. Clients wait for so long at most. */
+/** The time that all replicas of the source have to freeze. Clients wait for this long at most. */
 const FREEZE_DEADLINE_MS = 10_000
 
 /** The steps of a merge: freeze the source, check that it is frozen, commit, check the target. */

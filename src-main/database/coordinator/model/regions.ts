@@ -31,8 +31,8 @@ export function requireWritable(view: MetaView): void {
 }
 
 /**
- * Also fails if this process, which may run stores, is about to run out of file descriptors.
- *
+ * Checks that the cluster may have `count` more regions. It also fails if this process, which may run stores, is about
+ * to run out of file descriptors.
  * @throws SandboxError DINGODB_ERROR EREGION_COUNT_EXCEED_LIMIT
  */
 export function requireRoomForRegions(view: MetaView, context: ControlContext, count: number): void {

@@ -21,9 +21,9 @@ export function requireStore(view: MetaView, storeId: number): Store {
 export interface StoreChoice {
   readonly count: number
   readonly storeType: Store['type']
-  /** Only stores with this tag; by default any. */
+  /** Chooses only stores with this tag; by default any. */
   readonly resourceTag?: string
-  /** Only these stores; by default or if empty any. */
+  /** Chooses only these stores; by default or if empty any. */
   readonly storeIds?: readonly number[]
 }
 

@@ -7,7 +7,7 @@ import { firstPossible, isOnStore, nothingToDo } from './decision'
  * leader accepts no writes while it waits for it.
  */
 const LONGEST_SILENCE_MS = 2_500
-/** So that a region does not move again at once. */
+/** A region rests for this long after a move, so that it does not move again at once. */
 const REST_MS = 60_000
 
 /** Moves the leadership of one region from the store that leads the most to one that leads fewer. */

@@ -18,14 +18,14 @@ export type Obstacle =
   | 'being-changed'
   | 'no-leader'
   | 'not-normal'
-  /** Its engine keeps a single replica, which cannot move. */
+  /** The region's engine keeps a single replica, which cannot move. */
   | 'not-replicated'
   /** The coordinators have just refused to change it. */
   | 'refused-recently'
   /** A replica is offline, or has not been reported as ready. */
   | 'replica-not-ready'
   | 'changed-recently'
-  /** It is large, but all its data belongs to a single key. */
+  /** The region is large, but all its data belongs to a single key. */
   | 'no-split-key'
   /** No store can take another replica. */
   | 'no-other-store'
@@ -39,7 +39,7 @@ export interface RegionLoad {
   readonly obstacle: Obstacle | undefined
   /** Whether all replicas are online and ready. */
   readonly isHealthy: boolean
-  /** Since the last move of a replica or transfer of the leader; Infinity if there is no record of one. */
+  /** The time since the last move of a replica or transfer of the leader; Infinity if there is no record of one. */
   readonly sinceMoveMs: number
   /** The same for the last split or merge. */
   readonly sinceResizeMs: number

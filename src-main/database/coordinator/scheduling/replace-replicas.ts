@@ -36,7 +36,7 @@ function emptyFirst(
   return rejections.length === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
 }
 
-/** If no store can take the replica, at least the leader moves. */
+/** Plans to move a region's replica away from a store. If no store can take the replica, at least the leader moves. */
 function replaceOn({ stores }: ClusterLoad, { id: from }: StoreLoad, load: RegionLoad): Change | Obstacle {
   const regionId = load.region.id
   const available = stores.filter(({ isOnline, isLeaving }) => isOnline && !isLeaving)

@@ -38,7 +38,10 @@ import type { SchedulingLimits } from './scheduling-settings'
 import { SchedulingSettings } from './scheduling-settings'
 
 const ROUND_MS = 5_000
-/** After the coordinators have refused to change a region, or its leader has found no key at which to split it. */
+/**
+ * How long a region is left alone after the coordinators have refused to change a region, or its leader has found no
+ * key at which to split it.
+ */
 const REFUSED_MS = 30_000
 const FIND_KEY_TIMEOUT_MS = 30_000
 const MAX_DECISIONS = 1_000
@@ -223,7 +226,7 @@ export class Scheduler {
     return (regions.get(regionId) ?? 0) > this.#options.clock.monotonicMs()
   }
 
-  /** Without those that only wait until a store has deleted a replica. */
+  /** Counts the open jobs of a scheduler, without those that only wait until a store has deleted a replica. */
   #openChanges(name: SchedulerName): number {
     const { state } = this.#options.control
     return state.list(jobs).filter((job) => {

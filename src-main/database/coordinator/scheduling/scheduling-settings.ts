@@ -3,7 +3,7 @@ import { KEEP_LEADERS_UNTIL, limitPresets, REST_UNTIL, schedulerSwitches } from 
 import type { MetaView } from '../meta/meta-table'
 import { clusterFlags } from '../meta/meta-table'
 
-/** As in DingoDB's ControlConfig: `true` and `false` are allowed, too. */
+/** The mode for each value of a setting. As in DingoDB's ControlConfig, `true` and `false` are allowed, too. */
 const modeOf: Readonly<Record<string, SchedulerMode | undefined>> = {
   false: 'off',
   true: 'on',
@@ -12,15 +12,15 @@ const modeOf: Readonly<Record<string, SchedulerMode | undefined>> = {
   suggest: 'suggest',
 }
 
-/** As in DingoDB: see docs/scheduling.md. */
+/** DingoDB's policies for choosing a split key; see docs/scheduling.md. */
 export const splitPolicies = ['HALF', 'SIZE', 'KEYS'] as const
 
 export interface SchedulingLimits {
   readonly splitPolicy: (typeof splitPolicies)[number]
-  /** In bytes. */
+  /** The setting `region_max_size`, in bytes. */
   readonly regionMaxSize: number
   readonly splitKeysNumber: number
-  /** In bytes. */
+  /** The setting `max_merge_region_size`, in bytes. */
   readonly mergeMaxSize: number
   readonly mergeMaxKeys: number
   readonly mergeRestMs: number

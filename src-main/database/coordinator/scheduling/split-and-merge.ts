@@ -7,7 +7,10 @@ import type { ClusterLoad, Decision, Obstacle, RegionLoad } from './decision'
 import { firstPossible, nothingToDo } from './decision'
 import type { SchedulingLimits } from './scheduling-settings'
 
-/** Of the limits for a split, for both regions together. Otherwise the result would soon be split again. */
+/**
+ * Two regions are merged only if together they stay within this share of the limits for a split. Otherwise the result
+ * would soon be split again.
+ */
 const MERGED_SHARE = 0.2
 
 /** A region that should be split. Its leader finds the key. */
@@ -95,7 +98,7 @@ export function mergeSmall({ regions }: ClusterLoad, limits: SchedulingLimits): 
 
 const healthy = (load: RegionLoad): RegionLoad | Obstacle => (load.isHealthy ? load : 'replica-not-ready')
 
-/** Only regions for which this is equal can be merged. */
+/** Returns a text that must be equal for two regions to be merged. */
 const partOf = ({ type, tableId, indexId, partitionId, storeEngine, rawEngine }: RegionEntry): string =>
   [type, tableId, indexId, partitionId, storeEngine, rawEngine].join()
 

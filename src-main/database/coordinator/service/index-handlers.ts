@@ -204,7 +204,10 @@ function withCppScalarTypes(definition: IndexDefinition): IndexDefinition {
   return copy
 }
 
-/** From the region's last measurement while it has no index, or one that still has the vectors of before a split. */
+/**
+ * Returns the counts of a region's index. They come from the region's last measurement while it has no index, or one
+ * that still has the vectors from before a split.
+ */
 function countsOf({ index, figures, region }: ReplicaReport): IndexCounts {
   const counts = index?.builtForVersion === region?.epoch.version ? index?.counts : undefined
   return counts ?? { count: figures?.keyCount ?? 0, deletedCount: 0, memoryBytes: 0 }

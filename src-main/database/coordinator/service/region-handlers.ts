@@ -258,7 +258,7 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   return id
 }
 
-/** That of a scalar index is passed on unread. */
+/** Returns the checked index parameter of a new region. That of a scalar index is passed on unread. */
 function indexParameterFor({ regionType, indexParameter }: CreateRegionRequest): IndexParameter | undefined {
   if (regionType === RegionType.DOCUMENT_REGION) throw documentsRefused()
   if (regionType === RegionType.INDEX_REGION) return requireIndexParameter(indexParameter)

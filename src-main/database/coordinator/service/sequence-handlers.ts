@@ -69,7 +69,7 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
       return service().control.run((draft) => generateAutoIncrement(draft, requireTableId(request.tableId), request))
     },
 
-    /** Also succeeds if there is none: the SQL layer does not know whether a dropped table had one. */
+    /** Succeeds even if the table has no counter: the SQL layer does not know whether a dropped table had one. */
     deleteAutoIncrement(request) {
       return service().control.run((draft) => {
         draft.delete(autoIncrements, requireTableId(request.tableId))

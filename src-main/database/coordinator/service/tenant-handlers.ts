@@ -43,7 +43,7 @@ export function tenantHandlers(service: GetServiceContext): ServiceHandlers<type
       })
     },
 
-    /** Without ids, returns all. */
+    /** Returns the tenants with these ids, or all if there are no ids. */
     getTenants({ tenantIds }) {
       return service().control.read((state) => ({
         tenants: state.list(tenants).filter(({ id }) => tenantIds.length === 0 || tenantIds.includes(id)),

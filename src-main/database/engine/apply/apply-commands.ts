@@ -21,7 +21,10 @@ import { appliesCommands } from '../../model/replica'
 import { text } from '../../../words/text'
 import { markCovered } from '../../../base/coverage-points'
 
-/** In ms of the monotonic clock. One object per batch, filled in step by step. */
+/**
+ * When a batch reached each step, on the monotonic clock. Each batch has one such object, which is filled in step by
+ * step.
+ */
 export interface ApplyMoments {
   readonly applyBeganMs: number
   storeWriteMs: number

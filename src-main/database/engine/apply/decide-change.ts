@@ -142,7 +142,7 @@ function decideMerge(
   }
 }
 
-/** For a region whose keys another one has taken. */
+/** Returns the change for a region whose keys another one has taken. */
 export const mergedAway = (id: number, jobId: number): ReplicaChange => ({
   id,
   lastChangeJobId: jobId,

@@ -114,7 +114,9 @@ export class PendingChanges {
     }
   }
 
-  /** With transactions, it removes the only version: nothing would collect a tombstone there. */
+  /**
+   * Deletes a vector. With transactions, it removes the only version, because nothing would collect a tombstone there.
+   */
   deleteVector(region: VectorRegion, id: bigint, ts: bigint): void {
     if (isTransactional(region.range)) {
       const key = encodeVersionKey(vectorKeyIn(region, id), ONLY_VERSION_TS)
@@ -123,7 +125,7 @@ export class PendingChanges {
     } else this.putVector(vectorTombstones(region, id, ts))
   }
 
-  /** For versions that no read at or after the safe point needs. */
+  /** Removes a version that no read at or after the safe point needs. */
   deleteVersion(key: Uint8Array, region: VectorRegion): void {
     this.#staged.push(() => {
       this.batch.delete(key)

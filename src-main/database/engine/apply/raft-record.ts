@@ -55,13 +55,16 @@ export async function readRecord(reader: RawReader, regionId: number): Promise<R
   return bytes === undefined ? EMPTY_RECORD : decodeRecord(bytes)
 }
 
-/** As {@link readRecord}, in the order of the regions. */
+/** Works like {@link readRecord} for several regions, and returns the records in their order. */
 export async function readRecords(reader: RawReader, regionIds: readonly number[]): Promise<readonly RaftRecord[]> {
   const stored = await reader.getMany(regionIds.map(recordKey), { columnFamily: META_FAMILY })
   return stored.map((bytes) => (bytes === undefined ? EMPTY_RECORD : decodeRecord(bytes)))
 }
 
-/** As RaftMeta of proto/sandbox/storage.proto. Without a message object, because each batch of applied entries needs it. */
+/**
+ * Encodes a record as RaftMeta of proto/sandbox/storage.proto. It builds no message object, because it runs for each
+ * batch of applied entries.
+ */
 export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Array {
   const { maxAppliedTs, maxEndingTs, safePoint } = record
   const { last, confState } = record.applied
@@ -123,7 +126,7 @@ export function dataFamilies({ columnFamilies }: RawEngine, region?: Pick<Replic
   )
 }
 
-/** In one batch. Includes the rest of an interrupted snapshot. */
+/** Deletes a region's data and its Raft record in one batch. It also discards the rest of an interrupted snapshot. */
 export async function deleteRegionData(store: MvccStore, region: Replica): Promise<void> {
   const { rawEngine } = store
   await store.replace(() => discardIncompleteIngests(rawEngine, region))

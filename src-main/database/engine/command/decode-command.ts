@@ -27,13 +27,15 @@ const kinds = {
   [CmdType.DELETERANGE]: 'delete-range',
   [CmdType.VECTOR_ADD]: 'vector-add',
   [CmdType.VECTOR_DELETE]: 'vector-delete',
-  /** With deletes only; otherwise it is a {@link LoggedTransaction}. */
+  /** This kind applies if the request has only deletes; otherwise it is a {@link LoggedTransaction}. */
   [CmdType.TXN]: 'delete-versions',
 } as const
 
 /** The body of a Request in raft.proto, for the column family `default`. Fields that its kind lacks are empty. */
 interface RequestBody {
-  /** As stored in a put, with timestamp and flag; otherwise plain keys and values. */
+  /**
+   * In a put, the entries are as they are stored, with timestamp and flag. Otherwise they are plain keys and values.
+   */
   readonly entries: KeyValue[]
   /** Plain in a `delete-batch`, as stored in `delete-versions`. */
   readonly keys: Uint8Array[]
@@ -41,9 +43,9 @@ interface RequestBody {
   readonly ranges: KeyRange[]
   readonly expectedValues: Uint8Array[]
   isAtomic: boolean
-  /** Only in a `vector-add`. */
+  /** Only a `vector-add` has vectors. */
   readonly vectors?: readonly EncodedVector[]
-  /** Only in a `vector-delete`. */
+  /** Only a `vector-delete` has ids. */
   readonly ids?: readonly bigint[]
 }
 
@@ -172,7 +174,7 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
   }
 }
 
-/** Of a TxnRaftRequest. This program only writes deletes in one column family. */
+/** Reads the deletes of a TxnRaftRequest. This program only writes deletes in one column family. */
 function readDeletes(reader: BinaryReader): RequestBody {
   const end = messageEnd(reader)
   if (reader.tag()[0] !== 4000) throw unknownCommand(CmdType.TXN)

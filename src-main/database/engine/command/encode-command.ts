@@ -22,7 +22,7 @@ const VERSION_FIELD = 2
 const TYPE_FIELD = 1
 const TS_FIELD = 2
 const TTL_FIELD = 3
-/** Not in raft.proto; DingoDB's stores ignore it and use their clocks. */
+/** This field is not in raft.proto; DingoDB's stores ignore it and use their clocks. */
 export const DECIDED_AT_FIELD = 100
 
 const COLUMN_FAMILY = new TextEncoder().encode('default')
@@ -37,10 +37,13 @@ const VALUE_FIELD = 2
 const EXPECTED_FIELD = 3
 /** `is_update` of a vector-add. */
 const UPDATE_FIELD = 3
-/** Of a VectorWithId. The vector, its scalar data and its table data follow. */
+/** The first field of a VectorWithId. The vector, its scalar data and its table data follow. */
 const ID_FIELD = 1
 
-/** Per datum: the command type, the fields around the body, outermost first, and the field `is_atomic` of the body. */
+/**
+ * For each kind of datum: the command type, the fields around the body, outermost first, and the field `is_atomic` of
+ * the body.
+ */
 const bodies = {
   put: { type: CmdType.PUT, path: [1000], atomicField: 0 },
   'put-if-absent': { type: CmdType.PUTIFABSENT, path: [1001], atomicField: 3 },
@@ -161,7 +164,7 @@ function plainPairsOf(datum: WriteDatum): readonly KeyValue[] {
   return ranges.map(({ start, end }) => ({ key: start, value: end }))
 }
 
-/** Of the request, then of what is in each field around its body. */
+/** Returns the length of the request, and then that of the content of each field around its body. */
 function lengthsOf(datum: WriteDatum, pairs: readonly KeyValue[], ts: bigint): readonly number[] {
   const { type, path } = bodies[datum.kind]
   let length = bytesFieldSize(COLUMN_FAMILY.length, COLUMN_FAMILY_FIELD)

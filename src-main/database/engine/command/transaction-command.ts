@@ -11,7 +11,7 @@ import type { TransactionRequest } from '../transactions/transaction-request'
 /** A request of a transaction in the log. */
 export interface LoggedTransaction {
   readonly request: TransactionRequest
-  /** At which the leader commits it; 0 if the client does that. */
+  /** The timestamp at which the leader commits the transaction; 0 if the client does that. */
   readonly leaderTs: bigint
   /** The entry has no effect in another term; 0 for any. */
   readonly leaderTerm: number

@@ -6,7 +6,7 @@ import { estimateMiddle } from './estimate-middle'
 import { NewestVersions, valueBytes } from './newest-versions'
 import { storedVersionsOf } from './stored-versions'
 
-/** At this number, every second one is dropped. */
+/** When there are this many candidates, every second one is dropped. */
 const MAX_CANDIDATES = 1_024
 
 interface Candidate {

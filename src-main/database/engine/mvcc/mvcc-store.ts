@@ -205,7 +205,7 @@ export function newestVersions(
   return readNewest(reader, keys, (version) => version.value, ts, cause)
 }
 
-/** As {@link newestVersions}, for many different keys, of which neighbours share an iterator. */
+/** Works like {@link newestVersions} for many different keys; neighbouring keys share an iterator. */
 async function newestOfMany(
   reader: RawReader,
   keys: readonly Uint8Array[],
@@ -222,7 +222,7 @@ async function newestOfMany(
   return values
 }
 
-/** As {@link newestVersions}, with the stored keys. */
+/** Works like {@link newestVersions}, and also returns the stored keys. */
 export function newestEntries(
   reader: RawReader,
   keys: readonly Uint8Array[],

@@ -3,7 +3,7 @@ import { defaultColumnFamily } from '../../raw-engines/column-family'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
 import { isRangeOfOneKey, TIMESTAMP_BYTES, versionTimestamp } from './version-codec'
 
-/** About 65,000 keys of average length. */
+/** The cache holds about 65,000 keys of average length. */
 const MAX_BYTES = 8 * 1024 * 1024
 /** The memory that an entry needs besides its key. */
 const ENTRY_BYTES = 100
@@ -25,7 +25,7 @@ export class NewestTimestamps {
   readonly #beingWritten = new Set<string>()
   /** Nothing is cached while whole ranges change. */
   #rangesBeingWritten = 0
-  /** Their keys are not in `#beingWritten`, so no search is cached meanwhile. */
+  /** The number of large writes in flight. Their keys are not in `#beingWritten`, so no search is cached meanwhile. */
   #largeWrites = 0
 
   find(name: string): bigint | undefined {

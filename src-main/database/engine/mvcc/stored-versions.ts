@@ -51,7 +51,10 @@ export function otherValuesOf(range: KeyRange, hasVectors: boolean): readonly Ot
   return families.map((columnFamily) => ({ columnFamily, keyOf: ({ key }) => key }))
 }
 
-/** As estimated by the raw engine. @param encoded with encoded bounds */
+/**
+ * Returns the size of a range, as the raw engine estimates it.
+ * @param encoded with encoded bounds
+ */
 export async function storedBytes(
   rawEngine: Pick<RawEngine, 'approximateSize'>,
   encoded: KeyRange,

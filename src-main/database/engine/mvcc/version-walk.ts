@@ -6,7 +6,7 @@ import type { RawReader } from '../../raw-engines/raw-engine'
 /** The most versions that one slice reads. */
 const SLICE_VERSIONS = 1024
 const SLICE_BYTES = 1024 * 1024
-/** After this many versions above the safe point, seeks to those below it. */
+/** After this many versions above the safe point, the walk seeks to those below it. */
 const SEEK_AFTER = 16
 /** Longer runs keep only their ends. */
 export const LISTED_VERSIONS = 32

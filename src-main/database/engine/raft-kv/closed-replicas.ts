@@ -18,7 +18,7 @@ const MAX_OPENING = 16
 
 interface ClosedReplica {
   readonly region: Replica
-  /** Its last applied entry is also the last one of its log. */
+  /** The replica's Raft record. Its last applied entry is also the last one of the log. */
   readonly record: RaftRecord
   readonly stored: StoredReplica
   opening?: Promise<void>

@@ -31,7 +31,7 @@ import { refusalError } from './proposal-outcome'
 import { RegionReplica } from './region-replica'
 import type { RaftKvEngineOptions } from './region-replica'
 
-/** For the first leader of closed replicas. */
+/** How long to wait for the first leader of replicas that were closed. */
 const ELECTION_WAIT_MS = 1_000
 
 /** The replicated engine (RaftStoreEngine in dingo-store): one Raft group per region, all on one raw engine. */

@@ -228,7 +228,9 @@ export class RegionReplica {
     })
   }
 
-  /** As leader, until the region's record has no more removed members. Never rejects. */
+  /**
+   * While this replica leads, confirms the members until the region's record has no more removed ones. Never rejects.
+   */
   async confirmRemoval(): Promise<void> {
     if (this.#isConfirming) return
     this.#isConfirming = true

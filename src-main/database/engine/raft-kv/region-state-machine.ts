@@ -217,7 +217,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     return [{ kind: 'applied', ts: 0n, keyStates: [] }]
   }
 
-  /** As a stage, if the entry is traced. */
+  /** Decides about a change of the region, as a stage if the entry is traced. */
   #decide(
     entry: Entry,
     change: RegionChange,

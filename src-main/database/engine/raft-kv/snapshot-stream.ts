@@ -23,7 +23,7 @@ export interface SnapshotPreamble extends VersionBounds {
   /** Undefined in older snapshots. */
   readonly range: KeyRange | undefined
   readonly epoch: Epoch
-  /** With those that the last change removed; undefined in older snapshots. */
+  /** The members, with those that the last change removed; undefined in older snapshots. */
   readonly members: Members | undefined
   readonly lastChangeJobId: number
   readonly frozen: Freeze | undefined

@@ -35,7 +35,7 @@ export interface WriteQueueOptions {
 /** Has its timestamp, and is the next to be proposed. */
 interface Turn {
   readonly ts: bigint
-  /** In which the timestamp is above those of all earlier writes. */
+  /** The term in which the timestamp is above those of all earlier writes. */
   readonly term: number
   /** Lets the next write begin. */
   readonly end: () => void

@@ -26,7 +26,7 @@ import type { RequestOf, TransactionAnswers, TransactionKind } from '../transact
 import { MemoryLimit } from './memory-limit'
 import { RegionWriter } from './region-writer'
 
-/** These objects outlive the engine. */
+/** The parts that the engine uses. They outlive it. */
 export interface SingleReplicaEngineOptions {
   readonly env: Pick<Env, 'clock'>
   /** Must have the family `meta`. */

@@ -20,7 +20,10 @@ import { markCovered } from '../../../base/coverage-points'
 /** How a prewrite commits. `ordinary`: the client does it afterwards. */
 export type CommitMode = 'ordinary' | 'async' | 'one-phase'
 
-/** Without secondaries, the transaction has one key, and nothing to commit asynchronously. */
+/**
+ * Returns how a prewrite commits. Without secondaries, the transaction has one key, and nothing to commit
+ * asynchronously.
+ */
 export function commitModeOf({ tryOnePc, useAsyncCommit, secondaries }: TxnPrewriteRequest): CommitMode {
   if (tryOnePc) return 'one-phase'
   return useAsyncCommit && secondaries.length > 0 ? 'async' : 'ordinary'
@@ -30,7 +33,7 @@ interface AskedMutation {
   readonly mutation: Mutation
   /** Whether a lock request has checked that the key did not change. */
   readonly wasLocked: boolean
-  /** Of that lock, if the client knows it. */
+  /** The `for_update_ts` of the key's pessimistic lock, if the client knows it. */
   readonly expectedForUpdateTs: bigint | undefined
   /** The client's data that is stored with the new lock. */
   readonly extraData: Uint8Array | undefined
@@ -38,7 +41,7 @@ interface AskedMutation {
 
 interface PlannedMutation {
   readonly asked: AskedMutation
-  /** Also after the changes of this request. */
+  /** The state of the key, which also follows the changes of this request. */
   readonly state: KeyState
   /** The transaction's own prewrite lock, of an earlier attempt. */
   readonly isRepeated: boolean

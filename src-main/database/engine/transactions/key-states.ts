@@ -16,7 +16,7 @@ import { decodeLock, encodeLock, encodeWrite, lockKey, transactionFamilies } fro
 const { data: DATA, lock: LOCK, write: WRITE } = transactionFamilies
 const NO_RECORDS: readonly CommitRecord[] = []
 
-/** As in DingoDB. Longer values have an entry of their own. */
+/** The longest value that is stored inline, as in DingoDB. Longer values have an entry of their own. */
 export const MAX_SHORT_VALUE_BYTES = 256
 
 /** A key that a transaction asks about. */
@@ -180,7 +180,7 @@ export class KeyStates {
     this.#batch.put(encodeVersionKey(key, startTs), value, DATA)
   }
 
-  /** Of all transactions, with their locks. */
+  /** Deletes the records and locks of all transactions in a range. */
   deleteRange(range: KeyRange): void {
     for (const state of this.#states.values()) {
       if (!rangeContains(range, state.key)) continue
@@ -191,7 +191,7 @@ export class KeyStates {
     this.#listener?.rangeDeleted(range)
   }
 
-  /** For records that no read and no request needs. */
+  /** Removes a record that no read and no request needs. */
   remove({ key, commitTs, valueStartTs }: RecordKey): void {
     const state = this.#states.get(nameOfKey(key))
     if (state !== undefined) state.records = state.records.filter((record) => record.commitTs !== commitTs)

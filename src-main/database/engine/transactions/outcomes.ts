@@ -17,7 +17,7 @@ export const isRollback = ({ info }: CommitRecord): boolean => info.op === Op.Ro
 /** A pessimistic lock has no value yet. */
 export const isPessimistic = ({ lockType }: LockInfo): boolean => lockType === Op.Lock
 
-/** Without the value, which is not committed. */
+/** Returns the conflict with a lock. It leaves out the lock's value, which is not committed. */
 export const lockedBy = (lock: LockInfo): Conflict => ({ locked: { ...lock, shortValue: noBytes } })
 
 export function writeConflict(

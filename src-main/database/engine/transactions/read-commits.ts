@@ -7,7 +7,7 @@ import type { RawReader } from '../../raw-engines/raw-engine'
 import { decodeWrite, transactionFamilies } from './transaction-records'
 
 export interface CommitRecord {
-  /** For a rollback, the transaction's start_ts. */
+  /** The commit timestamp. For a rollback, it is the transaction's start_ts. */
   readonly commitTs: bigint
   readonly info: WriteInfo
 }

@@ -69,7 +69,7 @@ export class TransactionReader {
     return { value: undefined }
   }
 
-  /** In the order of the keys. */
+  /** Yields the row or lock of each key, in the order of the keys. */
   async *getMany(
     keys: readonly Uint8Array[],
     read: TransactionalRead,
@@ -92,8 +92,7 @@ export class TransactionReader {
   }
 
   /**
-   * By key, until a limit, the first lock that blocks the read, or the end of the range.
-   *
+   * Reads rows in key order until a limit, the first lock that blocks the read, or the end of the range.
    * @param limits `rows`: of the result, `read`: in the range
    * @param process returns undefined for rows that the result lacks
    */
@@ -131,7 +130,7 @@ export class TransactionReader {
     }
   }
 
-  /** By key, without transactions that began at or after `maxTs`. */
+  /** Returns the locks of a range in key order, without those of transactions that began at or after `maxTs`. */
   async locks(range: KeyRange, maxTs: bigint, limit: number): Promise<ScannedLocks> {
     const locks: LockInfo[] = []
     for await (const { value } of this.#reader.iterate({ columnFamily: families.lock, range: encodeRange(range) })) {

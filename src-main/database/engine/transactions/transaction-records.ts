@@ -17,7 +17,7 @@ import { isTransactionalKey } from '../../model/keys/store-key'
 export const transactionFamilies = {
   /** Values that are too long for `write`, by start_ts. */
   data: 'data',
-  /** At most one LockInfo for each key. */
+  /** Holds at most one LockInfo for each key. */
   lock: 'lock',
   /** WriteInfo by commit_ts; rollbacks by start_ts. */
   write: 'write',

@@ -28,7 +28,7 @@ export interface VectorScanOptions extends VectorParts {
   readonly start?: bigint | undefined
   /** Excluded. Default: the end of the region. */
   readonly end?: bigint | undefined
-  /** From the highest id to the lowest. */
+  /** Scans from the highest id to the lowest. */
   readonly reverse?: boolean | undefined
 }
 
@@ -51,7 +51,10 @@ export class VectorReader {
     this.#options = options
   }
 
-  /** In the order of the ids; undefined for missing, deleted and expired ones. A repeated id is read once. */
+  /**
+   * Returns the vectors in the order of the ids; undefined for missing, deleted and expired ones. A repeated id is read
+   * once.
+   */
   async get(ids: readonly bigint[], parts: VectorParts = {}): Promise<ReadonlyArray<EncodedVector | undefined>> {
     const { region, ts, cause } = this.#options
     const keys = [...new Set(ids)].map((id) => vectorKeyIn(region, id))

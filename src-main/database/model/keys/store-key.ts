@@ -27,7 +27,7 @@ export function partitionIdOf(bytes: Uint8Array): number | undefined {
   return id > BigInt(Number.MAX_SAFE_INTEGER) ? undefined : Number(id)
 }
 
-/** For messages, shortened: `r/60002/user-42`, as screens show keys without a known table. */
+/** Formats and shortens a key for messages: `r/60002/user-42`, as screens show keys without a known table. */
 export function storeKeyText(key: Uint8Array): string {
   const shown = beginningOf(key, MOST_BYTES)
   const partitionId = partitionIdOf(shown)

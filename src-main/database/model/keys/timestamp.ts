@@ -2,7 +2,7 @@ export const LOGICAL_BITS = 18n
 /** Wall time of timestamp 0, in ms (DingoDB, tso_control.h). */
 export const TIMESTAMP_EPOCH_MS = 1_577_808_000_000
 
-/** When the coordinators reserved the timestamp, at most some seconds before its use. */
+/** Returns when the coordinators reserved the timestamp, at most some seconds before its use. */
 export function timestampWallMs(ts: bigint): number {
   return Number(ts >> LOGICAL_BITS) + TIMESTAMP_EPOCH_MS
 }

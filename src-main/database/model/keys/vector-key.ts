@@ -5,7 +5,7 @@ import { PARTITION_AT, USER_KEY_AT } from './store-key'
 
 export const VECTOR_KEY_BYTES = 17
 
-/** Above all ids: the end of the last region of a partition. */
+/** This number is above all ids. It is the end of the last region of a partition. */
 export const VECTOR_ID_END = 2n ** 63n - 1n
 
 const SIGN_BIT = 2n ** 63n

@@ -4,7 +4,7 @@ import { decodeUtf8 } from './stored-value'
 import type { ValueKind } from './row-columns'
 import { widthOf } from './row-columns'
 
-/** For numbers whose bits were changed to keep the order. */
+/** A buffer for numbers whose bits were changed to keep the order. */
 const scratch = new DataView(new ArrayBuffer(8))
 
 /** Reads values one after the other. Every method throws RangeError if the bytes end too early. */
@@ -49,7 +49,7 @@ export class ByteReader {
     this.#skip(widthOf[kind] ?? encodedLengthAt(this.bytes, this.at))
   }
 
-  /** As in a row's value. Undefined if the bytes do not fit the type. */
+  /** Reads a column as it is stored in a row's value. Undefined if the bytes do not fit the type. */
   value(kind: ValueKind): StoredValue | undefined {
     const width = widthOf[kind]
     if (width === undefined) return fromBytes(this.take(this.uint32()), kind)
@@ -68,7 +68,10 @@ export class ByteReader {
     }
   }
 
-  /** As in a row's key, which keeps the order. Undefined if the bytes do not fit the type. */
+  /**
+   * Reads a column as it is stored in a row's key, in a form that keeps the order. Undefined if the bytes do not fit
+   * the type.
+   */
   keyValue(kind: ValueKind): StoredValue | undefined {
     const width = widthOf[kind]
     if (width === undefined) {

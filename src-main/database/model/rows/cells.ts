@@ -27,7 +27,7 @@ export type Cell = RowValue | UnreadableCell
 export const isUnreadable = (cell: Cell): cell is UnreadableCell =>
   typeof cell === 'object' && cell !== null && 'problem' in cell
 
-/** As the program shows and exports it: `NULL`, `0xcafe`, `[1, 2]`. */
+/** Formats a cell as the program shows and exports it: `NULL`, `0xcafe`, `[1, 2]`. */
 export function cellText(cell: Cell): string {
   if (cell === null) return 'NULL'
   if (isUnreadable(cell)) return `0x${bytesToHex(cell.bytes)}`

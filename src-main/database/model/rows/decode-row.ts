@@ -8,7 +8,7 @@ import { shownValue, storedValue } from './stored-value'
 
 export interface DecodedRow {
   readonly codecVersion: CodecVersion
-  /** Of the table when the row was written; undefined if the value is damaged. */
+  /** The schema version that the table had when the row was written; undefined if the value is damaged. */
   readonly schemaVersion: number | undefined
   /** One cell for each column. */
   readonly cells: readonly Cell[]
@@ -141,8 +141,7 @@ function decodeInOrder(format: RowFormat, value: Uint8Array, cells: Cell[], unre
 }
 
 /**
- * After a column without a known end, the others are unreadable.
- *
+ * Reads columns one after the other into `cells`. After a column without a known end, the others are unreadable.
  * @param read throws RangeError if the column has no known end; returns undefined if only its content is damaged
  * @returns whether all columns have a known end
  */

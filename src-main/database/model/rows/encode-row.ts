@@ -30,7 +30,7 @@ export function encodeRow(format: RowFormat, cells: readonly Cell[], versions: R
   return { key: encodeRowKey(format, cells, versions.codecVersion), value: encodeRowValue(format, cells, versions) }
 }
 
-/** As {@link encodeRow}, for the value alone. */
+/** Works like {@link encodeRow}, but encodes only the value. */
 export function encodeRowValue(format: RowFormat, cells: readonly Cell[], versions: RowVersions): Uint8Array {
   const value = sharedWriter.begin()
   value.uint32(versions.schemaVersion)
@@ -42,7 +42,7 @@ export function encodeRowValue(format: RowFormat, cells: readonly Cell[], versio
   return value.finish()
 }
 
-/** As {@link encodeRow}, for the key alone. */
+/** Works like {@link encodeRow}, but encodes only the key. */
 export function encodeRowKey(format: RowFormat, cells: readonly Cell[], codecVersion: CodecVersion): Uint8Array {
   const key = sharedWriter.begin()
   const lengths = format.keyColumns.map((index) => writeKeyColumn(key, format, index, cells, codecVersion))
@@ -138,7 +138,7 @@ function writeByOffsets(writer: ByteWriter, format: RowFormat, cells: readonly C
   }
 }
 
-/** As {@link storedCell}, but an ordinary text stays a string: the writer encodes it without a copy. */
+/** Works like {@link storedCell}, but an ordinary text stays a string: the writer encodes it without a copy. */
 function cellToWrite(format: RowFormat, index: number, cells: readonly Cell[]): ReturnType<typeof storedCell> {
   const cell = cells[index]
   const type = format.types[index]
@@ -146,7 +146,7 @@ function cellToWrite(format: RowFormat, index: number, cells: readonly Cell[]): 
   return isOrdinaryText && typeof cell === 'string' && isWellFormed(cell) ? cell : storedCell(format, index, cells)
 }
 
-/** In the form in which it is stored. Equal values have the same form, so that their keys are equal. */
+/** Returns a cell in the form in which it is stored. Equal values have the same form, so that their keys are equal. */
 export function storedCell(
   format: RowFormat,
   index: number,
@@ -296,7 +296,7 @@ class ByteWriter {
     else this.#view.setBigInt64(at, BigInt(value as bigint | number))
   }
 
-  /** As in a row's key, which keeps the order. Only for types of a fixed length. */
+  /** Writes a column of a row's key, in a form that keeps the order. The type must have a fixed length. */
   keyValue(value: StoredValue, kind: ValueKind): void {
     const at = this.length
     this.value(value, kind)

@@ -58,7 +58,10 @@ export function parseTime(text: string): number | undefined {
 
 const OFFSET = /(?<=:\d\d(?:\.\d+)?) ?(?:Z|([+-])(\d\d):([0-5]\d)(?::([0-5]\d))?)$/
 
-/** Such as `2024-11-03 01:30:00` and `-04:00`. The offset is empty if the text has none. */
+/**
+ * Splits a text into its local time and its offset, such as `2024-11-03 01:30:00` and `-04:00`. The offset is empty if
+ * the text has none.
+ */
 export function splitOffset(text: string): readonly [localTime: string, offset: string] {
   const offset = OFFSET.exec(text)?.[0] ?? ''
   return [text.slice(0, text.length - offset.length), offset]
@@ -95,7 +98,7 @@ export function localTimeProblem(text: string, timeZone: TimeZone): LocalTimePro
   return { kind: choices.length === 0 ? 'skipped' : 'repeated', choices }
 }
 
-/** In ms, as if it were UTC. */
+/** Parses a local time as if it were UTC, and returns it in ms. */
 function parseLocalTime(text: string): number | undefined {
   const [date = '', time = '00:00', ...more] = text.split(/[ T]/)
   // The days from 5 to 14 October 1582 do not exist.
@@ -107,7 +110,7 @@ function parseLocalTime(text: string): number | undefined {
   return day * DAY_MS + timeMs
 }
 
-/** Such as `-04:00`. Old offsets have seconds. */
+/** Formats an offset, such as `-04:00`. Old offsets have seconds. */
 function offsetText(offset: number): string {
   const time = timeText(Math.abs(offset))
   return (offset < 0 ? '-' : '+') + (time.endsWith(':00') ? time.slice(0, -3) : time)

@@ -34,8 +34,7 @@ export function equalRowKeys(
 }
 
 /**
- * As {@link equalRowKeys}, in both codec versions, because a table can have rows of both.
- *
+ * Works like {@link equalRowKeys} in both codec versions, because a table can have rows of both.
  * @param codecVersion of new rows
  */
 export const possibleRowKeys = (format: RowFormat, cells: readonly Cell[], codecVersion: CodecVersion) =>

@@ -3,16 +3,16 @@ import type { TimeZone } from './time-zone'
 /** A column of a table, as its rows need it. */
 export interface RowColumn {
   readonly name: string
-  /** Such as `VARCHAR`, in any case. */
+  /** The name of the type, such as `VARCHAR`, in upper or lower case. */
   readonly sqlType: string
   /** The type of the elements of an ARRAY, LIST or MULTISET. */
   readonly elementType: string | undefined
-  /** Of DECIMAL: all digits. Undefined if the table does not say. */
+  /** The total number of digits of a DECIMAL. Undefined if the table does not say. */
   readonly precision: number | undefined
   /** The number of digits after the point of a DECIMAL. */
   readonly scale: number | undefined
   readonly nullable: boolean
-  /** From 0; undefined if it is not part of the key. */
+  /** The column's position in the key, from 0; undefined if it is not part of the key. */
   readonly keyPosition: number | undefined
   /** The SQL layer adds such columns to tables without a primary key, and to indexes. */
   readonly isHidden: boolean
@@ -134,11 +134,11 @@ export interface RowFormat {
   readonly keyColumns: readonly number[]
   /** Indexes of the other columns. */
   readonly valueColumns: readonly number[]
-  /** For columns of type TIMESTAMP. */
+  /** The time zone of the columns of type TIMESTAMP. */
   readonly timeZone: TimeZone
   /** Whether cells have values as they are stored, for computing with them. Else, they have values to show. */
   readonly hasStoredValues: boolean
-  /** By column: whether it is skipped when a row is decoded. Its cell is null. */
+  /** For each column, whether it is skipped when a row is decoded. The cell of a skipped column is null. */
   readonly isSkipped: readonly boolean[]
 }
 

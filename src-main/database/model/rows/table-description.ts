@@ -26,7 +26,7 @@ export const MEM_ENGINE_MEBIBYTES = 64
 
 export interface ColumnDescription {
   readonly name: string
-  /** As SQL writes it: `BIGINT`, `VARCHAR(40)`, `DECIMAL(10,2)`, `INTEGER ARRAY`. */
+  /** The type as SQL writes it: `BIGINT`, `VARCHAR(40)`, `DECIMAL(10,2)`, `INTEGER ARRAY`. */
   readonly sqlType: string
   /** Default: true, except for key columns. */
   readonly nullable?: boolean | undefined
@@ -69,7 +69,7 @@ const NOT_IN_A_NAME = /[\s\p{C}/\\.'"`]/u
 export interface TableProblem {
   /** The field: `name`, `columns.0.name`, `partitions.boundaries.1`. */
   readonly path: string
-  /** Its text is in `newTable.problem`. */
+  /** The problem's id. Its text is in `newTable.problem`. */
   readonly code: Exclude<keyof Messages['newTable']['problem'], `${string}Impossible`>
   /** The parameters of the text, such as `{ stores: 3 }`. */
   readonly parameters: Readonly<Record<string, string | number>>

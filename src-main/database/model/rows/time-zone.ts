@@ -15,7 +15,10 @@ export class TimeZone {
   readonly name: string
   readonly #format: Intl.DateTimeFormat | undefined
   #standardMs: number | undefined
-  /** By days since 1970 in UTC, without those on which the clocks change. Formatting a time takes 10 µs. */
+  /**
+   * The cached offsets by days since 1970 in UTC, without days on which the clocks change. Formatting a time takes 10
+   * µs.
+   */
   readonly #offsets = new Map<number, number>()
 
   /** @param name an IANA name such as `Asia/Shanghai`, or `GMT+08:00` @throws RangeError for an unknown name */
@@ -40,7 +43,7 @@ export class TimeZone {
     })
   }
 
-  /** In ms, positive east of Greenwich. */
+  /** Returns the zone's offset from UTC in ms, positive east of Greenwich. */
   offsetAt(utcMs: number): number {
     const format = this.#format
     if (format === undefined || utcMs < HISTORY_START_MS) return this.#standardOffset()

@@ -31,11 +31,11 @@ import { statusOf } from './status'
 import type { Progress } from './tracker/progress'
 
 export type ProposalOutcome =
-  /** It is in this leader's log, but not committed yet. */
+  /** The proposal is in this leader's log, but not committed yet. */
   | { readonly kind: 'appended'; readonly term: number; readonly firstIndex: number; readonly lastIndex: number }
   /** The membership change is not allowed now; an empty entry replaced it. */
   | { readonly kind: 'ignored'; readonly term: number; readonly firstIndex: number; readonly lastIndex: number }
-  /** It was forwarded to the leader. Its outcome will not be reported. */
+  /** The proposal was forwarded to the leader. Its outcome will not be reported. */
   | { readonly kind: 'forwarded'; readonly leader: NodeId }
   | { readonly kind: 'refused'; readonly refusal: Refusal }
 
@@ -313,7 +313,10 @@ export class RawNode {
     return this.#raft.role === 'StateCandidate' || this.#raft.role === 'StatePreCandidate'
   }
 
-  /** Until the next change of role, for scenarios. @throws RaftError INVALID_ARGUMENT unless from 1 */
+  /**
+   * Sets the election timeout until the next change of role. Scenarios use this.
+   * @throws RaftError INVALID_ARGUMENT unless from 1
+   */
   setElectionTimeout(ticks: number): void {
     if (!Number.isSafeInteger(ticks) || ticks < 1) {
       throw new RaftError(

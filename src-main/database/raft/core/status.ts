@@ -26,7 +26,7 @@ export interface LogStatus {
   readonly lastIndex: number
   /** Passed to the storage. */
   readonly writtenIndex: number
-  /** On this node's disk. */
+  /** The last index that is on this node's disk. */
   readonly savedIndex: number
   readonly committedIndex: number
   /** Passed to the state machine. */

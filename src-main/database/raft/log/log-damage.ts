@@ -7,7 +7,7 @@ import type { SegmentHeader } from './segment'
 /** The unit that a disk writes atomically. */
 const SECTOR_BYTES = 512
 
-/** For durable bytes that have changed. */
+/** Returns the error for durable bytes that have changed. */
 export function damagedAt(path: string, offset: number, what: string, details: ErrorDetails = {}): SandboxError {
   return new SandboxError('RAFT_LOG_DAMAGED', text('dataErrors.logDamaged', { path, offset, reason: what }), {
     advice: text('advice.rebuild'),
@@ -56,7 +56,7 @@ export function endOfTornTail(bytes: Uint8Array, end: number, { sequence, reused
   return tornEnd
 }
 
-/** Without trailing zeros, rounded up to a record boundary. */
+/** Returns the length of `bytes` without trailing zeros, rounded up to a record boundary. */
 function endOfRecords(bytes: Uint8Array): number {
   let end = bytes.length
   while (end > 0 && bytes[end - 1] === 0) end -= 1

@@ -97,7 +97,7 @@ export class LogPositions {
     for (const column of [this.#terms, this.#segments, this.#offsets, this.#totals]) column.length = 0
   }
 
-  /** Of all entries after the mark, in bytes. */
+  /** The total length of all entries after the mark, in bytes. */
   get length(): number {
     return this.#totalAt(this.#totals.length - 1) - this.#totalAt(this.#start - 1)
   }

@@ -53,7 +53,6 @@ export function recordTypeName(type: number): string {
   return `unknown(${String(type)})`
 }
 
-/** In bytes. */
 export const RECORD_HEADER_BYTES = 48
 /** Other versions are refused. */
 export const RECORD_FORMAT_VERSION = 3
@@ -95,7 +94,7 @@ export function writeUint64(bytes: Uint8Array, at: number, value: number): void 
   writeUint32(bytes, at + 4, Math.floor(value / TWO_TO_32))
 }
 
-/** Not exact above the safe integers. */
+/** Reads an unsigned 64-bit number. The result is not exact above the safe integers. */
 export function readUint64(bytes: Uint8Array, at: number): number {
   const low = readUint32(bytes, at)
   const high = readUint32(bytes, at + 4)

@@ -19,7 +19,7 @@ import { markCovered } from '../../../base/coverage-points'
 
 export interface RecoveredLog {
   readonly replay: LogReplay
-  /** By sequence. The last one can be continued. */
+  /** The segments, sorted by their sequence numbers. The last one can be continued. */
   readonly segments: readonly Segment[]
   /** Left behind by a crash. Not read, so they may be damaged. */
   readonly obsolete: readonly Segment[]
@@ -207,7 +207,10 @@ class LogRecovery {
   }
 }
 
-/** Before version 1.0.0, each region had its log in a folder with its id. Without that log, a replica would forget votes and entries. */
+/**
+ * Refuses logs in the old layout. Before version 1.0.0, each region had its log in a folder with its id. Without that
+ * log, a replica would forget votes and entries.
+ */
 function checkNoOldLogs(directory: string, found: readonly DirectoryEntry[]): void {
   const folder = found.find(({ kind, name }) => kind === 'directory' && /^\d+$/.test(name))
   if (folder === undefined) return

@@ -25,7 +25,7 @@ import type { WantedEntries } from './segment-reader'
 export interface SharedLog {
   readonly directory: string
   readonly failure: SandboxError | undefined
-  /** For the region's next record. The next batch includes the region. */
+  /** Returns the encoder for the region's next record. The next batch includes the region. */
   encoderFor(log: RegionLog): SegmentEncoder
   /** Writes the complete state of a replica, which replaces its earlier records. */
   record(replica: ReplicaState, entries: readonly Entry[]): void
@@ -46,7 +46,7 @@ export class RegionLog implements RaftLogStore {
   readonly #cache: EntryCache
   #savedIndex: number
   #releasedIndex: number
-  /** At the beginning of the batch that is being written. */
+  /** The last index at the beginning of the batch that is being written. */
   #lastIndexOfBatch = 0
   /** The lowest last index since then: later entries were replaced, so the batch does not cover them. */
   #lowestSinceBatch = Number.POSITIVE_INFINITY
@@ -239,7 +239,7 @@ export class RegionLog implements RaftLogStore {
     this.#evict()
   }
 
-  /** Before its first record, writes the state of the replica. */
+  /** Returns the encoder for the next record. Before the region's first record, it writes the state of the replica. */
   #encoder(): SegmentEncoder {
     if (this.#replica.recordedIn === undefined) this.#shared.record(this.#replica, [])
     return this.#shared.encoderFor(this)

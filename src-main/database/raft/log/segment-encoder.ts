@@ -35,7 +35,7 @@ export class SegmentEncoder {
     return this.#segment
   }
 
-  /** Since the last call, in the order it must be written. */
+  /** Returns the data that was encoded since the last call, in the order in which it must be written. */
   take(): SegmentPart[] {
     const parts = this.#parts
     this.#parts = []
@@ -93,7 +93,7 @@ export class SegmentEncoder {
     this.#record(RecordType.segmentsCut, NO_REPLICA, 0, sequence, noBytes)
   }
 
-  /** Like any later record, it proves that earlier data was durable. */
+  /** Encodes a trailer. Like any later record, it proves that earlier data was durable. */
   trailer(): void {
     this.#record(RecordType.trailer, NO_REPLICA, 0, 0, noBytes)
   }

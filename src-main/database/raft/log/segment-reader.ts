@@ -11,7 +11,7 @@ const entryTypeByRecordType: Readonly<Record<number, EntryType | undefined>> = {
   [RecordType.entryConfChangeV2]: 'EntryConfChangeV2',
 }
 
-/** Unless a single record is longer. */
+/** The most bytes of one read, unless a single record is longer. */
 const READ_BYTES = 4 * 1024 * 1024
 /** Two entries are read together if the records of other regions between them are not longer than this. */
 const MOST_SKIPPED_BYTES = 64 * 1024
@@ -27,7 +27,7 @@ export interface WantedEntries {
 
 interface PlannedEntry {
   readonly term: number
-  /** From the beginning of the read. */
+  /** The offset of the record from the beginning of the read. */
   readonly at: number
 }
 

@@ -1,7 +1,7 @@
 import type { DiskFile } from '../../../base/env'
 import { readUint64, writeUint64 } from './log-record'
 
-/** Only the log's writer changes it. */
+/** One file of the log. Only the log's writer changes it. */
 export interface Segment {
   /** Increases by 1 with each new segment. */
   readonly sequence: number
@@ -27,11 +27,11 @@ export interface SegmentPart {
   readonly segment: Segment
   buffer: Uint8Array
   length: number
-  /** It ends with the last record of its segment. */
+  /** Whether this part ends with the last record of its segment. */
   isLast: boolean
 }
 
-/** So that names sort like numbers. */
+/** Sequence numbers are padded to this length, so that names sort like numbers. */
 const SEQUENCE_DIGITS = 16
 
 export const segmentName = (sequence: number): string => `log_${String(sequence).padStart(SEQUENCE_DIGITS, '0')}`
@@ -60,7 +60,6 @@ export interface SegmentHeader {
 }
 
 const FIELDS = 3
-/** In bytes. */
 export const SEGMENT_HEADER_BYTES = FIELDS * 8
 
 export function encodeSegmentHeader({ sequence, previousChecksum, reusedBytes }: SegmentHeader): Uint8Array {

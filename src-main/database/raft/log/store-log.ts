@@ -47,7 +47,7 @@ export interface StoreLogOptions {
 }
 
 const DEFAULT_SEGMENT_BYTES = 32 * 1024 * 1024
-/** Enough for followers that are a moment behind; others are served from disk. */
+/** The cache is large enough for followers that are a moment behind; others are served from disk. */
 const DEFAULT_CACHE_BYTES = 4 * 1024 * 1024
 const DEFAULT_ALL_CACHES_BYTES = 16 * 1024 * 1024
 /** A store reads the whole log when it starts. */
@@ -68,20 +68,20 @@ export class StoreLog implements SharedLog {
   readonly recovered: RecoveredLog['cut']
   readonly #options: StoreLogOptions
   readonly #segmentBytes: number
-  /** By region. */
+  /** The state of each replica, by region id. */
   readonly #replicas = new Map<number, ReplicaState>()
   #nextNumber: number
   readonly #open = new Map<ReplicaState, RegionLog>()
   /** The sizes of the regions' caches. The least recently used cache is emptied first. */
   readonly #caches: LRUCache<RegionLog, number>
-  /** In order, including those not created yet. */
+  /** The segments by sequence number, in order, including those not created yet. */
   readonly #segments = new Map<number, Segment>()
   readonly #encoder: SegmentEncoder
   readonly #spare: SpareSegment
   readonly #writer: SegmentWriter
   /** The logs that have changed since the last batch began. */
   #changed = new Set<RegionLog>()
-  /** To be removed after the next batch. */
+  /** The segments to remove after the next batch. */
   #obsolete: readonly Segment[]
   /** Retried when the next segments are removed. */
   #undeleted: readonly Segment[] = []
@@ -130,7 +130,10 @@ export class StoreLog implements SharedLog {
     return new StoreLog(options, recovered)
   }
 
-  /** After a failed write or sync, the state on disk is unknown. All changes fail until the log is opened again. */
+  /**
+   * The error of a failed write or sync. After it, the state on disk is unknown, and all changes fail until the log is
+   * opened again.
+   */
   get failure(): SandboxError | undefined {
     return this.#writer.failure
   }
@@ -163,7 +166,10 @@ export class StoreLog implements SharedLog {
     await this.sync()
   }
 
-  /** Also closes the logs of the regions. @throws SandboxError RAFT_LOG_FAILED */
+  /**
+   * Closes this log and the logs of the regions.
+   * @throws SandboxError RAFT_LOG_FAILED
+   */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing

@@ -17,7 +17,7 @@ interface Batch {
   readonly kind: 'batch'
   /** None if a snapshot has replaced them. */
   entries: Entry[]
-  /** For the core, when these entries and all before them are applied. */
+  /** The messages that the core gets when these entries and all before them are applied. */
   readonly responses: Message[]
 }
 
@@ -43,7 +43,7 @@ export class ApplyQueue<Result> {
   #applied: EntryId
   #applyingIndex: number
   #confState: ConfState
-  /** Those that have not begun. */
+  /** The tasks that have not begun. */
   readonly #tasks: Task[] = []
   #running: Promise<void> | undefined
 

@@ -1,4 +1,4 @@
-/** More at once would all take longer than an election timeout. */
+/** With more campaigns at once, they would all take longer than an election timeout. */
 const MOST_AT_ONCE = 16
 /** Members that have no quorum at the moment must not keep others from their elections. */
 const MOST_WITHOUT_ANSWER = 8
@@ -14,9 +14,9 @@ export interface CampaigningMember {
  * when all stores start.
  */
 export class Campaigns {
-  /** With the tick at which they began. */
+  /** The members that are campaigning, with the tick at which they began. */
   readonly #running = new Map<CampaigningMember, number>()
-  /** Their last campaign had no result. */
+  /** The members whose last campaign had no result. */
   readonly #withoutAnswer = new WeakSet<CampaigningMember>()
 
   /** Call it when a member's election timeout has passed. If it may not begin, it asks again at its next tick. */

@@ -24,7 +24,7 @@ export interface GroupOfOthers {
   transferLeadership(to: NodeId): Promise<void>
 }
 
-/** For a new leader and its first commit. */
+/** How long to wait for a new leader and its first commit. */
 const LEADER_TIMEOUT_MS = 5_000
 const POLL_INTERVAL_MS = 50
 

@@ -61,7 +61,9 @@ export class LeadershipTransfer {
     })
   }
 
-  /** While the old leader still leads, the transfer is in progress. */
+  /**
+   * Ends the pending transfer when a leader is known. While the old leader still leads, the transfer is in progress.
+   */
   leaderIs(leader: NodeId, self: NodeId): void {
     const transfer = this.#pending
     if (transfer === undefined || leader === 0 || (leader === self && transfer.target !== self)) return
@@ -109,7 +111,7 @@ interface ConfirmedReads {
 export class ReadBarriers {
   #waiting: Answer[] = []
   #inRound: readonly Answer[] | undefined
-  /** To ignore responses to earlier rounds. */
+  /** The number of the current round. Responses to earlier rounds are ignored. */
   #round = 0
   /** The confirmed reads, in ascending order of their indexes. */
   #confirmed: ConfirmedReads[] = []

@@ -150,7 +150,7 @@ export class GroupSnapshots {
     this.#context.stateMachine.declineSnapshot?.()
   }
 
-  /** Until the snapshot is installed, no other may replace it. */
+  /** Notes the snapshot that is being installed. Until it is installed, no other may replace it. */
   beginInstalling(snapshot: Snapshot): void {
     this.#installing = snapshot
   }
@@ -176,7 +176,10 @@ export class GroupSnapshots {
     await Promise.all([this.#saving, this.#persisting, this.#receiver.stop()])
   }
 
-  /** If none reaches the log and suits the current members, returns undefined and starts to save one. */
+  /**
+   * Returns the newest snapshot if it reaches the log and suits the current members. Otherwise it returns undefined and
+   * starts to save one.
+   */
   newestForMembers(): Snapshot | undefined {
     const { newest } = this.#store
     const serves =
@@ -333,7 +336,7 @@ export class GroupSnapshots {
     await log.cutPrefix(lastIndexToDrop).catch(this.#context.fail)
   }
 
-  /** After a stop, errors are only its consequence. */
+  /** Reports an error as a warning, unless the node has stopped: then errors are only a consequence of that. */
   readonly #warn = (thrown: unknown): void => {
     if (!this.#isStopped) this.#context.onWarning(SandboxError.from(thrown))
   }

@@ -14,7 +14,10 @@ export interface HeartbeatReceiver {
   acceptHeartbeat(from: NodeId, term: number, commit: number, leaseTime: number, maySleep: boolean): number | undefined
   acceptHeartbeatAnswer(from: NodeId, term: number, leaseTime: number, isAsleep: boolean): boolean
   receive(from: NodeId, message: PeerMessage): void
-  /** That node has restarted, or has been silent for almost an election timeout. Repeated at each tick of silence. */
+  /**
+   * Called if a node has restarted, or has been silent for almost an election timeout. Repeated at each tick of
+   * silence.
+   */
   doubt(nodeId: NodeId, hasRestarted: boolean): void
 }
 
@@ -43,7 +46,7 @@ export class HeartbeatBatches {
   readonly #options: HeartbeatBatchesOptions
   /** When other nodes last sent heartbeats, in counted ticks. */
   readonly #heard = new Map<NodeId, { readonly run: number; readonly tick: number }>()
-  /** By node. Empty lists for those with sleeping groups only. */
+  /** The heartbeats that wait for each node. A node with only sleeping groups has an empty list. */
   readonly #waiting = new Map<NodeId, number[]>()
   #wakeCalls: WakeCall[] = []
 

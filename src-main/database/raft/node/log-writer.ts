@@ -14,14 +14,17 @@ export interface SaveOrder {
   readonly update: LogUpdate
   /** Further work for which the responses of this order and of later ones wait. */
   readonly afterSync?: (() => Promise<void>) | undefined
-  /** Without responses there is no sync: the next one covers this update, too. */
+  /**
+   * The messages that are delivered after the sync. Without any, there is no sync: the next one covers this update,
+   * too.
+   */
   readonly responses: readonly Message[]
 }
 
 /** Writes updates to the log. When they are on the disk, it puts their responses into the inbox, in order. */
 export class LogWriter {
   readonly #context: WriterContext
-  /** Not appended yet, because the first is traced and may be paused at a breakpoint. */
+  /** The orders that are not appended yet, because the first is traced and may be paused at a breakpoint. */
   readonly #waiting: SaveOrder[] = []
   /** Resolves when all appended orders have their responses in the inbox. Never rejects. */
   #responded: Promise<void> | undefined

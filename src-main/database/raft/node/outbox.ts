@@ -77,7 +77,7 @@ export class Outbox {
   }
 }
 
-/** About the time of a few syncs. */
+/** A delayed message waits for at most this long, which is about the time of a few syncs. */
 const MAX_WAIT_MS = 5
 
 /**

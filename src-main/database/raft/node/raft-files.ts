@@ -73,12 +73,12 @@ export class RaftFiles {
     await disk.syncDirectory(this.#snapshots)
   }
 
-  /** If the log could not be opened or written, its replicas have already reported the error. */
+  /** Closes the log. If the log could not be opened or written, its replicas have already reported the error. */
   async close(): Promise<void> {
     const log = await this.#log?.catch(() => undefined)
     if (log !== undefined) await (log.failure === undefined ? log.close() : closeFailed(log))
   }
 }
 
-/** Its replicas have already reported the error. */
+/** Closes a log that has failed and ignores the error, which its replicas have already reported. */
 const closeFailed = (log: StoreLog): Promise<void> => log.close().catch(() => undefined)

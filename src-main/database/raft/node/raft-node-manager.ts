@@ -69,13 +69,13 @@ export type RaftGroupOptions<Result> = Pick<
 /** Stored nodes that are not open yet, because they have not been needed. */
 export interface ClosedNodes {
   readonly size: number
-  /** For a message. Undefined if the node is not closed. Never rejects. */
+  /** Opens a closed node because a message has arrived for it. Undefined if the node is not closed. Never rejects. */
   openInTurn(regionId: number): Promise<void> | undefined
 }
 
 export type ManagedNode = Omit<RaftNode<unknown>, 'propose'>
 
-/** With the node's state right after the event. */
+/** An event of a region's Raft node, with the node's state right after it. */
 export interface GroupEvent {
   readonly regionId: number
   readonly event: RaftEvent
@@ -186,7 +186,7 @@ export class RaftNodeManager {
     return this.#nodes.get(regionId)
   }
 
-  /** As {@link find}, but first opens a node that is still closed. */
+  /** Works like {@link find}, but first opens a node that is still closed. */
   async wake(regionId: number): Promise<ManagedNode | undefined> {
     if (!this.#nodes.has(regionId)) await this.closed?.openInTurn(regionId)
     return this.#nodes.get(regionId)

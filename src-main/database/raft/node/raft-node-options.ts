@@ -97,7 +97,7 @@ export interface RaftNodeOptions<Result> {
   /** See {@link memberIdOf}. Default 0. */
   readonly incarnation?: number | undefined
   readonly env: Pick<Env, 'clock' | 'random' | 'disk'>
-  /** Its owner passes incoming messages to {@link RaftNode.receive}. */
+  /** Sends the node's messages. The transport's owner passes incoming ones to {@link RaftNode.receive}. */
   readonly transport: RaftTransport
   /** Opened with the state machine's applied index. The node closes it. */
   readonly log: RaftLogStore
@@ -107,8 +107,8 @@ export interface RaftNodeOptions<Result> {
   /** The founding members, at every start. Omit for a node that joins later: it learns them from a snapshot. */
   readonly initialMembers?: ConfState
   /**
-   * For a voter that lost its disk: no leader was elected in this or a later term before the loss. The same at every
-   * later start. See {@link DataLossGuard}.
+   * This is set for a voter that lost its disk: no leader was elected in this or a later term before the loss. It must
+   * be the same at every later start. See {@link DataLossGuard}.
    */
   readonly lostBeforeTerm?: number | undefined
   readonly settings?: Partial<RaftSettings>
@@ -130,7 +130,7 @@ export interface RaftNodeOptions<Result> {
   readonly onFailure: (error: SandboxError) => void
   /** The node continues, for instance without a snapshot. */
   readonly onWarning: (error: SandboxError) => void
-  /** With the state right after the event. As an observer's callbacks. */
+  /** Called for each event, with the state right after it. The rules for an observer's callbacks apply. */
   readonly onEvent?: (event: RaftEvent, status: RaftStatus) => void
   /** Called whenever the state may have changed, so it must be cheap. As an observer's callbacks. */
   readonly onChange?: () => void
@@ -152,7 +152,7 @@ export interface NodeContext<Result> extends RaftNodeOptions<Result> {
  * error stops the node: to only watch it, use the events of RaftNodeManager. See docs/raft-node.md for the steps.
  */
 export interface RaftNodeObserver<Result = unknown> {
-  /** With the state that its disk had. */
+  /** Called when the node has started, with the state that its disk had. */
   readonly started?: (applied: AppliedState) => void
   readonly proposed?: (first: EntryId, count: number) => void
   /** A crash may still lose the update. */
@@ -168,7 +168,9 @@ export interface RaftNodeObserver<Result = unknown> {
   readonly committed?: (index: number, term: number) => void
   readonly applied?: (entries: readonly Entry[], results: readonly Result[]) => void
   readonly roleChanged?: (state: SoftState, term: number) => void
-  /** By an entry about to be applied, or a snapshot about to be installed. */
+  /**
+   * Called when an entry that is about to be applied, or a snapshot that is about to be installed, changes the members.
+   */
   readonly membershipChanged?: (confState: ConfState) => void
   readonly snapshotSaved?: (last: EntryId) => void
   /** Durable, but not installed yet. */

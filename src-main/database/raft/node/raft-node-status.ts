@@ -143,7 +143,7 @@ export interface PeerContact {
   receivedAtTick: number
 }
 
-/** When a node last exchanged messages with the nodes of other members. */
+/** Records when a node last exchanged messages with the nodes of other members. */
 export class PeerContacts {
   readonly #contacts = new Map<NodeId, PeerContact>()
   #tick = 0

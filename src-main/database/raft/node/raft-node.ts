@@ -181,7 +181,7 @@ export class RaftNode<Result> {
     }
   }
 
-  /** When and through whom this leader committed a recent entry; undefined if that is unknown. */
+  /** Returns when and through whom this leader committed a recent entry; undefined if that is unknown. */
   commitOf(index: number): CommitMoment | undefined {
     return this.#parts.commits.of(index)
   }
@@ -393,7 +393,7 @@ export class RaftNode<Result> {
     return this.#context.log
   }
 
-  /** Like {@link coreStatus}, but it does not process overdue ticks, so reading it has no effect. */
+  /** Works like {@link coreStatus}, but it does not process overdue ticks, so reading it has no effect. */
   get lastStatus(): RaftStatus {
     return this.#core.status()
   }

@@ -83,7 +83,7 @@ export class ReplicationTracer {
     this.#pass(this.#enter(entries, 'raft.receive', describe), deliver)
   }
 
-  /** Like {@link receive}, for outgoing messages. `send` gets the message with marks for its traced entries. */
+  /** Works like {@link receive}, for outgoing messages. `send` gets the message with marks for its traced entries. */
   send(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): void {
     const { message } = outgoing
     const to = nodeOfMember(message.to)
@@ -138,7 +138,7 @@ export class ReplicationTracer {
     return acknowledged?.enter('raft.ack', () => describeMessage(message, to, text('causes.raft.ack', { to, index })))
   }
 
-  /** For a message without traced entries. Undefined unless a debugger wants to see its type. */
+  /** Enters a stage for a message without traced entries. Undefined unless a debugger wants to see its type. */
   #enterMessage(stage: 'raft.send' | 'raft.receive', message: Message, peer: NodeId): OpenStage | undefined {
     const { type } = message
     if (!this.#probe.isOn || !this.#probe.wantsMessage(type)) return undefined

@@ -12,9 +12,9 @@ export interface AppliedState {
 export interface ApplyBatch {
   /** A command without data does nothing. A membership change is alone in its batch and already in force. */
   readonly entries: readonly Entry[]
-  /** To be stored with the last entry. */
+  /** The membership to store with the last entry. */
   readonly confState: ConfState
-  /** Of a membership change: see `ConfChange`. */
+  /** The context of a membership change; see `ConfChange`. */
   readonly changeContext?: Uint8Array | undefined
 }
 
@@ -50,8 +50,8 @@ export interface StateMachine<Result> {
   readonly acceptSnapshot?: ((bytes: AsyncIterable<Uint8Array>) => Promise<boolean>) | undefined
   readonly declineSnapshot?: (() => void) | undefined
   /**
-   * After a crash, `applied` must be the old or the new one, or in between, so that the snapshot is restored again.
-   *
+   * Replaces the state with that of a snapshot. After a crash, `applied` must be the old or the new one, or in between,
+   * so that the snapshot is restored again.
    * @param bytes can be iterated several times
    */
   restoreSnapshot(applied: AppliedState, bytes: AsyncIterable<Uint8Array>): Promise<void>

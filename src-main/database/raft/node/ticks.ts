@@ -6,7 +6,7 @@ export interface TickerGroups {
   tick(tickNumber: number): void
   /** Skips ticks while this node could not read messages. */
   drop(count: number): void
-  /** At least 1. Read right after a tick. */
+  /** Returns the ticks until a group has urgent work, at least 1. It is read right after a tick. */
   ticksUntilUrgent(): number
 }
 
@@ -88,7 +88,7 @@ export class Ticker {
 export interface TickedNode {
   /** Processes all ticks up to the schedule's present one. */
   tick(): void
-  /** At least 1. Read right after a tick. */
+  /** The ticks until the node has urgent work, at least 1. It is read right after a tick. */
   readonly ticksUntilUrgent: number
   readonly sendsHeartbeats: boolean
 }
@@ -100,7 +100,7 @@ export interface TickedNode {
 export class TickSchedule {
   readonly #heartbeatTicks: number
   readonly #nodes = new Set<TickedNode>()
-  /** Without the nodes for which nothing is due. */
+  /** The tick at which each node is due. Nodes for which nothing is due are missing. */
   readonly #dueAtTick = new Map<TickedNode, number>()
   #tickNumber = 0
   #droppedTicks = 0
@@ -161,7 +161,7 @@ export class TickSchedule {
     }
   }
 
-  /** At least 1; Infinity if nothing is due. */
+  /** The ticks until the first node is due, at least 1; Infinity if nothing is due. */
   get ticksUntilDue(): number {
     let due = Infinity
     for (const dueAtTick of this.#dueAtTick.values()) due = Math.min(due, dueAtTick)

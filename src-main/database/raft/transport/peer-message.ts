@@ -41,7 +41,10 @@ export interface SnapshotProgressMessage {
   readonly kind: 'snapshot-progress'
   readonly regionId: number
   readonly transfer: SnapshotTransferId
-  /** Also the offset of the next chunk. Equals the total only when the snapshot is durable. */
+  /**
+   * The number of bytes received, which is also the offset of the next chunk. It equals the total only when the
+   * snapshot is durable.
+   */
   readonly receivedBytes: number
   /** The sender should cancel the transfer. */
   readonly refused: boolean

@@ -13,9 +13,9 @@ import { IncomingPeer } from './incoming-peer'
 import { OutgoingPeer } from './outgoing-peer'
 import { TransportCounters } from './transport-counters'
 
-/** For everything besides the command of an entry. */
+/** The room in a frame for everything besides the command of an entry. */
 const MAX_FRAME_OVERHEAD_BYTES = 1024
-/** Unless a single message is longer. */
+/** The most bytes of a frame, unless a single message is longer. */
 const MAX_FRAME_BYTES = 1024 * 1024
 
 export interface StreamRaftTransportOptions {
@@ -27,11 +27,11 @@ export interface StreamRaftTransportOptions {
   addressOf(nodeId: NodeId): string | undefined
   /** Default: no faults. */
   readonly links?: NodeLinks
-  /** In both directions. Default 64 MiB. */
+  /** The size limit of a message in both directions. Default 64 MiB. */
   readonly maxMessageBytes?: number
-  /** Per peer. Default 32 MiB. */
+  /** The size limit of each peer's queue. Default 32 MiB. */
   readonly maxQueueBytes?: number
-  /** For refused nodes and too large messages. */
+  /** Called when a node is refused or a message is too large. */
   onWarning?(error: SandboxError): void
   readonly openStream: RpcTransport['openStream']
 }

@@ -28,7 +28,7 @@ export class WireReader {
     return field
   }
 
-  /** From 0 to 2^53 - 1. */
+  /** Reads a number from 0 to 2^53 - 1. */
   number(): number {
     this.#expect(VARINT)
     return this.#varint()

@@ -38,7 +38,7 @@ export interface AbstractLevelDatabase {
 }
 
 const PAGE_BYTES = 256 * 1024
-/** Before and after the keys of all column families, which begin with a letter or `_`. */
+/** These keys sort before and after the keys of all column families, which begin with a letter or `_`. */
 const beforeAllData = Uint8Array.of(0)
 const afterAllData = Uint8Array.of(0xff)
 

@@ -11,7 +11,7 @@ const MAX_FILE_BYTES = 64 * 1024 * 1024
 export interface CallLogOptions {
   readonly disk: Disk
   readonly clock: Clock
-  /** Without its ending: `/traces/store-1` becomes `store-1.ops`, then `store-1-2.ops`. */
+  /** The path of the log without its ending: `/traces/store-1` becomes `store-1.ops`, then `store-1-2.ops`. */
   readonly path: string
   readonly text: CallText
   readonly onFailure: (thrown: unknown) => void

@@ -6,15 +6,15 @@ import { bytesLiteral, formatOperation, formatOperations } from '../operations/o
 import type { RawWriteOperation } from '../raw-write-batch'
 import type { EngineCall, WatchedEngine } from './watched-engine'
 
-/** In bytes. Of longer ones, only the length and a checksum are recorded. */
+/** Of a longer value, only the length and a checksum are recorded. The limit is in bytes. */
 const LONGEST_RECORDED_VALUE = 4096
-/** In bytes. Of longer ones, only the length is recorded. */
+/** Of a longer answer, only the length is recorded. The limit is in bytes. */
 const LONGEST_RECORDED_ANSWER = 100
 
 export interface CallTextOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly engine: Pick<WatchedEngine, 'name' | 'columnFamilies'>
-  /** Such as `store-1`. */
+  /** The name of the node, such as `store-1`. */
   readonly nodeName: string
   /** Records only their lengths and checksums. */
   readonly hidesValues: boolean

@@ -132,7 +132,7 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
   readonly close: (options?: CloseOptions) => Promise<void>
   /** Calls back with each call when it has ended. Without a listener, calls are only passed on. @returns unsubscribes */
   readonly onCall: (listener: (call: EngineCall) => void) => () => void
-  /** Only those that traced requests need. */
+  /** Gets only the calls that traced requests need. */
   readonly onTracedCall: WatchedEngine['onCall']
   readonly #engine: RawEngine
   readonly #snapshots = new WeakMap<RawSnapshot, RawSnapshot>()

@@ -6,7 +6,7 @@ import type { RawCursor } from './raw-driver'
 import { text } from '../../../words/text'
 
 const noEntries: readonly KeyValue[] = []
-/** Only a single entry may exceed it. */
+/** A page exceeds this size only if it has a single entry. */
 const MAX_PAGE_BYTES = 4 * 1024 * 1024
 
 export interface Handle {
@@ -29,7 +29,7 @@ export class ManagedIterator implements RawIterator {
   #page = noEntries
   #position = 0
   #reading: Promise<readonly KeyValue[]> | undefined
-  /** After a failed read, the iteration must not look complete. */
+  /** The error of a failed read. It is kept because the iteration must not look complete afterwards. */
   #failure: SandboxError | undefined
   #ended = false
   #closed = false

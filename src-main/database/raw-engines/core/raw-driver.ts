@@ -9,7 +9,7 @@ export interface CursorRequest<TSnapshot> {
   readonly start: Uint8Array | undefined
   readonly end: Uint8Array | undefined
   readonly reverse: boolean
-  /** At least 1, or Infinity. */
+  /** The most entries to return: at least 1, or Infinity. */
   readonly limit: number
   readonly keysOnly: boolean
   readonly skipLargeValues: boolean
@@ -52,19 +52,19 @@ export interface RawDriver<TSnapshot> {
   createSnapshot(): TSnapshot
   releaseSnapshot(snapshot: TSnapshot): Promise<void>
 
-  /** At least one operation. `sync` is true only if the engine supports it. */
+  /** Writes at least one operation. `sync` is true only if the engine supports it. */
   write(operations: readonly RawWriteOperation[], sync: boolean): Promise<void>
   flush(): Promise<void>
   /** Makes all writes durable. Without it, `flush` is called. */
   sync?(): Promise<void>
   compact(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void>
   approximateSize(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
-  /** Only for libraries that work in the background. See `RawEngine.checkBackgroundWork`. */
+  /** Only drivers of libraries that work in the background have this. See `RawEngine.checkBackgroundWork`. */
   checkBackgroundWork?(): Promise<void>
   properties(): Promise<DriverProperties>
-  /** Only with `supports.inspection`. */
+  /** Only drivers with `supports.inspection` have this. */
   inspect?(): Promise<RocksInspection>
-  /** Only with `supports.inspection`. */
+  /** Only drivers with `supports.inspection` have this. */
   findPlace?(columnFamily: string, key: Uint8Array): Promise<KeyPosition | undefined>
   close(): Promise<void>
 }

@@ -7,8 +7,8 @@ import type { SharedExclusiveLock } from './shared-exclusive-lock'
 type ReadKeys = (columnFamily: string, range: KeyBounds) => AsyncIterable<readonly Uint8Array[]>
 
 /**
- * For engines without a delete range: deletes each key instead. No other write may happen in between.
- *
+ * Writes a batch to an engine without a delete range, by deleting each key of a range instead. No other write may
+ * happen in between.
  * @param writes taken by all writes of the engine
  */
 export async function writeWithoutRanges(
@@ -22,7 +22,7 @@ export async function writeWithoutRanges(
   } else await writes.shared(() => write(operations))
 }
 
-/** Also deletes keys that were put earlier in the batch. */
+/** Replaces each delete range with deletes of its keys, including keys that were put earlier in the batch. */
 async function resolveDeleteRanges(
   operations: readonly RawWriteOperation[],
   keysIn: ReadKeys,

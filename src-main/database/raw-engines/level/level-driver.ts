@@ -169,7 +169,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
     }
   }
 
-  /** Like {@link #stored}, but reuses one array per key length: a chained batch copies keys at once. */
+  /** Works like {@link #stored}, but reuses one array per key length: a chained batch copies keys at once. */
   #passing(columnFamily: string, key: Uint8Array): Uint8Array {
     if (key.length >= longestPassing) return this.#stored(columnFamily, key)
     const passing = (this.#passingKeys[key.length] ??= new Uint8Array(key.length + 1))

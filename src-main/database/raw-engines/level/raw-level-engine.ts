@@ -12,7 +12,10 @@ import { LevelDriver } from './level-driver'
 import { fromLevelOpen } from '../native-errors'
 
 export interface RawLevelEngineOptions extends RawEngineOptions {
-  /** For making and syncing the directory and for the sizes of its files; LevelDB itself always uses the machine's own disk. */
+  /**
+   * The disk that makes and syncs the directory and reports the sizes of its files. LevelDB itself always uses the
+   * machine's own disk.
+   */
   readonly disk: Disk
   /** Size at which the memtable is flushed. Default 4 MiB. */
   readonly writeBufferBytes?: number | undefined

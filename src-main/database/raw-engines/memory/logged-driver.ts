@@ -16,7 +16,7 @@ const lastKey = new TextEncoder().encode('last-batch')
 export class LoggedDriver extends MemoryDriver {
   readonly #image: MemoryImage
   readonly #log: WriteAheadLog
-  /** Of the last batch, which is also in the image. */
+  /** The number of the last batch. The image contains it, too. */
   #last: number
   readonly #writes = new SerialQueue()
   readonly #flushes = new SerialQueue()

@@ -39,7 +39,10 @@ const SUPPORT_WITHOUT_DISK: RawEngineSupport = {
   limits: rawEngineLimits,
 }
 
-/** For MemEngine, simulations and tests. Deterministic. Without a write-ahead log, a crash loses what was written since the last flush. */
+/**
+ * A deterministic raw engine in memory, for MemEngine, simulations and tests. Deterministic. Without a write-ahead log,
+ * a crash loses what was written since the last flush.
+ */
 export class RawMemEngine extends ManagedRawEngine<MemorySnapshot> {
   private constructor(driver: MemoryDriver, supports: RawEngineSupport, atomicIngestBytes?: number) {
     super('memory', supports, driver, atomicIngestBytes)

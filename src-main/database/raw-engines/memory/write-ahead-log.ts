@@ -66,7 +66,7 @@ export class WriteAheadLog {
     }
   }
 
-  /** Those of earlier processes, durably: their numbers are given again. */
+  /** Durably removes the log files of earlier processes, because their numbers are used again. */
   static async removeAll(disk: Disk, directory: string): Promise<void> {
     const numbers = await numbersOf(disk, directory)
     for (const number of numbers) await disk.remove(pathOf(directory, number))
@@ -122,7 +122,7 @@ export class WriteAheadLog {
 
 const pathOf = (directory: string, first: number) => `${directory}/log-${String(first)}`
 
-/** Of the first batch of each file, ascending. */
+/** Returns the number of the first batch of each file, ascending. */
 async function numbersOf(disk: Disk, directory: string): Promise<readonly number[]> {
   const matches = (await disk.list(directory)).map(({ name }) => /^log-(\d+)$/.exec(name)?.[1])
   return matches.flatMap((number) => (number === undefined ? [] : [Number(number)])).sort((a, b) => a - b)

@@ -133,7 +133,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     return this.#call('compact', async () => this.#engine.compact?.(columnFamily, start, end))
   }
 
-  /** Without the engine's help, reads the whole range. */
+  /** Returns the engine's own estimate of a range's size. If the engine has none, this reads the whole range. */
   approximateSize(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number> {
     return this.#call('estimateSize', async () => {
       if (this.#engine.approximateSize !== undefined) return this.#engine.approximateSize(columnFamily, start, end)

@@ -63,7 +63,7 @@ class PastState implements EngineSnapshot {
     return this.#saved.get(columnFamily)?.get(key) !== undefined
   }
 
-  /** Only the first value counts: later ones were written after the snapshot. */
+  /** Saves the old value of a key. Only the first value counts: later ones were written after the snapshot. */
   save(columnFamily: string, key: Uint8Array, value: Uint8Array | undefined): void {
     if (this.#savedBytes > MAX_SAVED_BYTES || this.has(columnFamily, key)) return
     let tree = this.#saved.get(columnFamily)

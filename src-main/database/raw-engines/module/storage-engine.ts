@@ -17,7 +17,7 @@ export interface OpenEngineOptions {
   readonly columnFamilies: readonly string[]
   /** An engine that accesses its files only through it can be tested with power losses and disk errors on every system. */
   readonly disk: Disk
-  /** Such as `{ cache: '8MiB' }` from `--set cache=8MiB`. */
+  /** The user's settings, such as `{ cache: '8MiB' }` from `--set cache=8MiB`. */
   readonly settings: Readonly<Record<string, string>>
 }
 
@@ -44,9 +44,12 @@ export interface StorageEngine {
 
   // The rest can be missing: the program does it with the methods above, which takes longer.
 
-  /** In the order of the keys, all from the same state. */
+  /** Returns the values in the order of the keys, all from the same state. */
   getMany?(columnFamily: string, keys: readonly Uint8Array[]): Promise<ReadonlyArray<Uint8Array | undefined>>
-  /** Without it, each write first reads the old values while an iteration or snapshot is open. */
+  /**
+   * Takes a snapshot. Without this method, each write first reads the old values while an iteration or snapshot is
+   * open.
+   */
   snapshot?(): Promise<EngineSnapshot> | EngineSnapshot
   /** Resolves when all earlier writes survive a power loss. Without it: an empty batch with `sync`. */
   flush?(): Promise<void>
@@ -74,11 +77,11 @@ export interface ScanRequest {
   readonly start: Uint8Array | undefined
   /** Excluded; undefined: to the last key. */
   readonly end: Uint8Array | undefined
-  /** From the last key to the first. */
+  /** Whether to scan from the last key to the first. */
   readonly reverse: boolean
   /** Return empty values. */
   readonly keysOnly: boolean
-  /** At least 1. Fewer entries can be returned, such as those of one block. */
+  /** The most entries to return, at least 1. Fewer entries can be returned, such as those of one block. */
   readonly limit: number
 }
 

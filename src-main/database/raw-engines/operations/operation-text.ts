@@ -17,10 +17,13 @@ export const FIRST_LINE = '# dingo-sandbox operations 1'
 const MAX_CHARACTERS = 64 * 1024 * 1024
 /** The most keys that one line may name. */
 const MAX_KEYS = 10_000_000
-/** Of all `put-many` and `delete-many` of a file. */
+/** The most keys of all `put-many` and `delete-many` of a file together. */
 const MAX_FILE_KEYS = 2 * MAX_KEYS
 const MAX_FILE_VALUE_BYTES = 1024 * MEBIBYTE
-/** Of all bytes such as `'a'*300` of a file. A long file may have more: recordings shorten each value in this way. */
+/**
+ * The limit for all repeated bytes of a file, such as `'a'*300`. A long file may have more: recordings shorten each
+ * value in this way.
+ */
 const MAX_REPEATED_BYTES = 128 * MEBIBYTE
 const REPEATED_BYTES_PER_CHARACTER = 16
 const SHORTEST_REPETITION = 12
@@ -231,7 +234,7 @@ class LineParser {
     return operation
   }
 
-  /** In the words of {@link formatAnswer}. */
+  /** Parses an answer, and returns it in the words of {@link formatAnswer}. */
   answer(): string {
     const parts: string[] = []
     while (this.#peek() !== undefined) {

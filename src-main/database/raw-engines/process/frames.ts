@@ -105,7 +105,7 @@ export class FrameSplitter {
   readonly #isHeaderValid: (id: number, status: number) => boolean
   #chunks: Buffer[] = []
   #bytes = 0
-  /** Of the current frame, as soon as its header is there. */
+  /** The length of the current frame, as soon as its header is there. */
   #frameBytes: number | undefined
 
   constructor(isHeaderValid: (id: number, status: number) => boolean) {

@@ -16,7 +16,7 @@ import { decodeHeaderPayload, decodeRangeStream } from './range-decoder'
 /** Includes access to the system family. */
 export interface IngestTarget {
   readonly limits: RawEngineLimits
-  /** More are written in steps. Default {@link atomicIngestBytes}. */
+  /** The most bytes that are ingested atomically; more are written in steps. Default {@link atomicIngestBytes}. */
   readonly atomicBytes?: number | undefined
   checkFamily(name: string): void
   /** Applies all operations or none. */

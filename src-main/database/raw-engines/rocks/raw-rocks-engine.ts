@@ -12,9 +12,9 @@ import type { RocksSnapshot } from './rocks-driver'
 import { familiesNotOpened, fromRocksOpen } from '../native-errors'
 
 export interface RawRocksEngineOptions extends RawEngineOptions {
-  /** For the directory and file sizes; RocksDB itself always uses the machine's disk. */
+  /** The disk for the directory and file sizes; RocksDB itself always uses the machine's disk. */
   readonly disk: Disk
-  /** Per family. Default 16 MiB. */
+  /** The size of each family's write buffer. Default 16 MiB. */
   readonly writeBufferBytes?: number | undefined
   /** Open table files, at least 20. Default: unlimited. */
   readonly maxOpenFiles?: number | undefined

@@ -9,7 +9,7 @@ import { keyOfRecord, recordRange } from './large-values'
 import { NativeIterator } from './native-iterator'
 import { fromRocks } from '../native-errors'
 
-/** After the start or a seek. */
+/** The size of the first page after the start or a seek. */
 const FIRST_PAGE_ENTRIES = 16
 const FEWEST_PAGE_ENTRIES = 4
 /** Below 4 MiB, because all but the last value are below 32 KiB. */

@@ -15,9 +15,12 @@ import { familyProperties, inspectRocks, nativeProperties } from './rocks-inspec
 import { RowCache } from './row-cache'
 import { syncLogs } from './sync-logs'
 
-/** About 6,000 average rows. */
+/** The cache holds about 6,000 average rows. */
 const ROW_CACHE_BYTES = 4 * 1024 * 1024
-/** More keys of one read are not cached: they would evict the others, and share one trip to the thread pool anyway. */
+/**
+ * A read of more keys than this is not cached: they would evict the others, and share one trip to the thread pool
+ * anyway.
+ */
 const MOST_CACHED_KEYS = 256
 
 /** Replaces an open start, because RocksDB needs both bounds of a range. */
@@ -37,7 +40,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly #disk: Disk
   readonly #root: RocksDB
   readonly #sessions: ReadonlyMap<string, RocksDB>
-  /** Its column family changes with each operation of a batch, so nothing else uses this session. */
+  /** The session for writes. Its column family changes with each operation of a batch, so nothing else uses it. */
   readonly #writer: RocksDB
   readonly #rows = new RowCache(ROW_CACHE_BYTES)
   readonly #largeValues: LargeValues

@@ -31,7 +31,7 @@ declare module 'rocksdb-native' {
     /** Pushes up to `_capacity` entries, then null if there were fewer. */
     _read(callback: (error?: Error | null) => void): Promise<void>
     _destroy(callback: (error?: Error | null) => void): Promise<void>
-    /** At most the `capacity` at its creation. */
+    /** The most entries of the next read. It must not exceed the iterator's `capacity` at its creation. */
     _capacity: number
     push: (entry: RocksEntry | null) => boolean
   }
@@ -47,7 +47,7 @@ declare module 'rocksdb-native' {
     /** Null if the key does not exist; settles after the flush. */
     get(key: Uint8Array): Promise<Buffer | null>
     flush(): Promise<void>
-    /** Like flush, without a promise. */
+    /** Works like `flush`, but returns no promise. */
     tryFlush(): void
     destroy(): void
   }
@@ -71,7 +71,7 @@ declare module 'rocksdb-native' {
     readonly maxOpenFiles?: number
     /** Enables the property `rocksdb.options-statistics`. Default false. */
     readonly enableStatistics?: boolean
-    /** As in `setStatsLevel`. Default 1. */
+    /** The level of statistics, as in `setStatsLevel`. Default 1. */
     readonly statsLevel?: number
   }
 
@@ -94,7 +94,7 @@ declare module 'rocksdb-native' {
     read(options?: BatchOptions): ReadBatch
     write(options?: BatchOptions): WriteBatch
     iterator(range: RocksRange, options?: RocksIteratorOptions): RocksIterator
-    /** Only the session's column family. */
+    /** Flushes only the session's column family. */
     flush(): Promise<void>
     compact(): Promise<void>
     compactRange(start: Uint8Array | null, end: Uint8Array | null): Promise<void>

@@ -12,7 +12,10 @@ export const DEFAULT_MAX_MESSAGE_BYTES = 64 * 1024 * 1024
 
 export const DEFAULT_CALL_TIMEOUT_MS = 30_000
 
-/** Such as `dingodb.pb.store.StoreService/KvGet`. Cached, because `Map` lookups are much faster with a reused string. */
+/**
+ * Returns the full name of a method, such as `dingodb.pb.store.StoreService/KvGet`. Cached, because `Map` lookups are
+ * much faster with a reused string.
+ */
 export const methodName = oncePerKey(
   (method: Pick<DescMethodUnary, 'parent' | 'name'>) => `${method.parent.typeName}/${method.name}`,
   new WeakMap(),

@@ -11,7 +11,7 @@ import { Errno } from '../generated/dingodb/error_pb'
 export interface DingoErrorHints {
   readonly leaderLocation?: MessageInitShape<typeof LocationSchema> | undefined
   readonly storeRegionInfo?: MessageInitShape<typeof StoreRegionInfoSchema> | undefined
-  /** For ERAFT_NOTLEADER, the leader's. Coordinators leave it empty, as in DingoDB. */
+  /** For ERAFT_NOTLEADER, the id of the leader's store. Coordinators leave it empty, as in DingoDB. */
   readonly storeId?: number | undefined
 }
 

@@ -42,7 +42,7 @@ export function callRefused(
   return new SandboxError('RPC_FAILED', words, { details: { ...details, grpcCode: status } })
 }
 
-/** For responses without an `error` field. */
+/** Returns the gRPC status of an error, for responses without an `error` field. */
 export function grpcStatusOf(error: SandboxError): GrpcStatusName {
   switch (error.code) {
     case 'RPC_FAILED': {

@@ -24,7 +24,7 @@ export interface BaiduPort {
   readonly registry: ServiceRegistry
   readonly calls: ServedCalls
   readonly unfinished: UnfinishedRequests
-  /** In flight on one connection. */
+  /** The most calls in flight on one connection. */
   readonly maxCalls: number
 }
 
@@ -38,7 +38,7 @@ export class BaiduConnection {
   readonly #peer: string
   readonly #frames: BaiduFrameReader
   readonly #unfinished: TrackedRequest
-  /** Until their answers are sent, so that a client that reads none cannot fill the memory. */
+  /** A call stays here until its answer is sent, so that a client that reads no answers cannot fill the memory. */
   readonly #calls = new Set<AbortController>()
   #isUnused = true
   #isClosing = false

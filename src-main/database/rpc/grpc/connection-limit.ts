@@ -1,4 +1,7 @@
-/** In each thread. A remote cluster can announce any number of nodes, and must not use up our sockets and timers. */
+/**
+ * The most connections in each thread. A remote cluster can announce any number of nodes, and must not use up our
+ * sockets and timers.
+ */
 export const MOST_CONNECTIONS = 128
 /** Coordinators answer first, and must not have to wait for hundreds of silent stores. */
 const MOST_KEPT = 32
@@ -13,7 +16,7 @@ export interface ConnectionUser {
 
 /** Limits the number of connections. The idle one that was used longest ago makes room for a new one. The first ones on which a node answered stay. */
 export class ConnectionLimit {
-  /** In the order in which they became idle. */
+  /** The users that have a connection, in the order in which they became idle. */
   readonly #connected = new Set<ConnectionUser>()
   readonly #kept = new Set<ConnectionUser>()
   readonly #waiting = new Map<() => void, ConnectionUser>()

@@ -36,7 +36,10 @@ const connections = new ConnectionLimit()
 /** Calls nodes over gRPC without TLS, with one connection per address. If the thread has too many, calls wait for one. */
 export class GrpcChannels implements RpcChannels {
   readonly #options: ChannelOptions
-  /** Only those that have a connection or wait for one: a cluster can announce new addresses for ever. */
+  /**
+   * The channels that have a connection or wait for one. No others are kept, because a cluster can announce new
+   * addresses for ever.
+   */
   readonly #channels = new Map<string, GrpcChannel>()
   #isClosed = false
 
@@ -229,7 +232,10 @@ class GrpcChannel implements ConnectionUser {
     })
   }
 
-  /** In several turns. Catches all errors, because exceptions in the library's callback are lost. */
+  /**
+   * Decodes a response; a large one takes several turns of the event loop. Catches all errors, because exceptions in
+   * the library's callback are lost.
+   */
   #decode<Output extends DescMessage>(
     method: DescMethodUnary<DescMessage, Output>,
     response: Uint8Array,

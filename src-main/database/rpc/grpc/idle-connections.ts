@@ -5,7 +5,7 @@ import { text } from '../../../words/text'
 
 // Parts of all file descriptors that the process may have.
 
-/** Above this, idle connections are closed. */
+/** Above this share of the limit of open files, idle connections are closed. */
 const MOST_OPEN_PART = 3 / 4
 /** Closed in addition, so that not every new connection closes another one. */
 const CLOSED_PART = 1 / 16

@@ -31,7 +31,7 @@ export class SharedPort {
     }
   }
 
-  /** Those with baidu_std, and those that have not shown their protocol yet. Oldest first. */
+  /** The connections with baidu_std, and those that have not shown their protocol yet. Oldest first. */
   get connections(): ReadonlySet<ClosableConnection> {
     return this.#connections
   }

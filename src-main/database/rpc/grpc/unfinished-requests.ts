@@ -40,7 +40,7 @@ export interface TrackedRequest {
 export class UnfinishedRequests {
   readonly #maxBytes: number
   readonly #clock: Pick<Clock, 'atEndOfTurn'>
-  /** By the time of the last piece, oldest first. */
+  /** The requests, sorted by the time of their last piece, oldest first. */
   readonly #requests = new Set<UnfinishedRequest>()
   /** Requests per buffer. Pieces read together share a buffer, which stays in memory as long as any of them. */
   readonly #holders = new Map<ArrayBufferLike, number>()

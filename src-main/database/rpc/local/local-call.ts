@@ -14,7 +14,7 @@ export interface LocalCallOptions {
   readonly clock: Clock
   readonly caller: string
   readonly address: string
-  /** Such as `dingodb.pb.store.StoreService/KvGet`. */
+  /** The full name of the method, such as `dingodb.pb.store.StoreService/KvGet`. */
   readonly method: string
   readonly request: Uint8Array
   /** Infinity for none. */
@@ -40,7 +40,7 @@ export interface LocalCallOptions {
 export class LocalCall implements CallContext {
   readonly #options: LocalCallOptions
   readonly #method: string
-  /** For the deadline and the answer. */
+  /** The timers for the deadline and the answer. */
   readonly #timers: Timer[] = []
   readonly #stop = (): void => {
     this.#settle(callCancelled(this.#options.address, this.#method))

@@ -3,7 +3,7 @@ export interface LocalMessage {
   /** Addresses, or the name of a client. */
   readonly from: string
   readonly to: string
-  /** Such as `dingodb.pb.store.StoreService/KvGet`. */
+  /** The full name of the method, such as `dingodb.pb.store.StoreService/KvGet`. */
   readonly method: string
   /** Empty for an error, and when a stream opens or closes. */
   readonly bytes: Uint8Array

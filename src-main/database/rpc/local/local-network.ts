@@ -64,7 +64,7 @@ export class LocalNetwork {
     return this.#messageCount
   }
 
-  /** Of all nodes: handlers that have not answered yet. */
+  /** The number of handlers on all nodes that have not answered yet. */
   get callsInProgress(): number {
     return [...this.#servers.values()].reduce((sum, server) => sum + server.callsInProgress, 0)
   }

@@ -17,7 +17,7 @@ export interface StreamRoutes {
   findServer(address: string): LocalServer | undefined
 }
 
-/** Without a deadline. Returns at once: frames wait until the other end has accepted the stream. */
+/** Opens a stream without a deadline. Returns at once: frames wait until the other end has accepted the stream. */
 export function openLocalStream(
   network: StreamRoutes,
   caller: string,
@@ -98,7 +98,7 @@ class StreamEnd implements ByteStream {
     })
   }
 
-  /** Both ends notice it at once. */
+  /** Breaks the stream. Both ends notice it at once. */
   breakOff(reason: string): void {
     this.#other?.end(nodeUnavailable(this.#own, this.#method, true, reason))
     this.end(nodeUnavailable(this.peer, this.#method, true, reason))

@@ -74,7 +74,7 @@ export class ElementCounter {
   readonly #open: OpenMessage[]
   readonly #limits: DecodeLimits
   #lengths: Map<ListLimit, number> | undefined
-  /** Before the first element that is left out, with the messages that contain it. */
+  /** The position before the first element that is left out, with the messages that contain it. */
   #cut: { readonly at: number; readonly open: readonly OpenMessage[] } | undefined
   #leftOut = 0
   #exceeded: ListLimit | undefined
@@ -184,7 +184,7 @@ export class ElementCounter {
     if (this.#elements > MOST_ELEMENTS) throw new Error(`it has more than ${String(MOST_ELEMENTS)} elements`)
   }
 
-  /** Only the lower 32 bits: tags and lengths have no more. */
+  /** Reads a varint, and keeps only its lower 32 bits: tags and lengths have no more. */
   #varint(): number {
     const bytes = this.#bytes
     let byte = bytes[this.#at++] ?? 0

@@ -52,7 +52,7 @@ export function reportedIndexOf(message: RegionMetrics): IndexSummary {
   return summarizeIndex(isCounted ? index : { ...index, counts: undefined }, version)
 }
 
-/** Without a snapshot's log id, because the index is never saved. */
+/** Builds the status of a vector index. It has no snapshot log id, because the index is never saved. */
 export function indexStatusMessage({ index, raft }: IndexReport): VectorIndexStatus {
   const isReady = index?.isReady === true
   return create(VectorIndexStatusSchema, {

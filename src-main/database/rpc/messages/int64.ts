@@ -2,8 +2,7 @@ import { Errno } from '../generated/dingodb/error_pb'
 import { dingoError } from '../errors/dingo-error'
 
 /**
- * For ids, epochs and counts. Timestamps need more than 53 bits and stay bigints.
- *
+ * Converts an id, epoch or count to a number. Timestamps need more than 53 bits and stay bigints.
  * @param what names the field in the error
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if it is too large
  */

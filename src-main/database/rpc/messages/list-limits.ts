@@ -4,7 +4,7 @@ import { MOST_REGIONS } from '../../../base/budget'
 
 export interface ListLimit {
   readonly what: Collected
-  /** In one whole message, even if the list comes in pieces. */
+  /** The most elements in one whole message, even if the list comes in pieces. */
   readonly most: number
 }
 

@@ -13,7 +13,7 @@ export interface NodeIdentity {
   readonly faults?: readonly NodeFault[]
 }
 
-/** In characters. Another machine chooses the text. */
+/** Reasons are cut to this number of characters. Another machine chooses the text. */
 const LONGEST_REASON = 1_000
 
 /** Undefined if the answer describes no node. */

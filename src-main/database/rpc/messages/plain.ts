@@ -16,7 +16,9 @@ export type Plain<Value> = Value extends bigint
       ? ReadonlyArray<Plain<Item>>
       : { readonly [Key in keyof Value as FieldName<Key>]: Plain<Value[Key]> }
 
-/** As {@link Plain}, but fields may be left out, and a 64-bit field also takes a bigint, such as a timestamp. */
+/**
+ * The same as {@link Plain}, but fields may be left out, and a 64-bit field also takes a bigint, such as a timestamp.
+ */
 export type PlainFields<Value> = Value extends bigint
   ? number | bigint
   : Value extends Scalar

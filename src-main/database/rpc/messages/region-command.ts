@@ -32,9 +32,8 @@ import {
 } from './region'
 
 /**
- * If the message lacks the request that belongs to its type, the arguments are zero or empty. Call {@link requireArguments}
- * before executing a command.
- *
+ * Converts a message to a command. If the message lacks the request that belongs to its type, the arguments are zero or
+ * empty. Call {@link requireArguments} before executing a command.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id above 2^53
  */
 export function regionCommandOf(message: RegionCmd): RegionCommand {

@@ -17,7 +17,7 @@ import { create } from '@bufbuild/protobuf'
 export interface ReplicaReport {
   readonly regionId: number
   readonly state: DingoName<ReplicaStateName>
-  /** As the replica has applied it. Undefined if the store has removed the replica. */
+  /** The region as the replica has applied it. Undefined if the store has removed the replica. */
   readonly region: Region | undefined
   /** 0 if the replica knows no leader. */
   readonly leaderStoreId: number
@@ -32,7 +32,7 @@ export interface ReplicaReport {
   readonly snapshotVersion?: number | undefined
   /** Undefined until the store has measured the replica. */
   readonly figures: ReplicaFigures | undefined
-  /** Only from a leader whose region has vectors. */
+  /** The state of the vector index. Only a leader whose region has vectors reports it. */
   readonly index?: RegionIndexState | undefined
 }
 
@@ -40,7 +40,10 @@ export interface ReplicaReport {
 export interface ReplicaFigures {
   /** Compressed, with old versions, as estimated by the raw engine. */
   readonly sizeBytes: number
-  /** Without old versions; as exact as the number of keys. DingoDB's stores do not report it: then it is `sizeBytes`. */
+  /**
+   * The size without old versions, which is as exact as the number of keys. DingoDB's stores do not report it: then it
+   * is `sizeBytes`.
+   */
   readonly currentBytes: number
   /**
    * Exact for regions up to about 512 KiB, otherwise extrapolated. A large value counts until it is removed, even if it
@@ -49,7 +52,7 @@ export interface ReplicaFigures {
   readonly keyCount: number
   /** Undefined without keys. */
   readonly minKey?: Uint8Array | undefined
-  /** Also undefined if the last 64 keys of a large region are deleted. */
+  /** The last key. It is also undefined if the last 64 keys of a large region are deleted. */
   readonly maxKey?: Uint8Array | undefined
   /** The replica's applied index when it was measured. */
   readonly appliedIndex: number

@@ -7,7 +7,10 @@ import { create } from '@bufbuild/protobuf'
 
 /** A table with its columns, partitions and options. */
 export interface TableEntry extends Table {
-  /** As the client that created the table wrote it. The coordinators check it once, and then only pass it on. */
+  /**
+   * The definition as the client that created the table wrote it. The coordinators check it once, and then only pass it
+   * on.
+   */
   readonly definition: TableDefinition
 }
 

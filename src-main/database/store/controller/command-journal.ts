@@ -34,7 +34,7 @@ export class CommandJournal {
     return commands.filter(({ status }) => status === 'STATUS_NONE')
   }
 
-  /** By id, oldest first. */
+  /** The finished commands by id, oldest first. */
   get finished(): ReadonlyMap<number, RegionCommand> {
     return this.#finished
   }
@@ -51,8 +51,7 @@ export class CommandJournal {
   }
 
   /**
-   * Also drops the oldest finished commands.
-   *
+   * Saves the outcome of a command, and drops the oldest finished commands.
    * @param failure undefined for STATUS_DONE
    * @throws SandboxError ENGINE_*
    */

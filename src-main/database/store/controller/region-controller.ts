@@ -28,7 +28,7 @@ import { handlerOf } from './replica-commands'
 import { markCovered } from '../../../base/coverage-points'
 import { regionCommandMessage, regionCommandOf, requireArguments } from '../../rpc/messages/region-command'
 
-/** At the same time, at most one per region. */
+/** The most commands that run at the same time. Each region runs at most one. */
 const MAX_RUNNING = 16
 /** Creating a region slows down other requests. Waiting creations do not block other commands. */
 const MAX_CREATING = 2
@@ -86,7 +86,7 @@ export class RegionController {
   readonly #context: RegionCommandContext
   readonly #probe: TraceProbe
   readonly #journal: CommandJournal
-  /** By id, in order of arrival. */
+  /** The pending commands by id, in order of arrival. */
   readonly #pending = new Map<number, PendingCommand>()
   readonly #queue = new KeyedQueue<number>()
   readonly #slots = new Slots(MAX_RUNNING)
@@ -131,7 +131,7 @@ export class RegionController {
     for (const pending of this.#pending.values()) this.#enqueue(pending)
   }
 
-  /** In order of arrival. */
+  /** The pending commands in order of arrival. */
   get pending(): readonly RegionCommand[] {
     return [...this.#pending.values()].map(({ command }) => command)
   }
@@ -142,9 +142,9 @@ export class RegionController {
   }
 
   /**
-   * When it resolves, all accepted commands are durable, but not yet executed. Refusals are errors of DingoDB's
-   * protocol: EREGION_REPEAT_COMMAND for a known id, the original error for a failed command (unless it is marked as
-   * `retry`), and those of the command types.
+   * Takes commands from the coordinators. When it resolves, all accepted commands are durable, but not yet executed.
+   * Refusals are errors of DingoDB's protocol: EREGION_REPEAT_COMMAND for a known id, the original error for a failed
+   * command (unless it is marked as `retry`), and those of the command types.
    */
   async take(messages: readonly RegionCmd[], traceId?: string): Promise<readonly RegionCommandAnswer[]> {
     const received = messages.map((message) => ({ message, command: readCommand(message) }))

@@ -14,7 +14,7 @@ import type { RegionCommand, CommandOf, CommandType } from '../../model/region-c
 import { requireReplica } from './command-handler'
 import type { Peer } from '../../model/peer'
 
-/** For a region's requests, before it is deleted. */
+/** How long a region's requests may still run before the region is deleted. */
 const DESTROY_GRACE_MS = 500
 
 const createRegion: RegionCommandHandler<'CMD_CREATE'> = {
@@ -114,7 +114,7 @@ const deleteRegion: RegionCommandHandler = {
   run: destroyRegion,
 }
 
-/** For regions that are no longer served. */
+/** Handles CMD_PURGE, which removes a region that is no longer served. */
 const purgeRegion: RegionCommandHandler = {
   validate(command, context) {
     const region = requireReplica(command, context)
@@ -222,7 +222,7 @@ const saveSnapshot: RegionCommandHandler = {
   },
 }
 
-/** For an ORPHAN, which is no longer a member of its group. Its data remains until CMD_PURGE. */
+/** Handles CMD_STOP for an ORPHAN, which is no longer a member of its group. Its data remains until CMD_PURGE. */
 const stopRegion: RegionCommandHandler = {
   validate: validateStop,
   async run(command, context) {

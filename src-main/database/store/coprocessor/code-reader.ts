@@ -4,8 +4,8 @@ import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
 import { ByteReader } from '../../model/rows/byte-reader'
 
 /**
- * By their code in `rel_expr`. DATE and TIMESTAMP, which only newer releases of dingo-expr send (TypeCoder.java), are ms
- * since 1970, as in rows.
+ * The types by their code in `rel_expr`. DATE and TIMESTAMP, which only newer releases of dingo-expr send
+ * (TypeCoder.java), are ms since 1970, as in rows.
  */
 const types: Readonly<Record<number, Schema_Type | undefined>> = {
   1: Schema_Type.INTEGER,

@@ -4,7 +4,7 @@ import type { Row } from './operation'
 
 /** Twice the largest answer, because values are counted by their memory. */
 const MOST_RESULT_BYTES = 128 * MEBIBYTE
-/** Enough to change the longest value a few times. */
+/** This budget is enough to change the longest value a few times. */
 const MOST_COMPUTED_BYTES = 32 * MEBIBYTE
 /** Each row that is read allows this much more computing, so that long scans need no larger limit. */
 const COMPUTED_BYTES_PER_ROW = 4_096

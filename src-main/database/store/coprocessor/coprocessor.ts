@@ -90,7 +90,10 @@ export function openRowFilter(message: CoprocessorV2): (key: Uint8Array, value: 
   return (key, value) => passes(decode(key, value))
 }
 
-/** As {@link openRowFilter}, for rows that the caller builds. They need values only in the columns that are `used`. */
+/**
+ * Works like {@link openRowFilter}, for rows that the caller builds. They need values only in the columns that are
+ * `used`.
+ */
 export function openCondition(message: CoprocessorV2) {
   const schema = rowSchemaOf(message.originalSchema, 'original_schema')
   const selected = new SelectedColumns(schema, message.selectionColumns)

@@ -66,7 +66,7 @@ export function readExpressions(code: CodeReader, columns: Columns, budget: Copr
   }
 }
 
-/** Only texts can grow. */
+/** Charges the results of an expression to the budget if they are texts, because only texts can grow. */
 function withinBudget(expression: Expression, budget: CoprocessorBudget): Expression {
   if (expression.type !== STRING) return expression
   const evaluate = (row: Row) => {

@@ -38,7 +38,7 @@ function middle(characters: readonly string[], position: number, count: number) 
   return start < 0 || count <= 0 ? [] : characters.slice(start, start + count)
 }
 
-/** By their number after F1, as in operators.cc of dingo-libexpr. */
+/** The functions by their number after F1, as in operators.cc of dingo-libexpr. */
 export const functions: Readonly<Record<number, TypedFunction | undefined>> = {
   0x01: mathematical(Math.ceil),
   0x02: mathematical(Math.floor),

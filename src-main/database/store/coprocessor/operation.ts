@@ -13,7 +13,10 @@ export interface TypedFunction {
   readonly operands: readonly Schema_Type[]
   readonly returns: Schema_Type
   readonly compute: Compute
-  /** Only with one operand. Else, the result is null if an operand is, and `compute` is not called. */
+  /**
+   * Whether `compute` also gets null; only a function with one operand may set this. Otherwise the result is null if an
+   * operand is, and `compute` is not called.
+   */
   readonly takesNull?: boolean
 }
 

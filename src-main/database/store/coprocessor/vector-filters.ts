@@ -23,7 +23,10 @@ export type SearchFilter =
   | { readonly kind: 'ids'; readonly ids: ReadonlySet<bigint>; readonly isNegated: boolean }
   /** `pre`: search among those that pass. `post`: see {@link POST_FILTER_FACTOR}. */
   | { readonly kind: 'pre' | 'post'; readonly passes: ScalarFilter }
-  /** As `pre`, by the columns of the SQL layer's row. It throws EILLEGAL_PARAMTETERS for a row that it cannot read. */
+  /**
+   * Filters like `pre`, by the columns of the SQL layer's row. It throws EILLEGAL_PARAMTETERS for a row that it cannot
+   * read.
+   */
   | { readonly kind: 'table'; readonly passes: (data: VectorTableData | undefined) => boolean }
 
 /** As in DingoDB, a post-filter sees only this many times `top_n` of the nearest, so it may return too few. */

@@ -14,9 +14,9 @@ import type { StoreContext } from '../store-node-options'
 const REFRESH_MS = 60_000
 /** A written region is measured again when it has grown to this multiple. So a growing region is read a few times only. */
 const GROWTH = 1.25
-/** Per region, to count its keys. */
+/** The most bytes that are read of a region to count its keys. */
 const COUNTED_BYTES = 512 * 1024
-/** Per round. The next round starts with the remaining regions. */
+/** The most bytes that one round reads. The next round starts with the remaining regions. */
 const ROUND_BYTES = 64 * 1024 * 1024
 
 /** Regions to check before yielding to the event loop. */

@@ -3,7 +3,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Clock, Timer } from '../../../base/env'
 import type { ReportScope } from './store-report'
 
-/** Such a report takes a few ms. */
+/** The most regions in one report, which then takes a few ms. */
 export const MAX_REPORTED_REGIONS = 200
 
 /** Times in ms. */
@@ -13,9 +13,9 @@ export interface StoreHeartbeatOptions {
   readonly maxBackOffMs: number
   /** All regions are reported with every n-th heartbeat. */
   readonly reportRegionMultiple: number
-  /** In the order to report them. */
+  /** Returns the ids of the regions in the order in which to report them. */
   readonly regionIds: () => readonly number[]
-  /** Those whose report may differ from the last one. Default: all. */
+  /** Returns the ids of the regions whose report may differ from the last one. Default: all. */
   readonly changingIds?: () => readonly number[]
   /** @throws if the coordinators did not accept the report */
   readonly send: (scope: ReportScope, signal: AbortSignal) => Promise<void>
@@ -39,11 +39,11 @@ export class StoreHeartbeat {
   #timer: { readonly timer: Timer; readonly dueMs: number } | undefined
   #running: Promise<void> | undefined
   #isStarted = false
-  /** In ms of the monotonic clock. */
+  /** When the next regular heartbeat is due, on the monotonic clock. */
   #nextRegularMs = 0
   #regularCount = 0
   #failures = 0
-  /** In ms of the monotonic clock. */
+  /** When the coordinators last accepted a heartbeat, on the monotonic clock. */
   #acceptedAtMs: number | undefined
   /** The coordinator that has all regions. */
   #fullyInformed: string | undefined | false = false
@@ -144,7 +144,7 @@ export class StoreHeartbeat {
     }
   }
 
-  /** After a failure, the regions remain marked as changed. */
+  /** Reports the changed regions. After a failure, they remain marked as changed. */
   async #sendChanged(): Promise<void> {
     for (let left = this.#changed.size; left > 0; left -= MAX_REPORTED_REGIONS) {
       const part = new Set([...this.#changed].slice(0, MAX_REPORTED_REGIONS))

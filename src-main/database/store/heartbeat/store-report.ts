@@ -18,12 +18,15 @@ import type { HostMetrics, StoreContext } from '../store-node-options'
 import type { VectorIndexes } from '../vector-indexes/vector-indexes'
 import type { RegionFiguresCollector } from './region-figures'
 
-/** Only the store, the store with all regions or with their ids, or some changed regions. */
+/** A report covers only the store, the store with all regions or with their ids, or some changed regions. */
 export type ReportScope = 'store' | 'all-regions' | 'region-ids' | ReadonlySet<number>
 
 type HeartbeatRequest = MessageInitShape<typeof StoreHeartbeatRequestSchema>
 
-/** As in DingoDB, and MERGING: the coordinators wait until a region is frozen everywhere. */
+/**
+ * A report has the Raft status in the same states as in DingoDB, and in MERGING: the coordinators wait until a region
+ * is frozen everywhere.
+ */
 const statesWithRaftStatus: ReadonlySet<ReplicaStateName> = new Set(['NORMAL', 'STANDBY', 'MERGING', 'TOMBSTONE'])
 
 /** DingoDB's default, accepted by every coordinator. */

@@ -20,7 +20,7 @@ export interface WantedParts {
   readonly withoutVectorData: boolean
   readonly withoutScalarData: boolean
   readonly withoutTableData: boolean
-  /** Of the scalar values; empty for all. */
+  /** The keys of the wanted scalar values; empty for all. */
   readonly selectedKeys: readonly string[]
 }
 

@@ -15,7 +15,7 @@ import { text } from '../../../words/text'
 /** The most vectors or ids in a request, and the most results of a query. */
 export const MAX_VECTORS_AT_ONCE = 4_096
 
-/** Of a region that `regionHandler` has accepted for a method about vectors. */
+/** Returns the index definition of a region that `regionHandler` has accepted for a method about vectors. */
 export function indexDefinitionOf({ id, vectorIndex }: Replica): VectorIndexDefinition {
   assert(vectorIndex !== undefined, 'the region has vectors', { regionId: id })
   return vectorIndex
@@ -40,7 +40,10 @@ export function checkVectorBytes(bytes: number): void {
   throw dingoError(Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE, words)
 }
 
-/** Both limits are allowed. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+/**
+ * Checks that a field is from `least` to `most`, both included.
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
 export function checkFieldWithin(field: string, value: bigint | number, least: number, most: bigint | number): void {
   if (value >= least && value <= most) return
   const words = text('vectorRequests.notWithin', { field, value: String(value), least, most: String(most) })

@@ -136,7 +136,10 @@ async function scan<Answer>(
   return found
 }
 
-/** Both ends of a request are included, and the end 0 is that of the region. */
+/**
+ * Converts the ids of a request to scan options. A request includes both its ends, and the end 0 means the end of the
+ * region.
+ */
 function scannedIds({ vectorIdStart, vectorIdEnd, isReverseScan }: VectorScanQueryRequest): VectorScanOptions {
   const last = vectorIdEnd === 0n ? undefined : vectorIdEnd
   const [lowest, highest] = isReverseScan ? [last, vectorIdStart] : [vectorIdStart, last]

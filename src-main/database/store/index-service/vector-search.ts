@@ -35,11 +35,13 @@ import type { VectorRequest } from './vector-region'
 import { checkRegionUnchanged, requireIndex } from './vector-region'
 import { checkWatchable, withStoredNames } from './watched-searches'
 
-/** Of `top_n` times the number of queries. */
+/** The limit for `top_n` times the number of queries. */
 const MAX_RESULTS = 10 * MAX_VECTORS_AT_ONCE
 /** DingoDB cuts a range search that reads all vectors to this many results per query. */
 const EXACT_RANGE_RESULTS = 1_024
-/** Of all queries of a range search. DingoDB has no limit, but more would use up the memory of a store. */
+/**
+ * The most results of all queries of a range search. DingoDB has no limit, but more would use up the memory of a store.
+ */
 const MAX_RANGE_RESULTS = 1_000_000
 const MAX_EF_SEARCH = 1_024
 

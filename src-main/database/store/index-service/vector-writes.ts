@@ -85,7 +85,10 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
 const bytesOf = ({ vector, scalarData, tableData }: EncodedVector): number =>
   vector.length + scalarData.length + tableData.length
 
-/** As in DingoDB, vectors that only replace others count, too. Concurrent requests may exceed the limit, which does no harm. */
+/**
+ * Refuses vectors that would exceed the index's `maxElements`. As in DingoDB, vectors that only replace others count,
+ * too. Concurrent requests may exceed the limit, which does no harm.
+ */
 export async function checkRoomInIndex(region: Replica, index: RegionIndex, added: number): Promise<void> {
   const most = indexDefinitionOf(region).hnsw?.maxElements ?? 0
   if (most === 0) return

@@ -11,7 +11,10 @@ import { namePartOf, WATCH_LIMITS } from '../../model/watched-search'
 import { text } from '../../../words/text'
 import type { SearchFiltering } from './vector-filtering'
 
-/** With other options, the index's answer would not be that of the store. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
+/**
+ * Refuses to watch a search that is not plain: with other options, the index's answer would not be that of the store.
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
 export function checkWatchable(parameter: VectorSearchParameter, filtering: SearchFiltering, queries: number): void {
   const isPlain = !parameter.enableRangeSearch && (filtering.before ?? filtering.after) === undefined
   if (isPlain && queries === 1 && parameter.topN <= WATCH_LIMITS.count) return

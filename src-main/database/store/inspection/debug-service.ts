@@ -55,7 +55,7 @@ export interface InspectionContext extends Pick<
 type Answer = PlainFields<DebugResponse>
 type Metrics = PlainFields<RegionMetrics>
 
-/** Per answer. Use an offset to get the rest. */
+/** The most versions in one answer. Use an offset to get the rest. */
 const MAX_DUMPED_VERSIONS = 1000
 const MAX_DUMPED_BYTES = 16 * 1024 * 1024
 

@@ -5,7 +5,7 @@ import type { KeyRange } from '../../model/key-range'
 import { rangeContains } from '../../model/key-range'
 
 const MOST_KEYS_OF_REGION = 128
-/** After that, each further region gets one key. */
+/** When this many keys are sampled, each further region gets only one. */
 const MOST_KEYS = 2_048
 /** If the counts are never fetched, ranges that were split or dropped would pile up. */
 const MOST_RANGES = 50_000

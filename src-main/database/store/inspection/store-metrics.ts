@@ -2,7 +2,7 @@ import { KeyLoad } from './key-load'
 
 /** Buckets per power of two. */
 const STEPS = 8
-/** Up to 2^27 µs (about two minutes). Longer durations use the last bucket. */
+/** The buckets reach up to 2^27 µs (about two minutes). Longer durations use the last bucket. */
 const POWERS = 27
 
 /** Accurate to 1/8, with constant memory. */
@@ -35,13 +35,13 @@ export class LatencyHistogram {
 /** Calls of a method since the store started. */
 export interface MethodMetrics {
   readonly method: string
-  /** Of all calls, failed ones included. */
+  /** The latency of all calls, failed ones included. */
   readonly latency: LatencyHistogram
   errors: number
 }
 
 export class StoreMetrics {
-  /** For the heat map. */
+  /** The written and read keys, for the heat map. */
   readonly keyLoads = { write: new KeyLoad(), read: new KeyLoad() }
   readonly #methods = new Map<string, MethodMetrics>()
 
@@ -52,7 +52,7 @@ export class StoreMetrics {
     return metrics
   }
 
-  /** Only methods that were called. */
+  /** Returns the metrics of the methods that were called. */
   called(): readonly MethodMetrics[] {
     return [...this.#methods.values()].filter(({ latency }) => latency.count > 0)
   }

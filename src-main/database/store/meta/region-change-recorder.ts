@@ -16,14 +16,14 @@ import { enumValue } from '../../rpc/messages/enums'
 
 const encoder = new TextEncoder()
 
-/** Per record. Commands without a job share a record. */
+/** The most time points that a record keeps. Commands without a job share a record. */
 const MAX_TIME_POINTS = 256
 
 interface RegionChange {
   readonly regionId: number
   readonly jobId: number
   readonly jobType: CommandType
-  /** For display. */
+  /** A description of the change, for display. */
   readonly content: string
 }
 

@@ -14,9 +14,9 @@ import { RegionChangeRecorder } from './region-change-recorder'
 import { StoreRegionMeta } from './store-region-meta'
 import type { NodeLocation } from '../../../base/strings/host-port'
 
-/** About the store itself, its regions and the other stores. */
+/** Keeps the metadata about the store itself, its regions and the other stores. */
 export class StoreMetaManager implements StoreReplicas {
-  /** For other records. */
+  /** The storage for other records. */
   readonly storage: MetaStorage
   readonly server: StoreServerMeta
   readonly regions: StoreRegionMeta
@@ -62,7 +62,7 @@ export async function readRaftMeta(rawEngine: RawEngine, regionId: number): Prom
 }
 
 export interface StoreIdentity {
-  /** Also the node id in Raft groups. */
+  /** The id of the store, which is also its node id in Raft groups. */
   readonly storeId: number
   readonly serverLocation: NodeLocation
   readonly raftLocation: NodeLocation

@@ -31,10 +31,10 @@ type CreationFields = Partial<Pick<Replica, 'lastChangeJobId' | 'incarnation' | 
 export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
   readonly #storage: MetaStorage
   readonly #replicas = new Map<number, Replica>()
-  /** Their first record is being written; ids and ranges are already reserved. */
+  /** The regions whose first record is being written. Their ids and ranges are already reserved. */
   readonly #arriving = new Set<number>()
   readonly #taken = new TakenRanges()
-  /** For snapshots that are about to be restored. */
+  /** The ranges that are reserved for snapshots that are about to be restored, by region id. */
   readonly #reserved = new Map<number, KeyRange>()
   /** The last incarnation of each deleted replica. */
   readonly #deleted = new Map<number, number>()

@@ -16,7 +16,7 @@ interface TakenRange {
 export class TakenRanges {
   readonly #ranges: TakenRange[] = []
 
-  /** In key order. */
+  /** Returns the taken ranges that overlap `range`, in key order. */
   within(range: KeyRange): readonly TakenRange[] {
     if (isEmptyRange(range)) return []
     const found: TakenRange[] = []

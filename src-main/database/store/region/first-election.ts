@@ -3,7 +3,7 @@ import { peerOn } from '../../model/region'
 import type { StoreContext } from '../store-node-options'
 import { membersOf, memberIdOfPeer } from '../../model/peer'
 
-/** Until the others have started their replicas. */
+/** The pause between attempts, until the others have started their replicas. */
 const RETRY_MS = 10
 const STEADY_RETRIES = 20
 /** Beyond this time, the normal election timeout takes over. */
@@ -25,7 +25,7 @@ interface Attempt {
   readonly term: number
 }
 
-/** More at once would all take too long, and then time out. */
+/** With more elections at once, they would all take too long, and then time out. */
 const MOST_AT_ONCE = 16
 
 /**

@@ -1,6 +1,6 @@
 import type { StoreContext } from '../store-node-options'
 
-/** After the coordinators know of the deletion. */
+/** How long a deleted region is remembered after the coordinators know of the deletion. */
 const KEPT_MS = 3_600_000
 
 /**

@@ -57,7 +57,10 @@ export class LostReplicas {
   readonly #closing = new AbortController()
   /** The regions that have already been reported as unrecoverable. */
   readonly #unrecoverable = new Set<number>()
-  /** For regions that are not started yet. The terms remain valid while the replica does not take part. */
+  /**
+   * The `lostBeforeTerm` of regions that are not started yet. The terms remain valid while the replica does not take
+   * part.
+   */
   readonly #terms = new Map<number, number>()
   readonly #slots = new Slots(MAX_AT_A_TIME)
   /** Undefined on a new disk, until the coordinators have listed them. */
@@ -206,7 +209,7 @@ export class LostReplicas {
     })
   }
 
-  /** Of all stores, with whether their job has come further than to create replicas. */
+  /** Returns the open commands of all stores, each with the next step of its job. */
   async #openCommands(): Promise<readonly OpenCommand[]> {
     const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
     const { jobList } = await this.#context.coordinators.call(CoordinatorService.method.getJobList, {}, options)
@@ -228,7 +231,10 @@ export class LostReplicas {
     })
   }
 
-  /** Of new regions whose split the coordinators do not know to be complete. They have the members of the old region. */
+  /**
+   * Returns this store's replicas of new regions whose split the coordinators do not know to be complete. They have the
+   * members of the old region.
+   */
   #splitReplicas(
     commands: readonly OpenCommand[],
     regions: readonly RegionEntry[],
@@ -300,7 +306,7 @@ export class LostReplicas {
     return areUnused && statuses.length === others.length
   }
 
-  /** Of all peers that answer. Those without a replica have no entries. */
+  /** Returns the Raft status of all peers that answer. Those without a replica have no entries. */
   async #statuses(regionId: number, peers: readonly Peer[]): Promise<readonly VoterStatus[]> {
     const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
     const statuses = await Promise.all(

@@ -36,7 +36,7 @@ export class RegionRevival {
   readonly #controller: RegionController
   readonly #onRevived: (regionId: number) => void
   readonly #restarts = new Map<number, RestartState>()
-  /** After a failed write to their common log, all replicas are due at the same time. */
+  /** Limits how many replicas start at once. After a failed write to their common log, all are due at the same time. */
   readonly #slots = new Slots(MAX_STARTING)
   #isStopped = false
 

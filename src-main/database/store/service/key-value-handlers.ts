@@ -260,5 +260,5 @@ export function writeHandlers(context: StoreServiceContext) {
   }
 }
 
-/** As proto3 does. The empty key is refused after the epoch check. */
+/** Replaces a missing pair with an empty one, as proto3 does. The empty key is refused after the epoch check. */
 const absentKeyValue: KeyValue = { key: noBytes, value: noBytes }

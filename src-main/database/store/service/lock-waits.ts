@@ -31,7 +31,7 @@ type Conflict = MessageInitShape<typeof TxnResultInfoSchema>
  */
 export class LockWaits {
   readonly #clock: Pick<Clock, 'monotonicMs'>
-  /** By both transactions. The one that asked last is the last. */
+  /** The waits, by the pair of transactions. The one that asked last comes last. */
   readonly #waits = new Map<string, Refusals>()
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
@@ -52,7 +52,7 @@ export class LockWaits {
     }
   }
 
-  /** At most 200. Some locks may be gone already. */
+  /** Returns at most 200 waits. Some locks may be gone already. */
   list(): readonly LockWait[] {
     const nowMs = this.#clock.monotonicMs()
     this.#forgetOld(nowMs)

@@ -93,7 +93,7 @@ export const keyRequestChecks: readonly RequestCheck[] = [
 
 const [find, enter, epoch, key, , state, keyInRange, writable] = keyRequestChecks
 
-/** Of requests that change rows and locks of transactions. */
+/** The checks of requests that change rows and locks of transactions. */
 export const transactionRequestChecks: readonly RequestCheck[] = [
   find,
   enter,
@@ -109,7 +109,9 @@ export const transactionRequestChecks: readonly RequestCheck[] = [
   keyInRange,
 ].filter((check) => check !== undefined)
 
-/** Of VectorAdd and VectorDelete. Several checks of vectors have the same error, so they are shown as one. */
+/**
+ * The checks of VectorAdd and VectorDelete. Several checks of vectors have the same error, so they are shown as one.
+ */
 export const vectorRequestChecks: readonly RequestCheck[] = [
   find,
   enter,
@@ -324,7 +326,10 @@ function endsInside(end: Uint8Array, regionEnd: Uint8Array): boolean {
   return compareBytes(end, regionEnd) <= 0
 }
 
-/** As long as the prefix; the prefix itself if there is none. */
+/**
+ * Returns the end of a prefix's range, padded to the length of the prefix. If the range has no end, it returns the
+ * prefix itself.
+ */
 function endOfPrefix(prefix: Uint8Array): Uint8Array {
   const end = new Uint8Array(prefix.length)
   end.set(prefixRange(prefix).end ?? prefix)

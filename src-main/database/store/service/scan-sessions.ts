@@ -8,7 +8,7 @@ import type { Coprocessor } from '../coprocessor/coprocessor'
 import type { EngineScan } from '../../engine/engine-reader'
 import type { Replica } from '../../model/replica'
 
-/** As in DingoDB, except for `maxSessions`. */
+/** These limits are DingoDB's, except for `maxSessions`. */
 const defaultLimits = {
   maxRowsPerFetch: 1000,
   /** A fetch ends at about this size. */
@@ -44,7 +44,7 @@ export class ScanSessions {
 
   constructor(options: {
     readonly clock: Clock
-    /** For V1 ids: one from before a restart must match no other scan. */
+    /** Draws the ids of V1 scans: one from before a restart must match no other scan. */
     readonly random: Random
     readonly limits?: Partial<ScanLimits>
   }) {

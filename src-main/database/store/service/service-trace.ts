@@ -123,7 +123,7 @@ interface TracedRequest extends Message {
   readonly kvs?: readonly KeyValue[]
   readonly key?: Uint8Array
   readonly keys?: readonly Uint8Array[]
-  /** Of transactions, as the primary key. */
+  /** Only requests of transactions have mutations and a primary key. */
   readonly mutations?: ReadonlyArray<{ readonly key: Uint8Array }>
   readonly primaryKey?: Uint8Array
   readonly range?: RangeWithOptions | undefined
@@ -162,7 +162,7 @@ function checkReport(
   }))
 }
 
-/** As in DingoDB, a read-only cluster allows deletions and compare-and-set. */
+/** Returns the checks of a method. As in DingoDB, a read-only cluster allows deletions and compare-and-set. */
 function checksOf({ localName }: DescMethodUnary): readonly RequestCheck[] {
   if (localName.startsWith('txn')) return transactionRequestChecks
   if (localName.startsWith('vector')) {

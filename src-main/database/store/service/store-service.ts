@@ -35,7 +35,10 @@ export function createStoreService(context: StoreServiceContext): ServiceHandler
 /** IndexService has these methods, too. */
 export function helloHandlers({ regions, server, report }: StoreServiceContext) {
   return {
-    /** Like DingoDB: only the version if requested; otherwise also region counts and, on request, metrics. */
+    /**
+     * Answers like DingoDB: with only the version if that is requested; otherwise also with region counts and, on
+     * request, metrics.
+     */
     hello({ isJustVersionInfo, getRegionMetrics }: Pick<HelloRequest, 'isJustVersionInfo' | 'getRegionMetrics'>) {
       const versionInfo = {}
       if (isJustVersionInfo) return { versionInfo }

@@ -6,7 +6,7 @@ import { nodeOfMember } from '../../model/member-id'
 /** Monotonic times of a request in a service, in ms. */
 export interface ServiceMoments {
   readonly arrivedMs: number
-  /** After the wait in the queue. */
+  /** When the request left the queue. */
   readonly startedMs: number
   /** Undefined for reads. */
   readonly writeStartedMs: number | undefined

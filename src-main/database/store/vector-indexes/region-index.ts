@@ -24,7 +24,7 @@ import { readVectorVersions, versionChangesOf } from './vector-versions'
 
 /** Between the parts of a build. It lets simulated time pass, so that other events can meet a build. */
 const BUILD_PAUSE_MS = 1
-/** More deletes often follow, and one build should cover them all. */
+/** The rebuild waits for this long, because more deletes often follow, and one build should cover them all. */
 const REBUILD_DELAY_MS = 10_000
 const FIRST_RETRY_MS = 1_000
 const LONGEST_RETRY_MS = 60_000
@@ -57,7 +57,7 @@ interface Build {
   readonly cancel: AbortController
   done: number
   total: number | undefined
-  /** At breakpoints. */
+  /** The time that the build has spent paused at breakpoints. */
   pausedMs: number
 }
 
@@ -75,7 +75,7 @@ export class RegionIndex {
   #serving: Generation | undefined
   #build: Build | undefined
   #nextBuild: Timer | undefined
-  /** In a row. */
+  /** The number of failures in a row. */
   #failures = 0
   #failure: SandboxError | undefined
   /** Includes builds that were cancelled. Never rejects. */
@@ -92,7 +92,7 @@ export class RegionIndex {
     this.#beginBuild()
   }
 
-  /** For reports; the counts may lack the latest writes. */
+  /** The state for reports; the counts may lack the latest writes. */
   get state(): RegionIndexState {
     const serving = this.#serving
     const build = this.#build

@@ -16,7 +16,10 @@ import type { IndexedIds, RegionSearch, RegionSearchResults, RunningIndex, Vecto
 
 /** Other work of the thread waits at most this long, plus the time for one vector or query. */
 const SLICE_MS = 2
-/** For clocks that do not move meanwhile: simulated ones, and those that a debugger has paused. */
+/**
+ * A slice also ends after this many items, for clocks that do not move meanwhile: simulated ones, and those that a
+ * debugger has paused.
+ */
 const SLICE_ITEMS = 256
 
 type SliceClock = Pick<Clock, 'monotonicMs' | 'atEndOfTurn'>

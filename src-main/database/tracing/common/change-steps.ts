@@ -78,7 +78,7 @@ const kindOfStage: Readonly<Partial<Record<StageName, ChangeStepKind>>> = {
   'region.startChild': 'create-replica',
 }
 
-/** In which a replica applies a log entry. */
+/** The stages in which a replica applies a log entry. */
 export const applyingStages: ReadonlySet<string> = new Set<StageName>([
   'stateMachine.onApply',
   'region.split',

@@ -62,7 +62,7 @@ export type RequestStepKind = keyof typeof steps | ChangeStepKind | TableStepKin
 export interface RequestStep {
   readonly kind: RequestStepKind
   readonly phase: RequestPhase
-  /** From 1; a write to three replicas has 13. The answer is step 10, also for a read. */
+  /** The number of the step, from 1; a write to three replicas has 13. The answer is step 10, also for a read. */
   readonly number: number
   /** Where it happens; 0 for the client. */
   readonly nodeId: number
@@ -113,7 +113,7 @@ const onFollower: Readonly<Record<string, keyof typeof steps>> = {
   'raft.ack': 'follower-confirms',
 }
 
-/** What has happened to an entry before a stage. */
+/** The progress of an entry before a stage. */
 interface Progress {
   /** Number of followers that have confirmed it. */
   readonly confirmed: number
@@ -255,7 +255,10 @@ function isRefusal({ stage, nodeId }: StepStage, stages: readonly StepStage[]): 
 const isSameStage = (one: StepStage, other: StepStage): boolean =>
   one.stage === other.stage && one.nodeId === other.nodeId && one.regionId === other.regionId
 
-/** Of the log entry to which a stage belongs: transactions, and clients that try again, have several. */
+/**
+ * Returns the progress of the log entry to which a stage belongs. Transactions, and clients that try again, have
+ * several entries.
+ */
 function progressOf(
   { regionId, entry, nodeId: ownId }: StepStage,
   stages: readonly StepStage[],

@@ -34,7 +34,7 @@ export interface EngineStep {
   /** DingoDB's name, such as `check_lock`. */
   readonly name: string
   readonly ms: number
-  /** For reading and decompressing blocks, and for seeking. */
+  /** The time for reading and decompressing blocks, and for seeking. */
   readonly ioMs: number
   /** Blocks that were not in the cache. */
   readonly missedBlocks: number
@@ -47,9 +47,9 @@ export interface EngineStep {
 export interface RequestTimes {
   /** How long the user waited. */
   readonly totalMs: number
-  /** In ms. They add up to `totalMs`; those without time are missing. */
+  /** The time of each part in ms. The parts add up to `totalMs`; those without time are missing. */
   readonly parts: Readonly<Partial<Record<TimePartId, number>>>
-  /** To stores and coordinators. */
+  /** The number of calls to stores and coordinators. */
   readonly calls: number
   /** The calls that ran in parallel with a slower one. No part includes their time. */
   readonly parallelCalls: number
@@ -71,7 +71,7 @@ export interface TimePart {
   readonly id: TimePartId
   readonly name: Text
   readonly ms: number
-  /** Of the whole time, 0 to 1. */
+  /** The part's share of the whole time, from 0 to 1. */
   readonly share: number
 }
 

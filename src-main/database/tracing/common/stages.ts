@@ -1,6 +1,6 @@
 import { partStages } from './trace-order'
 
-/** From the proposal of a command to the moment when a replica applies it. */
+/** The stages from the proposal of a command to the moment when a replica applies it. */
 const replicationStages = [
   'raftNode.propose',
   'log.append',
@@ -52,7 +52,10 @@ export const transactionCallStages = [
   'client.resolveLock',
 ] as const
 
-/** Of requests that change rows and locks of transactions. All replicas decide about them when they apply the entry. */
+/**
+ * The stages of requests that change rows and locks of transactions. All replicas decide about them when they apply the
+ * entry.
+ */
 export const transactionStages = [
   'service.validate',
   'raftManager.route',

@@ -33,7 +33,7 @@ export interface TableJobReplica {
   readonly checks: ReadonlyArray<{ readonly kind: CreateCheck; readonly progress: StepProgress }>
   /** The state on this store. It is undefined before a new replica is saved, and when deleting until the store has begun. */
   readonly state: Changing<ReplicaStateName | undefined>
-  /** It is undefined while the store has no record, or has not begun. */
+  /** The epoch of the store's record. It is undefined while the store has no record, or has not begun. */
   readonly recordEpoch: Changing<number | undefined>
   /** Whether the store has the record `META_REGION_{id}` before the present step. */
   readonly isSaved: boolean
@@ -44,7 +44,7 @@ export interface TableJobReplica {
 /** One region of a table that is created or deleted. */
 export interface TableJobRegion {
   readonly regionId: number
-  /** It is undefined if another program has sent the request. */
+  /** The region's keys; undefined if another program has sent the request. */
   readonly keys: TableRegionKeys | undefined
   readonly storeEngine: Region['storeEngine'] | undefined
   /** The state in the coordinators' map. It is undefined while the region is only planned. */
@@ -57,14 +57,14 @@ export interface TableJobRegion {
   readonly neededReports: number
   /** Whether the region has a leader or counts as deleted, before the present step. */
   readonly isDone: boolean
-  /** In the order of the stores' ids. */
+  /** The replicas, in the order of the stores' ids. */
   readonly replicas: readonly TableJobReplica[]
 }
 
 /** The progress of creating or deleting a table. */
 export interface TableJobView {
   readonly kind: 'create' | 'drop'
-  /** It is undefined if another program has sent the request. */
+  /** The name of the table; undefined if another program has sent the request. */
   readonly table: string | undefined
   /** The state of our own client. It is undefined if another program has sent the request. */
   readonly client: 'asking' | 'waiting' | 'answered' | 'failed' | undefined

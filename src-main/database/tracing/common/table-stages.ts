@@ -30,7 +30,7 @@ export interface RegionInMap {
   readonly regionId: number
   readonly storeIds: readonly number[]
   readonly storeEngine: Region['storeEngine']
-  /** It is undefined while the region is only planned. */
+  /** The region's state; undefined while the region is only planned. */
   readonly state?: RegionStateName | undefined
   /** The store that has reported that it leads the new region. */
   readonly leaderStoreId?: number | undefined

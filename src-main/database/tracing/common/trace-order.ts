@@ -82,7 +82,7 @@ function linesOf<Event extends OrderedStage>(stages: Iterable<Event>): ReadonlyM
   return lines
 }
 
-/** Which stages of other nodes each stage certainly waited for. */
+/** Returns which stages of other nodes each stage certainly waited for. */
 function causesOf(
   lines: ReadonlyMap<number, readonly OrderedStage[]>,
 ): ReadonlyMap<OrderedStage, readonly OrderedStage[]> {

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../../base/env'
 
-/** For a page that reloads or reconnects. */
+/** How long a debugger stays attached for a page that reloads or reconnects. */
 const DETACH_GRACE_MS = 5_000
 
 /** Knows whether a debugger is attached. The last one still counts for a grace period after it has detached. */

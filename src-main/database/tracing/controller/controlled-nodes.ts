@@ -11,7 +11,7 @@ interface ControlledNode {
   readonly pauses: Map<string, PausedStage>
 }
 
-/** More than the steps of several requests. */
+/** This limit is more than the steps of several requests need. */
 const MOST_FROZEN_TIMES = 100
 
 /** The nodes and their paused stages. */

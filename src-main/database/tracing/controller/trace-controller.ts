@@ -196,7 +196,10 @@ export class TraceController implements TracingControl {
     return this.#begin(request.operation, step, (trace, onRouted) => execute(request, trace, onRouted))
   }
 
-  /** Like {@link run}, for a change of a region, or a transaction that reads what it writes. @param key decoded */
+  /**
+   * Works like {@link run}, for a change of a region, or a transaction that reads what it writes.
+   * @param key decoded
+   */
   runWork(
     operation: OperationName,
     regionId: number | undefined,

@@ -126,7 +126,10 @@ export function toMermaid(ordered: readonly StageEvent[], nameOf: (nodeId: numbe
   return `${lines.join('\n')}\n`
 }
 
-/** Not Raft messages, so their stages have no peer. */
+/**
+ * Whether a stage is reached by a call between client and node. Calls are not Raft messages, so their stages have no
+ * peer.
+ */
 const crossesByCall = ({ stage }: StageEvent) => stage === 'service.validate' || stage === 'client.result'
 
 const idOf = (nodeId: number) => `n${String(nodeId)}`

@@ -33,7 +33,7 @@ export interface Trace {
   readonly startedAtMs: number
   endedAtMs: number | undefined
   error: SerializedSandboxError | undefined
-  /** By id, in order of arrival. */
+  /** The stages by id, in order of arrival. */
   readonly stages: Map<string, StageEvent>
   bytes: number
   times?: RequestTimes | undefined

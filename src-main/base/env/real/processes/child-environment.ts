@@ -5,7 +5,10 @@ const kept = [
   ...['RUST_BACKTRACE', 'RUST_LOG', 'GOTRACEBACK', 'PYTHONFAULTHANDLER', 'ASAN_OPTIONS', 'UBSAN_OPTIONS'],
 ]
 
-/** For processes that may run the code of others: the whole environment can contain passwords and tokens. */
+/**
+ * Returns a reduced environment for processes that may run the code of others. The whole one can contain passwords and
+ * tokens.
+ */
 export function childEnvironment(): Readonly<Record<string, string | undefined>> {
   const environment = Object.fromEntries(kept.map((name) => [name, process.env[name]]))
   // Makes Electron's binary run as Node.

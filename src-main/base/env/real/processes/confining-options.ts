@@ -10,7 +10,7 @@ const systemFiles = [
   ...['/proc/self/schedstat', '/proc/self/stat'],
 ]
 
-/** In the errors of code that needs more. */
+/** Whether an error's text says that confined code needed a permission that it lacks. */
 export const isDenied = (text: string): boolean =>
   /ERR_ACCESS_DENIED|ERR_DLOPEN_DISABLED|Access to this API has been restricted|Permission Model/.test(text)
 

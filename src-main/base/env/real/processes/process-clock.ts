@@ -5,8 +5,8 @@ import { RealClock } from '../../time/real-clock'
 const READ_EVERY_MS = 10
 
 /**
- * Its monotonic time stops while the main thread of this process waits for a processor, so other programs hardly
- * change what it measures. Without /proc, it is a {@link RealClock}.
+ * A clock whose monotonic time stops while the main thread of this process waits for a processor, so that other
+ * programs hardly change what it measures. Without /proc, it is a {@link RealClock}.
  */
 export class ProcessClock extends RealClock {
   readonly #readWaitedMs: () => number

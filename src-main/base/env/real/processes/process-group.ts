@@ -18,7 +18,7 @@ export function killProcessGroup(leader: number): void {
   }
 }
 
-/** Such as `SIGKILL` or `status 1`. */
+/** Says how a child process ended, such as `SIGKILL` or `status 1`. */
 export const endOfChild = ({ signalCode, exitCode }: ChildProcess): string => signalCode ?? `status ${String(exitCode)}`
 
 /**

@@ -13,7 +13,7 @@ export interface ProcessIdentity {
   readonly bootId: string
   /** Each container has its own process ids. */
   readonly pidNamespace: string
-  /** In ticks since the machine started. Detects a reused process id. */
+  /** When the process started, in ticks since the machine started. Detects a reused process id. */
   readonly startTicks: string
 }
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { descendantsOf } from './started-processes'
 
 export interface ProcessUsage {
-  /** Of this process, and on Linux also of those that it has started and that still run. */
+  /** The processor time of this process, and on Linux also of those that it has started and that still run. */
   readonly processorMs: number
   /** Given to disks by the same processes. Undefined if the system does not count it, such as on macOS, or in memory. */
   readonly writtenBytes: number | undefined
@@ -10,7 +10,7 @@ export interface ProcessUsage {
 
 const MS_PER_TICK = 10
 
-/** Since the start of the process. */
+/** Returns what this process has used since the start of the process. */
 export async function processUsage(): Promise<ProcessUsage> {
   const { user, system } = process.cpuUsage()
   let processorMs = (user + system) / 1000

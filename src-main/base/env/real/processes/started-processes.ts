@@ -3,9 +3,9 @@ import { readdir, readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 
 export interface StartedProcesses {
-  /** Of all descendants of this process. On Linux without mapped files. */
+  /** The memory of all descendants of this process. On Linux, mapped files do not count. */
   readonly memoryBytes: number
-  /** Also of this process. Undefined if the system does not list them. */
+  /** The open files of this process and its descendants. Undefined if the system does not list them. */
   readonly openFiles: number | undefined
 }
 
@@ -51,7 +51,7 @@ export async function descendantsOf(pid: number): Promise<readonly number[]> {
   return descendants(all, pid).map((each) => each.pid)
 }
 
-/** Of macOS and BSD. Also works on Linux. */
+/** Reads the figures with `ps`, for macOS and BSD. It also works on Linux. */
 export async function fromPs(): Promise<StartedProcesses> {
   const all = await listWithPs()
   const memoryBytes = descendants(all).reduce((sum, { residentKib = 0 }) => sum + 1024 * residentKib, 0)

@@ -7,7 +7,7 @@ import type { LinkRule } from './node-link'
 import type { NodeHandle, NodeHandleListener, NodeCapabilities } from './node-handle'
 import type { NodeExit, NodeStartPhases, NodeStatus } from '../node-status'
 
-/** In the thread of its caller, for tests. */
+/** Runs a node in the thread of its caller, for tests. */
 export class InlineNodeHandle implements NodeHandle {
   readonly kind = 'inline'
   readonly supports: NodeCapabilities = { pause: true, operatingSystemKill: false }
@@ -17,7 +17,7 @@ export class InlineNodeHandle implements NodeHandle {
   #isUp = false
   #ending: Promise<void> | undefined
   #isKilled = false
-  /** To handle when the node is resumed; undefined while it is not paused. */
+  /** The commands to handle when the node is resumed; undefined while it is not paused. */
   #pendingCommands: AgentCommand[] | undefined
 
   constructor(createNode: CreateNode, listener: NodeHandleListener) {

@@ -8,20 +8,20 @@ import type { StopOptions } from '../runnable-node'
 import type { NodeExit, NodeStartPhases, NodeStatus } from '../node-status'
 import type { OnStoreRequest } from '../store-request'
 
-/** In the caller's thread, in a worker thread that nodes may share, or in a child process. */
+/** Where a node runs: in the caller's thread, in a worker thread that nodes may share, or in a child process. */
 export type NodeIsolation = 'inline' | 'worker' | 'process'
 export const nodeIsolations: readonly NodeIsolation[] = ['inline', 'worker', 'process']
 
 export interface NodeCapabilities {
   /** Or why it cannot be paused. */
   readonly pause: true | { readonly reason: Text }
-  /** Otherwise the node goes silent at once, and then closes. */
+  /** Whether the operating system kills the node. If not, a killed node goes silent at once, and then closes. */
   readonly operatingSystemKill: boolean
 }
 
 /** Must not throw. */
 export interface NodeHandleListener {
-  /** Its directory and ports are free. Called once, unless the start failed. */
+  /** The node has ended, and its directory and ports are free. Called once, unless the start failed. */
   readonly onExit: (exit: NodeExit) => void
   /** The rest of the node stays up for inspection. */
   readonly onFailure: (error: SandboxError) => void

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../raft/core/model/node-id'
 import type { LinkDirection } from '../../../rpc/links'
 
-/** For messages between this node and another one. */
+/** A rule for messages between this node and another one. */
 export interface LinkRule {
   readonly peer: NodeId
   readonly direction: LinkDirection

@@ -15,7 +15,7 @@ export class NodeMessageHandler {
   readonly #host: HostLink
   #node: RunnableNode | undefined
   #isEnding = false
-  /** To handle when it is resumed; undefined while it is not paused. */
+  /** The messages to handle when the node is resumed; undefined while it is not paused. */
   #pendingMessages: MessageToNode[] | undefined
   /** Requests that wait for the host's reply. */
   readonly #questions = new Questions()
@@ -31,7 +31,7 @@ export class NodeMessageHandler {
     else this.#pendingMessages.push(message)
   }
 
-  /** After an uncaught error, the node's state cannot be trusted. */
+  /** Kills the node after an uncaught error, because its state cannot be trusted. */
   crash(thrown: unknown): void {
     this.#kill(SandboxError.from(thrown))
   }

@@ -8,7 +8,7 @@ import type { NodeConfig } from '../node-config'
 import type { NodeStartPhases, NodeStatus } from '../node-status'
 import type { StoreAnswer, StoreRequest } from '../store-request'
 
-/** To a node in another thread or process. */
+/** A message to a node in another thread or process. */
 export type MessageToNode =
   | { readonly kind: 'start'; readonly config: NodeConfig; readonly links: readonly LinkRule[] }
   | { readonly kind: 'stop'; readonly options: StopOptions }
@@ -23,7 +23,7 @@ export type MessageToNode =
   /** The reply to a `store-request`. */
   | Reply<StoreAnswer>
 
-/** From a node in another thread or process. */
+/** A message from a node in another thread or process. */
 export type MessageFromNode =
   | { readonly kind: 'started'; readonly phases: NodeStartPhases }
   /** The node could not start, and has closed everything. */
@@ -36,6 +36,6 @@ export type MessageFromNode =
   | { readonly kind: 'paused' }
   /** A killed node no longer sends anything. */
   | { readonly kind: 'silent' }
-  /** Its process may be ended, and its thread if no other node is in it. */
+  /** The node has ended. Its process may now be ended, and its thread if no other node is in it. */
   | { readonly kind: 'gone'; readonly error: SerializedSandboxError | undefined }
   | Reply<NodeStatus | undefined>

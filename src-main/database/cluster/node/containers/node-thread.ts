@@ -11,7 +11,7 @@ export interface NodeArrival {
 /** A node in a thread. */
 export interface NodeInThread {
   post(message: MessageToNode): void
-  /** Its end is reported once it has closed everything, or the thread has ended. */
+  /** Takes the node out of the thread. Its end is reported once it has closed everything, or the thread has ended. */
   leave(): void
 }
 
@@ -30,7 +30,7 @@ interface Occupant {
   hasLeft: boolean
 }
 
-/** From its first node to its last. */
+/** One worker thread, from the start of its first node to the end of its last. */
 interface ThreadRun {
   readonly worker: Worker
   readonly occupants: Set<Occupant>

@@ -10,7 +10,7 @@ import type { EngineCallKeySchema, EngineCallSchema } from '../../../rpc/generat
 import { WatchEngineCallsResponseSchema } from '../../../rpc/generated/sandbox/inspection_pb'
 
 const SEND_EVERY_MS = 100
-/** While the caller does not read. */
+/** The most calls that are kept while the caller does not read. */
 const MOST_WAITING = 10_000
 const MOST_KEYS = 20
 
@@ -20,7 +20,7 @@ type KeyMessage = MessageInitShape<typeof EngineCallKeySchema>
 export interface WatchedEngineParts {
   /** Must not stop with the node's clock: users step through requests while time is paused. */
   readonly clock: Clock
-  /** Of the node: calls take no time while it is stopped. */
+  /** The node's own clock, by which calls take no time while the node is stopped. */
   readonly nodeClock: Pick<Clock, 'monotonicMs'>
   readonly engine: WatchedEngine
   readonly nodeName: string

@@ -10,7 +10,7 @@ import type { StoreNode } from '../../../store/store-node'
 import type { EntryMessage } from './raft-inspection'
 import { describeEntry, readExisting } from './raft-inspection'
 
-/** Enough entries that some still contain rows after a few elections. */
+/** This is enough entries that some still contain rows after a few elections. */
 const LAST_ENTRIES = 6
 
 /** The parts of a store that {@link inspectStore} reads. */

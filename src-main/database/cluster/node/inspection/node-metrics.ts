@@ -105,7 +105,7 @@ export class NodeMetrics {
     }
   }
 
-  /** Only if this node has led the group since the last read. */
+  /** Counts newly committed entries, but only if this node has led the group since the last read. */
   #countCommitted({ regionId, term, log, applied }: ManagedNode): LedGroup {
     const before = this.#led.get(regionId)
     // Applied entries are committed.

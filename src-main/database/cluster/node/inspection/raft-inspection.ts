@@ -30,7 +30,7 @@ const MAX_PAGE_BYTES = 4 * 1024 * 1024
 const MAX_SHOWN_BYTES = 64 * 1024
 const MAX_ENTRY_BYTES = 16 * 1024 * 1024
 const MAX_RECORD_BYTES = 64 * 1024
-/** Of a value: enough to recognise an entry. */
+/** Values are cut to this length, which is enough to recognise an entry. */
 const MAX_VALUE_BYTES = 64
 
 type RaftState = MessageInitShape<typeof GetRaftStateResponseSchema>

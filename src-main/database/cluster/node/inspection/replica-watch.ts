@@ -19,7 +19,7 @@ import { replicaState, storesInEvent } from './replica-state'
 
 /** The least time between two moments that have no event. */
 const STATE_INTERVAL_MS = 25
-/** Enough entries that some still contain rows after a few elections. */
+/** This is enough entries that some still contain rows after a few elections. */
 const SHOWN_ENTRIES = 16
 
 /** A ReplicaMoment before the log's entries are added. */
@@ -99,7 +99,7 @@ class ReplicaWatch {
     this.#sendAfter(0)
   }
 
-  /** With a timer, because the log gets new entries only at the end of an event's turn. */
+  /** Sends the news from a timer, because the log gets new entries only at the end of an event's turn. */
   #sendAfter(delayMs: number): void {
     this.#timer = this.#node.clock.setTimer(delayMs, () => {
       this.#timer = undefined

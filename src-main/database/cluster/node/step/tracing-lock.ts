@@ -32,7 +32,7 @@ export class TracingLock {
     })
   }
 
-  /** From the program that runs the node. */
+  /** Takes a command from the program that runs the node. */
   command(command: AgentCommand): void {
     if (command.kind === 'configure') this.#configuration = command
     if (command.kind === 'freeze') this.#isFrozen = command.isFrozen

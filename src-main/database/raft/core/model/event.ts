@@ -27,7 +27,7 @@ export type RaftEvent =
       readonly isPreVote: boolean
       readonly reason: VoteRefusal
     }
-  /** Also reported for the candidate's own vote. */
+  /** A vote has arrived. This is also reported for the candidate's own vote. */
   | { readonly kind: 'vote-received'; readonly voter: NodeId; readonly isGranted: boolean; readonly isPreVote: boolean }
   /** A majority has refused. */
   | { readonly kind: 'election-lost'; readonly isPreVote: boolean }

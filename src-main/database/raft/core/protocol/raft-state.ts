@@ -118,7 +118,9 @@ export function isPromotable(raft: RaftState): boolean {
   return own !== undefined && !own.isLearner && raft.log.unstable.snapshot === undefined
 }
 
-/** Before that, a leader does not know everything that is committed. */
+/**
+ * Whether an entry of the current term is committed. Before that, a leader does not know everything that is committed.
+ */
 export function hasCommittedInTerm(raft: RaftState): boolean {
   return raft.log.term(raft.log.committedIndex) === raft.term
 }

@@ -31,7 +31,10 @@ export function leasedReadIndex(raft: RaftState): number | undefined {
   return raft.log.committedIndex
 }
 
-/** These reads ask the quorum, because the lease clock was set before they waited. */
+/**
+ * Starts the reads that waited for the first commit of the term. They ask the quorum, because the lease clock was set
+ * before they waited.
+ */
 export function releasePendingReads(raft: RaftState): void {
   if (raft.pendingReads.length === 0) return
   if (!hasCommittedInTerm(raft)) {

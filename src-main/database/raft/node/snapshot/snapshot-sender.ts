@@ -48,7 +48,7 @@ interface Sending {
 const RESEND_HEARTBEATS = 2
 /** A transfer is given up after this many resends without progress. */
 const MAX_RESENDS = 10
-/** After more setbacks, check the local file for damage. */
+/** After more setbacks than this, the sender checks the local file for damage. */
 const MAX_SETBACKS = 3
 
 /** Sends the file in chunks, from the receiver's position on, then the core's MsgSnap to install it. */

@@ -91,7 +91,10 @@ export class SnapshotStore {
     })
   }
 
-  /** Also deletes a damaged snapshot. @throws SandboxError DISK_* */
+  /**
+   * Deletes the stored snapshot if it ends before `index`, or if it is damaged.
+   * @throws SandboxError DISK_*
+   */
   discardBefore(index: number): Promise<void> {
     return this.#changeNames(async () => {
       const isUseless = this.#newest === undefined ? this.#damage !== undefined : this.#newest.last.index < index
@@ -107,7 +110,10 @@ export class SnapshotStore {
     return this.#hasArriving
   }
 
-  /** If the member does not need the snapshot any more. @throws SandboxError DISK_* */
+  /**
+   * Deletes an arriving snapshot that the member does not need any more.
+   * @throws SandboxError DISK_*
+   */
   async discardArriving(): Promise<void> {
     this.#hasArriving = false
     await this.#removeWhere((name) => name.startsWith(ARRIVING))
