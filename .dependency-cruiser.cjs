@@ -47,7 +47,8 @@ const table = {
     cluster: { mayImport: ['rpc', 'tracing', 'raft', 'raw-engines', 'engine', 'store', 'coordinator', 'client'] },
   },
   tools: {
-    inspection: { mayImport: ['rpc', 'vector-index', 'client'], mayImportTypes: ['raft/core'] },
+    examples: { mayImport: ['rpc', 'client'] },
+    inspection: { mayImport: ['rpc', 'vector-index', 'client', 'examples'], mayImportTypes: ['raft/core'] },
     simulation: {
       mayImport: ['rpc', 'tracing', 'raft', 'raw-engines', 'engine', 'store', 'coordinator', 'client', 'cluster'],
     },

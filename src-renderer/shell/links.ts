@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { isColourTable } from '../../src-main/database/client/common/colour-vector'
+import { isColourTable } from '../../src-main/tools/examples/common/colour-vector'
 import {
   COLOUR_SEARCH_PATH,
   colourSearchParameters,

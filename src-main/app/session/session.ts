@@ -20,6 +20,7 @@ import type { RecentWorkspaces } from './recent-workspaces'
 import { chosenDirectory, workspaceName } from './recent-workspaces'
 import type { RecentWorkspace, SessionView, SessionWarning, TrustedOpenRequest, WriteLoadView } from './session-view'
 import { watchWorkspace } from '../../database/cluster/workspace/workspace-watch'
+import { EXAMPLE_SEEDS } from '../../tools/examples/common/colour-vector'
 
 /** The open cluster of any kind, while it serves clients. */
 export interface RunningCluster {
@@ -251,6 +252,7 @@ export class Session {
       ...options,
       settings,
       schedulers: 'on',
+      indexSeeds: EXAMPLE_SEEDS,
       isolation: this.#parts.isolation,
     })
     // From here on, `#close` also closes the host.

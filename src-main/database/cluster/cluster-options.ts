@@ -4,6 +4,7 @@ import type { NodeIsolation } from './node/containers/node-handle'
 import type { NodeSettings } from './node/node-settings'
 import type { RawEngineSpec, UserEngine } from './engines/user-engine'
 import type { ClusterTopology } from './cluster-topology'
+import type { IndexSeed } from '../model/index-seed'
 
 /** Absolute, in the system's notation. */
 export interface NodeEntries {
@@ -53,6 +54,8 @@ export interface ClusterOptions {
   readonly remoteAccess?: readonly RemotePermission[] | undefined
   /** Applies to this start only, and is not saved with the cluster. */
   readonly recording?: RecordingOptions | undefined
+  /** Fixed seeds for vector indexes, for this start only. Default: every index gets a random seed. */
+  readonly indexSeeds?: readonly IndexSeed[] | undefined
   /** The files that worker threads and child processes start with. */
   readonly entries?: NodeEntries | undefined
   readonly settings?: Partial<NodeSettings> | undefined

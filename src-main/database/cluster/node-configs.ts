@@ -6,17 +6,19 @@ import type { NodeConfig, NodeRole } from './node/node-config'
 import type { RecordingOptions } from './cluster-options'
 import { recordedNodes } from './cluster-record'
 import type { ClusterWorkspace } from './workspace/cluster-workspace'
+import type { IndexSeed } from '../model/index-seed'
 
 /** Options of a single start, which the workspace does not keep. */
 export interface StartChoices {
   readonly remoteAccess?: readonly RemotePermission[] | undefined
   readonly recording?: RecordingOptions | undefined
+  readonly indexSeeds?: readonly IndexSeed[] | undefined
 }
 
 /** The configuration of each node of a workspace, coordinators first. @throws SandboxError WORKSPACE_DAMAGED */
 export function nodeConfigs(
   { directory, record }: ClusterWorkspace,
-  { remoteAccess = [], recording }: StartChoices = {},
+  { remoteAccess = [], recording, indexSeeds }: StartChoices = {},
 ): readonly NodeConfig[] {
   const { clusterId, engine, host, settings, ports } = record
   const placed = recordedNodes(record).map(({ nodeId, role, name }) => {
@@ -43,6 +45,7 @@ export function nodeConfigs(
     stores,
     settings,
     remoteAccess,
+    indexSeeds,
     ...(recording !== undefined && {
       recording: { path: joinDiskPath(recording.directory, node.name), hidesValues: recording.hidesValues },
     }),

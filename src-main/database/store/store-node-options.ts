@@ -15,6 +15,7 @@ import type { NodeFault } from '../model/node-fault'
 import type { Replica } from '../model/replica'
 import type { Storage } from './storage'
 import type { OpenIndex } from './vector-indexes/running-index'
+import type { IndexSeed } from '../model/index-seed'
 
 /** Metrics of the machine and the process; unknown ones are missing. */
 export type HostMetrics = Partial<Omit<Plain<StoreOwnMetrics>, 'id'>>
@@ -52,6 +53,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly hostMetrics?: (() => HostMetrics | Promise<HostMetrics>) | undefined
   /** Where vector indexes run. Default: in the store's thread, in slices. */
   readonly openIndex?: OpenIndex | undefined
+  /** Vector indexes that match none of these get a random seed. Default: none. */
+  readonly indexSeeds?: readonly IndexSeed[] | undefined
   /** The faults that the node reports about itself. Default: none. */
   readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
   /** Called when a request finds a stored key or value that cannot be decoded. */

@@ -82,10 +82,11 @@ export class StoreNode {
       this.#finisher.changed(event, this.controller.tracerOf(trace))
     }
     const openIndex: OpenIndex = options.openIndex ?? ((definition, seed) => new SlicedIndex(definition, seed, clock))
-    const { probe = noProbe } = options
+    const { probe = noProbe, indexSeeds = [] } = options
     const rawEngineOf = (region: Replica) => this.storage.rawEngineOf(region)
-    this.vectorIndexes = new VectorIndexes({ env, rawEngineOf, openIndex, probe, report, onWarning }, (id) =>
-      this.meta.find(id),
+    this.vectorIndexes = new VectorIndexes(
+      { env, rawEngineOf, openIndex, indexSeeds, probe, report, onWarning },
+      (id) => this.meta.find(id),
     )
     const listener = this.vectorIndexes.listenBefore(reportRegionEvents(this.meta, { report, onChanged, onFailed }))
     const records = this.meta.regions

@@ -1,6 +1,6 @@
 import { errnoOf } from '../../database/rpc/errors/dingo-error'
 import { Errno } from '../../database/rpc/generated/dingodb/error_pb'
-import { vectorOfColour } from '../../database/client/common/colour-vector'
+import { vectorOfColour } from '../examples/common/colour-vector'
 import type { NearRow } from '../../database/model/vector-row'
 import type { LessonScene } from './lesson'
 import type { LessonCluster, LessonClusterParts } from './lesson-cluster'

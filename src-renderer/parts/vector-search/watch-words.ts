@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { colourOfVector } from '../../../src-main/database/client/common/colour-vector'
+import { colourOfVector } from '../../../src-main/tools/examples/common/colour-vector'
 import type { DrawnVector, RecordedSearch, WatchedSource } from '../../../src-main/database/model/watched-search'
 import { formatCount, formatList } from '../../ui/format'
 import type { SearchMoment, SearchPhase } from './search-moments'

@@ -1,6 +1,6 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { vectorOfColour } from '../../../src-main/database/client/common/colour-vector'
+import { vectorOfColour } from '../../../src-main/tools/examples/common/colour-vector'
 import { useLessonStore } from '../../services/stores/lesson-store'
 import { useWatchedSearch } from '../../parts/vector-search/use-watched-search'
 

@@ -5,6 +5,7 @@ import type { RemoteCluster } from '../../../src-main/app/session/connections/re
 import { Emitter } from '../../../src-main/base/emitter'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { directoryRequest, SessionWorld } from './session-world'
+import { COLOUR_INDEX, COLOUR_SEED } from '../../../src-main/tools/examples/common/colour-vector'
 
 const STORE_1 = 20_001
 let world: SessionWorld
@@ -20,6 +21,12 @@ function newBreakpoint(): { readonly passed: Promise<void>; readonly open: () =>
 }
 
 describe('Session.open', () => {
+  it('gives the stores the seed of the colours, on whose graph the lessons rely', async () => {
+    await world.open('/w')
+    await world.until('running')
+    expect(world.cluster.life('store-1').config?.indexSeeds).toEqual([{ shape: COLOUR_INDEX, seed: COLOUR_SEED }])
+  })
+
   it('resolves when nodes are starting, and reports the rest through its view', async () => {
     await world.session.open(directoryRequest('/w'))
     expect(world.session.view).toMatchObject({

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { LessonProgress } from '../../../src-main/tools/lessons/lesson'
-import { COLOUR_INDEX } from '../../../src-main/database/client/common/colour-vector'
+import { COLOUR_INDEX } from '../../../src-main/tools/examples/common/colour-vector'
 import { linkedAddress } from '../../../src-main/tools/lab/common/links'
 import ColoursLink from '../../../src-renderer/screens/data/watch/ColoursLink.vue'
 import { findCommand } from '../../../src-renderer/services/commands/command-registry'

@@ -1,5 +1,5 @@
 import type { LessonWatch } from '../../../src-main/tools/lessons/lesson'
-import { colourRows } from '../../../src-main/database/client/common/colour-rows'
+import { colourRows } from '../../../src-main/tools/examples/common/colour-rows'
 import type { RecordedSearch } from '../../../src-main/database/model/watched-search'
 import type { LessonClaims } from '../../renderer/claims/live/lesson-check'
 import { EXPLAINS } from '../../renderer/claims/live/lesson-check'

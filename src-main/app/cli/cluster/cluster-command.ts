@@ -27,6 +27,7 @@ import { exitStatus, errorLine, jsonLine } from '../command'
 import { DEFAULT_COORDINATORS } from '../connection'
 import { rawEngineFrom, refuseUnusedSettings } from './engine-option'
 import { refused } from '../options'
+import { EXAMPLE_SEEDS } from '../../../tools/examples/common/colour-vector'
 
 /** The default folder of the cluster, relative to the working directory. */
 const DEFAULT_DIRECTORY = 'dingo-sandbox-data'
@@ -140,6 +141,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       remoteAccess: options.choices('remote-access', remoteAccesses),
       settings: keepVersions === undefined ? {} : { keepVersionsMs: parseKeepVersions(keepVersions) },
       schedulers: options.choice('schedulers', schedulerModes) ?? 'on',
+      indexSeeds: EXAMPLE_SEEDS,
       entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
     })
     const json = options.flag('json')
@@ -309,7 +311,7 @@ docs/several-machines.md describes the configuration.${role === 'store' ? ' To a
       const printError = (error: SandboxError): void => {
         output.note(errorLine(error, options.flag('json')))
       }
-      const node = await runNode(env, config, printError, printError)
+      const node = await runNode(env, { ...config, indexSeeds: EXAMPLE_SEEDS }, printError, printError)
       await output.write(`${readyLine(config)}\n`)
       // It can also be stopped over gRPC.
       await Promise.race([untilAborted(signal), node.ended])

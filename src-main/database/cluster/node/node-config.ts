@@ -7,6 +7,7 @@ import type { RawEngineSpec } from '../engines/user-engine'
 import { readRawEngineSpec } from '../engines/user-engine'
 import type { NodeSettings } from './node-settings'
 import { readNodeSettings } from './node-settings'
+import type { IndexSeed } from '../../model/index-seed'
 
 export type NodeRole = 'store' | 'coordinator'
 export const nodeRoles: readonly NodeRole[] = ['store', 'coordinator']
@@ -60,6 +61,8 @@ export interface NodeConfig {
   readonly recording?: { readonly path: string; readonly hidesValues: boolean }
   /** See {@link RunnableNode.slowDisk}. Default 0. */
   readonly diskDelayMs?: number
+  /** Fixed seeds for vector indexes. The program that starts the node sets them; a file cannot. Default: none. */
+  readonly indexSeeds?: readonly IndexSeed[] | undefined
 }
 
 /** @throws SandboxError INVALID_ARGUMENT, naming the field */

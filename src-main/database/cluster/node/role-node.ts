@@ -102,6 +102,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     },
     hostMetrics: () => hostMetrics(env, config.directory),
     openIndex,
+    indexSeeds: config.indexSeeds,
     probe,
     faults: () => currentFaults(parts),
     onDataError: (error) => {

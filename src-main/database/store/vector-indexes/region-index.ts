@@ -1,5 +1,6 @@
 import type { Env, Timer } from '../../../base/env'
-import { COLOUR_SEED, isColourIndex } from '../../client/common/colour-vector'
+import type { IndexSeed } from '../../model/index-seed'
+import { hasGraphShape } from '../../model/index-seed'
 import { measureRange } from '../../engine/mvcc/measure-range'
 import type { RawReader } from '../../raw-engines/raw-engine'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
@@ -34,6 +35,7 @@ export interface RegionIndexContext {
   readonly env: Pick<Env, 'clock' | 'random'>
   readonly rawEngineOf: (region: Replica) => RawReader
   readonly openIndex: OpenIndex
+  readonly indexSeeds: readonly IndexSeed[]
   readonly probe: Pick<TraceProbe, 'enterBackground'>
   /** Reports a region to the coordinators soon. */
   readonly report: (regionId: number) => void
@@ -246,10 +248,11 @@ export class RegionIndex {
     this.#cancelBuild()
     const range = this.#range
     if (this.#isEnded || isEmptyRange(range)) return
-    const { env, openIndex } = this.#context
+    const { env, openIndex, indexSeeds } = this.#context
     const { id, epoch } = this.#region
     const drawn = env.random.fork(`index of region ${String(id)}`).integer(0, 2 ** 31)
-    const index = openIndex(this.#definition, isColourIndex(this.#definition) ? COLOUR_SEED : drawn)
+    const fixed = indexSeeds.find(({ shape }) => hasGraphShape(this.#definition, shape))
+    const index = openIndex(this.#definition, fixed?.seed ?? drawn)
     const counts = { count: 0, deletedCount: 0, memoryBytes: 0 }
     const generation = { index, range, epochVersion: epoch.version, counts }
     const cancel = new AbortController()

@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { Budget, MEBIBYTE } from '../../../base/budget'
-import { isLessonColourTable } from '../../../database/client/common/colour-vector'
+import { isLessonColourTable } from '../../examples/common/colour-vector'
 import { LESSON_TABLE } from '../../lessons/common/lesson-table'
 import { compareBytes, noBytes } from '../../../base/bytes/bytes'
 import { groupBy } from '../../../base/collections'

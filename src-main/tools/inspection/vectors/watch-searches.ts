@@ -1,4 +1,4 @@
-import { COLOUR_SEED } from '../../../database/client/common/colour-vector'
+import { COLOUR_SEED } from '../../examples/common/colour-vector'
 import type { VectorRow } from '../../../database/model/vector-row'
 import { checkRowValues } from '../../../database/model/vector-row'
 import type { DrawnVector, WatchedSearch } from '../../../database/model/watched-search'

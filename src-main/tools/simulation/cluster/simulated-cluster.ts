@@ -15,6 +15,7 @@ import type { Inspection, InspectionQuery } from './inspect'
 import { inspect } from './inspect'
 import type { SimulatedNodeOptions } from './simulated-node-process'
 import { machineOf, simulatedNode } from './simulated-node-process'
+import { EXAMPLE_SEEDS } from '../../examples/common/colour-vector'
 
 /** The machine of the cluster's host and of its clients. */
 const HOST = 'host'
@@ -81,7 +82,15 @@ export class SimulatedCluster {
       clearAway: () => Promise.resolve(),
     }
     const opening = ClusterHost.open(
-      { env, directory: '/cluster', engine: 'memory', isolation: 'inline', topology, settings },
+      {
+        env,
+        directory: '/cluster',
+        engine: 'memory',
+        isolation: 'inline',
+        topology,
+        settings,
+        indexSeeds: EXAMPLE_SEEDS,
+      },
       parts,
     )
     const host = await simulation.clock.finish(opening)

@@ -2,7 +2,7 @@
 import { watchDebounced } from '@vueuse/core'
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
+import { isColourTable } from '../../../../src-main/tools/examples/common/colour-vector'
 import { MOST_SIMILAR } from '../../../../src-main/database/model/vector-row'
 import ActionButton from '../../../ui/ActionButton.vue'
 import NumberField from '../../../ui/fields/NumberField.vue'

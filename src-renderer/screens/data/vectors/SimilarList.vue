@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
+import { isColourTable } from '../../../../src-main/tools/examples/common/colour-vector'
 import type { NearRow } from '../../../../src-main/database/model/vector-row'
 import ColourSwatch from './ColourSwatch.vue'
 import type { ShownVectors } from './vector-text'

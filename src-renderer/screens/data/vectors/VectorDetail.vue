@@ -2,7 +2,7 @@
 import { Pencil, Search, Trash2, X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
+import { isColourTable } from '../../../../src-main/tools/examples/common/colour-vector'
 import { vectorValuesJson } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
 import { runCommand } from '../../../services/commands/run-command'
 import ErrorCard from '../../../parts/notices/ErrorCard.vue'

@@ -2,11 +2,7 @@
 import { computed, onMounted, reactive, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import {
-  colourOfVector,
-  isColourTable,
-  vectorOfColour,
-} from '../../../../src-main/database/client/common/colour-vector'
+import { colourOfVector, isColourTable, vectorOfColour } from '../../../../src-main/tools/examples/common/colour-vector'
 import type { VectorRow } from '../../../../src-main/database/model/vector-row'
 import { nameKeyOf } from '../../../../src-main/database/model/vector-row'
 import {

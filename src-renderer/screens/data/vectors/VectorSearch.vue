@@ -2,7 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
+import { isColourTable } from '../../../../src-main/tools/examples/common/colour-vector'
 import { indexAnswers } from '../../../../src-main/database/model/index-summary'
 import { useProblemWords } from '../../../parts/problems/problem-words'
 import { timesOfError } from '../../../../src-main/database/tracing/common/request-times'

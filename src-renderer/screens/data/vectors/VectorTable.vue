@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
+import { isColourTable } from '../../../../src-main/tools/examples/common/colour-vector'
 import { useApiClient } from '../../../services/connection/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import { useSessionStore } from '../../../services/stores/session-store'

@@ -5,7 +5,7 @@ import type {
   SimilarVectors,
   WaitingForRegion,
 } from '../../../../src-main/tools/inspection/vectors/vector-answers'
-import { vectorOfColour } from '../../../../src-main/database/client/common/colour-vector'
+import { vectorOfColour } from '../../../../src-main/tools/examples/common/colour-vector'
 import { parseTypedVector, parseVectorId } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
 import { useApiClient } from '../../../services/connection/api-client'
 import { LatestRequest } from '../../../services/connection/latest-request'

@@ -2,7 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { isColourTable, LESSON_COLOUR_TABLE } from '../../../../src-main/database/client/common/colour-vector'
+import { isColourTable, LESSON_COLOUR_TABLE } from '../../../../src-main/tools/examples/common/colour-vector'
 import { useApiClient } from '../../../services/connection/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import ErrorCard from '../../../parts/notices/ErrorCard.vue'

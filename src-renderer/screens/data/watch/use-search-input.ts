@@ -1,6 +1,6 @@
 import type { Ref } from 'vue'
 import { computed } from 'vue'
-import { isColourTable } from '../../../../src-main/database/client/common/colour-vector'
+import { isColourTable } from '../../../../src-main/tools/examples/common/colour-vector'
 import { useTablesStore } from '../../../services/stores/tables-store'
 import { searchSubjectOf } from '../vectors/use-vector-search'
 import { useVectorWords } from '../vectors/use-vector-words'

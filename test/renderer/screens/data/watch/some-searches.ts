@@ -1,6 +1,6 @@
 import { SeededRandom } from '../../../../../src-main/base/env/seeded-random'
-import { colourRows } from '../../../../../src-main/database/client/common/colour-rows'
-import { COLOUR_INDEX, COLOUR_SEED } from '../../../../../src-main/database/client/common/colour-vector'
+import { colourRows } from '../../../../../src-main/tools/examples/common/colour-rows'
+import { COLOUR_INDEX, COLOUR_SEED } from '../../../../../src-main/tools/examples/common/colour-vector'
 import type { RecordedSearch } from '../../../../../src-main/database/model/watched-search'
 import { namePartOf } from '../../../../../src-main/database/model/watched-search'
 import { createVectorIndex } from '../../../../../src-main/database/vector-index/create-index'

@@ -1,5 +1,7 @@
 // Colours as vectors: CIE L*a*b* with the D65 white point, in which equal distances look about equally different.
-import type { VectorIndexDefinition } from '../../model/vector-index'
+import type { VectorIndexDefinition } from '../../../database/model/vector-index'
+import type { IndexSeed } from '../../../database/model/index-seed'
+import { hasGraphShape } from '../../../database/model/index-seed'
 
 type Triple = readonly [number, number, number]
 type Matrix = readonly [Triple, Triple, Triple]
@@ -22,6 +24,9 @@ export const COLOUR_INDEX = {
  */
 export const COLOUR_SEED = 75
 
+/** The program starts every store with these seeds. */
+export const EXAMPLE_SEEDS: readonly IndexSeed[] = [{ shape: COLOUR_INDEX, seed: COLOUR_SEED }]
+
 /** A lesson writes the colours to a table of its own. */
 export const LESSON_COLOUR_TABLE = 'lesson_colours'
 
@@ -32,18 +37,11 @@ interface NamedIndex {
 
 /** Whether a table is the example or that of a lesson, so that its vectors can be shown as colours. */
 export const isColourTable = (table: NamedIndex): boolean =>
-  /^(?:lesson_)?colours(?:_\d+)?$/.test(table.name) && isColourIndex(table.index)
+  /^(?:lesson_)?colours(?:_\d+)?$/.test(table.name) && hasGraphShape(table.index, COLOUR_INDEX)
 
 /** Vector tables have no comment, so the name and the index mark the table of a lesson. */
 export const isLessonColourTable = (table: NamedIndex): boolean =>
   table.name.startsWith(LESSON_COLOUR_TABLE) && isColourTable(table)
-
-/** Whether an index is defined like that of the example. */
-export function isColourIndex(index: VectorIndexDefinition): boolean {
-  const { metric, dimension, hnsw } = COLOUR_INDEX
-  const hasSameGraph = index.hnsw?.nlinks === hnsw.nlinks && index.hnsw.efConstruction === hnsw.efConstruction
-  return index.metric === metric && index.dimension === dimension && hasSameGraph
-}
 
 /** IEC 61966-2-1. */
 const XYZ_OF_RGB: Matrix = [
