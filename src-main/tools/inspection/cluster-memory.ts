@@ -25,7 +25,7 @@ export interface LastAnswer {
 /** Facts that come from earlier overviews. */
 export interface Remembered {
   readonly conditions: readonly SeenCondition[]
-  /** By id: stores that do not answer now, but did before. */
+  /** The last answers of stores that do not answer now but did before, by store id. */
   readonly lastAnswers: ReadonlyMap<number, LastAnswer>
   /** `host:port` of the coordinator that was leading when it last answered, if it does not answer now. */
   readonly lostLeader: string | undefined
@@ -50,7 +50,7 @@ export class ClusterMemory {
   #conditions = new Map<ConditionKind, SeenCondition>()
   #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
   #stores = new Map<number, Answered>()
-  /** By id: the last heartbeats of stores that seemed to be down. */
+  /** The times of the last heartbeats of stores that seemed to be down, by store id. */
   #down = new Map<number, number>()
   #leader: string | undefined
   #lostLeader: string | undefined

@@ -34,7 +34,7 @@ import { coordinatorListOf } from './health/coordinator-list'
 /** The maps are also kept five times as long as reading them took, to limit the load of large clusters. */
 const MAPS_TTL_MS = 900
 const TTL_PER_READ_TIME = 5
-/** For calls to the coordinators. */
+/** The time limit for calls to the coordinators. */
 const TIMEOUT_MS = 3_000
 /** A remote cluster can be large and far away. */
 const REMOTE_MAPS_TTL_MS = 4_000
@@ -56,9 +56,9 @@ const COORDINATORS_TTL_MS = 15_000
 /** Changes by this program end the caching at once. */
 const TABLES_TTL_MS = 5_000
 const TABLES_OF_MAPS_TTL_MS = 15_000
-/** For tables that other programs have created. */
+/** How old the catalogue may be when a table is unknown. Another program may have created that table. */
 const UNKNOWN_TABLES_TTL_MS = 900
-/** For the reports of all stores together: 200,000 regions with three replicas need half of it. */
+/** The limits for the reports of all stores together: 200,000 regions with three replicas need half of it. */
 const REPORTS_LIMITS = { bytes: 512 * MEBIBYTE, entries: 30_000_000 }
 const TIME_ZONE_TTL_MS = 60_000
 /** More would not fit into one message. */
@@ -68,13 +68,16 @@ export const MAX_REGIONS_IN_ONE_ANSWER = 10_000
 export interface ClusterMaps {
   /** Wall time in ms. */
   readonly takenAtMs: number
-  /** Up to 15 s older than the rest. */
+  /** The list of coordinators can be up to 15 s older than the other fields. */
   readonly coordinators: CoordinatorList
-  /** In the order of ids. */
+  /** The stores, sorted by id. */
   readonly stores: readonly Store[]
-  /** In the order of ids. */
+  /** The regions, sorted by id. */
   readonly regions: readonly MappedRegion[]
-  /** By store; up to 3 s older than the rest. Those of a large remote cluster: see {@link ClusterReader.mapsOrLast}. */
+  /**
+   * The stores' reports by store id, up to 3 s older than the other fields. For a large remote cluster, see
+   * {@link ClusterReader.mapsOrLast}.
+   */
   readonly reports: Reports
   /** Who leads, as the stores say. Undefined for a local cluster, whose stores report each change at once. */
   readonly leaders?: LeaderAnswers | undefined
@@ -97,15 +100,15 @@ interface Cached<Value> {
 
 /** Settings for a cluster that this program does not run. */
 export interface RemoteFacts {
-  /** Of columns of type TIMESTAMP: an IANA name. Default: that of the SQL layer, or UTC. */
+  /** The time zone of TIMESTAMP columns, as an IANA name. Default: that of the SQL layer, or UTC. */
   readonly timeZone: string | undefined
   /** Wall time in ms. Only for a saved cluster, which is read once and never changes. */
   readonly savedAtMs?: number | undefined
   /** The user's time limit for each read, in ms. It replaces the reader's own, which allow for large and distant clusters. */
   readonly readTimeoutMs?: number | undefined
-  /** Such as `DingoDB 4.0.0`; undefined if it is unknown. */
+  /** The cluster's version, such as `DingoDB 4.0.0`; undefined if it is unknown. */
   readonly version?: string | undefined
-  /** Only for a simulated cluster, whose nodes are like those of this program. */
+  /** Set only for a simulated cluster, whose nodes are like those of this program. */
   readonly lab?: object | undefined
   /** Why it is not connected. */
   readonly error?: object | undefined
@@ -122,7 +125,9 @@ export class ClusterReader {
   #sqlTimeZone: Cached<string | undefined> | undefined
   /** Tables of regions that no list has, for instance because they were dropped. */
   #unlisted: ReadonlySet<number> = new Set()
-  /** Of the last map. They name their indexes if the cluster has no list of SQL tables. */
+  /**
+   * The SQL layer's vector regions in the last map. They name their indexes if the cluster has no list of SQL tables.
+   */
   #sqlVectors: { readonly client: ClusterClient; readonly regions: readonly RegionEntry[] } | undefined
   #maps:
     | { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number }
@@ -178,7 +183,7 @@ export class ClusterReader {
     return this.#remote()?.savedAtMs ?? this.clock.wallTimeMs()
   }
 
-  /** Schemas and tables. */
+  /** Returns the schemas and tables, from the cache if it is not older than `atMostMs`. */
   catalogue(atMostMs = TABLES_TTL_MS): Promise<Catalogue> {
     const client = this.client()
     if (this.#isFresh(this.#catalogue, client, atMostMs)) return this.#catalogue.value
@@ -218,7 +223,10 @@ export class ClusterReader {
     this.#reports = undefined
   }
 
-  /** At most about a second old, with all changes by this program. The same object until there is a newer one. */
+  /**
+   * Returns maps that are at most about a second old and have all changes by this program. The object stays the same
+   * until there is a newer one.
+   */
   maps(): Promise<ClusterMaps> {
     const client = this.client()
     if (this.#isFresh(this.#maps, client, this.#maps?.ttlMs ?? 0)) return this.#maps.value
@@ -240,8 +248,9 @@ export class ClusterReader {
   }
 
   /**
-   * For the screens. If the coordinators do not answer, returns the last maps and the error. Also reads the reports of a large
-   * remote cluster, in the background: they are missing at first, and up to five minutes old.
+   * Reads the maps for the screens. If the coordinators do not answer, returns the last maps and the error. Also reads
+   * the reports of a large remote cluster, in the background: they are missing at first, and up to five minutes old.
+   *
    *
    * @param options.forVerdict also checks that the leaders are still the same, see {@link withCurrentLeaders}
    * @throws if there are no maps

@@ -28,7 +28,8 @@ const registry = createRegistry(
 )
 
 /**
- * For display: enums by name, 64-bit numbers as text, bytes as by {@link textOfBytes}, and no default values.
+ * Decodes a message for display, with enums by name, 64-bit numbers as text, bytes as by {@link textOfBytes}, and no
+ * default values.
  * @param typeName such as `dingodb.pb.store.KvPutRequest`
  * @returns undefined for other types and invalid bytes
  */

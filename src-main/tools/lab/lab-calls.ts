@@ -12,9 +12,9 @@ import type { CheckName } from './common/lab-rules'
 export interface NodeQuestion {
   readonly position: LabPosition
   readonly address: string
-  /** Such as `dingodb.pb.store.StoreService`. */
+  /** The service's full name, such as `dingodb.pb.store.StoreService`. */
   readonly service: string
-  /** As in the generated code, such as `kvGet`. */
+  /** The method's name as in the generated code, such as `kvGet`. */
   readonly method: string
   readonly request: Uint8Array
   readonly timeoutMs: number | undefined
@@ -72,7 +72,7 @@ export type MessageFromLab =
   | {
       readonly kind: 'changed'
       readonly view: LabRunView
-      /** Of the run; undefined until all branches are recorded. */
+      /** The text of the run; undefined until all branches are recorded. */
       readonly text: string | undefined
     }
   /** The progress of the seed that the Lab is trying. */

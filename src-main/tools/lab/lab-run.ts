@@ -57,7 +57,7 @@ export class LabRun {
   /** When a recording progresses or ends, and when the branches change. */
   readonly onChange = this.#changes.event
   #branches: OpenBranch[] = []
-  /** Also of removed branches, so that a name always means the same. */
+  /** The names of all branches, including removed ones, so that a name always means the same branch. */
   readonly #names = new Set<string>()
   readonly #cache = new ReplayCache()
   readonly #queue: ReplayQueue

@@ -28,7 +28,7 @@ export interface LabThreadListener {
   failed(error: SandboxError): void
 }
 
-/** For calls that come too late. */
+/** Makes the error for calls that come too late. */
 export const labClosed = () => new SandboxError('CANCELLED', 'The Lab was closed.')
 
 /** Calls functions in a thread of the Lab, which starts with the first call. */

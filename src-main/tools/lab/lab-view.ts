@@ -15,7 +15,7 @@ export interface LabPosition {
 /** The answer to a client's request. */
 export interface LabAnswer {
   readonly event: number
-  /** Of the row that was read. Undefined if there is none, and for writes. */
+  /** The value of the row that was read. Undefined if there is none, and for writes. */
   readonly value: string | undefined
   /** Whether a conditional write found another value than it expected. */
   readonly isRefused: boolean
@@ -35,7 +35,7 @@ export interface LabFailure {
 export interface LabAction {
   readonly event: number
   readonly atMs: number
-  /** In the syntax of run files, such as `kill store-1`. */
+  /** The action in the syntax of run files, such as `kill store-1`. */
   readonly text: string
   /** Undefined if the client got none, and for actions that are not requests. */
   readonly answer: LabAnswer | undefined
@@ -63,7 +63,7 @@ export interface StorySentence {
   readonly isReason?: boolean
   /** Whether it is setup or background, such as a clock's setting or another request. The window folds these in a long story. */
   readonly isMinor?: boolean
-  /** On the last sentence, if it is `explained`: the reason in one sentence. */
+  /** The reason in one sentence. Only the last sentence has it, and only if it is `explained`. */
   readonly why?: TextValue | undefined
   /** Set on the last sentence, which is the verdict, at the event of the mistake. `unexplained`: only the check's message explains it. */
   readonly broken?: 'explained' | 'unexplained'
@@ -73,7 +73,10 @@ export interface StorySentence {
 export interface LabCause {
   /** From this event on, the rule is broken even if all faults are repaired. Undefined until it is found. */
   readonly event: number | undefined
-  /** By event: the share of continuations that break a rule after all repairs, 0 to 1. Their network delays differ. */
+  /**
+   * For each event, the share of continuations that break a rule after all repairs, 0 to 1. Their network delays
+   * differ.
+   */
   readonly curve: ReadonlyArray<{ readonly event: number; readonly share: number }>
 }
 
@@ -81,15 +84,15 @@ export interface LabBranch {
   readonly name: string
   /** Undefined for the run itself. */
   readonly parent: string | undefined
-  /** Up to here, it is the same as its parent. */
+  /** Up to this event, the branch is the same as its parent. */
   readonly fromEvent: number
   /** `running`: it is still being simulated, and `lastEvent` grows. */
   readonly state: 'running' | 'done'
-  /** At which the cluster has started. */
+  /** The event at which the cluster has started. */
   readonly firstEvent: number
   readonly lastEvent: number
   readonly lastMs: number
-  /** Including those of its parent up to `fromEvent`. */
+  /** The branch's actions, including those of its parent up to `fromEvent`. */
   readonly actions: readonly LabAction[]
   /** The first one. Later ones may be consequences, so the branch ends there. */
   readonly violation: LabViolation | undefined
@@ -110,7 +113,10 @@ export interface LabSearch {
   readonly events: number
   /** The check that fails in the found run. Shortening keeps the check, but not always its message. Undefined until a run is found. */
   readonly broken: CheckName | undefined
-  /** Of the shortest run so far that still breaks the rule. Undefined until the run has been shortened. */
+  /**
+   * The number of actions of the shortest run so far that still breaks the rule. Undefined until the run has been
+   * shortened.
+   */
   readonly actions: number | undefined
   /** Which run the user has opened: the shortest so far, or an earlier one. Undefined if none. */
   readonly opened?: 'shortest' | 'earlier' | undefined
@@ -132,11 +138,11 @@ export interface LabRunView {
 /** The recording of a branch, without its regions. */
 export interface BranchRecording {
   readonly firstEvent: number
-  /** Since the start of the cluster, from `firstEvent` on. */
+  /** The time of each event from `firstEvent` on, since the start of the cluster. */
   readonly timesMs: Float64Array
   readonly clusters: readonly RecordedCluster[]
   readonly regions: readonly RecordedRegion[]
-  /** Of all clients, in the order in which they asked. */
+  /** The requests of all clients, in the order in which they asked. */
   readonly requests: readonly LoggedRequest[]
   /** The simulated `host:port` of each coordinator, for clients. */
   readonly coordinators: readonly string[]

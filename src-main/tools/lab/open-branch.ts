@@ -24,10 +24,10 @@ export type Timeline = Pick<SimulationRun, 'actions' | 'notes' | 'end' | 'violat
 export interface OpenBranch {
   readonly name: string
   readonly parent: OpenBranch | undefined
-  /** As planned: the text of a run may have only a time. */
+  /** Where the branch was planned to begin. The text of a run may have only a time. */
   readonly from: Position
   fromEvent: number
-  /** Since `fromEvent`. Some actions have only a time. */
+  /** The plan from `fromEvent` on. Some actions have only a time. */
   readonly planned: Timeline
   /** All since the start, with their events. */
   actions: readonly RunAction[]
@@ -62,7 +62,10 @@ export const differsFromRecording = ({ planned: { end, violation }, ...simulated
   (end !== undefined && end.traceHash !== simulated.traceHash) ||
   (violation !== undefined && violation.check !== simulated.violation?.check)
 
-/** For the text of the run: as planned until the branch is recorded, then with its positions and hashes. */
+/**
+ * Returns a branch's timeline for the text of the run: as planned until the branch is recorded, then with its positions
+ * and hashes.
+ */
 export function timelineOf(branch: OpenBranch): Timeline {
   const { planned, actions, sharedActions, unreached, lastEvent, lastMs, traceHash, violation, isDone } = branch
   if (!isDone) return planned
@@ -80,7 +83,7 @@ export function timelineOf(branch: OpenBranch): Timeline {
 export const sharedWith = ({ actions }: OpenBranch, event: number): readonly RunAction[] =>
   actions.filter((each) => each.event <= event && each.action.form !== 'finish')
 
-/** At which the final checks begin. */
+/** Returns the event at which the final checks begin. */
 export const checksFromOf = ({ actions }: OpenBranch): number =>
   actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
 
@@ -152,7 +155,7 @@ export function branchViewOf(branch: OpenBranch): LabBranch {
   }
 }
 
-/** Also those that were dropped or merged away, whose tables may be unknown. */
+/** Lists the regions, including those that were dropped or merged away, whose tables may be unknown. */
 export function recordedRegionsOf({ metadata }: Replay, parts: ReturnType<typeof partsOf>): readonly RecordedRegion[] {
   const names = new Map(metadata?.list(tables).map((table) => [table.id, table.name]))
   for (const { id, definition } of metadata?.list(indexes) ?? []) names.set(id, definition.name)

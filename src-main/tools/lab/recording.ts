@@ -22,14 +22,14 @@ export interface RecordedMessage {
   readonly kind: MessageKind
   readonly from: number
   readonly to: number
-  /** Of the first entry; for `saved`, of the last entry that the sender has on disk. */
+  /** The index of the first entry; for `saved`, of the last entry that the sender has on disk. */
   readonly index: number
   /** The first entry in an `entries` message. Logs can have other entries at this index. */
   readonly entry?: ShortEntry | undefined
   /** Set only if the message carries several entries. */
   readonly lastIndex?: number | undefined
   readonly term: number
-  /** Of a vote or an answer: whether the sender refuses. */
+  /** Whether the sender refuses, in a vote or an answer. */
   readonly isRefusal: boolean
   readonly sentAt: number
   /** Undefined if it was lost, or is still in flight at the end. */

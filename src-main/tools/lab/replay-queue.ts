@@ -27,7 +27,7 @@ export class ReplayQueue {
     return this.#resume === undefined ? undefined : this.#spent
   }
 
-  /** For work that the user has just asked for. It also runs during a pause, but does not end it. */
+  /** Runs work that the user has just asked for. It also runs during a pause, but does not end it. */
   forUser<Result>(task: () => Promise<Result>): Promise<Result> {
     this.#pauseAt = this.#spent + this.#allowance
     return this.#all.run(task)

@@ -46,7 +46,7 @@ interface ReplicaTrack {
 /** A part of a run. Grows while it is recorded. */
 export interface RecordedPart {
   readonly firstEvent: number
-  /** Of each event, since the start of the run. */
+  /** The time of each event, since the start of the run. */
   readonly timesMs: number[]
   readonly clusters: RecordedCluster[]
   readonly answers: Map<Action, LabAnswer | LabFailure>
@@ -293,7 +293,9 @@ export class RunRecorder implements RunObserver {
     replicas[replicas.indexOf(restart)] = { ...recorded, event: undefined, at: restart.at, atMs: restart.atMs }
   }
 
-  /** Only what is on disk outlives the process. The replica opens some events later. */
+  /**
+   * Records the restart of a replica. Only what is on disk outlives the process. The replica opens some events later.
+   */
   #recordRestart(track: ReplicaTrack): void {
     track.log = undefined
     track.restart = this.#change(track, ({ role }) => ({

@@ -28,7 +28,7 @@ const services = createRegistry(
   file_sandbox_inspection,
 )
 
-/** Between two reports of a search. */
+/** A search reports its progress once in this many events. */
 const PROGRESS_EVENTS = 1_000
 
 /** Nodes answer at once, or never: their clocks are stopped. */

@@ -36,7 +36,7 @@ export type LessonRows = 'pairs' | 'transactions' | 'colours'
 const TABLE = 'lesson'
 /** In a lesson with more stores, the others have no replica. */
 export const MOST_REPLICAS = 3
-/** With time for the lease of the former leader. */
+/** The time limit for finding a leader. It includes time for the lease of the former leader. */
 const LEADER_WITHIN_MS = 30_000
 const COPIES_WITHIN_MS = 30_000
 const STATE_TIMEOUT_MS = 1_000
@@ -50,11 +50,11 @@ export class LessonCluster {
   /** A name that no table has. */
   #name = TABLE
   #table: DefinedTable | undefined
-  /** Only in a lesson that compares engines. */
+  /** The table and region on each engine, only in a lesson that compares engines. */
   readonly #ofEngine = new Map<StorageEngineName, { readonly table: DefinedTable; readonly regionId: number }>()
   #colours: VectorTable | undefined
   #regionId: number | undefined
-  /** Those with a replica, in the order of {@link lessonStoreRoles}. */
+  /** The stores with a replica, in the order of {@link lessonStoreRoles}. */
   #stores: readonly number[] = []
   /** Whose raw engine the lesson looks at: the first leader. */
   engineStoreId = 0
@@ -63,7 +63,7 @@ export class LessonCluster {
   #program: ClusterClient | undefined
   /** The last creation, split or move, which may still be paused. */
   #change: Promise<unknown> = Promise.resolve()
-  /** By the lesson, from all other nodes. */
+  /** The node that the lesson has disconnected from all other nodes. */
   #disconnected: number | undefined
 
   /** @param signal ends all waiting */
@@ -223,7 +223,7 @@ export class LessonCluster {
     return { amount: Number(amount), from: this.keyOf(from), to: this.keyOf(to) }
   }
 
-  /** Sends the traced transfers. */
+  /** The client that sends the traced transfers. */
   get program(): ClusterClient {
     return (this.#program ??= this.#parts.openProgram())
   }
@@ -278,7 +278,7 @@ export class LessonCluster {
     await this.#parts.host.startNode(this.nodeOf(role))
   }
 
-  /** From all other nodes. Clients still reach it. */
+  /** Disconnects a store from all other nodes. Clients still reach it. */
   async disconnect(role: LessonStoreRole): Promise<void> {
     const { host } = this.#parts
     const from = this.nodeOf(role)
@@ -291,7 +291,7 @@ export class LessonCluster {
     await this.#parts.host.faults.reconnectAll()
   }
 
-  /** Also waits for a split or move that has not ended. */
+  /** Stops the program and repairs all faults. Then waits for a split or move that has not ended. */
   async repair(): Promise<void> {
     await this.stopProgram()
     this.#disconnected = undefined
@@ -305,7 +305,7 @@ export class LessonCluster {
     return change.then(() => undefined)
   }
 
-  /** Until a store leads that is not disconnected. Its role becomes `leader`, and the former leader's `other`. */
+  /** Waits until a store leads that is not disconnected. Its role becomes `leader`, and the former leader's `other`. */
   async waitLeader(): Promise<void> {
     // It may have no Raft group.
     if (this.#stores.length === 1) return
@@ -321,7 +321,7 @@ export class LessonCluster {
     this.#stores = [leader, former ?? leader, ...rest.filter((nodeId) => nodeId !== leader)]
   }
 
-  /** Until all stores of the region have applied what the leader has in its log now. */
+  /** Waits until all stores of the region have applied what the leader has in its log now. */
   async waitCopies(): Promise<void> {
     let lastIndex: number | undefined
     await this.until('notCaughtUp', COPIES_WITHIN_MS, async () => {

@@ -7,14 +7,14 @@ import { stageNames } from '../../database/tracing/common/stages'
 import type { LessonPart, LessonPicture, LessonQuestion, LessonSummary, LessonText } from './lesson'
 import { lessonParts, lessonPictures } from './lesson'
 
-/** On the open cluster. See {@link Statement} and docs/lessons.md. */
+/** The statements that run on the open cluster. See {@link Statement} and docs/lessons.md. */
 const clusterForms = [
   /** Later statements use the lesson's table on this engine. */
   'use engine raft|rocks|memory',
   'put KEY VALUE',
   'trace put KEY VALUE',
   'trace get KEY',
-  /** Their rows are in a table for transactions. */
+  /** The rows of transfers are in a table for transactions. */
   'transfer AMOUNT from KEY to KEY',
   'trace transfer AMOUNT from KEY to KEY',
   /** Stops the program that runs the traced transfers. */
@@ -64,7 +64,7 @@ const clusterForms = [
   'wait build',
 ] as const
 
-/** On a run of the Lab, whose actions are in quotes. */
+/** The statements that work on a run of the Lab, whose actions are in quotes. */
 export const labForms = [
   'go to violation',
   'go to ACTION',

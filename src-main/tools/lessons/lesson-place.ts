@@ -12,7 +12,7 @@ export interface LessonPlace {
   readonly message: LessonMessage | undefined
   readonly values?: LessonProgress['values']
   readonly scene?: LessonProgress['scene']
-  /** Only in the Lab. */
+  /** The position in the run, only in the Lab. */
   readonly position: LabPosition | undefined
   /** @throws SandboxError LESSON_FAILED, CANCELLED, and errors of the place */
   prepare(): Promise<void>

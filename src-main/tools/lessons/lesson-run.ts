@@ -143,7 +143,7 @@ export class LessonRun implements LessonPlace {
     await this.#parts.tracing.continueAll()
   }
 
-  /** Also resumes what they have paused. */
+  /** Removes breakpoints, which also resumes what they have paused. */
   async #removeBreakpoints(breakpointIds: readonly string[]): Promise<void> {
     const { tracing } = this.#parts
     this.#breakpointIds = this.#breakpointIds.filter((id) => !breakpointIds.includes(id))
@@ -287,7 +287,7 @@ export class LessonRun implements LessonPlace {
     return { key: base64(this.#cluster.keyOf(row)), value: base64(new TextEncoder().encode(value)) }
   }
 
-  /** Until the request is paused or has ended. */
+  /** Sends a traced request, and waits until it is paused or has ended. */
   async #trace(operation: OperationName, request: object): Promise<void> {
     await this.#follow(await this.#send(operation, request))
   }
@@ -358,7 +358,7 @@ export class LessonRun implements LessonPlace {
     return (await this.#parts.tracing.run({ operation, json }, { step: false })).traceId
   }
 
-  /** Only requests for the lesson's rows, and changes of its region. */
+  /** Adds a breakpoint that pauses only requests for the lesson's rows, and changes of its region. */
   #pauseAt(stage: StageName, nodeId?: number): Promise<void> {
     if (isClientCall(stage)) return this.#addBreakpoint({ stage })
     if (!stagesOfOperation.KvPut.has(stage)) return this.#addBreakpoint({ stage, nodeId, regionId: this.regionId })
@@ -378,7 +378,10 @@ export class LessonRun implements LessonPlace {
     await this.#cluster.until('notPaused', REQUEST_WITHIN_MS, hasArrived)
   }
 
-  /** Before its second part. The clocks continue, because a store answers "not ready" only after a while. */
+  /**
+   * Pauses the build of an index before its second part. The clocks continue, because a store answers "not ready" only
+   * after a while.
+   */
   async #pauseBuild(): Promise<void> {
     await this.#parts.tracing.setMode('non-stop')
     await this.#addBreakpoint({ stage: 'index.build', regionId: this.regionId, hitCount: 2 })

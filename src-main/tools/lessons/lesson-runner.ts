@@ -56,7 +56,7 @@ export class LessonRunner {
   readonly #parts: LessonRunnerParts
   readonly #changes = new Emitter<void>()
   #active: ActiveLesson | undefined
-  /** After the last lesson. Never rejects. */
+  /** The clean-up after the last lesson. It never rejects. */
   #cleaning: Promise<void> = Promise.resolve()
 
   constructor(parts: LessonRunnerParts) {

@@ -18,7 +18,7 @@ export type LessonPicture = (typeof lessonPictures)[number]
 /** The search for a row in the raw engine of a store. */
 export interface LessonSearch {
   readonly storeId: number
-  /** In hex; undefined until the lesson searches for it. */
+  /** The row's key in hex; undefined until the lesson searches for it. */
   readonly key: string | undefined
 }
 
@@ -51,7 +51,7 @@ export interface LessonScene {
   readonly read?: { readonly storeId: number; readonly row: string; readonly value: string | undefined } | undefined
   /** The user's last search for a colour. `found` names the nearest; it is undefined if the index was not ready. */
   readonly searched?: { readonly storeId: number; readonly colour: string; readonly found: string | undefined }
-  /** For the picture `search`. */
+  /** The search that the picture `search` shows. */
   readonly watch?: LessonWatch
   /** The transfer of a second program, which is not traced. */
   readonly transfer?: {
@@ -66,11 +66,11 @@ export interface LessonScene {
 export interface LessonSummary {
   /** The name of its file in resources/lessons, such as `one-write`. */
   readonly lessonId: string
-  /** From 1. Lessons are listed in this order. */
+  /** The lesson's number, from 1. Lessons are listed in this order. */
   readonly number: number
   readonly chapter: LessonChapter
   readonly title: LessonText
-  /** One sentence. */
+  /** The lesson's subject in one sentence. */
   readonly about: LessonText
   /** How long a reader needs for the lesson. */
   readonly minutes: number
@@ -98,11 +98,11 @@ export interface LessonProgress {
   readonly part: LessonPart
   /** Starts at 1. Each `lessons.next` begins the next step. */
   readonly step: number
-  /** Of the Lab; undefined on the open cluster. */
+  /** The position in the Lab's run; undefined on the open cluster. */
   readonly position: LabPosition | undefined
   /** The text that the user reads now. */
   readonly say: LessonText
-  /** Only in `guess`. */
+  /** Set only in `guess`. */
   readonly question: LessonQuestion | undefined
   /** The button for what the user does next in `do`. Otherwise the button is "Continue". */
   readonly action: LessonText | undefined
@@ -110,11 +110,11 @@ export interface LessonProgress {
   readonly regionId: number | undefined
   /** Paused with new entries, and not part of the traced request. */
   readonly message: LessonMessage | undefined
-  /** For the picture `storage`; undefined until the lesson has chosen its table. */
+  /** The search that the picture `storage` shows; undefined until the lesson has chosen its table. */
   readonly search: LessonSearch | undefined
-  /** By row: the value that the lesson has written or read last. Only on the open cluster. */
+  /** For each row, the value that the lesson has written or read last. Set only on the open cluster. */
   readonly values?: Readonly<Record<string, string>> | undefined
-  /** Only on the open cluster. */
+  /** Set only on the open cluster. */
   readonly scene?: LessonScene | undefined
   /** The last traced request. */
   readonly traceId: string | undefined

@@ -5,7 +5,7 @@ type Tracing = Pick<TracingControl, 'state' | 'setMode' | 'changeBreakpoint'>
 
 /** Turns off the user's breakpoints during a lesson, because they would also pause its requests. */
 export class UserBreakpoints {
-  /** Those that were turned off, and the former mode. */
+  /** The breakpoints that were turned off, and the former mode. */
   #before: { readonly breakpointIds: readonly string[]; readonly mode: StopMode } | undefined
 
   async setAside(tracing: Tracing): Promise<void> {

@@ -9,11 +9,11 @@ import { text } from '../../words/text'
 
 /** A client's request. `append` adds `value` to the end of the key's text. */
 export interface ClientCommand {
-  /** Unique in a run. */
+  /** The request's id, which is unique in a run. */
   readonly id: number
   readonly op: 'get' | 'put' | 'append'
   readonly key: string
-  /** Not for `get`. */
+  /** The value to write. A `get` has none. */
   readonly value?: string
 }
 
@@ -59,9 +59,9 @@ export interface NodeFailure {
   readonly failure: TextValue
   /** A stack trace, or the last output of the process. */
   readonly output?: string | undefined
-  /** Such as `my-raft.mjs:58`. */
+  /** The place in the user's code, such as `my-raft.mjs:58`. */
   readonly place?: string | undefined
-  /** It did not answer in time. Such a run is not repeated. */
+  /** Whether the code did not answer in time. Such a run is not repeated. */
   readonly isStuck?: boolean
 }
 

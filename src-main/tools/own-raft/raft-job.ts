@@ -16,9 +16,9 @@ import { searchRaft } from './search/search-raft'
 export type RaftJob = { readonly rules?: RaftSearchRules | undefined } & (
   | {
       readonly kind: 'search'
-      /** Of the first run. */
+      /** The seed of the first run. */
       readonly seed: number
-      /** For finding a failing run. Shortening it may take another minute. */
+      /** The time limit for finding a failing run. Shortening it may take another minute. */
       readonly timeMs: number
       readonly mostRuns?: number | undefined
       /** Failures that these explain do not end the search. */
@@ -36,13 +36,13 @@ export type RaftJob = { readonly rules?: RaftSearchRules | undefined } & (
       readonly without?: readonly number[] | undefined
       /** Lines of steps to add, such as `S1 power cut` or `S1 request put "x" "a"`. */
       readonly add?: readonly string[] | undefined
-      /** Then lets time pass ({@link continueRaftRun}). */
+      /** Lets time pass after the added steps ({@link continueRaftRun}). */
       readonly passTime?: PassingTime | undefined
     }
 )
 
 export interface RaftJobResult {
-  /** 1 for a replay. */
+  /** The number of runs, which is 1 for a replay. */
   readonly runs: number
   readonly inputs: number
   readonly tookMs: number
@@ -50,7 +50,7 @@ export interface RaftJobResult {
   readonly found?: { readonly afterMs: number; readonly inRun: number; readonly firstSteps: number }
   /** Set instead of `found` if one of the known runs fails. */
   readonly known?: KnownRaftRun
-  /** Of the replayed run, or the shortest failing one. Undefined if a search has found none. */
+  /** The recording of the replayed run, or the shortest failing one. Undefined if a search has found none. */
   readonly recording: RaftRecording | undefined
 }
 
@@ -60,7 +60,10 @@ export interface RaftJobSurroundings {
   readonly onProgress?: ((progress: RaftSearchProgress) => void) | undefined
 }
 
-/** Both count from the first failing run. A module needs less than a second to shorten it, but a slow process many. */
+/**
+ * Both time limits for shortening count from the first failing run. A module needs less than a second to shorten it,
+ * but a slow process many.
+ */
 const SHORTENING_MS = 60_000
 const FURTHER_MS = 5_000
 
@@ -110,7 +113,9 @@ async function editedRun(code: RaftNodes, job: RaftJob & { readonly kind: 'repla
   return passTime === undefined ? run : continueRaftRun(code, run, passTime, rules)
 }
 
-/** Also if it does not repeat, or if its last input gets no answer, which must not be waited for again. */
+/**
+ * Records a failing run, even if it does not repeat. If its last input got no answer, this does not wait for it again.
+ */
 async function recordFinding(
   code: RaftNodes,
   { run, violation }: FoundRun,

@@ -36,5 +36,5 @@ export interface RaftRun {
 export const raftNodeNames = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, place) => `S${String(place + 1)}`)
 
-/** As users count them: the repair is a step. */
+/** Counts the steps as users do: the repair is a step. */
 export const stepCount = ({ steps, isRepaired }: RaftRun): number => steps.length + Number(isRepaired)

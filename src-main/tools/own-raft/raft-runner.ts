@@ -3,7 +3,7 @@ import type { RaftSearchProgress } from './search/search-raft'
 
 export interface RaftJobListeners {
   readonly signal: AbortSignal
-  /** About five times a second. */
+  /** Called about five times a second. */
   readonly onProgress?: ((progress: RaftSearchProgress) => void) | undefined
   /** Receives what the user's code has printed, at the end of the job: in the recorded run, or else at the beginning. */
   readonly onOutput?: ((text: string) => void) | undefined

@@ -12,7 +12,7 @@ export interface RaftRunEnd {
    */
   readonly run: RaftRun
   readonly violation: RaftViolation | undefined
-  /** Including those after the repair. */
+  /** The number of inputs, including those after the repair. */
   readonly inputs: number
 }
 

@@ -28,7 +28,7 @@ export type SetTimer = NodeOutput & { readonly type: 'setTimer' }
 export interface RaftMachine {
   isRunning: boolean
   starts: number
-  /** JSON by field. */
+  /** The fields that the node has saved, each as JSON. */
   readonly saved: Map<string, string>
   readonly timers: Map<string, SetTimer>
 }
@@ -36,11 +36,11 @@ export interface RaftMachine {
 /** A step that has happened, and what came of it. */
 export interface TakenStep {
   readonly step: RaftStep
-  /** Those before the power cut, if there was one. */
+  /** The node's outputs. If there was a power cut, these are only those before it. */
   readonly outputs: readonly NodeOutput[]
-  /** Those that the power cut has prevented. */
+  /** The outputs that the power cut has prevented. */
   readonly lost: readonly NodeOutput[]
-  /** After the whole answer. Undefined for a power cut between steps, and if the node failed. */
+  /** The node's state after the whole answer. Undefined for a power cut between steps, and if the node failed. */
   readonly show: ShownState | undefined
   readonly hasChanged: boolean
   readonly arrived: SentMessage | undefined
@@ -77,7 +77,7 @@ export class RunningRaft {
   readonly #nodes = new Map<string, RaftMachine>()
   readonly #code: RaftNodes
   readonly #options: RunningOptions
-  /** By link: when the newest message that has arrived was sent. */
+  /** For each link, when the newest message that has arrived was sent. */
   readonly #newestArrived = new Map<string, number>()
   #violation: RaftViolation | undefined
 
@@ -144,7 +144,10 @@ export class RunningRaft {
     return this.#perform({ kind: 'message', node: to, from, label, json, id, sentBy }, message, chooseCut, true)
   }
 
-  /** By the step that has sent it, or by its content. Otherwise the newest of its type that has not arrived yet. */
+  /**
+   * Finds a message by the step that has sent it, or by its content. Otherwise takes the newest of its type that has
+   * not arrived yet.
+   */
   #find({ from, node, label, json, sentBy }: RaftStep & { readonly kind: 'message' }): SentMessage | undefined {
     let best: SentMessage | undefined
     let bestFit = 0

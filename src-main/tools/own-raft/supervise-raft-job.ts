@@ -11,13 +11,13 @@ import type { RaftJobEvent, RaftJobOrder } from './serve-raft-job'
 
 /** A process, or a worker of a browser, that calls `serveRaftJob` once. */
 export interface RaftJobProcess {
-  /** Until it ends or is killed. */
+  /** The events of the process, until it ends or is killed. */
   readonly events: AsyncIterable<RaftJobEvent>
-  /** May be called again. */
+  /** Kills the process. It is safe to call this again. */
   kill(): void
   /** How long it has waited for a processor since the last call, if the system says so. */
   readonly waitedMs?: (() => Promise<number>) | undefined
-  /** Its signal or status. */
+  /** Resolves with the signal or exit status of the process. */
   readonly ended: Promise<string>
   /** The last of what it has printed by itself, such as the message of a crash. */
   readonly output?: (() => string) | undefined
@@ -30,7 +30,9 @@ export interface RaftJobHost {
   readonly silentMs: number
 }
 
-/** Before it loads the user's code. It is long because the disk can be busy. */
+/**
+ * The time limit for the process to start, before it loads the user's code. It is long because the disk can be busy.
+ */
 const START_MS = 60_000
 /** The first, one that finds the input, and one that records the run. Trying what would help may meet further such inputs. */
 const MOST_ATTEMPTS = 6

@@ -7,12 +7,12 @@ import { keyValueModel } from './linearizability/models/key-value'
 import { text } from '../../words/text'
 import type { Text } from '../../words/text'
 
-/** Per key: enough for every history of a simulation. */
+/** The memory limit for checking one key. It is enough for every history of a simulation. */
 const MEMORY_LIMIT_BYTES = 64 * 1024 * 1024
 
 export interface HistoryFault {
   readonly text: Text
-  /** As the model describes it, such as `get("people/ada") → nothing`. */
+  /** The operation as the model describes it, such as `get("people/ada") → nothing`. */
   readonly operation?: string
   /** Whose answer no order explains; undefined if the check had too little memory. */
   readonly blocked?: KeyValueOperation

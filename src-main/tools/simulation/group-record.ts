@@ -27,12 +27,12 @@ export class GroupRecord {
     return this.#nodes.values()
   }
 
-  /** At the node that has applied most entries. */
+  /** The membership at the node that has applied most entries. */
   get confState(): ConfState {
     return this.#foremost?.confState ?? NO_MEMBERS
   }
 
-  /** In any log, committed or not. */
+  /** Whether any log may have a change of membership after this index, committed or not. */
   mayHaveChangeAfter(index: number): boolean {
     return [...this.nodes].some(({ log }) => {
       if (log === undefined || log.lastIndex <= index) return false

@@ -170,11 +170,11 @@ export class GroupWatch {
   }
 }
 
-/** Since the start of the last completed sync. */
+/** The changes of a log since the start of the last completed sync. */
 class UnsyncedChanges {
   readonly #node: NodeRecord
   #sequence = 0
-  /** Oldest first. */
+  /** The first index that each change has touched, oldest change first. */
   #touched: Array<{ readonly sequence: number; readonly from: number }> = []
 
   constructor(node: NodeRecord) {

@@ -10,13 +10,13 @@ import type { CheckedLog } from './checked-log'
 /** The observed state of a node over all its runs. */
 export class NodeRecord {
   readonly id: NodeId
-  /** Of the last run if the node is down: its durable part still counts. */
+  /** The node's log. If the node is down, this is that of its last run, whose durable part still counts. */
   log: CheckedLog | undefined
   isRunning = false
   role: Role = 'StateFollower'
   /** The node's term, which outlasts its restarts. */
   term = 0
-  /** Over all runs; 0 if none. */
+  /** The last term in which the node has led, over all its runs; 0 if there is none. */
   lastLedTerm = 0
   /** The commit index since the node last started. */
   commit = 0
@@ -29,7 +29,7 @@ export class NodeRecord {
   durableLastIndex = 0
   /** Lost with their disks. Their durable entries may have been acknowledged, so they still count. */
   readonly #lostLogs: CheckedLog[] = []
-  /** Since the last completed sync; infinite if none. */
+  /** The lowest index that has changed since the last completed sync; infinite if there is none. */
   unsyncedFrom = Number.POSITIVE_INFINITY
 
   constructor(id: NodeId) {
@@ -47,12 +47,12 @@ export class NodeRecord {
     return index < log.mark.index ? undefined : log.term(index)
   }
 
-  /** Also true if it was durable before the disk was lost. */
+  /** Whether the node has the entry durably, or had it before its disk was lost. */
   holdsDurably(index: number, term: number): boolean {
     return holdsDurably(this.log, index, term) || this.#lostLogs.some((log) => holdsDurably(log, index, term))
   }
 
-  /** Also on disks that were lost; 0 if there was none. */
+  /** The highest durable index, including disks that were lost; 0 if there was none. */
   get greatestDurableIndex(): number {
     return maxOf(
       this.#lostLogs.map(({ savedIndex }) => savedIndex),

@@ -1,7 +1,7 @@
 import type { ConfState } from '../../database/raft/core/model/conf-state'
 import type { NodeId } from '../../database/raft/core/model/node-id'
 
-/** In a joint membership, both halves need a majority. */
+/** Whether the nodes for which `holds` is true are a quorum. In a joint membership, both halves need a majority. */
 export function isQuorum(confState: ConfState, holds: (id: NodeId) => boolean): boolean {
   return hasMajority(confState.voters, holds) && hasMajority(confState.votersOutgoing, holds)
 }

@@ -63,7 +63,9 @@ export class RunTrace {
     this.#print?.(this.#line(0, statement))
   }
 
-  /** Only hashed: {@link message} prints those of Raft groups, and the others would hide them. */
+  /**
+   * Hashes a message without printing it: {@link message} prints those of Raft groups, and the others would hide them.
+   */
   bytes({ from, to, method, bytes }: LocalMessage): void {
     this.#begin()
     this.#hash.text(from)

@@ -1,6 +1,6 @@
 import { oncePerKey } from '../../base/collections'
 
-/** To compare runs (FNV-1a and a multiplicative hash). Not for secrets. */
+/** A hash for comparing runs (FNV-1a and a multiplicative hash). Do not use it for secrets. */
 export class TraceHash {
   #first = 0x811c9dc5 | 0
   #second = 0x9e3779b9 | 0
@@ -27,7 +27,7 @@ export class TraceHash {
     for (; at < length; at += 1) this.#word(byte(at))
   }
 
-  /** 16 hexadecimal digits. */
+  /** Returns the hash as 16 hexadecimal digits. */
   digest(): string {
     return hexadecimal(this.#first) + hexadecimal(this.#second)
   }

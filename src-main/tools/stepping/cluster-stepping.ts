@@ -56,7 +56,7 @@ export interface ClusterSteppingOptions {
 /** No deadline of its clients passes while the user reads. */
 export class ClusterStepping {
   readonly controller: TraceController
-  /** For requests of the user. Its clock stops while anything is paused. Closed by {@link close}. */
+  /** The client for requests of the user. Its clock stops while anything is paused. Closed by {@link close}. */
   readonly client: ClusterClient
   readonly #openClient: (options: Pick<ClusterClientOptions, 'clock' | 'retryUnknown'>) => ClusterClient
   /** Stops with the clocks of the nodes. */
@@ -157,8 +157,8 @@ export class ClusterStepping {
   }
 
   /**
-   * For requests of the program. Its clock stops with those of the nodes. It repeats writes with an unknown outcome, so
-   * only this client may write its keys. The caller closes it.
+   * Opens a client for requests of the program. Its clock stops with those of the nodes. It repeats writes with an
+   * unknown outcome, so only this client may write its keys. The caller closes it.
    */
   openRetryingClient(): ClusterClient {
     return this.#openClient({ clock: this.nodeClock, retryUnknown: true })

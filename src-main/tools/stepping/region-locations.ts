@@ -32,7 +32,10 @@ export class RegionLocations {
     this.#nodeAt = nodeAt
   }
 
-  /** Also looks the region up for the next call: a client does not learn that a follower has moved. */
+  /**
+   * Returns the known place of a region. Also looks the region up for the next call, because a client does not learn
+   * that a follower has moved.
+   */
   of(regionId: number): RegionPlace | undefined {
     const ageMs = this.#clock.monotonicMs() - (this.#lookedUpAtMs.get(regionId) ?? -Infinity)
     if (ageMs >= LOOK_UP_AFTER_MS) void this.#lookUp(regionId)

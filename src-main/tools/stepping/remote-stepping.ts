@@ -17,7 +17,7 @@ import type { AgentCommand, AgentConnection, AgentReport } from '../../database/
 import { fromStepJson, toStepJson } from '../../database/cluster/node/step/step-json'
 import { STEP_PROTOCOL } from '../../database/cluster/node/step/step-service'
 
-/** For 256 stages with all their data. */
+/** This is enough for 256 stages with all their data. */
 const MOST_MESSAGE_BYTES = 64 * 1024 * 1024
 
 /** Each one needs a connection of its own, and the cluster decides how many it announces. */
@@ -35,7 +35,7 @@ export class RemoteTraceableNodes implements TraceableNodes {
     this.#openStream = openStream
   }
 
-  /** Including those that do not answer. */
+  /** Returns all nodes, including those that do not answer. */
   nodes(): readonly RemoteNodeAddress[] {
     return this.#addresses
   }
@@ -131,7 +131,7 @@ export async function openRemoteStepping(
 
 /** A node that another program runs. */
 export interface RemoteNodeAddress extends Pick<ClusterNodeInfo, 'nodeId' | 'name' | 'serverAddress'> {
-  /** If another account runs the node. */
+  /** The node's secret, which is needed if another account runs the node. */
   readonly secret?: string | undefined
 }
 

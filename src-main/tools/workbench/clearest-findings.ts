@@ -32,11 +32,14 @@ const besideOperations: Readonly<Record<RunName, number>> = {
 /** A broken rule is one sentence, but not a list of operations that the user can change. */
 const WITHOUT_OPERATIONS = 5
 
-/** For a comparison: the defect with the least effort is the simplest example of what is wrong. */
+/**
+ * Rates a finding for comparison with others. The defect with the least effort is the simplest example of what is
+ * wrong.
+ */
 export const effortToRead = (run: RunName, finding: Finding): number =>
   besideOperations[run] + (finding.operations === undefined ? WITHOUT_OPERATIONS : sizeOf(finding))
 
-/** For a comparison: how much there is to read, and then how many keys are written. */
+/** Measures a finding for comparison with others: how much there is to read, and then how many keys are written. */
 export function sizeOf({ operations, title, expected, actual, details = [] }: Finding): number {
   if (operations === undefined) {
     return 1_000 + [title, expected ?? '', actual ?? '', ...details].map(english).join('').length

@@ -33,9 +33,12 @@ export type TestEvent<Kept extends Finding> =
 export interface EngineTestsOptions<Kept extends Finding> {
   readonly engine: RawEngineSpec
   readonly runs: readonly RunName[]
-  /** Of random operations. Default: 1, 2, … until the time is up. */
+  /** The seed of random operations. Default: 1, 2, … until the time is up. */
   readonly seed?: number | undefined
-  /** For each run. Default: 10 s for random operations (15 s for `volume`), and no limit for the rules of `conformance`. */
+  /**
+   * The time limit for each run. Default: 10 s for random operations (15 s for `volume`), and no limit for the rules of
+   * `conformance`.
+   */
   readonly timeMs?: number | undefined
   /** Decides what a power loss can take. Default: `ext4`. */
   readonly fileSystem?: FileSystem | undefined

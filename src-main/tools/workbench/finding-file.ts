@@ -31,7 +31,7 @@ export const STRICT_COMMENT = '# file system: strict'
 export const fileSystemOf = (text: string): FileSystem | undefined =>
   text.split(/\r?\n/).includes(STRICT_COMMENT) ? 'strict' : undefined
 
-/** Such as `blockBytes=64 compaction=tiered`. Special characters are encoded as in a URL. */
+/** Formats settings, such as `blockBytes=64 compaction=tiered`. Special characters are encoded as in a URL. */
 export const settingsText = (settings: ChosenSettings): string =>
   String(new URLSearchParams(settings)).replaceAll('&', ' ')
 

@@ -18,7 +18,7 @@ export interface ObservationOptions {
   readonly open: OpenObserved
   readonly loadUserEngine: (engine: UserEngine) => Promise<EngineModule>
   readonly env: Pick<Env, 'clock' | 'disk'>
-  /** On the machine's disk. The same for both steps, and empty before the first. */
+  /** A directory on the machine's disk. It is the same for both steps, and empty before the first. */
   readonly directory: string
   /** Called before each experiment that could crash or block. */
   readonly doing: (experiment: Text) => void
@@ -162,7 +162,7 @@ async function longest(
   return accepted
 }
 
-/** Without the lock of this program. */
+/** Observes whether the engine locks its directory itself, without the lock of this program. */
 async function observeLock(
   { env: { clock, disk }, loadUserEngine, directory }: ObservationOptions,
   spec: UserEngine,

@@ -6,7 +6,7 @@ import type { FileTree } from './recording/file-tree'
 
 /** A system call that was not yet synced when the power was lost. */
 export interface UnsyncedCall {
-  /** Such as `pwrite64("000003.log", length=48, offset=0)`. */
+  /** The call as text, such as `pwrite64("000003.log", length=48, offset=0)`. */
   readonly call: string
   readonly fate: Fate
   /** The bytes of the file that a torn write has not reached, such as `512..1024, 2048..2100`. */
@@ -15,7 +15,7 @@ export interface UnsyncedCall {
 
 /** The state of an engine's directory after a power loss, before the engine opened it again. */
 export interface PowerLossRemains {
-  /** In their order. */
+  /** The calls that were not synced, in their order. */
   readonly calls: readonly UnsyncedCall[]
   /** The paths are relative to the directory. `bytes` is the length of a file; a folder has none. */
   readonly files: ReadonlyArray<{ readonly path: string; readonly bytes?: number | undefined }>

@@ -9,7 +9,9 @@ import { english } from '../../words/text'
 import type { Text, TextValue } from '../../words/text'
 import type { EngineOutput } from './common/engine-output'
 
-/** In the order in which they run: the first one finds most defects within a second, and explains them best. */
+/**
+ * The runs, in the order in which they run: the first one finds most defects within a second, and explains them best.
+ */
 export const runNames = [
   'differential',
   'conformance',
@@ -27,7 +29,7 @@ export type ChosenSettings = Readonly<Record<string, string>>
 
 /** A defect of the engine. */
 export interface Finding {
-  /** One sentence. */
+  /** The defect in one sentence. */
   readonly title: TextValue
   /** The broken rule, of a conformance test: a part of the title. */
   readonly rule?: string | undefined
@@ -44,7 +46,7 @@ export interface Finding {
     | {
         readonly left: number
         readonly all: number
-        /** There was no time to omit more, or the operations do not fail each time. */
+        /** Whether there was no time to omit more, or the operations do not fail each time. */
         readonly isUnfinished: boolean
       }
     | undefined
@@ -94,7 +96,7 @@ export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' |
   /** The operation with the wrong answer, if it need not be the last one. */
   readonly wrong?:
     | {
-        /** Those of the attempt, and reads after them. */
+        /** The operations of the attempt, and reads after them. */
         readonly operations: readonly EngineOperation[]
         readonly at: number
       }
@@ -156,7 +158,7 @@ export interface TestedEngineView {
   readonly observed: Partial<EngineCapabilities>
   /** Assumed by the program: declared, else observed, else the careful choice. */
   readonly supports: RawEngineSupport
-  /** It accesses its files through `disk`, so they can be simulated. */
+  /** Whether the engine accesses its files through `disk`, so they can be simulated. */
   readonly usesDisk: boolean
   readonly missingMethods: readonly OptionalMethod[]
   /** Why nothing is known about what it keeps. */
@@ -183,7 +185,7 @@ export interface ReplayStep {
   readonly files: readonly string[]
   /** The contents of all files after this step. */
   readonly contents: readonly FileContent[]
-  /** Those that a read returned; after any other operation, all of the engine. Undefined in long recordings. */
+  /** The rows that a read returned; after any other operation, all rows of the engine. Undefined in long recordings. */
   readonly rows: ComparedRows | undefined
 }
 
@@ -191,7 +193,7 @@ export interface ReplayStep {
 export interface ComparedRows {
   /** False if the engine reported an error. */
   readonly isReadable: boolean
-  /** At most 6. */
+  /** At most 6 rows are shown. */
   readonly shown: readonly ComparedRow[]
   readonly more: number
   readonly isMoreEqual: boolean
@@ -207,7 +209,7 @@ export interface ComparedRow {
 }
 
 export interface FileContent {
-  /** `data/log-1` */
+  /** The file's path, such as `data/log-1`. */
   readonly path: string
   readonly bytes: number
   /** The first 512 bytes in hex. */
@@ -217,13 +219,16 @@ export interface FileContent {
 /** A workload on one engine. */
 export interface Measurement {
   readonly workload: string
-  /** Of each round. Empty if the engine cannot do this workload, such as synced writes. */
+  /** The rate of each round. Empty if the engine cannot do this workload, such as synced writes. */
   readonly operationsPerSecond: readonly number[]
-  /** In µs: half of the operations took at most `p50`, and 99.9 % at most `p999`. */
+  /** The latencies in µs: half of the operations took at most `p50`, and 99.9 % at most `p999`. */
   readonly latencyUs: { readonly p50: number; readonly p99: number; readonly p999: number } | undefined
   /** Processor time of an operation in µs, with what the engine does besides. */
   readonly processorUs: number | undefined
-  /** Of the time, in which the engine's process waited for a processor: other programs used them. 0 to 1. */
+  /**
+   * The share of the time, from 0 to 1, in which the engine's process waited for a processor because other programs
+   * used them.
+   */
   readonly waitedShare: number
   /** Size of all files, compared with the keys and values that are stored. */
   readonly storedPerByte: number
@@ -239,13 +244,13 @@ export interface RunResult {
   /** Why the engine cannot be tested this way. */
   readonly skipped: TextValue | undefined
   readonly tookMs: number
-  /** It should have continued after a defect or an excused crash, but could not. */
+  /** Whether the run should have continued after a defect or an excused crash, but could not. */
   readonly endedEarly?: boolean
   /** The kinds of operations that the run skipped after a crash. */
   readonly leftOut?: readonly string[]
 }
 
-/** For the command line and files. */
+/** Translates a finding into English, for the command line and files. */
 export function findingInEnglish(finding: Finding) {
   const { title, expected, actual, details, crash, output } = finding
   return {

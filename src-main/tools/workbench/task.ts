@@ -2,14 +2,14 @@ import type { ProcessEvent } from './run-events'
 import type { ProcessUsage } from '../../base/env/real'
 import type { RunContext, RunOutcome, SkippedRun } from './runs/run'
 
-/** For tasks that the user follows step by step, or that take turns with others. */
+/** The context for tasks that the user follows step by step, or that take turns with others. */
 export interface TaskContext extends RunContext {
   post(event: ProcessEvent): void
   /** Resolves when the host lets this process continue. */
   pause(): Promise<void>
   /** Whether the user may attach a debugger to the engine. */
   readonly isDebugged?: boolean | undefined
-  /** Since the start of the engine's processes. Undefined in a browser. */
+  /** Returns what the engine's processes have used since their start. Undefined in a browser. */
   readonly usage?: (() => Promise<ProcessUsage>) | undefined
 }
 

@@ -21,7 +21,7 @@ export interface CancelPlan {
 /** A command that was sent just before the cancellation has reached its store by then. */
 const IN_FLIGHT_MS = 3_000
 
-/** As far as the job came, also if it has ended. */
+/** Finds the job's split step as far as the job came, even if the job has ended. */
 const splitOf = (job: Job) =>
   regionChangeOf({ ...job, finishedAtMs: undefined }).steps.find(({ kind }) => kind === 'split')
 

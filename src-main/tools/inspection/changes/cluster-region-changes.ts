@@ -28,7 +28,7 @@ export type WantedChange = { readonly regionId: number } & (
 
 /** A change of replicas, which can have two jobs. */
 interface ReplicaChange {
-  /** Prevents the next job. */
+  /** Aborting it prevents the next job. */
   readonly stop: AbortController
   latest: RegionJob
   /** Known once the last job is accepted. */
@@ -45,7 +45,7 @@ const COPY_TIMEOUT_MS = 86_400_000
  */
 export class ClusterRegionChanges {
   readonly #reader: ClusterReader
-  /** For each cluster, by the id of each job. */
+  /** The changes of replicas in each cluster, by the id of each of their jobs. */
   readonly #replicaChanges = new WeakMap<ClusterClient, Map<number, ReplicaChange>>()
 
   constructor(reader: ClusterReader) {

@@ -30,7 +30,7 @@ export interface RegionChangeStep {
   readonly regionId: number
   /** The new region of a split, or the target of a merge. */
   readonly otherRegionId: number | undefined
-  /** Where replicas are created or deleted; `members`: of all replicas after the step. */
+  /** The stores where replicas are created or deleted. For `members`, the stores of all replicas after the step. */
   readonly storeIds: readonly number[]
   readonly state: 'done' | 'running' | 'waiting'
 }
@@ -41,7 +41,7 @@ export interface RegionJob {
   /** The region that is split, merged into another, or moved; 0 if the job has no steps. */
   readonly regionId: number
   readonly isFinished: boolean
-  /** Also true if the job was cancelled, or is being cancelled. */
+  /** Whether the job has failed, was cancelled, or is being cancelled. */
   readonly hasFailed: boolean
   readonly steps: readonly RegionChangeStep[]
   /** Why the last failed attempt failed. */

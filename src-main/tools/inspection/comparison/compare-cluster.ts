@@ -41,13 +41,16 @@ export interface ClusterComparison {
   readonly takenAtMs: number
   readonly regionCount: number
   readonly storeCount: number
-  /** The most serious first. */
+  /** The differences, the most serious first. */
   readonly differences: readonly RegionDifference[]
   /** Whether the stores were asked only who leads, so that nothing else is known about replicas. */
   readonly onlyMap: boolean
   /** Without all tables, some keys without a region stay unknown. */
   readonly hasAllTables: boolean
-  /** Only if the cluster is too large. Keys without a region, and replicas of unknown regions, are then not reported. */
+  /**
+   * How many regions were left out, set only if the cluster is too large. Keys without a region, and replicas of
+   * unknown regions, are then not reported.
+   */
   readonly regionsLeftOut?: number
   /** Vector regions whose index was not compared with their stored vectors: they were busy or too many, or the user did not ask for it. */
   readonly uncountedIndexes?: number
@@ -63,11 +66,14 @@ export interface UnreadStore {
 }
 
 export interface ComparisonOptions {
-  /** Default: all regions. */
+  /** The one region to compare. Default: all regions. */
   readonly regionId?: number | undefined
   /** Checks only leaders, holes and overlaps, which costs little. */
   readonly onlyMap?: boolean | undefined
-  /** Also lets the leaders of vector regions count their stored vectors. Only if the user has asked for the comparison. */
+  /**
+   * Whether the leaders of vector regions also count their stored vectors. Set it only if the user has asked for the
+   * comparison.
+   */
   readonly withCounts?: boolean | undefined
   readonly signal?: AbortSignal | undefined
   /** Called with the number of differences, before they are checked a second time. */
@@ -374,7 +380,10 @@ async function readReplicas(
   }
 }
 
-/** Without regions that the store has removed meanwhile: one of them fails the whole call. */
+/**
+ * Reads one page of replicas. A region that the store has removed meanwhile fails the whole call, so this halves the
+ * page until it can leave that region out.
+ */
 async function readPage(
   node: NodeInspection,
   regionIds: readonly number[],

@@ -17,7 +17,7 @@ import { isIncomplete, ownTableIdOf } from '../regions/region-map'
 import type { ReplicaAnswer } from '../regions/replica-answer'
 import { isRemovedState } from '../regions/replica-answer'
 
-/** In log entries, as in DingoDB's QueryRegionPeers. */
+/** From this many log entries on, a replica's lag is an error, as in DingoDB's QueryRegionPeers. */
 const LAG_ERROR = 10_000
 
 const severities: Readonly<Record<DifferenceKind, RegionDifference['severity']>> = {

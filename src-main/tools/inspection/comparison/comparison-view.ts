@@ -26,9 +26,9 @@ interface LockProblems {
 export interface ComparisonView extends ClusterComparison, LockProblems {
   /** Undefined unless all replicas were compared for the page. */
   readonly versions?: readonly NodeVersion[] | undefined
-  /** Of all differences, the most serious first. */
+  /** The groups of all differences, the most serious first. */
   readonly groups: readonly DifferenceGroup[]
-  /** Including those that `differences` leaves out. */
+  /** The number of all differences, including those that `differences` leaves out. */
   readonly differenceCount: number
 }
 

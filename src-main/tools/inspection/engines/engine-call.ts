@@ -22,7 +22,7 @@ export interface EngineCallView {
   readonly hasFailed: boolean
   /** The traced requests that needed the call. */
   readonly traceIds: readonly string[]
-  /** In the format of docs/engine-operations.md; only the beginning of a long one. */
+  /** The call in the format of docs/engine-operations.md. A long one is cut off. */
   readonly line: string
 }
 
@@ -31,9 +31,9 @@ export type EngineCallKind = 'write' | 'get' | 'scan' | 'snapshot' | 'release' |
 export interface EngineCallKeyView {
   readonly kind: 'put' | 'delete' | 'delete-range' | 'get' | 'scan'
   readonly columnFamily: string
-  /** Such as `people/ada`. The start of a range; undefined if it is open. */
+  /** The key, such as `people/ada`. For a range, this is its start, or undefined if the start is open. */
   readonly key: string | undefined
-  /** Of a range; undefined if it is open. */
+  /** The end of a range, or undefined if it is open. */
   readonly end: string | undefined
   /** Undefined if there is no value. */
   readonly valueBytes: number | undefined

@@ -18,7 +18,7 @@ export interface EngineView {
   readonly nodeId: number
   /** Wall time. */
   readonly takenAtMs: number
-  /** Such as `RocksDB`, `LevelDB` or `memory`. */
+  /** The engine's name, such as `RocksDB`, `LevelDB` or `memory`. */
   readonly engine: string
   readonly directory: string | undefined
   readonly diskBytes: number | undefined
@@ -69,9 +69,9 @@ export interface ColumnFamilyView {
 
 /** A sorted file of an LSM tree. */
 export interface TableFileView {
-  /** Such as `000012.sst`. */
+  /** The file's name, such as `000012.sst`. */
   readonly name: string
-  /** From 0, which has the newest files. */
+  /** The file's level. Level 0 has the newest files. */
   readonly level: number
   readonly bytes: number
   /** The file has keys in `[smallestKey, largestKey]`, encoded as the engine stores them. */
@@ -88,7 +88,7 @@ export interface TableFileView {
 /** One stored form of a key in a column family, and the way of a lookup to it. */
 export interface KeyPlace {
   readonly columnFamily: string
-  /** In the family `default`, the key has the MVCC encoding. */
+  /** The key as it is stored. In the family `default`, it has the MVCC encoding. */
   readonly storedKey: KeyView
   /** The first bytes of the value; undefined if there is none. */
   readonly value: Uint8Array | undefined

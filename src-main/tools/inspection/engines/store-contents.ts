@@ -23,14 +23,14 @@ export interface StoreContents {
   readonly rawEngine: string
   /** `host:port`. */
   readonly address: string
-  /** Such as `STORE_NORMAL`; undefined until the coordinators have answered a report. */
+  /** The store's state, such as `STORE_NORMAL`; undefined until the coordinators have answered a report. */
   readonly state: string | undefined
   readonly reportIntervalMs: number
   /** The time since the coordinators last accepted a report, without pauses; undefined before the first one. */
   readonly reportAgeMs: number | undefined
   /** Engines without regions are missing. */
   readonly regionCounts: Readonly<Partial<Record<Region['storeEngine'], number>>>
-  /** At most three of each engine, in the order of their keys. */
+  /** At most three regions of each engine, in the order of their keys. */
   readonly regions: readonly RegionInStore[]
   /** The calls of the raw engine that the traced request has needed so far. */
   readonly calls: readonly EngineCallView[]

@@ -30,7 +30,11 @@ export class OverviewReader {
     })
   }
 
-  /** For a command: never uses earlier maps, and leaves the last hour alone. @throws the errors of the client */
+  /**
+   * Reads an overview for a command. It never uses earlier maps, and leaves the last hour alone.
+   *
+   * @throws the errors of the client
+   */
   async readNow(signal: AbortSignal) {
     const client = this.#reader.client()
     const maps = await this.#reader.withCurrentLeaders(await this.#reader.maps())

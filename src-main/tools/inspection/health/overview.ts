@@ -45,7 +45,7 @@ export interface ClusterOverview {
   readonly tiles: readonly RegionTile[]
   /** How many regions have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  /** Of a local cluster, only the faults that its stores report. */
+  /** The conditions of the cluster. For a local cluster, these are only the faults that its stores report. */
   readonly conditions: readonly SeenCondition[]
   /** The first region without a leader. */
   readonly leaderless: { readonly regionId: number; readonly voters: readonly Voter[] } | undefined
@@ -81,9 +81,9 @@ export interface CoordinatorView {
 /** A store, as the coordinators know it and as this program reaches it. */
 export interface StoreView {
   readonly storeId: number
-  /** From 1, in the order of ids. Determines the store's column and colour. */
+  /** The store's position in the order of ids, from 1. It determines the store's column and colour. */
   readonly ordinal: number
-  /** Such as `S1`. A store of DingoDB is named by its id, by which its operators know it. */
+  /** The store's short name, such as `S1`. A store of DingoDB is named by its id, by which its operators know it. */
   readonly name: string
   /** `host:port`. */
   readonly serverAddress: string
@@ -126,7 +126,7 @@ const REMOTE_CHECK_TIMEOUT_MS = 2_000
 
 /** The nodes that answer. */
 interface NodeChecks {
-  /** By `host:port`. */
+  /** The coordinators that answer, by `host:port`. */
   readonly coordinators: ReadonlyMap<string, CheckedCoordinator>
   readonly stores: ReadonlySet<number>
   /** How each of the other stores fails to answer, by its id. */
@@ -272,7 +272,10 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
   })
 }
 
-/** Only the leader's own view counts: the others may just be out of this machine's reach. */
+/**
+ * Returns the address of the coordinators' leader if it has lost its majority. Only the leader's own view counts: the
+ * others may just be out of this machine's reach.
+ */
 function findLeaderWithoutMajority(
   views: readonly CoordinatorView[],
   { known, checks }: OverviewSources,

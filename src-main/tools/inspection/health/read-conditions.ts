@@ -15,11 +15,11 @@ export const SAFE_POINT_INTERVAL_MS = 600_000
 /** DingoDB advances its timestamps every 50 ms, also without requests. */
 const TIMESTAMPS_LATE_MS = 30_000
 const TIMEOUT_MS = 3_000
-/** In characters. Another machine chooses the text. */
+/** Reasons are cut to this many characters, because another machine chooses the text. */
 const LONGEST_REASON = 300
 
 export interface FoundConditions {
-  /** The most serious first. */
+  /** The conditions, the most serious first. */
   readonly conditions: readonly ClusterCondition[]
   /** The coordinators did not answer about these. */
   readonly unknown: readonly ConditionKind[]
@@ -75,7 +75,10 @@ export async function readConditions(
   }
 }
 
-/** For `catch`. Old releases and saved clusters lack some calls, and other checks report coordinators that do not answer. */
+/**
+ * Turns a failed call into undefined, for use in `catch`. Old releases and saved clusters lack some calls, and other
+ * checks report coordinators that do not answer.
+ */
 export function unanswered(thrown: unknown): undefined {
   if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
 }
@@ -119,7 +122,7 @@ function shortagesOf(reason: string, { stores, reports }: Pick<ClusterMaps, 'sto
   return storeId === undefined ? [] : [{ storeId: Number(storeId), reason: shortened(ofStore) }]
 }
 
-/** By the clock of the coordinators: that of this machine can be wrong. */
+/** Returns the time of the newest heartbeat. It is by the coordinators' clock, because this machine's can be wrong. */
 const newestHeartbeatMs = ({ stores }: Pick<ClusterMaps, 'stores'>): number =>
   stores.reduce((newest, { lastSeenAtMs }) => Math.max(newest, lastSeenAtMs), 0)
 

@@ -13,7 +13,7 @@ const INTERVAL_MS = 30_000
 const LOGGED_INTERVAL_MS = 600_000
 const TIMEOUT_MS = 2_000
 const MOST_NAMED_NODES = 3
-/** In characters. The name comes from the cluster, so it can have any length. */
+/** Names are cut to this many characters. The name comes from the cluster, so it can have any length. */
 const LONGEST_NAME = 100
 
 type Nodes = Pick<ClusterMaps, 'coordinators' | 'stores' | 'takenAtMs'>
@@ -123,7 +123,10 @@ export async function readBackupState(
   return answers.length > 0 && answers.every((answer) => answer === 'none') ? 'none' : 'unknown'
 }
 
-/** For `catch`. Old releases and saved clusters lack these calls, and other checks report nodes that do not answer. */
+/**
+ * Turns a failed call into undefined, for use in `catch`. Old releases and saved clusters lack these calls, and other
+ * checks report nodes that do not answer.
+ */
 function withoutAnswer(thrown: unknown): undefined {
   if (['CANCELLED', 'CLIENT_CLOSED'].includes(SandboxError.from(thrown).code)) throw thrown
 }

@@ -22,7 +22,7 @@ interface RegionHealth {
   readonly replicas: number | undefined
   /** The data in regions without a leader. */
   readonly leaderless: {
-    /** At most three. An index counts as a table of its own, as in the squares. */
+    /** The names of at most three affected tables. An index counts as a table of its own, as in the squares. */
     readonly tableNames: string[]
     /** The number of tables that `tableNames` leaves out. */
     readonly moreTables: number
@@ -41,25 +41,30 @@ interface RegionHealth {
 
 /** The regions as about 8,000 squares at most. */
 interface RegionSquares {
-  /** At most 12, in the order of the squares. */
+  /** At most 12 tables, in the order of the squares. */
   readonly tables: TableSquares[]
-  /** 1 or more. */
+  /** How many regions one square represents, at least 1. */
   readonly regionsPerSquare: number
   /** The table of each square of the joined tables; empty if a square has several regions. */
   readonly otherNames: string[]
-  /** By square: an index of `squareStates`, the worst of its regions. */
+  /** For each square, the worst state of its regions, as an index into `squareStates`. */
   readonly states: Uint8Array<ArrayBuffer>
-  /** By square: the region in the worst state. */
+  /** For each square, the id of its region in the worst state. */
   readonly regionIds: Float64Array<ArrayBuffer>
-  /** By square: one bit per store, set if it has a replica. The first store has the lowest bit of the first byte. */
+  /**
+   * Each square has one bit per store, set if it has a replica. The first store has the lowest bit of the first byte.
+   */
   readonly storeBits: Uint8Array<ArrayBuffer>
-  /** In the order of the bits. */
+  /** The stores, in the order of the bits. */
   readonly storeIds: number[]
 }
 
 /** The squares of a table or an index, or of all smaller ones together. */
 export interface TableSquares {
-  /** For an index, the indexed table. Undefined for regions without a table, and for joined tables. */
+  /**
+   * The table's id; for an index, that of the indexed table. Undefined for regions without a table, and for joined
+   * tables.
+   */
   readonly tableId: number | undefined
   readonly tableName: string | undefined
   /** The number of joined tables; 0 for a single table. */
@@ -100,7 +105,7 @@ export async function readRemoteOverview(
   }
 }
 
-/** The largest tables first. */
+/** Builds the squares table by table, the largest table first. */
 async function squaresOfTables(
   byTable: ReadonlyMap<number, readonly RegionFacts[]>,
   { stores }: ClusterMaps,

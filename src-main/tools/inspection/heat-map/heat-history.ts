@@ -17,7 +17,7 @@ export interface KeySample {
 
 /** The load of one measure in one column. Only ranges that had any are listed. */
 export interface ColumnLoad extends KeySample {
-  /** Of regions as they were then. Equal ranges are usually the same object. */
+  /** The key ranges of the regions as they were at that time. Equal ranges are usually the same object. */
   readonly ranges: readonly HeatKeys[]
   readonly counts: readonly number[]
 }

@@ -20,11 +20,11 @@ const LEAST_APPENDING_STEPS = 3
 /** The load of a window. */
 export interface WindowLoad {
   readonly regions: readonly AxisPart[]
-  /** For each of the regions. */
+  /** The load of each of the regions. */
   readonly counts: Float64Array
-  /** Of the whole window. */
+  /** The sample of keys for the whole window. */
   readonly sample: KeySample
-  /** Of each column, oldest first. */
+  /** The sample of keys for each column, oldest first. */
   readonly samples: readonly KeySample[]
 }
 

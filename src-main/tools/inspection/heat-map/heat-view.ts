@@ -27,7 +27,7 @@ export interface HeatRecording {
   readonly measures: readonly [HeatMeasure, ...HeatMeasure[]]
   readonly columns: readonly RecordedColumn[]
   readonly known: FactsOfMaps
-  /** Until there is a column. */
+  /** The interval to assume until there is a column. */
   readonly usualIntervalMs: number
   readonly changes: readonly PlacedChange[] | OwnChanges
 }

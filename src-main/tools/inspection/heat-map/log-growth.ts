@@ -52,7 +52,7 @@ interface Growth {
  */
 export class LogGrowth {
   readonly history = new HeatHistory()
-  /** Oldest first. */
+  /** The changes of regions in the last hour, oldest first. */
   changes: readonly PlacedChange[] = []
   /** The newest maps. */
   known: FactsOfMaps | undefined

@@ -56,7 +56,10 @@ export class RegionCuts {
   }
 }
 
-/** In key order. A key that was hot stays so with half the load, so that its row does not come and go. */
+/**
+ * Returns the hot keys in key order. A key that was hot stays so with half the load, so that its row does not come and
+ * go.
+ */
 function hotKeys({ keys, weights }: KeySample, wereHot: readonly string[], most: number): string[] {
   const total = weights.reduce((sum, weight) => sum + weight, 0)
   const usual = keys.length <= 2 ? 0 : ([...weights].sort((left, right) => left - right)[keys.length >> 1] ?? 0)

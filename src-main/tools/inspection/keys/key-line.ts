@@ -32,7 +32,7 @@ export interface KeyLine {
   readonly takenAtMs: number
   /** Undefined if the regions are those of the whole cluster. */
   readonly tableId: number | undefined
-  /** At most 500. */
+  /** The line has at most 500 segments. */
   readonly segments: KeySegment[]
   /** The number of all regions of the table or the cluster, including those that `segments` leaves out. */
   readonly regionCount: number

@@ -30,7 +30,7 @@ export interface KeyVersionView {
 
 export interface KeyVersionsView {
   readonly key: KeyView
-  /** Of a transaction that has not ended, with the value that it writes. */
+  /** The lock of a transaction that has not ended, with the value that it writes. */
   readonly lock: (LockedRow & { readonly startTs: bigint; readonly startedAtMs: number }) | undefined
   /** The newest first. Stores remove old ones after some time. */
   readonly versions: readonly KeyVersionView[]

@@ -15,7 +15,7 @@ export interface KeyPart {
   /** `start` is inclusive, `end` exclusive. */
   readonly start: number
   readonly end: number
-  /** Such as `r`, `60002`, `user-42`, `\x00ff`. */
+  /** The part as text, such as `r`, `60002`, `user-42`, `\x00ff`. */
   readonly text: string
 }
 
@@ -51,7 +51,7 @@ interface NamedTable {
   readonly source?: TableSource | undefined
 }
 
-/** For keys without known tables. */
+/** Use this to decode keys when no tables are known. */
 export const NO_TABLES: TableNames = { tableOfPartition: () => undefined }
 
 /** After eight bytes, another one gives their padding (dingo-store, mvcc/codec.cc). */
@@ -98,11 +98,11 @@ function userTextOf(userKey: Uint8Array, table: NamedTable | undefined): string 
   return table?.source === 'sql' ? boundaryText(userKey, table.rows) : textOfBytes(userKey)
 }
 
-/** As text, for a boundary between partitions without namespace and partition id. */
+/** Formats a boundary between partitions, which has no namespace and no partition id. */
 export const boundaryText = (boundary: Uint8Array, rows: RowFormat | undefined): string =>
   textOfCells(rows && decodeKeyPrefix(rows, boundary)) ?? textOfBytes(boundary)
 
-/** Such as `7` or `"berlin", 7`. */
+/** Formats the cells of a key, such as `7` or `"berlin", 7`. */
 function textOfCells(cells: readonly Cell[] | undefined): string | undefined {
   if (cells === undefined || cells.length === 0) return undefined
   const texts = cells.map((cell) => textOfBytes(new TextEncoder().encode(cellText(cell))))
@@ -124,13 +124,13 @@ export function decodeStoredKey(bytes: Uint8Array, tables: TableNames): KeyView 
   return { ...decoded, bytes, parts, text: `${decoded.text} @ ${timestamp}` }
 }
 
-/** Only the user's part, such as `ada`, of a key in plain or stored form. */
+/** Returns only the user's part, such as `ada`, of a key in plain or stored form. */
 export function userKeyText(bytes: Uint8Array): string {
   const { parts, text } = decodeStoredKey(bytes, NO_TABLES)
   return parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? text
 }
 
-/** In the last eight bytes, inverted. */
+/** Reads the timestamp, which is stored inverted in the last eight bytes. */
 export function timestampOf(stored: Uint8Array): bigint {
   const view = new DataView(stored.buffer, stored.byteOffset, stored.byteLength)
   return BigInt.asUintN(64, ~view.getBigUint64(stored.length - TIMESTAMP_BYTES))

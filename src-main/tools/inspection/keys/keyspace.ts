@@ -61,7 +61,7 @@ export interface ValueView {
   /** Undefined without a value, and for a pair without columns. */
   readonly row: RowView | undefined
   readonly table: RowTable | undefined
-  /** Of reading the value. */
+  /** Where the time went while the value was read. */
   readonly times: RequestTimes
 }
 
@@ -224,7 +224,10 @@ export class ClusterKeyspaceViews {
     return { tookMs, times }
   }
 
-  /** When the key expires: wall time in ms; null: never; undefined if the cluster does not report it. */
+  /**
+   * Returns the wall time in ms at which the key expires, null if it never does, and undefined if the cluster does not
+   * report it.
+   */
   async expiry(input: KeyInput): Promise<number | null | undefined> {
     const client = this.#client()
     return this.#expiry(client, await keyOfInput(input, this.#reader))
@@ -315,7 +318,7 @@ export class ClusterKeyspaceViews {
 
 /** When a written value expires. If neither is set, it expires when the replaced value would have. */
 export interface WantedExpiry {
-  /** From the moment of the write; null: never. */
+  /** How long the value lives from the moment of the write. With null, it never expires. */
   readonly timeToLiveMs?: number | null | undefined
   /** An alternative to the time to live: the wall time at which the key expires. */
   readonly expiresAtMs?: number | undefined

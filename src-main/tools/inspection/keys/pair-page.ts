@@ -29,14 +29,14 @@ export interface PairPageRequest {
   readonly from: Uint8Array
   readonly rangeStart: Uint8Array
   readonly rangeEnd: Uint8Array
-  /** 1 to 1,000. */
+  /** The most pairs to return, 1 to 1,000. */
   readonly limit: number
 }
 
 export const VALUE_PREVIEW_BYTES = 4096
-/** In characters, bytes or elements. */
+/** Cells are cut to this many characters, bytes or elements. */
 const LONGEST_CELL = 1024
-/** For keys, cells and shortened values: a screen must not freeze. */
+/** The limit for the keys, cells and shortened values of a page, so that a screen does not freeze. */
 const PAGE_BYTES = 1024 * 1024
 /** A page ends when this many bytes were read. It counts whole values, not their previews. */
 const READ_BYTES = 16 * 1024 * 1024
@@ -127,7 +127,7 @@ async function lockedKeys(client: ClusterClient, range: KeyRange, limit: number)
   return keys
 }
 
-/** So that only the first page can be empty. */
+/** Finds the first key in a range, so that only the first page can be empty. */
 async function firstKeyIn(client: ClusterClient, names: Catalogue, range: KeyRange): Promise<Uint8Array | undefined> {
   if (isEmptyRange(range)) return undefined
   try {

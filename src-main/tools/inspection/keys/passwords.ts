@@ -77,7 +77,9 @@ function withoutStatements(value: Uint8Array): Uint8Array {
   return mentionsPassword(Buffer.from(hidden).toString('latin1')) ? new Uint8Array(value.length).fill(STAR) : hidden
 }
 
-/** Also looks behind escapes and Base64, without relying on the form of the text. */
+/**
+ * Whether a text mentions a password. It also decodes escapes and Base64, and does not rely on the form of the text.
+ */
 function mentionsPassword(text: string): boolean {
   const plain = text
     .replace(/\\u([\da-f]{4})/gi, (_escape, code: string) => String.fromCharCode(parseInt(code, 16)))
@@ -88,7 +90,7 @@ function mentionsPassword(text: string): boolean {
   return [plain, ...decoded].some((each) => WITH_PASSWORD.test(each))
 }
 
-/** Without escapes. Arguments of jobs are JSON in Base64. */
+/** Decodes the escapes of a JSON string, or its Base64: arguments of jobs are JSON in Base64. */
 function plainText(json: string): string {
   if (BASE64.test(json)) return Buffer.from(json, 'base64').toString('latin1')
   try {

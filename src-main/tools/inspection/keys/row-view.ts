@@ -9,7 +9,7 @@ import type { CatalogueTable } from '../tables/catalogue'
 
 /** The columns of a pair. `unread` counts bytes of the key from the user key on. */
 export interface RowView extends DecodedRow {
-  /** Of its table, or of the index that it belongs to. */
+  /** The id of the row's table, or of the index that the row belongs to. */
   readonly tableId: number
   /** Indexes of cells that are not complete. */
   readonly shortened: readonly number[]
@@ -22,7 +22,7 @@ export interface RowTable {
   readonly columns: readonly RowColumn[]
   /** Rows with a lower schema version are older than the columns. */
   readonly schemaVersion: number
-  /** Of columns of type TIMESTAMP; an IANA name. */
+  /** The time zone of TIMESTAMP columns, as an IANA name. */
   readonly timeZone: string
   /** Whether its rows are in the order of texts, although their key is a number. */
   readonly isSortedAsText: boolean

@@ -104,7 +104,7 @@ async function* scanTransactions(
   }
 }
 
-/** Without passwords. Undefined if there is none. @throws the errors of a scan */
+/** Reads a value with its passwords hidden. Returns undefined if there is none. @throws the errors of a scan */
 export async function readValue(
   client: ClusterClient,
   names: TableNames,

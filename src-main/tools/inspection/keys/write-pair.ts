@@ -27,7 +27,11 @@ export async function writePair(
   await client.transactions.run((transaction) => transaction.put(key, value), options)
 }
 
-/** Like {@link writePair}. @returns whether there was a value, and the timestamp that identifies the deletion */
+/**
+ * Deletes a key, in a transaction if the key is transactional.
+ *
+ * @returns whether there was a value, and the timestamp that identifies the deletion
+ */
 export async function deletePair(
   client: ClusterClient,
   key: Uint8Array,
@@ -111,7 +115,9 @@ export function restoreRow(
 }
 
 /**
- * When the key expires: wall time in ms; null: never; undefined if the cluster does not report it.
+ * Returns the wall time in ms at which the key expires, null if it never does, and undefined if the cluster does not
+ * report it.
+ *
  *
  * @throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CLIENT_TIMED_OUT
  */

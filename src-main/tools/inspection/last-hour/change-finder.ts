@@ -19,13 +19,13 @@ type Add = (kind: ChangeKind, subject: string | number | undefined) => void
 
 /** Finds what has changed by comparing maps with the previous ones. Makes no calls. */
 export class ChangeFinder {
-  /** In the order of ids. */
+  /** The regions of the previous maps, sorted by id. */
   #regions: readonly MappedRegion[] = []
-  /** Names by id. */
+  /** The names of the tables in the previous maps, by id. */
   #tables: ReadonlyMap<number, string> | undefined
   /** The last known peak memory of each store. */
   #peakMemoryBytes = new Map<number, number | undefined>()
-  /** By region: the store that got a replica last. A move adds a replica, and removes another one later. */
+  /** For each region, the store that got a replica last. A move adds a replica, and removes another one later. */
   readonly #added = new Map<number, { readonly storeId: number; readonly atMs: number }>()
 
   readonly #placed: PlacedChange[] = []
@@ -85,7 +85,10 @@ export class ChangeFinder {
     for (const [tableId, name] of now) if (!before.has(tableId)) add('created', name)
   }
 
-  /** Only regions in both maps count: the others could also belong to a table that is being created or dropped. */
+  /**
+   * Finds the changes of one region. Only regions in both maps count: the others could also belong to a table that is
+   * being created or dropped.
+   */
   #compareRegion(old: MappedRegion, now: RegionFacts, atMs: number, add: Add): void {
     const [was, is] = [old.entry.range, now.entry.range]
     // A split has only prepared the region, or a merge has emptied it.

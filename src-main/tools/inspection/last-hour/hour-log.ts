@@ -4,7 +4,7 @@ import type { FoundFailure } from './find-failures'
 
 /** Balancing moves regions one after the other, and a store can fail repeatedly. Each appears once. */
 const JOINED_MS = 60_000
-/** Otherwise steady balancing would be one change without a useful time. */
+/** A change stops growing after this time. Otherwise steady balancing would be one change without a useful time. */
 const LONGEST_CHANGE_MS = 5 * 60_000
 /** Each past state can take several hundred KiB. */
 const MOST_PASTS = 20

@@ -42,7 +42,7 @@ export class HourRecorder {
   readonly #recordings = new WeakMap<ClusterClient, Recording>()
   readonly #saved = new WeakMap<ClusterClient, LastHour>()
   readonly #hours = new Emitter<LastHour>()
-  /** After each look at the open cluster. */
+  /** Fires after each look at the open cluster. */
   readonly onHour = this.#hours.event
 
   constructor(reader: ClusterReader) {
@@ -55,7 +55,11 @@ export class HourRecorder {
     return this.#saved.get(client) ?? this.#recordings.get(client)?.log.view
   }
 
-  /** For the heat map. Undefined if there is no recording of the open cluster. @throws SandboxError CLUSTER_NOT_RUNNING */
+  /**
+   * Returns the growth of the logs for the heat map, or undefined if there is no recording of the open cluster.
+   *
+   * @throws SandboxError CLUSTER_NOT_RUNNING
+   */
   logGrowth(): LogGrowth | undefined {
     return this.#recordings.get(this.#reader.client())?.growth
   }

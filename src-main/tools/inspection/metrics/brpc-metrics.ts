@@ -15,7 +15,7 @@ export interface MethodRequests {
   /** `StoreService.KvGet`; as brpc writes it if the method is unknown. */
   readonly method: string
   readonly perSecond: number
-  /** Only calls that failed in brpc. DingoDB puts its own errors into answers. */
+  /** Counts only calls that failed in brpc. DingoDB puts its own errors into answers. */
   readonly errorsPerSecond: number
   /** Latencies in ms; undefined without requests, and if the node does not publish this one. */
   readonly averageMs: number | undefined
@@ -101,7 +101,7 @@ function methodName(underscored: string): string {
   return names.get(underscored) ?? underscored
 }
 
-/** `dingodb_pb_store_store_service_kv_get` (bvar, to_underscored_name). */
+/** Converts a method's name as bvar's to_underscored_name does, such as to `dingodb_pb_store_store_service_kv_get`. */
 export const brpcName = (fullName: string): string =>
   fullName
     .replace(/(^|[^A-Z])(?=[A-Z])/g, '$1_')

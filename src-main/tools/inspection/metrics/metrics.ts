@@ -12,7 +12,7 @@ export interface MetricsSample {
 
 export interface StoreSample {
   readonly storeId: number
-  /** Latencies in ms. */
+  /** The rates and latencies of each method. */
   readonly methods: ReadonlyArray<{
     readonly method: string
     readonly perSecond: number
@@ -22,7 +22,7 @@ export interface StoreSample {
     readonly errorsPerSecond: number
   }>
   readonly raft: {
-    /** In groups that this store leads. */
+    /** The entries committed per second in the groups that this store leads. */
     readonly committedPerSecond: number | undefined
     readonly regionCount: number
     readonly leaderCount: number

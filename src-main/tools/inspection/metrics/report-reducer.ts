@@ -19,19 +19,22 @@ import { replicaRaftOf } from '../regions/replica-raft'
 /** The part of a store's last report that screens and commands show. */
 export interface StoreReport {
   readonly storeId: number
-  /** Its disk, memory and processor. */
+  /** The store's disk, memory and processor. */
   readonly own: Plain<StoreOwnMetrics> | undefined
-  /** By id: all regions of which it has a replica. */
+  /** All regions of which the store has a replica, by id. */
   readonly regions: ReadonlyMap<number, RegionReport>
-  /** In ms of the store's own clock: its last call to a follower. Reports have no timestamp. */
+  /**
+   * The time of the store's last call to a follower, in ms by its own clock. Reports have no timestamp, so this
+   * replaces one.
+   */
   readonly madeAtMs?: number | undefined
-  /** Of the committed indexes of all its replicas. */
+  /** The sum of the committed indexes of all the store's replicas. */
   readonly committedSum?: number
 }
 
 export interface RegionReport {
   readonly epoch: Epoch | undefined
-  /** Only if the store leads the region. */
+  /** Set only if the store leads the region. */
   readonly ofLeader: LeaderFigures | undefined
 }
 
@@ -41,7 +44,7 @@ export interface LeaderFigures extends MeasuredSize {
   readonly metricsIndex: number
   /** Undefined for a region without Raft. */
   readonly raft: ReplicaRaft | undefined
-  /** Only if the store reports the status of a vector index. */
+  /** Set only if the store reports the status of a vector index. */
   readonly index?: IndexSummary
 }
 
@@ -56,7 +59,7 @@ export class ReportReducer {
   readonly #progress = new WeakMap<StoreMetrics, { madeAtMs?: number; committedSum: number }>()
   /** Five replicas of each region, and the followers that leaders report. */
   readonly #kept = new Budget('reports', { entries: 10 * MOST_REGIONS })
-  /** By epoch. Only the epoch is kept of followers, so they can share their reports. */
+  /** The reports of followers, by epoch. Only the epoch is kept of followers, so they can share their reports. */
   readonly #ofFollowers = new Map<string, RegionReport>()
 
   /** @param leaderOf the id of the leader's store, by region */

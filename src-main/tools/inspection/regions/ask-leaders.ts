@@ -33,7 +33,7 @@ export interface LeaderQuestion {
   readonly regions: readonly MappedRegion[]
   /** Whether to ask which followers the leaders reach. */
   readonly withFollowers: boolean
-  /** For the first call to each store, in ms. */
+  /** The time limit for the first call to each store, in ms. */
   readonly timeoutMs: number
 }
 
@@ -42,16 +42,19 @@ interface StoreClaims {
   readonly led: ReadonlySet<number>
   /** Idle replicas of our own stores. They elect a leader at the first request. */
   readonly closed: ReadonlySet<number>
-  /** Of a sample of the regions that it leads, by region. */
+  /** The followers of a sample of the regions that the store leads, by region. */
   readonly followers: ReadonlyMap<number, readonly FollowerView[]>
-  /** By store: whether any leader of the sample reaches it. */
+  /** For each store, whether any leader of the sample reaches it. */
   readonly links: ReadonlyMap<number, boolean>
 }
 
 /** `unsupported`: an old release or a saved cluster lacks the call. */
 type StoreReply = StoreClaims | 'unsupported' | 'silent'
 
-/** Once a store has answered. The list of 100,000 replicas has 300 KB. */
+/**
+ * The time limit for a store's list, once that store has answered a first call. The list of 100,000 replicas has 300
+ * KB.
+ */
 const LIST_TIMEOUT_MS = 10_000
 const LIMITS = { bytes: 64 * MEBIBYTE, entries: 10 * MOST_REGIONS }
 const LEAST_SAMPLE = 32

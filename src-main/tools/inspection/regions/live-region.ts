@@ -41,9 +41,9 @@ export interface ReplicaMoment {
   readonly followers: ReadonlyArray<{ readonly storeId: number; readonly savedIndex: number }>
   /** Number of heartbeats that it has received from its leaders since it was opened. The Lab does not record them. */
   readonly heartbeats?: number
-  /** Its group is idle, so it expects no heartbeats. */
+  /** Whether the replica's group is idle, so that it expects no heartbeats. */
   readonly isAsleep?: boolean
-  /** Only while it leads a region with vectors. */
+  /** The state of the vector index, only while the replica leads a region with vectors. */
   readonly index?: IndexSummary | undefined
   /** The latest event of that index. */
   readonly indexEvent?: IndexEvent | undefined

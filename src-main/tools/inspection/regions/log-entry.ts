@@ -3,7 +3,7 @@ import { EntryKind } from '../../../database/rpc/generated/sandbox/inspection_pb
 import { beginningOf, textOfBytes } from '../../../base/strings/visible-text'
 import { userKeyText } from '../keys/key-view'
 
-/** Of commands that change no row at once, and of requests of transactions. */
+/** The names of commands that change no row at once, and of requests of transactions. */
 const effects = [
   'split',
   'freeze',
@@ -34,11 +34,11 @@ export interface ShortEntry {
   readonly index: number
   readonly term: number
   readonly kind: ShortEntryKind
-  /** Its first key, such as `ada`. */
+  /** The entry's first key, such as `ada`. */
   readonly key: string | undefined
   /** The value written to `key`, at most {@link MOST_VALUE_BYTES}; undefined if it writes nothing. Binary values are hex. */
   readonly value: string | undefined
-  /** Only of `vector-add` and `vector-delete`. */
+  /** Set only for `vector-add` and `vector-delete`. */
   readonly vectorCount?: number
 }
 

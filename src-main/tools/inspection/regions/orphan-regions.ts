@@ -59,7 +59,7 @@ export async function dropOrphan(
   await client.regions.drop(regionId, options)
 }
 
-/** For each peer, whether its replica has keys; undefined if its store does not answer. */
+/** Returns for each peer whether its replica has keys, or undefined if its store does not answer. */
 export async function askStores(client: ClusterClient, { id, peers }: Region, { signal }: OperationOptions) {
   const stores = await client.inspection.stores({ signal })
   const options = { signal, timeoutMs: STORE_TIMEOUT_MS }

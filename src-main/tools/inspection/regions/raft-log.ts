@@ -39,15 +39,15 @@ export interface RaftLogEntryView extends ShortEntry {
   readonly dataBytes: number
   /** The name of the file that holds it. */
   readonly segment: string | undefined
-  /** Its position in that file, in bytes. */
+  /** The entry's position in its segment file, in bytes. */
   readonly offset: number | undefined
-  /** Its size on disk. */
+  /** The entry's size on disk. */
   readonly recordBytes: number | undefined
 }
 
 /** A log entry with its bytes. */
 export interface RaftLogEntryDetail extends RaftLogEntryView {
-  /** Its `RaftCmdRequest` as protobuf JSON; undefined if it has none that can be read. */
+  /** The entry's `RaftCmdRequest` as protobuf JSON; undefined if it has none that can be read. */
   readonly json: string | undefined
   /** The first 64 KiB of its data. */
   readonly data: Uint8Array
@@ -106,7 +106,9 @@ function entryView(entry: LogEntry, names: TableNames): RaftLogEntryView {
   }
 }
 
-/** In a list of entries, the store cuts long data, which then cannot be decoded. */
+/**
+ * Whether an entry is a command with all its data. In a list, the store cuts long data, which then cannot be decoded.
+ */
 const isWholeCommand = ({ kind, data, dataBytes }: LogEntry): boolean =>
   kind === EntryKind.NORMAL && data.length === dataBytes
 
@@ -188,5 +190,5 @@ function summaryOf({ cmdBody, ttl }: Request, names: TableNames): string {
   }
 }
 
-/** `users/user-42 +2` */
+/** Names the first item and counts the others, such as `users/user-42 +2`. */
 const listed = (count: number, first: string): string => (count <= 1 ? first : `${first} +${String(count - 1)}`)

@@ -72,7 +72,7 @@ export interface ReplicaView {
   readonly error: SerializedSandboxError | undefined
   /** Undefined if the store reports no Raft node for the region. */
   readonly raft: ReplicaRaft | undefined
-  /** Only in a region with vectors, and if the store has reported it. */
+  /** The state of the vector index, if the region has vectors and the store has reported it. */
   readonly index?: IndexSummary | undefined
   /** The store that got its vote in this term. Stores of DingoDB do not report it. */
   readonly votedFor: number | undefined

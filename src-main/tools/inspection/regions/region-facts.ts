@@ -28,15 +28,15 @@ const SETTLED_AFTER_MS = 10_000
 
 /** A region of the map, with what follows from the stores, their reports and the tables. Cheap enough for every region. */
 export interface RegionFacts extends MappedRegion, PeerStores {
-  /** For a region of an index, the name of the indexed table. */
+  /** The table's name. For a region of an index, it is that of the indexed table. */
   readonly tableName: string | undefined
   /** The name of the index if the region belongs to one, otherwise `tableName`. */
   readonly ownTableName: string | undefined
   /** Undefined unless a store leads the region now, and reaches a majority of the voters. */
   readonly leaderStoreId: number | undefined
-  /** From the last report of the store that the coordinators name as the leader. */
+  /** The figures from the last report of the store that the coordinators name as the leader. */
   readonly figures: LeaderFigures | undefined
-  /** Only for a region with vectors: the state of its leader's index. */
+  /** The state of the leader's index, only for a region with vectors. */
   readonly index?: IndexSummary | undefined
   /** Empty if the region is healthy, or younger than 10 seconds. */
   readonly concerns: readonly RegionConcern[]
@@ -50,10 +50,10 @@ interface PeerStores {
 
 export interface FactsOfMaps {
   readonly maps: ClusterMaps
-  /** In the order of ids. */
+  /** The facts of each region, sorted by id. */
   readonly facts: readonly RegionFacts[]
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  /** By store: how many regions it has and leads. */
+  /** For each store, how many regions it has and leads. */
   readonly shares: ReadonlyMap<number, StoreShare>
 }
 

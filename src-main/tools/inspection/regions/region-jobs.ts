@@ -8,7 +8,7 @@ import type { RegionChangeRecord } from '../../../database/rpc/generated/dingodb
 /** A job of the coordinators, in DingoDB's terms. */
 export interface JobDetail {
   readonly jobId: number
-  /** Such as `CreateRegion`. */
+  /** The job's name, such as `CreateRegion`. */
   readonly name: string
   /** `RUNNING`, `CANCELLING`, or a result such as `DONE`. */
   readonly status: string

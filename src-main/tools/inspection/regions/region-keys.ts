@@ -15,7 +15,9 @@ import { boundaryText, keyViewOf } from '../keys/key-view'
  */
 export type RegionKeys = TableRegionKeys | undefined
 
-/** By partition id. Tables are objects of a cache, so their keys are decoded once. */
+/**
+ * The keys of each table's partitions, by partition id. Tables are objects of a cache, so their keys are decoded once.
+ */
 const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>>()
 
 export function regionKeys(

@@ -40,7 +40,7 @@ export interface RegionRow extends MeasuredSize {
   readonly tableId: number | undefined
   readonly tableName: string | undefined
   readonly partitionId: number
-  /** Only for a region with vectors: the state of its leader's index. */
+  /** The state of the leader's index, only for a region with vectors. */
   readonly index?: IndexSummary | undefined
 
   /** Undefined unless the leader's store and a majority of the voters run. */

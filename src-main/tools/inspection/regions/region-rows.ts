@@ -23,7 +23,7 @@ export interface RegionRowsPage {
   readonly all: number
   /** How many regions of the whole cluster have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  /** Only if the cluster has a region with vectors. */
+  /** Set only if the cluster has a region with vectors. */
   readonly hasVectors?: true
   /** The groups on all pages; empty unless the query groups the rows. */
   readonly groups: RegionGroup[]
@@ -32,7 +32,7 @@ export interface RegionRowsPage {
 export interface RegionRowsQuery {
   /** Part of the name, the table's name or the start key, or a region id. Empty for all. */
   readonly text: string
-  /** Empty for all. */
+  /** The concerns to filter by. An empty list selects all regions. */
   readonly concerns: readonly RegionConcern[]
   readonly tableId: number | undefined
   readonly storeId: number | undefined
@@ -41,7 +41,7 @@ export interface RegionRowsQuery {
   /** Groups are sorted by name. */
   readonly groupBy: RegionGrouping
   readonly offset: number
-  /** 1 to 1,000. */
+  /** The most rows to return, 1 to 1,000. */
   readonly limit: number
 }
 

@@ -12,7 +12,7 @@ import { replicaRaftOf } from './replica-raft'
 
 /** A store's answer about its replica of a region. */
 export interface ReplicaAnswer {
-  /** As the replica has applied it. */
+  /** The region as the replica has applied it. */
   readonly region: Region
   /** A `StoreRegionState`, such as `NORMAL`. */
   readonly state: string

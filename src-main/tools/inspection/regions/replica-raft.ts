@@ -25,7 +25,7 @@ export interface ReplicaRaft {
   readonly pendingQueueSize: number
   /** The read-only flag of braft. */
   readonly readonly: boolean
-  /** In the order of store ids; empty unless this replica leads. */
+  /** The followers, in the order of store ids; empty unless this replica leads. */
   readonly followers: readonly FollowerView[]
 }
 

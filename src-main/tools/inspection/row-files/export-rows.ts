@@ -9,7 +9,7 @@ import { fileTableOf, rowOfPair } from './row-files'
 import { scanPairs } from '../keys/scan-pairs'
 
 const PART_CHARACTERS = 1024 * 1024
-/** Per part of an export, so that each request ends. */
+/** A part of an export ends after this many skipped pairs, so that each request ends. */
 const MOST_SKIPPED = 100_000
 /** Pairs per read. */
 const PAGE_SIZE = 1_000

@@ -21,7 +21,7 @@ export interface RefusedRow {
 export interface ImportOptions extends OperationOptions {
   /** Replaces rows with the same key. Otherwise, they are refused. */
   readonly replaces: boolean
-  /** Only checks the values of the rows. */
+  /** Whether the import only checks the values of the rows. */
   readonly isDry: boolean
 }
 
@@ -114,7 +114,7 @@ async function writeOnePerKey(
   }
 }
 
-/** In the order of the keys. The rows of a group keep their order. */
+/** Groups rows by key, in the order of the keys. The rows of a group keep their order. */
 function groupsByKey(rows: readonly PlacedRow[]): PlacedRow[][] {
   const groups: PlacedRow[][] = []
   let group: PlacedRow[] = []

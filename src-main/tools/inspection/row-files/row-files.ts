@@ -8,7 +8,7 @@ import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../../../database/clie
 import type { CatalogueTable } from '../tables/catalogue'
 import { rowView } from '../keys/row-view'
 
-/** For the rows of a table in a file. */
+/** Describes a table for reading or writing its rows in a file. */
 export const fileTableOf = ({ schema, name, rows = pairFormat }: CatalogueTable): FileTable => ({ schema, name, rows })
 
 /** @param pair as in the store @returns undefined if it is not a row, although the table has columns */

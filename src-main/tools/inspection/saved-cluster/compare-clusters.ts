@@ -19,7 +19,7 @@ export interface ClusterDifference {
   readonly thing: ComparedThing
   /** The id; the address of a coordinator. */
   readonly id: string
-  /** Of a region or table; empty for others. */
+  /** The name of a region or table; empty for others. */
   readonly name: string
   /** Undefined if the whole thing is new or gone. */
   readonly field: string | undefined
@@ -28,7 +28,7 @@ export interface ClusterDifference {
   readonly after: string | undefined
 }
 
-/** By name: texts that can be compared. Undefined for no value. */
+/** The values to compare, as texts by field name. A field without a value is undefined. */
 type Fields = Readonly<Record<string, string | undefined>>
 type Things = ReadonlyMap<string, Thing>
 

@@ -1,2 +1,5 @@
-/** Of a whole saved cluster. Readers keep it in memory. It has its own file because every command needs it, but not the codec. */
+/**
+ * The size limit of a whole saved cluster. Readers keep it in memory. It has its own file because every command needs
+ * it, but not the codec.
+ */
 export const MOST_FILE_BYTES = 512 * 1024 * 1024

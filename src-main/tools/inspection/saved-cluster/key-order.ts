@@ -21,7 +21,10 @@ export class KeyOrder {
     return new KeyOrder(sorted.filter((key, at) => at === 0 || compareBytes(key, sorted[at - 1] ?? key) !== 0))
   }
 
-  /** Such as `t0000012`. Keeps the first byte, which names the kind of data, and an empty key, which is an open end. */
+  /**
+   * Returns the replacement of a key, such as `t0000012`. Keeps the first byte, which names the kind of data, and an
+   * empty key, which is an open end.
+   */
   hide(key: Uint8Array): Uint8Array {
     const [first] = key
     if (first === undefined) return key

@@ -17,7 +17,7 @@ export interface OpenedFile {
   /** Wall time in ms. */
   readonly savedAtMs: number
   readonly name: string
-  /** Such as `v4.0.0`; empty if unknown. */
+  /** The cluster's version, such as `v4.0.0`; empty if unknown. */
   readonly versionTag: string
   /** Whether the boundaries of regions are only numbers. */
   readonly hidesKeys: boolean

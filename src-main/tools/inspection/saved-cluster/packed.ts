@@ -30,7 +30,7 @@ export class AnswerUnpacker {
   readonly #clock: TurnClock
   readonly #total: Budget
   readonly #counted = new WeakSet<object>()
-  /** Otherwise thousands of parts could expand before the first one is counted. */
+  /** Parts are unpacked one at a time. Otherwise thousands could expand before the first one is counted. */
   readonly #oneAtATime = new Slots(1)
 
   /** @param packedBytes the compressed size of all parts */

@@ -52,7 +52,7 @@ export interface SaveOptions {
   readonly keysPerRegion: number
   /** Replaces the boundaries of regions by their order. */
   readonly hideKeys: boolean
-  /** Only the window records one. */
+  /** The last hour of the cluster, which only the window records. */
   readonly lastHour?: LastHour | undefined
   readonly signal?: AbortSignal | undefined
   /** @param part such as `store 20001` */
@@ -66,7 +66,7 @@ export interface SavedFile {
 
 /** Missing in the file, because nodes did not answer. */
 export interface MissingParts {
-  /** They say nothing about their replicas. */
+  /** The stores that said nothing about their replicas. */
   readonly storeIds: readonly number[]
   /** The regions whose rows were wanted, but could not be read. */
   readonly regionIds: readonly number[]
@@ -77,9 +77,9 @@ export interface MissingParts {
 export const MOST_KEYS_PER_REGION = 1_000
 const MOST_SAMPLE_BYTES = 1024 * 1024
 const AT_ONCE = 8
-/** For all regions of a store. */
+/** The time limit for all regions of a store. */
 const TIMEOUT_MS = 30_000
-/** For the first call to a node. */
+/** The time limit for the first call to a node. */
 const FIRST_TIMEOUT_MS = 5_000
 /** Reading the catalogue needs stores, which may not answer. */
 const CATALOGUE_TIMEOUT_MS = 3_000
@@ -266,7 +266,10 @@ function withoutBoundaries(key: Uint8Array, value: Uint8Array, order: KeyOrder):
   return toBinary(TableDefinitionWithIdSchema, definition)
 }
 
-/** Not the accounts of the SQL layer, and not its own data, which can quote statements with passwords. */
+/**
+ * Whether a region's keys may be sampled. The SQL layer's accounts may not, nor may its own data, which can quote
+ * statements with passwords.
+ */
 function isSampled({ range, tableId }: Region, names: Catalogue): boolean {
   if (isEmptyRange(range)) return false
   const table = names.table(tableId)

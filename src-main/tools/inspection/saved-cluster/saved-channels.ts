@@ -85,7 +85,7 @@ export class SavedChannels implements RpcChannels {
     return response
   }
 
-  /** By start key, without merged ones. */
+  /** Returns the regions sorted by start key, without merged ones. */
   #readRegions(): Promise<readonly MappedRegion[]> {
     this.#regions ??= this.#decodeRegions()
     return this.#regions
@@ -130,7 +130,7 @@ export class SavedChannels implements RpcChannels {
   }
 }
 
-/** Of all regions: the address makes no difference to {@link SavedKeys}. */
+/** The leader of all regions. The address makes no difference to {@link SavedKeys}. */
 const leader = { host: 'saved', port: 1 }
 const wholeKeySpace = { startKey: Uint8Array.of(0), endKey: new Uint8Array(16).fill(0xff) }
 

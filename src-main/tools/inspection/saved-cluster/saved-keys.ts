@@ -13,7 +13,7 @@ import { text } from '../../../words/text'
 export class SavedKeys {
   readonly #cluster: Pick<SavedCluster, 'ranges' | 'unreadRanges'>
   readonly #clock: Clock
-  /** Otherwise each page of a scan would expand the whole range again. */
+  /** The range that was unpacked last. Without it, each page of a scan would expand the whole range again. */
   #last: { readonly saved: SavedRange; readonly read: Promise<{ readonly pairs: readonly KeyValue[] }> } | undefined
 
   constructor(cluster: Pick<SavedCluster, 'ranges' | 'unreadRanges'>, clock: Clock) {

@@ -14,11 +14,11 @@ const ofEachCoordinator = ['ControlConfig', 'RegisterBackupStatus', 'RegisterRes
 export interface SavedRequest {
   /** Empty for the coordinators: each client asks the one that leads. */
   readonly node: string
-  /** Such as `dingodb.pb.node.NodeService/GetRegionInfo`. */
+  /** The method's full name, such as `dingodb.pb.node.NodeService/GetRegionInfo`. */
   readonly method: string
   /** The encoded request, without the field that selects regions or jobs. */
   readonly request: Uint8Array
-  /** Of regions or jobs; empty for all. */
+  /** The ids of regions or jobs; empty for all. */
   readonly ids: readonly bigint[]
 }
 

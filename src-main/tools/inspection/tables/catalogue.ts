@@ -33,7 +33,7 @@ export interface CatalogueTable extends DefinedTable {
   readonly rows: RowFormat | undefined
   /** Set for a vector table, and for a vector index of the SQL layer. */
   readonly vectors?: VectorTable | undefined
-  /** In the order of the definition. */
+  /** The partitions, in the order of the definition. */
   readonly partitions: readonly TablePartition[]
   /** The indexes of the SQL layer are tables of their own. */
   readonly indexes: readonly CatalogueTable[]
@@ -130,7 +130,7 @@ export function labelOfTable(names: Pick<Catalogue, 'table'>, tableId: number): 
   return table && tableLabel(table)
 }
 
-/** In the form of other tables, and of the SQL layer's vector indexes. */
+/** Describes a vector table in the form of other tables, and of the SQL layer's vector indexes. */
 export function definedVectorTable(table: VectorTable): DefinedTable {
   const { indexId: tableId, name, schemaId, schema, tenant, replicas: replica } = table
   const tablePartition = { partitions: table.partitions.map(partitionMessage) }
@@ -162,7 +162,10 @@ function timeZoneOf(name: string): TimeZone {
   }
 }
 
-/** Such as `T_1006_PRODUCTS_part_1098[80051]`, and `I_1006_PRODUCTS.BY_TITLE_part_1102[80053]` for an index. */
+/**
+ * Matches region names such as `T_1006_PRODUCTS_part_1098[80051]`, and `I_1006_PRODUCTS.BY_TITLE_part_1102[80053]` for
+ * an index.
+ */
 const REGION_NAME = /^[TI]_\d+_(.+)_part_\d+(?:\[\d+\])?$/
 
 /**
@@ -216,7 +219,11 @@ const wholePartitions = (regions: readonly Region[]): TablePartition[] =>
 export const isOfSqlVectors = ({ vectorIndex, range, state }: RegionEntry): boolean =>
   vectorIndex !== undefined && isTransactionalKey(range.start) && !state.startsWith('REGION_DELET')
 
-/** As {@link tablesOfRegions}, without those that the coordinators list. @param regions see {@link isOfSqlVectors} */
+/**
+ * Works like {@link tablesOfRegions}, but leaves out the indexes that the coordinators list.
+ *
+ * @param regions see {@link isOfSqlVectors}
+ */
 export function vectorIndexesOfRegions(regions: readonly Region[], { vectorTables = [] }: TableList): TableList {
   const listed = new Set(vectorTables.map(({ indexId }) => indexId))
   return tablesOfRegions(

@@ -182,7 +182,7 @@ export class ClusterTableViews {
     return progress.job
   }
 
-  /** Empty without a cluster. */
+  /** Returns the table jobs of the open cluster, or none if no cluster is open. */
   jobs(): readonly TableJob[] {
     try {
       return this.#jobs.of(this.#reader.client())

@@ -3,7 +3,7 @@ import type { TableDescription } from '../../../database/model/rows/table-descri
 
 const encode = (text: string) => new TextEncoder().encode(text)
 
-/** In three regions: before g, g to m, from m. */
+/** The example table has three regions: before g, from g to m, and from m on. */
 export const exampleTable = {
   name: 'people',
   partitions: { boundaries: [encode('g'), encode('m')] },

@@ -27,9 +27,9 @@ export const SCHEMA_VERSIONS: KeyRange = {
 }
 
 export interface SqlCatalogueKey {
-  /** Of the map, such as `DB:50001`, or of a single value. */
+  /** The name of the map, such as `DB:50001`, or of a single value. */
   readonly name: Uint8Array
-  /** Such as `Table:60005`; undefined for a single value. */
+  /** The field of the map, such as `Table:60005`; undefined for a single value. */
   readonly field: Uint8Array | undefined
 }
 

@@ -21,7 +21,7 @@ export interface SqlCatalogue extends TableList {
 
 const PAGE_SIZE = 1_000
 const MOST_ENTRIES = 200_000
-/** Of a schema or tenant. Parsed, JSON can take twenty times the memory. */
+/** The size limit for the JSON of a schema or tenant. Parsed, JSON can take twenty times the memory. */
 const MOST_JSON_BYTES = MEBIBYTE
 
 /**

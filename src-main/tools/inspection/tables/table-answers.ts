@@ -10,7 +10,7 @@ export interface SchemaNode {
   readonly name: string
   /** Undefined for the default tenant. */
   readonly tenant?: string | undefined
-  /** In the order of their names. */
+  /** The tables, sorted by name. */
   readonly tables: TableNode[]
 }
 

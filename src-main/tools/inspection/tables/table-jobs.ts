@@ -31,7 +31,7 @@ export class TableJobs {
   readonly #steps = new Emitter<TableJob>()
   /** Calls back at every step of a job. @returns stops it */
   readonly onJob = this.#steps.event
-  /** Oldest first. */
+  /** The jobs, oldest first. */
   #jobs: JobProgress[] = []
   #count = 0
 
@@ -58,7 +58,7 @@ export class TableJobs {
     return progress
   }
 
-  /** Newest first. */
+  /** Returns the jobs of one cluster, newest first. */
   of(client: ClusterClient): TableJob[] {
     this.#forgetOld()
     return this.#jobs
@@ -67,7 +67,7 @@ export class TableJobs {
       .reverse()
   }
 
-  /** Also frees the clients of closed clusters. */
+  /** Forgets the jobs that have ended, which also frees the clients of closed clusters. */
   forgetEnded(): void {
     this.#jobs = this.#jobs.filter(({ endedAtMs }) => endedAtMs === undefined)
   }

@@ -67,12 +67,15 @@ export interface TableJob {
   readonly schema: string
   readonly table: string
   readonly tableId: number | undefined
-  /** Its trace, which Live shows. Remote clusters, the example table and tables with more than 64 regions have none. */
+  /**
+   * The job's trace, which Live shows. Remote clusters, the example table and tables with more than 64 regions have
+   * none.
+   */
   readonly traceId?: string | undefined
   readonly state: 'running' | 'done' | 'failed' | 'given-up'
   readonly startedAtMs: number
   readonly elapsedMs: number
-  /** When dropping, only those that still exist. */
+  /** The table's regions. While it is dropped, these are only those that still exist. */
   readonly regions: ReadonlyArray<{
     readonly regionId: number
     readonly partitionId: number
@@ -85,7 +88,7 @@ export interface TableJob {
   readonly total: number
   /** While a drop waits for the stores, their reports for the slowest region. DingoDB does not count them. */
   readonly deletion?: DeletionCount | undefined
-  /** While the job runs, what delays it. */
+  /** While the job runs, this is the error that delays it. */
   readonly error: SerializedSandboxError | undefined
 }
 

@@ -10,7 +10,7 @@ import { keyViewOf } from '../keys/key-view'
 
 const TIMEOUT_MS = 3_000
 
-/** For {@link readLockWaits}. The search for deadlocks takes quadratic time. */
+/** Returns the limits for {@link readLockWaits}. The search for deadlocks takes quadratic time. */
 export const budgetOfWaits = (): Budget => new Budget('locks', { bytes: 16 * MEBIBYTE, entries: 10_000 })
 
 /** A transaction that waits for another one. */

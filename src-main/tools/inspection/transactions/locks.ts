@@ -25,7 +25,7 @@ import type { ClusterReader } from '../cluster-reader'
 export interface LockedRow {
   readonly key: KeyView
   readonly regionId: number
-  /** `TABLE.INDEX` for an index. */
+  /** The table's name, or `TABLE.INDEX` for an index. */
   readonly tableName: string | undefined
   /** `lock`: reserved by a pessimistic transaction, which blocks only other writes. The others also block reads. */
   readonly operation: 'put' | 'delete' | 'lock'
@@ -51,18 +51,18 @@ export interface LockHolder {
   readonly expiresAtMs: number | undefined
   /** Decides whether the transaction commits. */
   readonly primaryKey: KeyView
-  /** Of the SQL layer, as in the coordinators' list of executors. Undefined for other clients. */
+  /** The SQL layer's executor, as in the coordinators' list of executors. Undefined for other clients. */
   readonly executorId: string | undefined
   /** Start of the latest transaction, usually a reader, that met one of the locks while this one was running. Undefined if none did. */
   readonly blockedReaderAtMs: number | undefined
   /** The transactions that wait for this one. Undefined if the stores do not know them: those of DingoDB do not. */
   readonly waiters: readonly LockWaiter[] | undefined
-  /** Its locked rows, in key order. */
+  /** The transaction's locked rows, in key order. */
   readonly rows: readonly LockedRow[]
 }
 
 export interface LocksView {
-  /** The oldest first. */
+  /** The transactions that hold locks, the oldest first. */
   readonly holders: readonly LockHolder[]
   /** Whether there may be more locks, or more transactions that wait for them. */
   readonly hasMore: boolean
@@ -93,11 +93,14 @@ interface FoundLock {
 export interface LockSelection {
   readonly tableId: number | undefined
   readonly regionId: number | undefined
-  /** 1 to 1,000 locks. */
+  /** The most locks to return, 1 to 1,000. */
   readonly limit: number
 }
 
-/** With the duration of reading. Wait several times as long before you read them again, to limit the load of the stores. */
+/**
+ * The locks, and how long it took to read them. Wait several times as long before you read them again, to limit the
+ * load of the stores.
+ */
 export type TimedLocksView = LocksView & { readonly tookMs: number }
 
 /** Reads locks for the page, by transaction. @throws SandboxError CLIENT_NOT_FOUND for an unknown region; as {@link readLocks} */

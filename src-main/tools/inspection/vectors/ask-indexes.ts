@@ -15,10 +15,10 @@ import type { NodeInspection } from '../../../database/client/inspection-client'
 import { formatLocation } from '../../../database/client/regions/region-route'
 import type { StoreReport } from '../metrics/report-reducer'
 
-/** By region id. */
+/** The states of vector indexes, by region id. */
 export type IndexSummaries = ReadonlyMap<number, IndexSummary>
 
-/** For each reading of the maps. */
+/** At most this many regions are asked about their index each time the maps are read. */
 const MOST_REFRESHED = 16
 /** All screens wait for it. */
 const LOCAL_TIMEOUT_MS = 300

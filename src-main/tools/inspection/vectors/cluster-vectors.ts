@@ -81,7 +81,7 @@ export class ClusterVectors {
     }
   }
 
-  /** With all its numbers. */
+  /** Reads one row with all numbers of its vector. */
   async row(tableId: number, id: bigint): Promise<TimedVectorRow> {
     const table = await this.table(tableId)
     const { result: row, times } = await this.#timedRead((client) => this.#wholeRow(table, id, client))
@@ -110,7 +110,7 @@ export class ClusterVectors {
     }
   }
 
-  /** As {@link search}, with the steps of one index. @throws as `SearchWatching.watch`, too */
+  /** Searches as {@link search} does, and records the steps of one index. @throws as `SearchWatching.watch`, too */
   async watch(
     tableId: number,
     subject: SearchSubject,
@@ -165,7 +165,7 @@ export class ClusterVectors {
     return { row, times, isPartial: this.#isPartial(table) }
   }
 
-  /** Only the writer's clock shows whether the debugger has paused the cluster. */
+  /** Times a read. Only the writer's clock shows whether the debugger has paused the cluster. */
   #timedRead<Result>(read: (client: ClusterClient) => Promise<Result>) {
     return timeRequest(this.#reader.client(), read, this.#writer().clock)
   }

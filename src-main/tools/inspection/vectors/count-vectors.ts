@@ -12,13 +12,13 @@ import type { ClusterMaps } from '../cluster-reader'
 import { unanswered } from '../health/read-conditions'
 import type { RegionFacts } from '../regions/region-facts'
 
-/** To count, a store reads all keys of the region. These limits are for each store. */
+/** These limits are for each store, which must read all keys of a region to count its vectors. */
 const MOST_COUNTED_REGIONS = 200
 const MOST_COUNTED_VECTORS = 2_000_000
 /** Looking for invalid vectors reads all their numbers, in pages of at most a million. */
 const MOST_SCANNED_PAGES = 100
 const MOST_INVALID_IDS = 5
-/** To find a moment without writes. */
+/** How often counting tries to find a moment without writes. */
 const COUNT_ATTEMPTS = 3
 const ASK_TIMEOUT_MS = 2_000
 const CALL_TIMEOUT_MS = 30_000
@@ -72,7 +72,7 @@ export class VectorCounter {
     }
   }
 
-  /** From a period in which the region applied no entry. */
+  /** Counts the indexed and the stored vectors during a period in which the region applies no entry. */
   async #countAtRest(region: Region) {
     const node = this.#node
     const options = this.#options

@@ -35,7 +35,7 @@ export interface SimilarVectors {
   readonly rows: readonly NearRow[]
   /** See {@link VectorPage}. */
   readonly lacksScalars: boolean
-  /** Of the search, without reading the row that was searched for. */
+  /** Where the time of the search went, without reading the row that was searched for. */
   readonly times?: RequestTimes
 }
 

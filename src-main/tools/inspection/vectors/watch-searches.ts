@@ -14,7 +14,7 @@ import { recordSearch } from '../../../database/vector-index/record-search'
 import type { VectorIndex } from '../../../database/vector-index/vector-index'
 import type { ClusterReader } from '../cluster-reader'
 
-/** From the end of its build. Others may change the table meanwhile. */
+/** How long a copy is kept after its build has ended. Others may change the table meanwhile. */
 const COPY_KEPT_MS = 60_000
 const SLICE_MS = 8
 /** These parameters come from the cluster, and larger ones would block the thread for each vector. */
@@ -29,7 +29,7 @@ interface CopiedVectors {
 interface KeptCopy {
   readonly tableId: number
   readonly vectors: Promise<CopiedVectors>
-  /** Monotonic. */
+  /** When the copy expires, by the monotonic clock. */
   keptUntilMs: number
 }
 

@@ -8,12 +8,12 @@ import { text } from '../../../words/text'
 /** The longest text of a run. */
 export const MOST_RUN_CHARACTERS = 1_000_000
 
-/** Of a run in a link. Few programs pass on longer links. */
+/** The length limit for a run in a link. Few programs pass on longer links. */
 const MOST_LINK_CHARACTERS = 65_536
 
 const MAIN = 'main'
 
-/** Of links that open the desktop program: `dingodb-sandbox://lab?run=…` */
+/** The scheme of links that open the desktop program: `dingodb-sandbox://lab?run=…` */
 export const LINK_SCHEME = 'dingodb-sandbox'
 const BEGINNING = `(?:#/|${LINK_SCHEME}:/*)`
 const linkPattern = new RegExp(`${BEGINNING}([^\\s?]*)(?:\\?([^\\s<>"]*[\\w-]))?`, 'i')
@@ -31,19 +31,19 @@ const labForms = {
   example: /^[a-z0-9-]{1,64}$/,
 }
 
-/** Of the Lab with a run of a user's Raft. */
+/** The path of the Lab with a run of a user's Raft. */
 export const RAFT_RUN_PATH = '/lab/raft'
 
-/** Of the screen Regions with one region chosen. */
+/** Matches the path of the screen Regions with one region chosen. */
 const regionPath = /^regions\/[1-9]\d{0,11}$/
 
-/** Of the Workbench with operations for an engine, which follow as from {@link packLinked}. */
+/** The address of the Workbench with operations for an engine. They follow it, packed by {@link packLinked}. */
 export const OPERATIONS_ADDRESS = '/workbench?operations='
 
 /** The query parameters of the Lab's address; see docs/lab.md#links. */
 export const labParameters = Object.keys(labForms)
 
-/** Of a search in the example table, which has another id in each cluster. */
+/** The path of a search in the example table, which has another id in each cluster. */
 export const COLOUR_SEARCH_PATH = '/data/colours/watch'
 
 const colourSearchForms = {
@@ -74,7 +74,7 @@ const screens = new Map<string, Readonly<Record<string, RegExp>>>([
 
 /** The news that the screen showed at an event. Another version finds it again, although it counts events differently. */
 export interface Sight {
-  /** Such as `violation.writes`. Up to 128 letters, digits and `_.-`. */
+  /** The kind of news, such as `violation.writes`. Up to 128 letters, digits and `_.-`. */
   readonly what: string
   /** When it happened, in whole ms since the start of the cluster. */
   readonly atMs: number
@@ -169,7 +169,7 @@ export async function addressOfRun(link: LabLink & { readonly text: string }): P
 export const runTooLongForLink = () =>
   new SandboxError('LINK_INVALID', text('labErrors.linkTooLong'), { advice: text('advice.saveRun') })
 
-/** For a link whose run this program does not have. */
+/** Makes the error for a link whose run this program does not have. */
 export const runNotInLink = () =>
   new SandboxError('LINK_INVALID', text('labErrors.linkWithoutRun'), { advice: text('advice.askForRun') })
 

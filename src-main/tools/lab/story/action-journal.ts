@@ -104,7 +104,7 @@ export class ActionJournal {
     return this.#regionIds.get(action)
   }
 
-  /** For an action that has not ended, the event is 0. */
+  /** Returns how an action ended. If it has not ended, the event is 0. */
   endOf(action: Action): ActionEnd {
     const words = requests.test(action.form) ? text('story.answer.none') : undefined
     return this.#ends.get(action) ?? { event: 0, words }

@@ -100,7 +100,10 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
   ]
 }
 
-/** For a long run: the requests that the verdict depends on, all faults before the mistake, and the last actions before it. */
+/**
+ * Chooses the actions to mention for a long run: the requests that the verdict depends on, all faults before the
+ * mistake, and the last actions before it.
+ */
 function chooseActions(
   all: readonly NumberedAction[],
   reasonSteps: ReadonlySet<number | undefined>,

@@ -7,11 +7,13 @@ export interface RaftViolation extends Omit<NodeFailure, 'failure'> {
   readonly check: RaftCheck
   /** The violation in this run, with its nodes, terms and entries. */
   readonly text: TextValue
-  /** Of a known run: what it shows about the code. It takes the place of the rule. */
+  /** What a known run shows about the code. It takes the place of the rule. */
   readonly lesson?: TextValue
   /** The positions of the steps that the lesson is about. */
   readonly decisive?: readonly number[]
-  /** Of `linearizability`: the id of the read with the impossible answer, and of the write that it should have seen. */
+  /**
+   * For `linearizability`: the id of the read with the impossible answer, and of the write that it should have seen.
+   */
   readonly wrongRequest?: number
   readonly missedRequest?: number | undefined
 }

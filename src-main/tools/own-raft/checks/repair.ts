@@ -9,11 +9,11 @@ import { requestKeyText } from './request-watch'
 import type { RunningRaft } from '../running-raft'
 
 const LIMIT_MS = 10_000
-/** Ends storms of messages. */
+/** This limit ends storms of messages. */
 const MOST_STEPS = 8_000
 const ASK_EVERY_MS = 100
 const PATIENCE_MS = 1_000
-/** Not a key of the search: writes to it hide nothing. */
+/** The search never uses this key, so writes to it hide nothing. */
 const OWN_KEY = 'z'
 
 /** Messages take 1 to 2 ms, and none is lost. */
@@ -43,7 +43,7 @@ export async function repairAll(raft: RunningRaft, stayDown: readonly string[]):
   const running = raft.names.filter((name) => !stayDown.includes(name))
   const firstStep = raft.steps.length
   let lastId = [...requests.keys()].reduce((most, id) => Math.max(most, id), 0)
-  /** For the first of `wanted`. */
+  /** The requests that were made for the first command in `wanted`. */
   let asked: Array<{ readonly request: WatchedRequest | undefined; readonly atMs: number }> = []
   let hadLeader = false
 

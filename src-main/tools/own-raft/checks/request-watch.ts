@@ -11,7 +11,7 @@ import type { RaftViolation, ReportViolation } from './raft-violation'
 
 /** A history that needs more is not judged. */
 const MEMORY_LIMIT_BYTES = 4 * 1024 * 1024
-/** For all checks of a run together: each read starts one. */
+/** The memory that all checks of a run share. Each read starts a check. */
 const RESERVE_BYTES = 64 * 1024 * 1024
 
 export interface WatchedRequest {
@@ -26,7 +26,7 @@ export interface WatchedRequest {
 /** A key may come from a stranger's file, and is printed in terminals. */
 export const requestKeyText = (key: string): string => quotedValue(key).slice(1, -1)
 
-/** Such as `append "a" to x`. */
+/** Describes a command, such as `append "a" to x`. */
 export const commandText = ({ op, key, value }: ClientCommand): TextValue =>
   text(`ownRaft.command.${op}`, { key: requestKeyText(key), value: quotedValue(value ?? '') })
 

@@ -38,7 +38,7 @@ interface WatchedNode {
   snapshot: ShownSnapshot
   /** Undefined until it has shown anything. */
   last: Record<'role' | 'votedFor' | 'commitIndex', unknown> | undefined
-  /** By term: the votes that others can rely on. */
+  /** The node's votes that others can rely on, by term. */
   readonly votes: Map<number, string>
 }
 

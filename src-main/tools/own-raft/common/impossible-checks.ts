@@ -2,7 +2,7 @@ import type { RaftCheck } from './raft-checks'
 
 type ShownField = 'role' | 'term' | 'votedFor' | 'log' | 'commitIndex'
 
-/** Such as a `RaftRecording`. */
+/** The part of a run that this file needs. A `RaftRecording` fits. */
 interface ShownRun {
   readonly moments: ReadonlyArray<{
     readonly nodes: ReadonlyArray<{ readonly show: Partial<Record<ShownField, unknown>> }>

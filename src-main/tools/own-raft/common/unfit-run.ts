@@ -1,4 +1,4 @@
-/** Such as a `RaftRecording`. */
+/** The part of a run that this file needs. A `RaftRecording` fits. */
 interface ReplayedRun {
   readonly moments: ReadonlyArray<{ readonly number: number | undefined; readonly line: string }>
   readonly skippedLines?: readonly string[] | undefined

@@ -42,7 +42,7 @@ export interface LoggedMessage {
 type EventFields =
   | { readonly kind: 'start' | 'stop' }
   | { readonly kind: 'send' | 'receive'; readonly message: LoggedMessage }
-  /** Only the fields that the line has. */
+  /** `show` has only the fields that the line has. */
   | { readonly kind: 'show'; readonly show: ShownState }
   | {
       readonly kind: 'request'
@@ -53,14 +53,14 @@ type EventFields =
   | { readonly kind: 'reply' | 'refuse'; readonly id: string; readonly value: string | undefined }
 
 export type LogEvent = {
-  /** In the file, from 1. */
+  /** The event's line in the file, from 1. */
   readonly line: number
   readonly ms: number
   readonly node: string
 } & EventFields
 
 export interface LogEvents {
-  /** By time, and then by line. */
+  /** The events, sorted by time and then by line. */
   readonly events: readonly LogEvent[]
   readonly names: readonly string[]
   /** The lines that are neither events nor empty. */

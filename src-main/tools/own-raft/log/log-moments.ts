@@ -23,7 +23,7 @@ type Group = readonly [LogEvent, ...LogEvent[]]
 const shortLine = (line: string) =>
   printableLine(line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line)
 
-/** Such as `S1 -> S2 vote {"term":1}`. */
+/** Formats a message, such as `S1 -> S2 vote {"term":1}`. */
 export const loggedMessageLine = ({ to, ...message }: LoggedMessage): string =>
   shortLine(stepLine({ kind: 'message', node: to, ...message }))
 
@@ -66,7 +66,10 @@ export class LogMoments {
   readonly #requests: ReadonlyMap<string, LogRequest>
   readonly #positions = new Map<LogEvent, number>()
   readonly #partial: ReadonlySet<LogEvent>
-  /** Then a node that has stopped stays so until its `start`, even if old threads still print. */
+  /**
+   * Whether the log has `start` events. If so, a node that has stopped stays so until its `start`, even if old threads
+   * still print.
+   */
   readonly #hasStarts: boolean
   readonly #seen = new Set<string>()
   /** Moments share this list, and the nodes in it, until they change. */

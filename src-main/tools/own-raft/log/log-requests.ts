@@ -8,9 +8,9 @@ import { commandText, findWrongAnswer } from '../checks/request-watch'
 import type { LogEvent } from './log-events'
 import { badLogLine, byLoggedName } from './log-events'
 
-/** For each key. */
+/** The memory limit of the check for each key. */
 const MEMORY_LIMIT_BYTES = 32 * 1024 * 1024
-/** For all keys together: a few seconds of work. */
+/** The memory that the checks of all keys share. It is enough for a few seconds of work. */
 const RESERVE_BYTES = 48 * 1024 * 1024
 /** If a log does not name its clients, its requests are spread over this many. */
 const MOST_UNNAMED_CLIENTS = 4
@@ -24,7 +24,9 @@ export interface LogRequest {
 }
 
 /**
- * By the id in the log. A request whose id comes again is a retry. Answers to unknown requests are left out.
+ * Collects the requests by their id in the log. A request whose id comes again is a retry. Answers to unknown requests
+ * are left out.
+ *
  *
  * @throws SandboxError RUN_FILE_INVALID if an id has two meanings
  */

@@ -17,7 +17,7 @@ interface Commit {
   readonly node: string
   readonly index: number
   readonly entryTerm: number
-  /** Of the node. The entry was committed in this term at the latest. */
+  /** The node's term. The entry was committed in this term at the latest. */
   readonly term: number | undefined
   readonly ms: number
   readonly at: number
@@ -25,13 +25,13 @@ interface Commit {
 
 interface NodeHistory {
   last: ShownState
-  /** It has restarted, and has not shown its log since. This is the one from before. */
+  /** The log from before a restart, as long as the node has not shown its log since. */
   staleLog: readonly ShownEntry[] | undefined
-  /** Of all its shows, since the first that had a log. */
+  /** The times of all the node's shows, since the first that had a log. */
   readonly timesMs: number[]
-  /** By index and term: when it first showed the entry. */
+  /** When the node first showed each entry, by index and term. */
   readonly entriesMs: Map<string, number>
-  /** When its snapshot first reached further than all before. */
+  /** The times at which the node's snapshot first reached further than all before. */
   readonly snapshots: Array<{ readonly index: number; readonly ms: number }>
 }
 

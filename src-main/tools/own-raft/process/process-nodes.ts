@@ -21,14 +21,14 @@ import { nameOfCommand } from '../../../base/strings/command-name'
 export const RAFT_SILENT_MS = 10_000
 const KEPT_OUTPUT_CHARACTERS = 4_000
 const LONGEST_LINE = 64 * 1024 * 1024
-/** For lines that are still on their way at the end. */
+/** How long to wait at the end for lines that are still on their way. */
 const EXIT_MS = 300
 
 export interface ProcessNodesOptions {
   readonly clock?: Clock | undefined
-  /** Receives its standard error. */
+  /** Receives the standard error of the process. */
   readonly onOutput?: ((text: string) => void) | undefined
-  /** Its working directory. */
+  /** The working directory of the process. */
   readonly directory?: string | undefined
 }
 

@@ -8,7 +8,7 @@ export interface BorrowedMethods {
 
 /** The first line of the input of `raft-process.cjs`. */
 export interface RaftProcessOrder extends RaftJobOrder {
-  /** Absolute path. */
+  /** The absolute path of the user's module. */
   readonly module: string
   readonly borrowed?: BorrowedMethods | undefined
   /** The process ends when its host is gone. */

@@ -12,7 +12,7 @@ import { raftJobRunner } from './run-raft-job'
 
 /** Runs the Rafts of a program that stays open while their code changes. */
 export interface RaftRunners {
-  /** Its `module` may also be a single file in Python, Go or Rust. */
+  /** Returns the runner for a source, whose `module` may also be a single file in Python, Go or Rust. */
   runnerOf(source: RaftSource): RunRaftJob
   /** Removes what was compiled. */
   close(): Promise<void>

@@ -6,11 +6,11 @@ import { healthyTiming } from '../checks/repair'
 import type { RunningOptions } from '../running-raft'
 import { RunningRaft } from '../running-raft'
 
-/** From the first node to the second. */
+/** A link in one direction, from the first node to the second. */
 export type RaftLink = readonly [from: string, to: string]
 
 export interface PassingTime {
-  /** They lose all messages. */
+  /** These links lose all messages. */
   readonly cutLinks: readonly RaftLink[]
   /** Messages that were sent in this step or later, and have not arrived, arrive now. Default: the last step. */
   readonly sentFrom?: number | undefined

@@ -11,7 +11,7 @@ import { TimedRun } from './timed-run'
 /** The checks and faults of a search. The course begins with fewer. */
 export interface RaftSearchRules {
   readonly ignoredChecks?: readonly RaftCheck[] | undefined
-  /** Default true. */
+  /** Whether runs have power cuts. Default true. */
   readonly hasPowerCuts?: boolean | undefined
 }
 

@@ -21,7 +21,7 @@ export class SceneRun {
   readonly #choices: RandomChoices
   readonly #mix
   #inFlight: SentMessage[]
-  /** Until the scene breaks off. */
+  /** How many more steps may change a node before the scene breaks off. */
   #changesLeft = 0
   /** Messages that may contain a snapshot. They arrive in a later scene, some for the second time. */
   readonly #late: SentMessage[] = []
@@ -33,7 +33,7 @@ export class SceneRun {
     this.#inFlight = [...raft.messages]
     this.#mix = {
       scenes: random.pick([6, 12, 12, 24]),
-      /** Of the messages that are in flight when a scene ends. */
+      /** The chance of losing a message that is in flight when a scene ends. */
       loss: random.pick([0.2, 0.7, 1]),
       repeats: random.pick([0, 0, 0.1, 0.3]),
       overtaking: random.pick([0, 0.2, 1]),
@@ -86,7 +86,7 @@ export class SceneRun {
     this.#inFlight = this.#inFlight.filter(() => !random.chance(mix.loss))
   }
 
-  /** Mostly the smallest majority. */
+  /** Draws the nodes that take part in a scene, mostly the smallest majority. */
   #groupOf(star: string): readonly string[] {
     const { names } = this.#raft
     const half = names.length >> 1

@@ -14,14 +14,14 @@ import { shortenRaftRun } from './shorten-run'
 
 export interface RaftSearchProgress {
   readonly runs: number
-  /** Including those of the shortening. */
+  /** The inputs that the nodes have received so far, including those during shortening. */
   readonly inputs: number
   /** Set from the first failing run on: the search is shortening it, or looks for a shorter one. */
   readonly found?: { readonly check: RaftCheck; readonly steps: number } | undefined
 }
 
 export interface RaftSearchOptions extends RaftSearchRules {
-  /** Of the first run. The next run has the next number. */
+  /** The seed of the first run. The next run has the next number. */
   readonly seed: number
   /** Failures that these explain do not end the search. If set, a run keeps its symptom while it is shortened. */
   readonly passedOver?: readonly DefectSignature[] | undefined
@@ -39,15 +39,18 @@ export interface RaftSearchOptions extends RaftSearchRules {
 export interface FoundRun extends FailingRun {
   /** The number of the first run that failed, from 1. */
   readonly inRun: number
-  /** Before it was shortened. */
+  /** The number of steps before the run was shortened. */
   readonly firstSteps: number
 }
 
-/** So short a run is easy to read. */
+/** A run with this few steps is easy to read, so the search ends. */
 const SHORT_ENOUGH = 8
 /** Runs that are shortened further end in different places, so the search tries several. */
 const MOST_SHORTENED = 8
-/** After the first failing run: for finding others, and for everything. */
+/**
+ * After the first failing run, the search looks for others within `FURTHER_INPUTS`, and stops shortening at
+ * `MOST_INPUTS`.
+ */
 const FURTHER_INPUTS = 150_000
 const MOST_INPUTS = 600_000
 

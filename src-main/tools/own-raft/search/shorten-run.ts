@@ -131,7 +131,7 @@ const groupTimers: Edit<RaftRun> = (run) => {
   return withSteps(run, steps)
 }
 
-/** S1 acts first. */
+/** Renames the nodes in the order in which they first act, so that S1 acts first. */
 const renameNodes: Edit<RaftRun> = (run) =>
   renamed(run, [...new Set([...run.steps.map(({ node }) => node), ...raftNodeNames(run.nodes)])])
 

@@ -7,7 +7,7 @@ import type { RunningRaft, SentMessage, SetTimer, TakenStep } from '../running-r
 /** Each run has its own mix: a fault that is always there hides the mistakes that need its absence. */
 function drawMix(random: SeededRandom) {
   return {
-    /** Those that change something or send. Ticks that only count do not shorten a run. */
+    /** The run's length, in steps that change something or send. Ticks that only count do not shorten a run. */
     busySteps: random.pick([80, 160, 160, 400]),
     delayMs: random.pick([5, 5, 30, 100, 400]),
     stragglers: random.pick([0, 0.02, 0.1, 0.25]),
@@ -22,7 +22,7 @@ function drawMix(random: SeededRandom) {
     /** The chance of a fault right after a node has changed. */
     aimed: random.pick([0, 0.03, 0.1, 0.3]),
     requestEveryMs: random.pick([10, 40, 150, 400]),
-    /** Those that a node accepts. Short logs are fast, and most mistakes need only a few entries. */
+    /** The limit for requests that a node accepts. Short logs are fast, and most mistakes need only a few entries. */
     requests: random.pick([3, 6, 12, 12, 30]),
   }
 }
@@ -34,7 +34,7 @@ export class TimedRun {
   readonly #random: SeededRandom
   readonly #mix: ReturnType<typeof drawMix>
   readonly #clockSpeeds = new Map<string, number>()
-  /** By link, such as `S1S2`: until when it loses all messages. */
+  /** For each link, such as `S1S2`, until when it loses all messages. */
   readonly #cutUntilMs = new Map<string, number>()
   readonly #timeline: RaftTimeline
   #busySteps = 0

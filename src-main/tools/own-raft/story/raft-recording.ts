@@ -15,9 +15,9 @@ export interface RecordedRaftNode {
 
 /** An output of a node. */
 export interface RecordedOutput {
-  /** Such as `send S1 {"type":"vote"}`. */
+  /** The output as text, such as `send S1 {"type":"vote"}`. */
   readonly line: string
-  /** Such as `my-raft.mjs:58`. */
+  /** The place in the user's code, such as `my-raft.mjs:58`. */
   readonly place: string | undefined
 }
 
@@ -35,7 +35,7 @@ export interface RaftMoment {
   readonly outputs: readonly RecordedOutput[]
   /** Set if the power failed amid the answer: the outputs on both sides, at the lines where their calls part. */
   readonly cut?: { readonly before: RecordedOutput | undefined; readonly after: RecordedOutput | undefined }
-  /** After the step, in the order of `names`. */
+  /** The nodes after the step, in the order of `names`. */
   readonly nodes: readonly RecordedRaftNode[]
   /** Only logs of real runs have times. */
   readonly ms?: number
@@ -44,7 +44,7 @@ export interface RaftMoment {
 export interface RecordedRaftMessage {
   readonly from: string
   readonly to: string
-  /** Its `type`, or empty. */
+  /** The message's `type`, or empty. */
   readonly label: string
   /** The step that delivers it. */
   readonly line: string
@@ -54,11 +54,11 @@ export interface RecordedRaftMessage {
 }
 
 export interface RecordedRaftRequest {
-  /** From 1. A client has one request at a time. */
+  /** The client's number, from 1. A client has one request at a time. */
   readonly client: number
   readonly node: string
   readonly command: ClientCommand
-  /** Such as `append "a" to x`. */
+  /** The command in words, such as `append "a" to x`. */
   readonly text: TextValue
   readonly askedAt: number
   /** `value` is that of a `get`. */
@@ -71,7 +71,7 @@ export interface RaftAdvice {
   readonly text: TextValue
   /** The position of the step that it is about. */
   readonly at: number
-  /** Such as `my-raft.mjs:58`. */
+  /** The place in the user's code, such as `my-raft.mjs:58`. */
   readonly place: string | undefined
 }
 
@@ -79,11 +79,11 @@ export interface RaftRecording {
   readonly names: readonly string[]
   /** The run as text, without the steps that were not possible. Undefined for the log of a real run. */
   readonly runText: string | undefined
-  /** Of the run. There are more moments: position 0, and what happens after the repair. */
+  /** The number of steps of the run. There are more moments: position 0, and what happens after the repair. */
   readonly steps: number
   /** The steps of the given run that were not possible. */
   readonly skipped: number
-  /** Their lines. Equal ones in a row are listed once. */
+  /** The lines of the skipped steps. Equal ones in a row are listed once. */
   readonly skippedLines?: readonly string[]
   readonly moments: readonly RaftMoment[]
   readonly messages: readonly RecordedRaftMessage[]

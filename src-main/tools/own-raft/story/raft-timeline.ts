@@ -4,7 +4,7 @@ import type { ChooseCut, RunningRaft, SentMessage, SetTimer, TakenStep } from '.
 
 /** How long things take, and what goes wrong. */
 export interface StepTiming {
-  /** In ms. No delay loses the message, two repeat it. */
+  /** Returns the delays of a message in ms. An empty list loses the message, and two delays repeat it. */
   delaysOf(message: SentMessage): readonly number[]
   timerMs(node: string, timer: SetTimer): number
   readonly chooseCut?: ChooseCut
@@ -71,7 +71,7 @@ export class RaftTimeline {
     }
   }
 
-  /** Also ends at a violation, and when nothing is left to happen. */
+  /** Runs until `isDone` returns true, a rule is broken, or nothing is left to happen. */
   async runUntil(isDone: () => boolean): Promise<void> {
     while (this.#raft.violation === undefined && !isDone()) {
       const due = this.#heap.pop() as Due | undefined

@@ -17,7 +17,10 @@ import { forgottenAtStart, inSeries, stepSentence } from './step-sentences'
 
 /** After the repair, thousands of inputs may follow. The first ones show what goes wrong. */
 const MOST_AFTER_REPAIR = 60
-/** Of all outputs and states. Each may have the whole log, so a short text of a run can ask for gigabytes. */
+/**
+ * The limit for the size of all outputs and states. Each may have the whole log, so a short text of a run can ask for
+ * gigabytes.
+ */
 const MOST_MEGABYTES = 64
 
 /**
@@ -73,7 +76,7 @@ class Recorder {
   readonly #shown = new Map<string, ShownState>()
   /** The state that a node would have shown after the step in which it lost power. It may have saved that state. */
   readonly #hidden = new Map<string, ShownState>()
-  /** By the number of steps that had happened. Steps without a moment have none. */
+  /** The position of each moment, by the number of steps that had happened. Steps without a moment have none. */
   readonly #positions = new Map([[0, 0]])
   #repairedAt: number | undefined
   #omitted = 0

@@ -13,7 +13,7 @@ import { sortedCommandJson } from '../checks/shown-log'
 
 // Sentences come from what a node shows before and after a step, so they fit any names of messages and timers.
 
-/** `a, b and c`. */
+/** Joins the parts as in `a, b and c`. */
 export function inSeries(parts: readonly TextValue[], kind: 'clauses' | 'names'): TextValue {
   return parts.reduce((first, second, place) =>
     text(`ownRaft.join.${kind}.${place === parts.length - 1 ? 'last' : 'next'}`, { first, second }),

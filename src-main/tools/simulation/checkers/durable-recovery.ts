@@ -9,7 +9,7 @@ import { text } from '../../../words/text'
 export class DurableRecovery implements GroupChecker {
   readonly name = 'durable-recovery'
   readonly #group: GroupRecord
-  /** Of the previous run, because the record already has the new log. */
+  /** Each node's log of its previous run, because the record already has the new log. */
   readonly #lastLogs = new WeakMap<NodeRecord, CheckedLog>()
 
   constructor(group: GroupRecord) {

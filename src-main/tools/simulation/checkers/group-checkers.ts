@@ -12,7 +12,7 @@ import { LogMatching } from './log-matching'
 import { MonotonePositions } from './monotone-positions'
 import { StateMachineSafety } from './state-machine-safety'
 
-/** In the order they are called: the one that extends the committed history first. */
+/** Creates the checkers in the order they are called: the one that extends the committed history first. */
 export function groupCheckers(
   group: GroupRecord,
   describeResult: (result: unknown) => string,

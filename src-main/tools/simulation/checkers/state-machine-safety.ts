@@ -11,7 +11,7 @@ export class StateMachineSafety implements GroupChecker {
   readonly name = 'state-machine-safety'
   readonly #group: GroupRecord
   readonly #describeResult: (result: unknown) => string
-  /** By index, with the first node that applied it. */
+  /** The result at each index, with the first node that applied it. */
   readonly #results: Array<{ readonly result: string; readonly nodeId: NodeId }> = []
 
   /** @param describeResult returns the same text for equal results only */

@@ -60,7 +60,7 @@ export class ActionRunner {
     readonly watch: ClusterWatch
     readonly workload: Workload
     readonly network: NetworkSettings
-    /** For errors of work that continues after its action. */
+    /** Receives the errors of work that continues after its action. */
     readonly threw: (thrown: unknown) => void
   }) {
     this.#cluster = parts.cluster

@@ -10,49 +10,49 @@ import { MAX_TIME_MS, networkRule, parseMs, parseNumber } from './run-settings'
 /** See {@link Statement}. */
 export const actionForms = [
   'put KEY VALUE',
-  /** Only if the key has the second value; `""` for none. */
+  /** Writes only if the key has the second value; `""` for none. */
   'put KEY VALUE if VALUE',
   'get KEY',
   'delete KEY',
-  /** Only if the key has no value. */
+  /** Writes only if the key has no value. */
   'insert KEY VALUE',
   /** The value that the key had this time ago. */
   'get KEY as of MS',
   /** Sends one request per region. */
   'get-many KEY and KEY and KEY',
-  /** Of all keys from the first to the second, which is excluded. */
+  /** Deletes all keys from the first to the second, which is excluded. */
   'delete-range KEY to KEY',
   'scan KEY to KEY PAGING? PAGING? PAGING?',
-  /** In one request if both keys are in the same region. */
+  /** Writes both pairs, in one request if both keys are in the same region. */
   'batch put KEY VALUE and KEY VALUE',
   'batch put KEY VALUE if VALUE and KEY VALUE if VALUE',
   'batch insert KEY VALUE and KEY VALUE',
   'batch delete KEY and KEY',
   'table NAME REGIONS?',
-  /** Only for transactions. */
+  /** Creates a table that is only for transactions. */
   'transactional-table NAME REGIONS?',
-  /** To the lists of both keys, in one transaction. */
+  /** Appends the value to the lists of both keys, in one transaction. */
   'append VALUE to KEY and KEY',
   /** The client of this transaction dies after this many calls. */
   'append VALUE to KEY and KEY for COUNT calls',
   /** The client waits so long before it commits. */
   'append VALUE to KEY and KEY as SHAPE MS?',
-  /** In one transaction. */
+  /** Reads both keys in one transaction. */
   'read KEY and KEY',
-  /** In COUNT transactions, each as soon as the last one has ended. */
+  /** Reads both keys in COUNT transactions, each as soon as the last one has ended. */
   'read KEY and KEY COUNT times',
-  /** Twice in one transaction. */
+  /** Reads both keys twice in one transaction. */
   'read KEY and KEY again after MS',
   /** All lists of a table, in one transaction. */
   'read-all NAME',
-  /** Its vectors have one number. Each region but the last has {@link VECTORS_PER_PARTITION} ids. */
+  /** Creates a table whose vectors have one number. Each region but the last has {@link VECTORS_PER_PARTITION} ids. */
   'vector-table NAME INDEX REGIONS?',
   /** The key is TABLE/ID. With several vectors, the next ids get the next points. */
   'put-vector KEY at POINT VECTORS?',
   'delete-vector KEY VECTORS?',
-  /** For the nearest vectors. */
+  /** Searches for the nearest vectors. */
   'search NAME for VECTORS near POINT',
-  /** With a filter: only among the vectors whose point is odd. */
+  /** Searches only among the vectors whose point is odd. */
   'search NAME for VECTORS odd near POINT',
   'drop NAME',
   /** The client of the next request stops as a whole at its first such call, or at number COUNT. Its time limits pass meanwhile. */
@@ -71,23 +71,29 @@ export const actionForms = [
   'stop NODE',
   /** The next one, such as `store-4`. */
   'add-store',
-  /** Only a store without replicas. */
+  /** Removes a store, but only if it has no replicas. */
   'remove-store NODE',
   'pause NODE',
-  /** As soon as it has sent its next Raft message of this kind. */
+  /** Pauses the node as soon as it has sent its next Raft message of this kind. */
   'pause NODE after MESSAGE for MS',
-  /** As when its machine sleeps: only the wall clock continues. */
+  /** Stops the node as when its machine sleeps: only the wall clock continues. */
   'suspend NODE',
   'resume NODE',
   'disconnect NODE',
   'disconnect NODE from NODE',
-  /** In this direction only. */
+  /** Disconnects the nodes in this direction only. */
   'disconnect NODE to NODE',
   'delay NODE to NODE MS',
-  /** Only the next one of this Raft group in this direction, without heartbeats; `late` by a second. */
+  /**
+   * Affects only the next message of this Raft group in this direction, not counting heartbeats. `late` delays it by a
+   * second.
+   */
   'message NODE to NODE of REGION FATE',
   'reconnect',
-  /** For all messages from here on, such as `network loss=0.1 delay=1..5ms`. `changeSettings` applies the values. */
+  /**
+   * Changes the network for all messages from here on, such as `network loss=0.1 delay=1..5ms`. `changeSettings`
+   * applies the values.
+   */
   'network SETTING SETTING? SETTING? SETTING?',
   'disk NODE slow MS',
   'disk NODE fail COUNT',
@@ -95,17 +101,17 @@ export const actionForms = [
   'disk NODE sound',
   /** Applies the entries of all its groups later, from here on; 0 ends this. */
   'slow-apply NODE MS',
-  /** Its engine takes up to this time for each read, from here on; 0 ends this. */
+  /** The node's engine takes up to this time for each read, from here on; 0 ends this. */
   'slow-reads NODE MS',
   'clock NODE RATE',
-  /** The wall clock only. */
+  /** Sets only the wall clock ahead. */
   'clock NODE ahead MS',
   'reseed WORD',
-  /** Of all its groups, whose logs are then truncated. */
+  /** Takes snapshots of all the node's groups, whose logs are then truncated. */
   'snapshot NODE',
   /** The leadership of the region that has the key. */
   'transfer KEY to NODE',
-  /** To another voter. */
+  /** Transfers the leadership to another voter. */
   'transfer KEY',
   /** Divides its region: the key begins the second half. */
   'split KEY',

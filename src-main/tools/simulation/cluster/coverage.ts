@@ -8,7 +8,7 @@ type Counts = Readonly<Record<string, number>>
 
 /** How often runs did something, by name. */
 export interface Coverage {
-  /** By form: the load, faults and changes. */
+  /** How often each form of action occurred: the load, faults and changes. */
   readonly actions: Counts
   /** Jobs of the coordinators and transactions; see `Replay.done`. */
   readonly done: Counts
@@ -18,7 +18,9 @@ export interface Coverage {
 
 export const noCoverage: Coverage = { actions: {}, done: {}, places: {} }
 
-/** As {@link simulateCluster}. No other run of this thread may be covered at the same time. */
+/**
+ * Runs {@link simulateCluster} and measures its coverage. No other run of this thread may be covered at the same time.
+ */
 export async function coverCluster(
   seed: string,
   events: number,

@@ -95,6 +95,6 @@ export class DisturbedTransport implements RaftTransport {
   }
 }
 
-/** Not a heartbeat or the like. */
+/** Whether this is a Raft message other than a heartbeat or the like. */
 const isSubstantial = (message: PeerMessage): message is RaftPeerMessage =>
   message.kind === 'raft' && messageKind(message.message) !== undefined

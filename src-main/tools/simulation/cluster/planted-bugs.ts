@@ -30,7 +30,7 @@ export class AcknowledgesBeforeSync extends ForwardingLog {
 /** The stored value of a deleted key. */
 const DELETION = Uint8Array.of(2)
 
-/** By the name in run files. */
+/** The bugs that a run can plant, by their name in run files. */
 export const plantedBugs = {
   /** Stores report entries as saved before they are on disk. */
   'early-answers': {

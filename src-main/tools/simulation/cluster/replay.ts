@@ -27,9 +27,9 @@ import type { Text, TextValue } from '../../../words/text'
 
 /** Comparing all regions at each event would take most of the time. */
 const EVENTS_BETWEEN_COMPARISONS = 50
-/** Of the event loop, which must turn for Node to handle signals. */
+/** The event loop turns once in this many events, because Node needs that to handle signals. */
 export const EVENTS_PER_TURN = 1_000
-/** Of a run that may come from a stranger: more events, a few minutes of work, need the consent of the user. */
+/** The limit for a run that may come from a stranger. More events, a few minutes of work, need the user's consent. */
 export const EVENTS_WITHOUT_CONSENT = 2_000_000
 
 export interface ReplayOptions extends RunPartsOptions {
@@ -41,7 +41,7 @@ export interface ReplayOptions extends RunPartsOptions {
 
 export interface KeyLeader {
   readonly regionId: number
-  /** Such as `store-2`. */
+  /** The leader's name, such as `store-2`. */
   readonly store: string
 }
 
@@ -177,7 +177,11 @@ export class Replay {
     await this.#do(this.workload.checkTransactions())
   }
 
-  /** As {@link finish}, but only up to an event. Call it again to continue. @returns whether everything is finished */
+  /**
+   * Works like {@link finish}, but only up to an event. Call it again to continue.
+   *
+   * @returns whether everything is finished
+   */
   async finishUntil(event: number): Promise<boolean> {
     let isFinished = false
     this.#holdAt = event

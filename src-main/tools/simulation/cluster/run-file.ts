@@ -31,7 +31,7 @@ import { overrideRules } from './setting-overrides'
 export interface Position {
   /** The number of events before it. */
   readonly event: number
-  /** Since the start. Runs distinguish microseconds. */
+  /** The time since the start. Runs distinguish microseconds. */
   readonly atMs?: number
 }
 
@@ -54,13 +54,13 @@ export interface RunEnd extends Position {
 }
 
 export interface RunViolation extends Position {
-  /** Such as `election-safety`. */
+  /** The name of the check that failed, such as `election-safety`. */
   readonly check: string
   readonly message: string
 }
 
 interface Timeline {
-  /** In ascending order. */
+  /** The actions, in ascending order. */
   readonly actions: readonly RunAction[]
   readonly notes: readonly RunNote[]
   readonly end?: RunEnd
@@ -84,7 +84,9 @@ export interface SimulationRun extends Timeline {
 const FIRST_LINE = 'dingo-lab 1'
 const MAX_ACTIONS = 10_000
 const MAX_BRANCHES = 100
-/** Of all actions together. Both take memory before the limit of events can end a run. */
+/**
+ * These limits are for all actions together. Regions and vectors take memory before the limit of events can end a run.
+ */
 const MAX_REGIONS = 4_096
 const MAX_VECTORS = 100_000
 const MAX_EVENT_DIGITS = 8
@@ -222,7 +224,7 @@ class RunParser {
   #timeline = this.#main
   /** The position of the last action. */
   #last: Position = { event: 0 }
-  /** The settings so far. */
+  /** The names of the settings that were read so far. */
   readonly #given = new Set<string>()
   #hasFirstLine = false
   #characters = 0
@@ -393,7 +395,7 @@ function parsePosition(text: string): Position | undefined {
   return atMs === undefined ? undefined : { event: Number(event), atMs }
 }
 
-/** As in {@link formatRun}, without its hash. */
+/** Formats an action as {@link formatRun} does, but without its hash. */
 export const formatAction = (each: RunAction) => `${formatPosition(each)} ${formatStatement(each.action)}`
 
 const formatPosition = ({ event, atMs }: Position) =>

@@ -6,7 +6,7 @@ import type { Action } from './actions'
 
 /** Notices what happens in a run. Must have no effect on it. */
 export interface RunObserver {
-  /** For each run of a node, before it starts. */
+  /** Called for each run of a node, before it starts. */
   opened(nodeId: NodeId, node: OpenNode): void
   ended(nodeId: NodeId): void
   /** Called for a node that has lost its disk, after it has ended. */

@@ -2,7 +2,7 @@ import type { ArgumentRule } from '../common/statements'
 import type { PlantedBugName } from './planted-bugs'
 import type { SettingOverrides } from './setting-overrides'
 
-/** In ms. */
+/** A range of durations in ms. */
 type Range = readonly [least: number, most: number]
 
 export interface RunSettings {
@@ -13,9 +13,9 @@ export interface RunSettings {
   readonly disk: DiskSettings
   /** Raft sends at most this many bytes of entries in one message, but at least one entry. */
   readonly messageBytes?: number | undefined
-  /** Default `memory`. */
+  /** The nodes' raw engine. Default `memory`. */
   readonly engine?: RunEngine | undefined
-  /** Of the files of Raft logs, and of the entries that stay in memory. */
+  /** The size limit of the files of Raft logs, and of the entries that stay in memory. */
   readonly segmentBytes?: number | undefined
   /** Undefined if all other settings have their defaults. */
   readonly overrides?: SettingOverrides | undefined
@@ -41,7 +41,7 @@ export interface NetworkSettings {
 }
 
 export interface DiskSettings {
-  /** In ms. */
+  /** How long a sync takes, in ms. */
   readonly sync: Range
 }
 
@@ -75,13 +75,13 @@ export function formatSettings(settings: NetworkSettings | DiskSettings): string
 /** A day. Idle clusters have about 30 events a second. */
 export const MAX_TIME_MS = 86_400_000
 
-/** From 0 to {@link MAX_TIME_MS}. Undefined for anything else. */
+/** Parses a time from 0 to {@link MAX_TIME_MS}. Returns undefined for anything else. */
 export function parseMs(text: string): number | undefined {
   const ms = parseNumber(text)
   return ms === undefined || ms > MAX_TIME_MS ? undefined : ms
 }
 
-/** From 0, in decimals. Undefined for anything else. */
+/** Parses a decimal number that is 0 or more. Returns undefined for anything else. */
 export function parseNumber(text: string): number | undefined {
   const number = /^\d+(\.\d+)?(e[-+]\d+)?$/.test(text) ? Number(text) : Infinity
   return number < Infinity ? number : undefined

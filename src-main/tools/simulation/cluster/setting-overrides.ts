@@ -93,7 +93,10 @@ export function nodeSettingsOf(overrides: SettingOverrides = {}): NodeSettings {
   return { ...changed(RUN_DEFAULTS, ''), raft: changed(RUN_DEFAULTS.raft, 'raft.') }
 }
 
-/** For the action `schedulers`. By default, all are on, with limits that a few keys and seconds exceed. */
+/**
+ * Returns the settings for the action `schedulers`. By default, all are on, with limits that a few keys and seconds
+ * exceed.
+ */
 export const schedulerSettingsOf = (overrides: SettingOverrides = {}): Readonly<Record<string, string>> => ({
   ...schedulingSettings({ mode: 'on' }),
   split_policy: 'KEYS',

@@ -44,7 +44,7 @@ export const changesRegions = (of: Action): boolean => ['split', 'merge', 'move'
 /** Whether a seed performs this action only once, at its start. */
 export const isSetUp = (of: Action): boolean => createsTable(of) || ['eager-client', 'schedulers'].includes(verbOf(of))
 
-/** Such as `people/ada`, also in `leader of people/ada`. */
+/** Returns the keys that an action names, such as `people/ada`, also in `leader of people/ada`. */
 export function keysNamedBy(of: Action): readonly string[] {
   const leaders = valuesOf(of, 'NODE').filter((node) => node.startsWith(LEADER_OF))
   return [...valuesOf(of, 'KEY'), ...leaders.map((node) => node.slice(LEADER_OF.length))]
@@ -151,7 +151,7 @@ export const plainSettings = ({ overrides = {} }: RunSettings): readonly RunEdit
   ...(['messageBytes', 'segmentBytes', 'engine'] as const).map((name) => changing(() => ({ [name]: undefined }))),
 ]
 
-/** Also removes the actions of the removed nodes. */
+/** Reduces the stores or coordinators to `count`, and removes the actions that need more. */
 export const withNodes =
   (role: 'stores' | 'coordinators', count: number): RunEdit =>
   (run) =>

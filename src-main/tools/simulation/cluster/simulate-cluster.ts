@@ -35,7 +35,7 @@ export interface ReplayReport extends ClusterReport {
 export type RunOptions = ReplayOptions & {
   /** A deliberate defect of the stores. */
   readonly bug?: PlantedBugName | undefined
-  /** Of a run that is drawn. Default: seeds rotate through all. */
+  /** The focus of a run that is drawn. Default: seeds rotate through all. */
   readonly focus?: Focus | undefined
   /** The end of a run that has none, in ms since its start. */
   readonly untilMs?: number
@@ -90,7 +90,7 @@ export async function replayRun(run: SimulationRun, options: RunOptions = {}): P
 }
 
 interface Execution extends Pick<ReplayReport, 'differsBetween' | 'ignored'> {
-  /** With the positions and hashes at which they happened. */
+  /** The actions, with the positions and hashes at which they happened. */
   readonly actions: readonly RunAction[]
 }
 

@@ -19,14 +19,14 @@ import { EXAMPLE_SEEDS } from '../../examples/common/colour-vector'
 
 /** The machine of the cluster's host and of its clients. */
 const HOST = 'host'
-/** Its messages arrive in order, so a late one would delay all others. */
+/** The messages of this method arrive in order, so a late one would delay all others. */
 const ORDERED = methodName(PeerService.method.exchange)
 
 export interface SimulatedClusterOptions
   extends
     Partial<Pick<ClusterOptions, 'topology' | 'settings'>>,
     Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine'> {
-  /** In ms, for each message. Default 0.2 to 0.6. */
+  /** How long each message travels, in ms. Default 0.2 to 0.6. */
   readonly travelMs?: readonly [least: number, most: number]
   /** How likely a request or an answer arrives much later. Default 0. */
   readonly reorder?: number
@@ -144,7 +144,9 @@ export class SimulatedCluster {
   }
 
   /**
-   * As {@link losePower}, right before the node's disk makes data durable. Some of it survives, mostly torn.
+   * Works like {@link losePower}, but right before the node's disk makes data durable. Some of it survives, mostly
+   * torn.
+   *
    *
    * @param changes of the disk that come first, at least
    * @param onLost must kill the node, too

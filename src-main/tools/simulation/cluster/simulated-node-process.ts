@@ -14,9 +14,9 @@ import type { RunEngine } from './run-settings'
 export interface SimulatedNodeOptions {
   readonly simulation: Simulation
   readonly network: LocalNetwork
-  /** Default `memory`. */
+  /** The node's raw engine. Default `memory`. */
   readonly engine?: RunEngine | undefined
-  /** For one run of a node. */
+  /** Returns the hooks for one run of a node. */
   readonly hooks?: ((nodeId: NodeId, isCurrent: () => boolean) => NodeHooks) | undefined
   readonly onEnd?: ((nodeId: NodeId) => void) | undefined
 }
@@ -53,7 +53,7 @@ export function simulatedNode({ simulation, network, engine, hooks, onEnd }: Sim
     })
     const gone = end.catch(() => undefined)
     let hasEnded = false
-    /** Only once: later, the machine may run the next process. */
+    /** Ends the process only once, because the machine may later run the next process. */
     const endProcess = () => {
       if (hasEnded) return
       hasEnded = true

@@ -11,7 +11,7 @@ import { visibleText } from '../../../base/strings/visible-text'
  */
 export interface Statement<Form extends string> {
   readonly form: Form
-  /** Of the arguments and alternatives, in their order. */
+  /** The values of the arguments and alternatives, in their order. */
   readonly values: readonly string[]
 }
 

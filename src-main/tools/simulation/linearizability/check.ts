@@ -16,8 +16,8 @@ export interface CheckLimits {
    */
   readonly time?: { readonly limitMs: number; readonly monotonicMs: () => number }
   /**
-   * For the visited configurations of a partition, without model states. Calculated, so results are reproducible.
-   * Default 256 MiB.
+   * The memory limit for the visited configurations of a partition, without model states. Calculated, so results are
+   * reproducible. Default 256 MiB.
    */
   readonly memoryBytes?: number
   /** The limit of all partitions together, which several checks can share. Default: four times `memoryBytes`. */
@@ -72,7 +72,7 @@ export interface LinearizabilityResult<Input, Output> {
 
 const DEFAULT_MEMORY_BYTES = 256 * 1024 * 1024
 const PARTITIONS_IN_RESERVE = 4
-/** About five configurations. */
+/** This is enough for about five configurations. */
 const FREE_BYTES_PER_OPERATION = 400
 
 /**

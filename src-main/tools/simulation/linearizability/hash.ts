@@ -6,7 +6,7 @@ export function mixBits(integer: number): number {
   return bits ^ (bits >>> 16)
 }
 
-/** FNV-1a (Fowler, Noll, Vo). */
+/** Hashes a text with FNV-1a (Fowler, Noll, Vo). */
 export function hashString(text: string): number {
   let hash = 0x811c9dc5
   for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193)

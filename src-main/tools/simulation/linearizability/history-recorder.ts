@@ -7,7 +7,7 @@ import type { ClientOperation } from './operation'
  */
 export class HistoryRecorder<Input, Output> {
   private events = 0
-  /** Undefined if discarded. */
+  /** The recorded operations. A discarded one is undefined. */
   private readonly operations: Array<ClientOperation<Input, Output> | undefined> = []
 
   /** The next position, for operations that are not recorded here. */
@@ -32,7 +32,8 @@ export class HistoryRecorder<Input, Output> {
   }
 
   /**
-   * For operations that certainly had no effect and read nothing.
+   * Forgets an operation that certainly had no effect and read nothing.
+   *
    *
    * @throws SandboxError INVALID_ARGUMENT if the operation has already ended
    */
@@ -41,7 +42,7 @@ export class HistoryRecorder<Input, Output> {
     this.operations[operation] = undefined
   }
 
-  /** In the order of calls. */
+  /** Returns the operations in the order of their calls. */
   history(): Array<ClientOperation<Input, Output>> {
     return this.operations.filter((operation) => operation !== undefined)
   }

@@ -8,7 +8,10 @@ export const illegal: unique symbol = Symbol('illegal')
  * object.
  */
 export interface SequentialModel<State, Input, Output> {
-  /** Such as its key. Partitions must be independent; checking them separately is much faster. */
+  /**
+   * Returns the partition of an operation, such as its key. Partitions must be independent; checking them separately is
+   * much faster.
+   */
   partitionOf?(input: Input): string
   /** Returns the initial state of a partition. */
   init(): State
@@ -22,7 +25,7 @@ export interface SequentialModel<State, Input, Output> {
    */
   mayAnswer?(state: State, output: Output, writes: readonly Input[]): boolean
   equal(left: State, right: State): boolean
-  /** A 32-bit integer. */
+  /** Hashes a state to a 32-bit integer. */
   hash(state: State): number
   /** A state as a text for users. */
   describeState(state: State): string

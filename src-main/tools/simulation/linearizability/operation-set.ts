@@ -9,7 +9,7 @@ export class OperationSet {
   readonly openWords: number
   /** First word with an unplaced completed operation. */
   windowStart: number
-  /** After the last word with a placed completed operation. */
+  /** The position after the last word with a placed completed operation. */
   windowEnd: number
   /** Equal for sets with the same completed operations. */
   completedHash = 0

@@ -1,5 +1,5 @@
 interface OperationBase<Input> {
-  /** For display only. */
+  /** The client's name, for display only. */
   readonly client: string
   readonly input: Input
   /** A time or an event number. Operations that touch at the same position count as concurrent. */
@@ -9,11 +9,11 @@ interface OperationBase<Input> {
 export interface CompletedOperation<Input, Output> extends OperationBase<Input> {
   readonly outcome: 'known'
   readonly output: Output
-  /** Not before `calledAt`. */
+  /** When the operation returned, which is not before `calledAt`. */
   readonly returnedAt: number
 }
 
-/** It may take effect at any time after its call, or never. */
+/** An operation whose outcome is unknown. It may take effect at any time after its call, or never. */
 export interface OpenOperation<Input> extends OperationBase<Input> {
   readonly outcome: 'unknown'
 }

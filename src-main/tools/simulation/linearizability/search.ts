@@ -67,7 +67,7 @@ export class PartitionSearch<State, Input, Output> {
     this.state = model.init()
   }
 
-  /** Call it only once. */
+  /** Runs the search. Call it only once. */
   run(limitMet: LimitCheck): SearchResult<Input, Output> {
     let event = this.events.first()
     let rank: number = Rank.reader
@@ -111,7 +111,7 @@ export class PartitionSearch<State, Input, Output> {
 
   private readonly operation = (number: number) => this.operations[number] as ClientOperation<Input, Output>
 
-  /** If the model allows it and the configuration is new. */
+  /** Places an operation next if the model allows it and the configuration is new. */
   private tryToPlace(number: number): boolean {
     const operation = this.operation(number)
     const next = this.stateAfter(this.state, operation)
@@ -186,7 +186,7 @@ export class PartitionSearch<State, Input, Output> {
     return event
   }
 
-  /** If it is the best so far. */
+  /** Remembers the current order if it is the best so far. */
   private noteDeadEnd(returnEvent: number): void {
     const remaining = this.events.completedCount
     if (returnEvent < this.furthestReturn) return

@@ -5,7 +5,7 @@ import type { OperationSet } from './operation-set'
 /** The estimated memory of one entry, besides its words. */
 const BYTES_PER_ENTRY = 64
 
-/** Before each set: the start of its window and its length. */
+/** Each set begins with two words: the start of its window and its length. */
 const HEADER_WORDS = 2
 
 /**
@@ -27,7 +27,7 @@ export class VisitedConfigurations<State> {
     this.model = model
   }
 
-  /** Without the contents of states. Reproducible. */
+  /** The memory used, without the contents of states. It is calculated, so it is reproducible. */
   get sizeBytes(): number {
     return this.states.length * BYTES_PER_ENTRY + this.usedWords * 4
   }

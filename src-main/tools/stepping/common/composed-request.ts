@@ -5,9 +5,9 @@ import { isTransactionalKey } from '../../../database/model/keys/store-key'
 export interface RequestParts {
   readonly key: Uint8Array
   readonly value: Uint8Array
-  /** For compare-and-set; empty if the key must not exist. */
+  /** The value that compare-and-set expects; empty if the key must not exist. */
   readonly expected?: Uint8Array | undefined
-  /** Undefined: never expires. */
+  /** Without a time to live, the value never expires. */
   readonly timeToLiveMs?: number | undefined
 }
 
@@ -34,7 +34,7 @@ export function replaceRequest(parts: RequestParts) {
   return { operation, json: requestJson(operation, parts) } as const
 }
 
-/** Reads one row. */
+/** Builds the request that reads one row. */
 export function getRequest(key: Uint8Array) {
   const operation = isTransactionalKey(key) ? 'TxnGet' : 'KvGet'
   return { operation, json: requestJson(operation, { key, value: noBytes }) } as const

@@ -16,16 +16,18 @@ export interface TransactionStage {
   readonly after: ReadonlyArray<{ readonly json: string | undefined }>
 }
 
-/** Its lock has the new value, which counts once it is committed. `undone`: rolled back. */
+/**
+ * `locked`: the row's lock has the new value, which counts once it is committed. `undone`: the write was rolled back.
+ */
 export type TransactionRowState = 'open' | 'locked' | 'committed' | 'undone'
 
 export interface TransactionRow {
-  /** Without its table, such as `anna`. */
+  /** The row's key without its table, such as `anna`. */
   readonly key: string
   /** Undefined until a store was asked for it. */
   readonly regionId: number | undefined
   readonly leaderId: number | undefined
-  /** As the transaction has read it; undefined if it has not, or if there was no row. */
+  /** The value as the transaction has read it; undefined if it has not, or if there was no row. */
   readonly before: string | undefined
   /** Undefined if it is not known yet, or deleted. */
   readonly after: string | undefined
@@ -37,9 +39,9 @@ export interface TransactionRow {
 }
 
 export interface TransactionRows {
-  /** In the order in which the transaction named them. */
+  /** The rows, in the order in which the transaction named them. */
   readonly rows: readonly TransactionRow[]
-  /** Its lock decides about the whole transaction; undefined until a row is to be locked. */
+  /** The key whose lock decides about the whole transaction; undefined until a row is to be locked. */
   readonly primaryKey: string | undefined
   /** Undefined until the client has chosen it. */
   readonly commitTs: bigint | undefined

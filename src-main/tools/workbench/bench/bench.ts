@@ -9,7 +9,7 @@ import type { BenchWorkload } from './workload'
 import type { WrittenData } from './workload-client'
 import { bytesPerRecord, WorkloadClient } from './workload-client'
 
-/** After one that only warms up. */
+/** The number of measured rounds. They follow one that only warms up. */
 const ROUNDS = 10
 /** Slow engines do fewer operations. Loading always ends. */
 const LONGEST_ROUND_MS = 2_000

@@ -16,7 +16,7 @@ export class Turns {
     })
   }
 
-  /** For a worker that has no more turns. Do not call it while the worker waits. */
+  /** Call this when a worker has no more turns. Do not call it while the worker waits. */
   leave(): void {
     this.#stopped()
   }

@@ -10,7 +10,7 @@ const POOL_BYTES = 64 * 1024
 /** The rows that the clients of all workloads have written to an engine. */
 export interface WrittenData {
   records: number
-  /** Of keys and values, however often they were replaced. */
+  /** The bytes of keys and values, however often they were replaced. */
   givenBytes: number
 }
 

@@ -11,7 +11,7 @@ export interface BenchWorkload {
   readonly recordBytes: number
   /** The number of operations in all rounds together. */
   readonly operations: number
-  /** Their sum is 1. */
+  /** The share of each action. They add up to 1. */
   readonly shares: Readonly<Record<WorkloadAction, number>>
   /** Which records are chosen. */
   readonly distribution: (typeof distributions)[number]
@@ -26,7 +26,7 @@ export interface BenchWorkload {
 
 /** The settings that need no file. */
 export interface WorkloadSize {
-  /** Of all records, without their keys. There are also more operations. */
+  /** The size of all records, without their keys. More data also means more operations. */
   readonly dataBytes?: number | undefined
   readonly clients?: number | undefined
 }
@@ -36,7 +36,7 @@ export const LOADED_AT_ONCE = 100
 
 const size = 'recordcount=10000\noperationcount=10000\nrequestdistribution=zipfian\nupdateproportion=0'
 
-/** Those of YCSB, with more records, and one for synced writes. */
+/** The core workloads of YCSB, with more records, and one more for synced writes. */
 export const coreWorkloads: ReadonlyMap<string, string> = new Map([
   ['A', `${size}\nreadproportion=0.5\nupdateproportion=0.5`],
   ['B', `${size}\nreadproportion=0.95\nupdateproportion=0.05`],

@@ -71,7 +71,7 @@ export class OutputLog {
 
 /** The output of a finding, sorted for display. */
 export interface PlacedOutput {
-  /** By the index of the operation. */
+  /** The output beside each operation, by the operation's index. */
   readonly beside: ReadonlyMap<number, string>
   /** The last output that belongs to none of the operations. */
   readonly others: readonly EngineOutput[]

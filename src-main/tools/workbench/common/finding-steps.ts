@@ -24,7 +24,7 @@ interface ReportedFinding {
 
 /** A finding in the order in which the window and the terminal show it. */
 export interface ExplainedFinding {
-  /** They follow the finding's operations, if it has any. `expected` and `actual` belong to the last step. */
+  /** The steps that follow the finding's operations, if it has any. `expected` and `actual` belong to the last step. */
   readonly steps: readonly FindingStep[]
   readonly expected: TextValue | undefined
   readonly actual: TextValue | undefined

@@ -5,7 +5,7 @@ import type { IterateOptions, RawEngine, RawReader } from '../../../database/raw
 import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
 
 export interface RawEngineFixture {
-  /** Also called while another one is open, which must fail. */
+  /** Opens the engine. Tests also call it while another one is open, which must fail. */
   open(options?: { readonly columnFamilies?: readonly string[] }): Promise<RawEngine>
   dispose(): Promise<void>
 }
@@ -23,7 +23,7 @@ export const counts = {
   pieceBytes: 'engines.bytesAtOnce',
 } as const
 
-/** Of vitest, or of the program, which runs the tests without vitest. */
+/** The test functions of vitest, or of the program, which runs the tests without vitest. */
 export interface TestFunctions {
   describe(title: string, body: () => void): void
   it(title: string, body: () => Promise<void>): void

@@ -34,7 +34,7 @@ export function contentKey(content: Content): string {
   return Buffer.concat(parts).toString('latin1')
 }
 
-/** Only the column families that differ. */
+/** Formats only the column families that differ. */
 export function formatDifference(expected: Content, actual: Content): { expected: string; actual: string } {
   const names = [...new Set([...expected.keys(), ...actual.keys()])].sort()
   const both = names

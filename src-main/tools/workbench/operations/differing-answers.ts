@@ -26,7 +26,7 @@ export function formatAnswers(expected: Answer, actual: Answer): FormattedAnswer
   }
 }
 
-/** Only the beginning of a long one. */
+/** Formats an answer, or only the beginning of a long one. */
 export const formatBeginning = (answer: Answer): string => (answer === undefined ? '' : formatPart(answer, []))
 
 type Entry = Uint8Array | KeyValue | undefined

@@ -17,7 +17,10 @@ const longLengths = [4_096, 65_535, 65_536, 70_000]
 const largeValues = { count: 16, length: 300_000 }
 /** Values longer than a sector can be torn by a power loss. */
 const valueLengths = [0, 1, 5, 5, 20, 20, 20, 20, 600, 600, 600, 5_000]
-/** Of blocks, pages and buffers. A value that ends just before one leaves no room for the record around it. */
+/**
+ * The usual sizes of blocks, pages and buffers. A value that ends just before one leaves no room for the record around
+ * it.
+ */
 const borders = [512, 4_096, 32_768] as const
 const MOST_BYTES_BEFORE_BORDER = 100
 const BORDER_PROBABILITY = 0.03
@@ -26,7 +29,10 @@ const valueBytes = [...new TextEncoder().encode('abcdefghijklmnopqrstuvwxyz'), 0
 /** More entries than most engines return at once. */
 const MANY = 320
 const MOST_SNAPSHOTS = 4
-/** Of a write with many or large entries. They take time, so runs that repeat a list often set low limits. */
+/**
+ * The probability of a write with many or large entries. They take time, so runs that repeat a list often set low
+ * limits.
+ */
 const RARE_PROBABILITY = 0.01
 const LARGE_BYTES = 5_000
 
@@ -214,7 +220,7 @@ export function putNeighbours(count: number, value: Uint8Array, sync: boolean): 
   return { kind: 'write', changes, sync }
 }
 
-/** Reads everything. */
+/** Returns scans that read all column families completely. */
 export const scansOfAll = ({ columnFamilies }: Pick<OperationList, 'columnFamilies'>): readonly EngineOperation[] =>
   ['default', ...columnFamilies].map((columnFamily) => scanOf(columnFamily, false))
 

@@ -19,9 +19,11 @@ const FIRST_KEY = 0x30
 /** With these, a list writes about 30 MB, so that most engines flush and merge their files during other operations. */
 const LONG_BYTES = 250_000
 const LONG_PROBABILITY = 0.25
-/** Of a list that begins with old files. The rest has short values, so that it has time for many merges. */
+/**
+ * The probability of a list that begins with old files. The rest has short values, so that it has time for many merges.
+ */
 const OLD_FILES_PROBABILITY = 0.3
-/** Of long values. Together 4.5 MB, after which most engines begin a new file. */
+/** The number of writes with long values. Together they have 4.5 MB, after which most engines begin a new file. */
 const FILLING_WRITES = 3
 /** Added to some values, so that they are longer than a sector of the disk. */
 const MORE_BYTES = 600

@@ -20,7 +20,10 @@ export const ANSWER_MS = 3_000
 
 export const SIMULATED_DIRECTORY = '/engine'
 
-/** For one process, until it is killed or the power is lost. */
+/**
+ * Returns an engine's place on a simulated disk. Each mount serves one process, until it is killed or the power is
+ * lost.
+ */
 export function placeOn(
   disk: SimulatedDisk,
   engine: Pick<TestedEngine, 'open'>,
@@ -40,7 +43,7 @@ export function placeOn(
   }
 }
 
-/** Of the engine, not of the program's own record beside them. */
+/** Whether a file belongs to the engine, and is not the program's own record beside its files. */
 export const isEngineFile = (path: string): boolean =>
   path.startsWith(`${SIMULATED_DIRECTORY}/`) && !path.startsWith(`${SIMULATED_DIRECTORY}/engine.json`)
 

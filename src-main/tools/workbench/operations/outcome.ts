@@ -26,7 +26,7 @@ export async function outcomeOf(runner: OperationRunner, operation: EngineOperat
 export const isSameOutcome = (left: Outcome, right: Outcome): boolean =>
   'error' in left || 'error' in right ? 'error' in left && 'error' in right : isSameAnswer(left.answer, right.answer)
 
-/** Both outcomes as texts. Long answers are cut to the part where they differ. */
+/** Formats both outcomes. Long answers are cut to the part where they differ. */
 export function formatOutcomes(expected: Outcome, actual: Outcome): readonly [expected: TextValue, actual: TextValue] {
   if ('error' in expected || 'error' in actual) return [formatBeginningOf(expected), formatBeginningOf(actual)]
   const formatted = formatAnswers(expected.answer, actual.answer)

@@ -137,7 +137,10 @@ export function runnableOperations(operations: Operations): Operations | undefin
 const isMany = (operation: EngineOperation | undefined): operation is PutMany | DeleteMany =>
   operation?.kind === 'put-many' || operation?.kind === 'delete-many'
 
-/** As many keys, all written by the last `put-many`. Nothing if there is only one. */
+/**
+ * Replaces all `put-many` operations by the last one, which then writes the same number of keys. Returns an empty list
+ * if there are fewer than two.
+ */
 function withOnePut(operations: readonly EngineOperation[]): readonly EngineOperation[] {
   const puts = operations.filter((operation) => operation.kind === 'put-many')
   const last = puts.at(-1)

@@ -20,7 +20,7 @@ interface PossibleState {
  * prefix of whole batches. A write that failed has taken effect or not.
  */
 export class WriteHistory {
-  /** After 0, 1, 2, … writes. */
+  /** The possible states after 0, 1, 2, … writes. */
   readonly #states: PossibleState[][]
   #failures = 0
 
@@ -28,7 +28,7 @@ export class WriteHistory {
     this.#states = states.map((each) => [...each])
   }
 
-  /** Number of writes. */
+  /** The number of writes. */
   get length(): number {
     return this.#states.length - 1
   }
@@ -101,7 +101,7 @@ export class WriteHistory {
     return agreeing.length > 0
   }
 
-  /** If the failed writes have not taken effect. */
+  /** Returns the answer to a read, assuming that the failed writes have not taken effect. */
   answer(operation: ReadOperation): Answer {
     const [first] = this.#now()
     return first && answerOf(first, operation)

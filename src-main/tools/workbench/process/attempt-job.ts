@@ -15,7 +15,7 @@ import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent, RunResult, Tes
 
 /** An engine that does not answer for so long is stuck. Without the time in which it waited for a processor. */
 const SILENT_MS = 10_000
-/** For the start of the process, before it loads the engine. It is long because the disk can be busy. */
+/** The time limit for the start of the process, before it loads the engine. It is long because the disk can be busy. */
 const START_MS = 60_000
 
 /** Runs a job with the engine's code: a process, or a worker of a browser. */
@@ -24,11 +24,11 @@ export interface JobProcess {
   readonly events: AsyncIterable<ProcessEvent>
   /** Ends a pause. */
   proceed(): void
-  /** Also what the engine has started. May be called again. */
+  /** Kills the process and those that the engine has started. It is safe to call this again. */
   kill(): void
   /** How long it has waited for a processor since the last call, if the system says so. */
   readonly waitedMs?: () => Promise<number>
-  /** Its signal or status, after its last output. */
+  /** Resolves with the signal or exit status of the process, after its last output. */
   readonly ended: Promise<string>
 }
 
@@ -54,7 +54,7 @@ export interface JobAttempt {
   readonly skipped: TextValue | undefined
   /** Set if the engine crashed or hung where it has not promised to survive. */
   readonly endedEarly?: true
-  /** If the process ended before its run did. Without a status, it was killed because it did not answer. */
+  /** Set if the process ended before its run did. Without a status, it was killed because it did not answer. */
   readonly end: { readonly status: string | undefined } | undefined
   readonly lastOperation: TextValue
   /** The operations of its last attempt, if the job reports all of them. */

@@ -23,7 +23,7 @@ import type { JobStopsParts } from './job-stops'
 import { prepareTask } from './prepare-task'
 
 const REPORT_EVERY_MS = 100
-/** For random operations, if the user sets no limit. */
+/** The time for random operations, if the user sets no limit. */
 const RANDOM_MS = 10_000
 /** Each list of `volume` takes seconds, and the first four all differ in kind. */
 const VOLUME_MS = 15_000
@@ -197,7 +197,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     post({ kind: 'finding', finding: varied.addTo(explainMissingMethods(finding, engine)) })
   }
   for (const note of varied.notes) post({ kind: 'note', note })
-  /** For another process, which must open the engine with the same settings. */
+  /** Returns the job for another process, which must open the engine with the same settings. */
   const jobIn = (place: string): EngineJob => ({
     ...job,
     engine: varied.engine,

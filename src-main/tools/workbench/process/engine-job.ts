@@ -7,11 +7,11 @@ import type { ChosenSettings, RunName, RunPlace, TestedEngineView } from '../run
 export interface EngineJob {
   readonly engine: RawEngineSpec
   readonly run: RunName | EngineTask | Observation
-  /** From `observe`. Default: a first look. */
+  /** The result from `observe`. Default: a first look. */
   readonly observed?: TestedEngineView | undefined
   /** Empty, and removed by the host. A Disk path. */
   readonly directory: string
-  /** Of random operations. Default: 1, 2, … until the time is up. */
+  /** The seed of random operations. Default: 1, 2, … until the time is up. */
   readonly seed?: number | undefined
   /** Default: 10 s for random operations (15 s for `volume`), otherwise no limit. */
   readonly timeMs?: number | undefined
@@ -23,9 +23,12 @@ export interface EngineJob {
   readonly everyOperation: boolean
   /** Set if the user debugs the engine. */
   readonly debugging?: Debugging | undefined
-  /** Only runs these operations, for a recording. As text. */
+  /** If set, the job only runs these operations, for a recording. They are given as text. */
   readonly recorded?: string | undefined
-  /** Only opens the engine in `directory` with these column families, and answers the process that has started this one. */
+  /**
+   * If set, the job only opens the engine in `directory` with these column families, and answers the process that has
+   * started this one.
+   */
   readonly traced?: { readonly columnFamilies: readonly string[] } | undefined
 }
 

@@ -42,7 +42,10 @@ async function main(): Promise<void> {
   })
 }
 
-/** Through standard output, the host could not match a line to the operation that printed it. */
+/**
+ * Captures what the engine prints through `console`. Through standard output, the host could not match a line to the
+ * operation that printed it.
+ */
 function captureConsole(listener: (printed: string) => void): void {
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {

@@ -5,7 +5,7 @@ import type { ProcessEvent } from '../run-events'
 import type { Debugging } from './engine-job'
 
 const LOOK_EVERY_MS = 50
-/** For `go run` or `cargo run`, which may compile first. */
+/** How often to look for the engine's process. `go run` or `cargo run` may compile first. */
 const MOST_LOOKS = 600
 
 export interface JobStopsParts {
@@ -20,7 +20,9 @@ export interface JobStopsParts {
 /** Names the engine's process, and pauses before the operation that the user wants to debug. */
 export class JobStops implements DebuggerStops {
   readonly isUnlimited: boolean
-  /** For the limits of a run. It stops at the first pause: from then on, the engine can be at a breakpoint. */
+  /**
+   * The clock for the limits of a run. It stops at the first pause: from then on, the engine can be at a breakpoint.
+   */
   readonly clock: Clock
   readonly #stop: Debugging['stop']
   readonly #parts: JobStopsParts

@@ -23,11 +23,14 @@ export interface CallFault {
   readonly paths: readonly string[]
   /** With `ENOSPC`, the later calls fail, too. `EFBIG` follows a partial write, and comes from a limit instead of strace. */
   readonly error: 'EIO' | 'ENOSPC' | 'EFBIG'
-  /** Only with `EFBIG`: how many bytes still fit into the file after the engine has opened. */
+  /** How many bytes still fit into the file after the engine has opened. Set only with `EFBIG`. */
   readonly freeBytes?: number
-  /** Its position among the calls of this name on `paths`, from 1. With `EFBIG`, it only distinguishes the faults of a file. */
+  /**
+   * The call's position among the calls of this name on `paths`, from 1. With `EFBIG`, it only distinguishes the faults
+   * of a file.
+   */
   readonly position: number
-  /** Its position among those calls in its own thread, which is how strace counts. */
+  /** The call's position among those calls in its own thread, which is how strace counts. */
   readonly positionInThread: number
   /** True if the call happens while the engine opens. */
   readonly isInOpening: boolean

@@ -16,7 +16,7 @@ interface Handle {
 export class FileReplay {
   readonly #disk: SimulatedDisk
   readonly #pathOnDisk: (path: string) => string | undefined
-  /** By descriptor and path: several processes can use the same descriptor. */
+  /** The open files by descriptor and path, because several processes can use the same descriptor. */
   readonly #handles = new Map<string, Handle>()
   /** Files that were written through shared memory, which the calls do not show. */
   readonly mapped = new Set<string>()

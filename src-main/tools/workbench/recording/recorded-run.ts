@@ -7,7 +7,7 @@ import type { RunContext, TestedEngine } from '../runs/run'
 import { text } from '../../../words/text'
 import type { TextValue } from '../../../words/text'
 
-/** In the directory of a recording. */
+/** The names of the files in the directory of a recording. */
 export const recordedFiles = {
   /** The engine's directory. */
   engine: 'engine',
@@ -23,7 +23,7 @@ export interface RecordedRunOptions extends Pick<TestedEngine, 'open'>, Pick<Run
   readonly disk: Disk
 }
 
-/** In the process that strace observes. The last mark is the reason if an operation fails. */
+/** Runs the operations in the process that strace observes. The last mark is the reason if an operation fails. */
 export async function runRecorded(
   { columnFamilies, operations }: OperationList,
   directory: string,

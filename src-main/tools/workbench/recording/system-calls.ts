@@ -8,7 +8,9 @@ export interface SystemCall {
   readonly resultPath: string | undefined
 }
 
-/** Also other calls that a program needs to find the position of a write. */
+/**
+ * The calls that strace records: those that change files, and others that are needed to find the position of a write.
+ */
 const traced = [
   ...['open', 'openat', 'openat2', 'creat', 'dup', 'dup2', 'dup3', 'fcntl', 'mmap'],
   ...['read', 'readv', 'lseek', 'write', 'writev', 'pwrite64', 'pwritev', 'pwritev2'],

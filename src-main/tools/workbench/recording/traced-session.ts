@@ -13,7 +13,7 @@ export class TracedSession {
     this.#place = place
   }
 
-  /** Never rejects. */
+  /** Carries out one request. It never rejects: an error becomes part of the outcome. */
   async ask(request: TracedRequest): Promise<Outcome> {
     try {
       this.#session ??= await EngineSession.start(this.#place)

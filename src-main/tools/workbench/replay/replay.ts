@@ -123,7 +123,10 @@ function rowsOf(operation: ReadOperation, answer: Answer = []): Content {
   return new Map([[operation.columnFamily, rows]])
 }
 
-/** For a filter: the later files of a recording can contain reads of snapshots from the first one. */
+/**
+ * Returns a filter that drops uses of unknown snapshots. The later files of a recording can contain reads of snapshots
+ * from the first one.
+ */
 function snapshotsAreKnown(): (step: { readonly operation: EngineOperation }) => boolean {
   const snapshots = new Set<number>()
   return ({ operation }) => {

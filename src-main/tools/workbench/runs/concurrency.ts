@@ -25,17 +25,20 @@ const OPERATIONS = 50
 const MOST_AT_ONCE = 6
 /** Each list is repeated with other delays, a short one more often. */
 const OPERATIONS_IN_ALL = 4 * OPERATIONS
-/** For a defect that is repeated or shortened. It must begin with the same attempts. */
+/**
+ * A defect that is repeated or shortened gets this many times as many operations. The run must begin with the same
+ * attempts.
+ */
 const PATIENCE = 5
-/** At any moment. */
+/** The number of power losses at random moments. */
 const POWER_LOSSES = 3
 /** Directly after a flush or compaction, before a later sync hides what it has left undone. */
 const AIMED_POWER_LOSSES = 5
 /** Limits of the delays of a disk operation in ms. Each kind has its own, so that work in the background can end during a slow read. */
 const mostDelays = [3, 3, 30] as const
-/** So long that writes, a flush and a whole compaction can pass a single read or sync. */
+/** This delay is so long that writes, a flush and a whole compaction can pass a single read or sync. */
 const stall: DiskFault = { kind: 'delay', delayMs: 1_000 }
-/** Each attempt draws one. */
+/** The kind of disk operation that stalls. Each attempt draws one. */
 const stalledKinds = [undefined, 'read', 'sync', 'read'] as const
 const SYNC_STALL_PROBABILITY = 0.15
 
@@ -180,7 +183,7 @@ class ParallelTest {
     })
   }
 
-  /** On a copy, which is judged later. */
+  /** Notes a power loss on a copy of the disk, which is judged later. */
   #losePower(disk: SimulatedDisk, loss: CrashOptions): void {
     this.#events += 1
     this.#powerLosses.push({ disk: disk.fork({ random: this.#random, silentAfterEnd: true }), at: this.#events, loss })

@@ -8,7 +8,7 @@ import type { FileTree } from '../recording/file-tree'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { RunContext } from './run'
 
-/** Of an engine that never stops to change its files. */
+/** How often to read the files of an engine that never stops changing them. */
 const MOST_READS = 100
 
 /** The files of an engine, to change copies of them. */
@@ -17,7 +17,7 @@ interface EngineFiles {
   readonly place: EnginePlace
   /** Copies the files to a simulated disk. Make all data durable first. */
   copy(): Promise<SimulatedDisk>
-  /** For an engine that gets this copy. */
+  /** Returns the place for an engine that gets this copy. */
   placeOf(copy: SimulatedDisk): EnginePlace
 }
 
@@ -45,7 +45,9 @@ export class SimulatedFiles implements EngineFiles {
   }
 }
 
-/** Of an engine that accesses them directly. Copies are changed on a simulated disk, and then written back. */
+/**
+ * The files of an engine that accesses them directly. Copies are changed on a simulated disk, and then written back.
+ */
 export class MachineFiles implements EngineFiles {
   readonly place: EnginePlace
   readonly #context: RunContext

@@ -10,12 +10,12 @@ import { MEGABYTE } from './overwrite-values'
 import type { Round } from './repeated-uses'
 import type { RunContext } from './run'
 
-/** Only the last two thirds are compared: an engine can first reach its usual size. */
+/** Only the last two thirds of the rounds are compared: an engine can first reach its usual size. */
 const ROUNDS = 90
 /** On a slow disk or a busy machine, there are fewer rounds: too few show nothing. */
 const MOST_MS = 2_000
 const LEAST_ROUNDS = 30
-/** Then, values are longer, to reach a limit of the engine soon. */
+/** In these further rounds, values are longer, to reach a limit of the engine soon. */
 const MORE_ROUNDS = 100
 /** The time limit for these rounds, if each has a compaction. */
 const MORE_MS = 5_000
@@ -24,7 +24,7 @@ const LATER_VALUE_BYTES = 20_000
 const LEAST_DROPS = 2
 /** Rounds after which an engine that changes its files in place no longer needs more space. */
 const PLACES = 20
-/** Of an engine without a compaction that the program can begin. */
+/** The limit for the unfreed space of an engine without a compaction that the program can begin. */
 export const MOST_UNFREED_BYTES = 128 * MEGABYTE
 const MOST_NEW_FILES = 8
 const MOST_NEW_BYTES = 512 * 1024
@@ -101,7 +101,7 @@ export async function findGrowth(
   return undefined
 }
 
-/** In the last rounds, it grew so little that it would never reach its limit. */
+/** Whether a figure grew so little in the last rounds that it would never reach its limit. */
 function isSteady(values: readonly number[], figure: Figure): boolean {
   const half = LEAST_ROUNDS / 2
   const growth = maxOf(values.slice(half)) - minOf(values.slice(0, half))

@@ -13,10 +13,10 @@ export interface Meter {
   version(): Promise<number | string>
 }
 
-/** Of RocksDB and LevelDB, for people. RocksDB keeps a thousand of these files. */
+/** Matches the text logs of RocksDB and LevelDB. RocksDB keeps a thousand of these files. */
 const MESSAGES = /^LOG(?:\.old.*)?$/
 
-/** For an engine that accesses its files directly. */
+/** A meter for an engine that accesses its files directly. */
 export class MachineMeter implements Meter {
   readonly reads = 0
   readonly operationCount = 0
@@ -38,7 +38,7 @@ export class MachineMeter implements Meter {
     return JSON.stringify([...(await this.#sizes())].sort())
   }
 
-  /** Of all files with data, by their paths. The engine can remove them at any time. */
+  /** Returns the sizes of all files with data, by their paths. The engine can remove them at any time. */
   async #sizes(directory = this.#directory): Promise<ReadonlyMap<string, number>> {
     const sizes = new Map<string, number>()
     for (const { name, kind } of await this.#disk.list(directory).catch(() => [])) {

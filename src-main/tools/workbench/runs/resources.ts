@@ -27,7 +27,7 @@ const ROUNDS = 60
 const FIRST_ROUNDS = 10
 /** More new files or handles in the other rounds are a leak. */
 const MOST_NEW_FILES = 20
-/** Of an opening. It can need several for each file. */
+/** How many more disk operations an opening may come to need. It can need several for each file. */
 const MOST_NEW_OPERATIONS = 40
 
 const TOMBSTONES = 3_600
@@ -145,7 +145,10 @@ const findGrowthAfterErrors: Check = async (meter, session, context) => {
   return findGrowth(meter, session, context, continueAfterErrors(meter), name, ['files', 'usedBytes'])
 }
 
-/** On a simulated disk if the engine can use one: numbers of its operations do not depend on the machine. */
+/**
+ * Returns a place for the engine and its meter, on a simulated disk if the engine can use one: numbers of its
+ * operations do not depend on the machine.
+ */
 async function measuredPlace(
   { engine, env: { disk }, directory }: RunContext,
   machine: Measurements | undefined,
@@ -271,7 +274,7 @@ async function findSlowReads(
   return undefined
 }
 
-/** Between the two keys that remain. Long, so that many blocks are full of them. */
+/** Returns a key between the two keys that remain. It is long, so that many blocks are full of such keys. */
 function deletedKey(number: number): Uint8Array {
   const key = new Uint8Array(100)
   key.set([0x62, number >> 8, number & 0xff])

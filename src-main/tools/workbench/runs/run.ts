@@ -21,7 +21,7 @@ export interface TestedEngine extends TestedEngineView {
 
 export interface RunContext {
   readonly engine: TestedEngine
-  /** It runs in a process of its own. */
+  /** Whether the engine runs in a process of its own. */
   readonly isExecutable: boolean
   /** The clock is for limits: where the system allows it, it does not count waits for a processor. */
   readonly env: Pick<Env, 'clock' | 'disk' | 'memory'>
@@ -33,7 +33,7 @@ export interface RunContext {
   seeds(): Iterable<number>
   /** Left of the time for random operations. Infinity for a given seed. */
   remainingMs(): number
-  /** For a run without random operations. Default: none. */
+  /** The time limit for a run without random operations. Default: none. */
   readonly limitMs?: number | undefined
   /** `addTime` makes up for the time that shortening has taken. */
   readonly keepGoing?: (KeepGoing & { addTime(ms: number): void }) | undefined
@@ -43,7 +43,7 @@ export interface RunContext {
   readonly isShortening?: boolean | undefined
   /** Shortens them without a time limit, and reports each shorter list as a finding. */
   readonly isThorough?: boolean | undefined
-  /** Only this rule of `conformance`, to repeat a finding. */
+  /** If set, only this rule of `conformance` runs, to repeat a finding. */
   readonly rule?: string | undefined
   /** An empty directory on the machine's disk. Only the last two are kept. */
   directory(): Promise<string>

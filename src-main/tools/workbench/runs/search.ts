@@ -13,7 +13,7 @@ import type { Failure, Finding } from '../run-events'
 import type { RunContext } from './run'
 
 const SHRINK_MS = 10_000
-/** For each of several defects. */
+/** The time for shrinking each defect when the search continues after the first. */
 const BRIEF_SHRINK_MS = 3_000
 
 export interface CaseAttempt {

@@ -6,7 +6,7 @@ import { STRICT_COMMENT } from '../finding-file'
 import type { Finding } from '../run-events'
 import type { RunContext, WorkbenchRun } from './run'
 
-/** For each directory. */
+/** How many names are shown for each directory. */
 const MOST_NAMES = 4
 
 /**

@@ -39,9 +39,9 @@ export type DifferenceKind = (typeof differenceKinds)[number]
 export interface RegionDifference {
   readonly kind: DifferenceKind
   readonly severity: 'error' | 'warning'
-  /** For a hole, the region before or after it; undefined if the partition has no region. */
+  /** For a hole, this is the region before or after it, or undefined if the partition has no region. */
   readonly regionId: number | undefined
-  /** Such as `SHOP.ORDERS`; undefined outside of tables. */
+  /** The table's name, such as `SHOP.ORDERS`; undefined outside of tables. */
   readonly tableName: string | undefined
   /** Undefined for what only the coordinators say. */
   readonly storeId: number | undefined
@@ -69,7 +69,7 @@ export interface DifferenceGroup {
   readonly storeId: number | undefined
 }
 
-/** In the order of the differences. */
+/** Groups differences by kind and severity, and keeps their order. */
 export function groupDifferences(
   differences: readonly RegionDifference[],
 ): ReadonlyArray<DifferenceGroup & { readonly differences: readonly RegionDifference[] }> {
@@ -84,7 +84,7 @@ export function groupDifferences(
 export interface DifferenceFilter {
   /** Part of the table's name, or a region id. Empty for all. */
   readonly text: string
-  /** Empty for all. */
+  /** The kinds to show. An empty list shows all. */
   readonly kinds: readonly DifferenceKind[]
   readonly storeId: number | undefined
 }
@@ -102,7 +102,7 @@ export function filterDifferences(
   )
 }
 
-/** For these kinds, the coordinators' side is the ids of stores. */
+/** For these kinds of difference, the coordinators' side is a list of store ids. */
 const aboutStores: ReadonlySet<string> = new Set<RegionDifference['kind']>([
   'missing-replica',
   'extra-replica',

@@ -31,7 +31,7 @@ export interface Evidence {
 export interface NodeVersion {
   /** `host:port`. */
   readonly address: string
-  /** Such as `DingoDB 4.0.0`. */
+  /** The product and its version, such as `DingoDB 4.0.0`. */
   readonly version: string
 }
 
@@ -89,7 +89,7 @@ export type FoundProblem = {
   | { readonly about: 'coordinators'; readonly kind: NodeProblem; readonly addresses: readonly string[] }
   /** The overview has found it, and the regions have it among their `concerns`. */
   | { readonly about: 'concern'; readonly kind: RegionConcern }
-  /** Only the comparison has found it. */
+  /** A problem that only the comparison has found. */
   | { readonly about: 'difference'; readonly kind: RegionProblem; readonly group: DifferenceGroup }
   | { readonly about: 'cluster'; readonly kind: NodeProblem }
 )
@@ -179,7 +179,9 @@ function ofStores({ overview, comparison }: Evidence): FoundProblem[] {
   })
 }
 
-/** Without the stores that have made the cluster read-only: that problem names them. */
+/**
+ * Finds stores with full disks. Leaves out those that have made the cluster read-only, because that problem names them.
+ */
 function ofDisks({ overview, version }: Evidence): FoundProblem[] {
   const hasOwnNodes = version?.startsWith('DingoDB Store Sandbox') === true
   const shortages = overview.conditions.flatMap((each) => (each.kind === 'read-only' ? each.shortages : []))

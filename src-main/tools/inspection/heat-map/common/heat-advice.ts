@@ -25,7 +25,7 @@ interface Handover {
 export type HeatAdvice =
   /** No command helps. `balanced`: no leader is much busier than the others. */
   | { readonly kind: 'hot-key' | 'append' | 'balanced' | 'one-store' }
-  /** At `region.middle`, if it is known. */
+  /** Split the region, at `region.middle` if that is known. */
   | { readonly kind: 'split'; readonly region: BusyRegion }
   /** `share` is that of `from`, as a leader or, for a move, with all its replicas. */
   | ({ readonly kind: 'transfer' | 'move'; readonly share: number } & Handover)
@@ -131,7 +131,7 @@ function usefulHandovers(
     .map(({ region, to }) => ({ region, from: from.storeId, to: to.storeId }))
 }
 
-/** For busy regions that share a store, while another store has at most half as much to save. */
+/** Advises moving a replica if busy regions share a store, while another store has at most half as much to save. */
 function replicaMove(totals: HeatTotals, stores: readonly StoreHeat[], limits: AdviceLimits): HeatAdvice | undefined {
   const regionsOn = (storeId: number) => totals.regions.filter(({ storeIds }) => storeIds.includes(storeId))
   const saved = stores

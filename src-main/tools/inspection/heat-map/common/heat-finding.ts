@@ -3,7 +3,7 @@ import { USER_KEY_AT } from '../../../../database/model/keys/store-key'
 
 /** Fewer requests say little about a load. */
 const LEAST_COUNT = 100
-/** So that chance does not make regions look busy when a few requests meet thousands of regions. */
+/** This minimum keeps chance from making regions look busy when a few requests meet thousands of regions. */
 const LEAST_COUNT_PER_REGION = 10
 const HOT_KEY_SHARE = 0.3
 /** More than half, which is what each of two hash partitions gets. */
@@ -28,7 +28,7 @@ export type HeatFinding =
       readonly share: number
       /** How many regions get `share`. */
       readonly count: number
-      /** Those regions; empty if the totals do not list them all. */
+      /** The regions that get `share`; empty if the totals do not list them all. */
       readonly regions: readonly BusyRegion[]
     }
 

@@ -75,14 +75,14 @@ export interface LastHour {
   readonly sinceMs: number
   /** When the cluster was last observed. */
   readonly untilMs: number
-  /** Oldest first. */
+  /** The events, oldest first. */
   readonly events: readonly HourEvent[]
 }
 
 export const isFailure = ({ kind }: HourFinding): boolean => failureKinds.some((each) => each === kind)
 export const isChangeFinding = ({ kind }: HourFinding): boolean => changeKinds.some((each) => each === kind)
 
-/** For sorting: the worst first, and of equal ones the newest. */
+/** Sorts the worst events first, and of equal ones the newest. */
 export const byWeight = (one: HourEvent, other: HourEvent): number =>
   hourEventKinds.indexOf(one.kind) - hourEventKinds.indexOf(other.kind) ||
   other.count - one.count ||

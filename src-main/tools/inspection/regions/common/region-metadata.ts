@@ -105,7 +105,7 @@ export interface MetadataRow {
   readonly shared: TextValue | undefined
   /** Undefined for fields that only stores have. */
   readonly coordinator: MetadataCell | undefined
-  /** In the order of `stores`; undefined for a store that does not report the field. */
+  /** The stores' values, in the order of `stores`; undefined for a store that does not report the field. */
   readonly stores: ReadonlyArray<MetadataCell | undefined>
 }
 

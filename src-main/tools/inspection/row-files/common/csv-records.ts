@@ -4,7 +4,7 @@ import { checkRowLength, fileLines } from './file-lines'
 
 /** A record of a CSV file (RFC 4180). */
 export interface CsvRecord {
-  /** Where it begins, from 1. */
+  /** The line on which the record begins, from 1. */
   readonly line: number
   /** Null for an empty field without quotes. As in PostgreSQL, `""` is the empty text. */
   readonly fields: ReadonlyArray<string | null>

@@ -1,7 +1,9 @@
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { text } from '../../../../words/text'
 
-/** In characters. Without a limit, a missing closing quote would load the whole file into memory. */
+/**
+ * The limit for a row, in characters. Without a limit, a missing closing quote would load the whole file into memory.
+ */
 const LONGEST_ROW = 64 * 1024 * 1024
 
 /** @param line where the row begins @throws SandboxError INVALID_ARGUMENT if the row has too many characters */

@@ -6,14 +6,14 @@ import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/text'
 
 const MAGIC = [0x93, ...new TextEncoder().encode('NUMPY')]
-/** With the version and the longest form of the header's length. */
+/** The bytes before the header, including the version and the longest form of the header's length. */
 const PREAMBLE_BYTES = 12
-/** As in NumPy. */
+/** NumPy has the same limit. */
 const LONGEST_HEADER = 10_000
 
 type ReadNumber = (view: DataView, at: number, isLittleEndian: boolean) => number
 
-/** By kind and number of bytes. */
+/** The functions that read a number, by kind and number of bytes. */
 const TYPES: ReadonlyMap<string, ReadNumber> = new Map<string, ReadNumber>([
   ['f2', (view, at, isLittle) => halfFloat(view.getUint16(at, isLittle))],
   ['f4', (view, at, isLittle) => view.getFloat32(at, isLittle)],

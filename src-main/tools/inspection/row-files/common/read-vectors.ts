@@ -116,7 +116,9 @@ async function* csvVectors(
 interface CsvLayout {
   readonly names: CsvRecord
   readonly header: CsvHeader
-  /** For the scalar values that have no type in the table's schema and are not always empty, by name. */
+  /**
+   * The types chosen for the scalar values that have no type in the table's schema and are not always empty, by name.
+   */
   readonly chosen: Map<string, ColumnTypeChoice>
 }
 
@@ -173,7 +175,7 @@ function* notesOn({ names: { line, fields }, chosen }: CsvLayout): Iterable<stri
 /** The positions of the columns. */
 interface CsvHeader {
   readonly id: number | undefined
-  /** Of a list, or of each number. */
+  /** The column that has the whole vector as a list, or one column for each of its numbers. */
   readonly vector: number | readonly number[]
   readonly scalars: ReadonlyArray<readonly [name: string, at: number]>
 }

@@ -5,7 +5,7 @@ import type { FileTable } from './file-table'
 import { pairFormat, pairOfCells } from './file-table'
 import type { FileRow } from './read-rows'
 
-/** For rows whose keys cannot be compared here: their batches wait for each other. */
+/** The key for rows whose keys cannot be compared here: their batches wait for each other. */
 export const ANY_KEY = 'any'
 
 /** The `keyOf` of `feedBatches` for the rows of a table. It is a checksum: if two keys share one, a batch only waits longer. */

@@ -6,17 +6,20 @@ export interface RowCounts {
   readonly rows: number
   /** The part of `total` that is done, in bytes or rows. */
   readonly done: number
-  /** It may be an estimate. Once `done` exceeds it, it counts as unknown. */
+  /** The total number of rows. It may be an estimate. Once `done` exceeds it, it counts as unknown. */
   readonly total: number | undefined
 }
 
 /** The progress of an import or export. */
 export interface RowProgress {
-  /** From 0 to 1. It is undefined if the total is unknown, as for a pipe. */
+  /** The share that is done, from 0 to 1. It is undefined if the total is unknown, as for a pipe. */
   readonly share: number | undefined
   /** It is undefined during the first second. */
   readonly rowsPerSecond: number | undefined
-  /** In whole seconds, rounded up. It is undefined without a share or a rate, and while nothing advances. */
+  /**
+   * The time that is left, in whole seconds, rounded up. It is undefined without a share or a rate, and while nothing
+   * advances.
+   */
   readonly secondsLeft: number | undefined
 }
 

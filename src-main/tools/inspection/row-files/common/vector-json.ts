@@ -163,7 +163,7 @@ export function parseScalarNumber(key: string, word: string): bigint | number {
   return /^-?\d+$/.test(word) ? BigInt(word) : number
 }
 
-/** As a list in JSON. */
+/** Formats a vector's numbers as a JSON list. */
 export const vectorValuesJson = (values: VectorRow['values']): string => jsonText(Array.from(values, shortFloat))
 
 /** Keeps the types: whole numbers have all their digits and no point, others always a point or an exponent. */
@@ -175,13 +175,13 @@ export function scalarCellJson(cell: ScalarCells[string]): string {
   return Number.isFinite(cell) ? String(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify({ number: String(cell) })
 }
 
-/** By name, each as {@link scalarCellJson}. */
+/** Formats the cells as a JSON object, sorted by name, each as {@link scalarCellJson} does. */
 export function scalarCellsJson(cells: ScalarCells = {}): string {
   const members = Object.entries(cells).sort(([left], [right]) => (left < right ? -1 : 1))
   return `{${members.map(([key, cell]) => `${JSON.stringify(key)}:${scalarCellJson(cell)}`).join()}}`
 }
 
-/** On one line. The id is a string, because many parsers lose the digits of large numbers. */
+/** Formats a row as JSON on one line. The id is a string, because many parsers lose the digits of large numbers. */
 export function vectorRowJson({ id, values, scalars, scalarTypes, tableData, expiresAtMs }: VectorRow): string {
   const data = tableData && {
     key: { hex: bytesToHex(tableData.tableKey) },

@@ -12,7 +12,7 @@ import { cellJson } from './row-json'
 
 /** Converts rows to text. Columns that cannot be decoded are written as bytes. */
 export interface RowWriter {
-  /** Precedes the first row. */
+  /** The text before the first row. */
   readonly head: string
   /** @param cells by column, as `decodeRow` returns them */
   row(cells: readonly Cell[]): string
@@ -30,7 +30,7 @@ export function rowWriter(format: RowFileFormat, table: FileTable): RowWriter {
 }
 
 interface WrittenColumn extends RowColumn {
-  /** Its position among all columns of the table, including those that are not written. */
+  /** The column's position among all columns of the table, including those that are not written. */
   readonly index: number
   readonly kind: ValueKind | undefined
 }

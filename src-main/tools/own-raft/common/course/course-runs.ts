@@ -80,7 +80,7 @@ const figure8 = (lesson: Lesson, ...meanwhile: readonly string[]): KnownRaftRun 
 const commitsAlone = [...firstLeader, send('S1', 'S2'), put('S1', 'a'), key(confirm('S2', 'S1'))]
 const repeatedVote = 'S2 -> S1 vote {"term":1,"granted":true}'
 
-/** By step. Some runs are in several steps, with a lesson about the method of each. */
+/** The known runs of each step. Some runs are in several steps, with a lesson about the method of each. */
 // oxfmt-ignore
 export const courseRuns = {
   countVotes: [

@@ -13,7 +13,7 @@ export interface CourseStep {
   readonly starter?: readonly string[]
   /** The line of the template that a later step adds. */
   readonly unsolved?: string
-  /** Default true. */
+  /** Whether the step's runs have power cuts. Default true. */
   readonly hasPowerCuts?: boolean
 }
 

@@ -5,7 +5,7 @@ import type { GroupChecker } from '../../checkers/group-checker'
 import type { GroupRecord } from '../../group-record'
 import type { NodeRecord } from '../../node-record'
 
-/** That a learner may lack when it becomes a voter, and those that others propose in the meantime. */
+/** The entries that a learner may lack when it becomes a voter, plus those that others propose in the meantime. */
 const MAX_LAG = 64
 
 /**

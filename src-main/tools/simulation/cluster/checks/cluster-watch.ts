@@ -103,7 +103,7 @@ export class ClusterWatch {
     return this.#violation
   }
 
-  /** By region; {@link META_REGION_ID} is the coordinators' group. */
+  /** The groups by region; {@link META_REGION_ID} is the coordinators' group. */
   get groups(): ReadonlyMap<number, GroupWatch> {
     return this.#groups
   }
@@ -128,7 +128,7 @@ export class ClusterWatch {
     return newest && nodeOfMember(newest.id)
   }
 
-  /** For one run of a node. @param onOpen called before the node starts */
+  /** Returns the hooks for one run of a node. @param onOpen called before the node starts */
   hooks(nodeId: NodeId, isCurrent: () => boolean, control: NodeControl, onOpen?: (node: OpenNode) => void): NodeHooks {
     const onSent = (to: NodeId, message: PeerMessage) => {
       if (isCurrent()) this.#sent(nodeId, to, message)
@@ -321,7 +321,7 @@ function delayApplying(machine: StateMachine<unknown>, { nodeClock, applyDelayMs
   }
 }
 
-/** Without the moments, which differ between replicas. */
+/** Formats a result without the moments, which differ between replicas. */
 function describeResult(result: unknown): string {
   return JSON.stringify(result, (name, value: unknown) => {
     if (name === 'moments' || name === '$typeName') return undefined

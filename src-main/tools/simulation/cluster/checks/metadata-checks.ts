@@ -35,7 +35,7 @@ export class MetadataChecks {
   readonly #watch: ClusterWatch
   /** The newest epoch seen, by place and region. */
   readonly #epochs = new Map<string, Epoch>()
-  /** Of the first replica seen in each epoch, by region and epoch. */
+  /** The content of the first replica seen in each epoch, by region and epoch. */
   readonly #contents = new Map<string, string>()
   /** A copy of each replica as it was last checked. */
   readonly #checked = new WeakMap<Replica, Replica>()
@@ -62,7 +62,7 @@ export class MetadataChecks {
     return Object.fromEntries([...outcomes].map(([outcome, all]) => [outcome, all.length]))
   }
 
-  /** At each event. Reports to the watch. */
+  /** Runs after each event, and reports violations to the watch. */
   check(): void {
     const { metadata } = this.#watch
     if (metadata !== undefined && metadata.lastIncrementIndex > this.#checkedIndex) {
@@ -158,7 +158,7 @@ export class MetadataChecks {
     return text('violations.lagging', { ...named, node: nodeOfMember(late.id), index: late.applied, last })
   }
 
-  /** Of a closed replica, which has applied all its entries. */
+  /** Returns the last index of a closed replica, which has applied all its entries. */
   #lastIndexIfClosed(regionId: number, nodeId: number): number | undefined {
     const role = this.#watch.nodes.get(nodeId)?.role
     const region = role instanceof StoreNode ? role.regions.find(regionId) : undefined
@@ -206,7 +206,7 @@ export class MetadataChecks {
     this.#epochs.set(name, epoch)
   }
 
-  /** Without regions that wait for a snapshot or were merged. */
+  /** Checks that replicas in the same epoch agree. Skips regions that wait for a snapshot or were merged. */
   #checkContent(nodeId: number, replica: Replica): void {
     const { id, range, epoch, frozen } = replica
     if (isPlaceholder(range) || replica.isJoining) return

@@ -7,7 +7,7 @@ import type { UsedTable } from '../clients/used-table'
 export interface RangeOperation {
   readonly client: string
   readonly table: UsedTable
-  /** That it has read, or should delete. */
+  /** The ranges that the operation has read, or should delete. */
   readonly ranges: readonly KeyRange[]
   /** The result of a scan, by key; undefined for a deletion. */
   readonly rows: ReadonlyMap<string, string> | undefined

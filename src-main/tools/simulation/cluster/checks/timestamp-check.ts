@@ -19,7 +19,7 @@ interface TimestampRange {
 export class TimestampCheck {
   readonly #report: (check: CheckName, said: Text) => void
   readonly #onReturned: ((address: string, last: bigint) => void) | undefined
-  /** That were returned, in ascending order. */
+  /** The timestamps that were returned, in ascending order. */
   readonly #returned: TimestampRange[] = []
   /** The newest timestamp at the time of each request. */
   readonly #requested = new WeakMap<object, bigint>()

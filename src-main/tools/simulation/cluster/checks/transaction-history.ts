@@ -13,13 +13,13 @@ export interface RecordedTransaction {
   readonly keys: readonly string[]
   /** The list that it read under each key, before it appended its own value. */
   readonly lists: ReadonlyMap<string, readonly string[]>
-  /** Its numbers in the order of all beginnings and ends. */
+  /** The positions of the transaction's beginning and end, in the order of all beginnings and ends. */
   readonly beganAt: number
   endedAt: number
   end: 'committed' | 'aborted' | 'unknown'
   /** Undefined if the client does not know it. */
   commitTs: bigint | undefined
-  /** From then on, it has no locks. */
+  /** From this position on, the transaction has no locks. */
   releasedAt: number
   /** Failed because of another transaction. */
   hasConflicted: boolean

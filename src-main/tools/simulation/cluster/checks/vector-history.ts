@@ -6,9 +6,12 @@ interface VectorWrite {
   /** The only number of the vector; undefined for a deletion. */
   readonly point: number | undefined
   readonly calledAt: number
-  /** It cannot take effect later. Infinite until it ends; negative if it was refused. */
+  /**
+   * The write cannot take effect after this position. It is infinite until the write ends, and negative if it was
+   * refused.
+   */
   endedAt: number
-  /** It has taken effect by then: it was confirmed, or a search has seen it. */
+  /** The write has taken effect by this position: it was confirmed, or a search has seen it. */
   effectiveAt: number
 }
 
@@ -16,7 +19,7 @@ interface VectorWrite {
 export interface PointSearch {
   readonly point: number
   readonly k: number
-  /** Only among the vectors whose point is odd. */
+  /** Whether to search only among the vectors whose point is odd. */
   readonly onlyOdd?: boolean
 }
 
@@ -101,7 +104,7 @@ export class VectorHistory {
     return writes.filter(({ endedAt }) => endedAt >= replacedBefore)
   }
 
-  /** In the order of their calls. The first one represents the empty table. */
+  /** Returns the writes of one vector in the order of their calls. The first one represents the empty table. */
   #writesOf(id: number): VectorWrite[] {
     const writes = this.#writes.get(id) ?? [{ point: undefined, calledAt: 0, endedAt: 0, effectiveAt: 0 }]
     this.#writes.set(id, writes)

@@ -19,7 +19,7 @@ interface Erasure {
 
 /** Values that clients have written, which a read as of their time must still return. */
 export class WrittenVersions {
-  /** Oldest first. */
+  /** The versions by table and key, oldest first. */
   readonly #versions = new Map<UsedTable, Map<string, WrittenVersion[]>>()
   readonly #erasures = new Map<UsedTable, Erasure[]>()
 

@@ -9,7 +9,7 @@ import type { SimulatedCluster } from '../simulated-cluster'
 const CLIENTS = 3
 /** How long a client may try, in ms. */
 export const OPERATION_MS = 5_000
-/** For the last reads, when all faults are repaired. */
+/** The time limit for the last reads, when all faults are repaired. */
 export const LAST_READ_MS = 60_000
 
 export interface NamedClient {
@@ -23,7 +23,7 @@ export interface NamedClient {
 export class ClientPool {
   readonly #cluster: SimulatedCluster
   readonly #clients: readonly NamedClient[]
-  /** By client: the last node that it has called. */
+  /** The address of the last store that each client has called. */
   readonly #lastAddresses = new Map<string, string>()
   readonly #names = new WeakMap<ClusterClient, string>()
   /** The processes of all clients that can stop. */

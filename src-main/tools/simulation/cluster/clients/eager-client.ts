@@ -31,7 +31,7 @@ const MOST_LOOKS = 6
 interface Leader {
   readonly address: string
   readonly term: number
-  /** Also its version, as the node knows it. */
+  /** The region with its epoch, as the node knows it. */
   readonly region: Pick<Replica, 'id' | 'epoch'>
 }
 
@@ -101,7 +101,7 @@ export class EagerClient {
     await Promise.all(asked)
   }
 
-  /** To the newest leader, in one attempt. @returns whether it was confirmed */
+  /** Writes to the newest leader, in one attempt. @returns whether it was confirmed */
   async #write({ table, key }: WrittenKey): Promise<boolean> {
     const [newest] = this.#leadersOf(table.encode(key)).sort(
       (left, right) => right.region.epoch.version - left.region.epoch.version || right.term - left.term,
@@ -179,7 +179,7 @@ export class EagerClient {
     })
   }
 
-  /** The newest first. */
+  /** Returns the addresses of the coordinators that believe they lead, the highest term first. */
   #leadingCoordinators(): readonly string[] {
     const leaders = this.#openNodes().flatMap(({ address, raftManager }) => {
       const member = raftManager.find(META_REGION_ID)

@@ -23,11 +23,11 @@ export class KeyReuse {
   readonly #counts = new Map<string, number>()
   /** The versions that are not values, by stored key. */
   readonly #kinds = new Map<string, 'a deletion' | 'a rollback'>()
-  /** By stored key. Every replica removes each version, and may do so again after a restart. */
+  /** The stored keys of removed versions. Every replica removes each version, and may do so again after a restart. */
   readonly #removed = new Set<string>()
-  /** By key: the names of the counters that its next use increments. */
+  /** For each key, the names of the counters that its next use increments. */
   readonly #collected = new Map<string, Set<string>>()
-  /** By key: when it was locked, unless this lock is already counted. */
+  /** For each key, when it was locked, unless this lock is already counted. */
   readonly #locks = new Map<string, number>()
   /** The start of each transaction that has locked a key, followed by the key. */
   readonly #seenLocks = new Set<string>()

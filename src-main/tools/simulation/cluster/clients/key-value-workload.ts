@@ -24,7 +24,7 @@ import { WrittenVersions } from '../checks/written-versions'
 /** How many of the last written keys are remembered, for all regions together. */
 const RECENT_WRITES = 20
 
-/** To a request; `output` is null if the key does not exist. */
+/** The answer to a request; `output` is null if the key does not exist. */
 export interface KeyValueAnswer {
   readonly output: KeyValueOutput
   /** `host:port` of the node that has answered. Empty if the client has joined the answers of several nodes. */
@@ -46,7 +46,7 @@ export interface ScanPaging {
   readonly page?: number | undefined
   /** The most pairs to read from each partition. */
   readonly limit?: number | undefined
-  /** After each pair, so that regions change meanwhile. */
+  /** A pause after each pair, so that regions change meanwhile. */
   readonly pauseMs?: number | undefined
   /** The timeout of each page. */
   readonly timeoutMs?: number
@@ -81,11 +81,11 @@ export class KeyValueWorkload {
   readonly #options: KeyValueWorkloadOptions
   readonly #ranges: RangeOperation[] = []
   readonly #versions = new WrittenVersions()
-  /** Of confirmed writes, by key in the history. */
+  /** The newest timestamp of confirmed writes, by key in the history. */
   readonly #newestTs = new Map<string, bigint>()
-  /** By the position of the answer in the history. */
+  /** The origin of each answer, by the position of the answer in the history. */
   readonly #origins = new Map<number, AnswerOrigin>()
-  /** The newest first. */
+  /** The keys that were written recently, the newest first. */
   #written: readonly WrittenKey[] = []
 
   constructor(options: KeyValueWorkloadOptions) {
@@ -340,7 +340,7 @@ export class KeyValueWorkload {
   }
 }
 
-/** Without the second key: up to the end of the table. */
+/** The bounds of a range. Without the second key, it reaches to the end of the table. */
 export type KeyNames = readonly [start?: string, end?: string]
 
 async function send(

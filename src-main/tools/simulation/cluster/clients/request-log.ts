@@ -5,13 +5,16 @@ import { splitPath } from './used-table'
 
 /** A request of a client, as users see it. Positions are events. */
 export interface LoggedRequest {
-  /** Such as `client 2`. */
+  /** The client's name, such as `client 2`. */
   readonly client: string
   /** `append` and `read` are transactions. */
   readonly kind:
     | ('get' | 'get-past' | 'put' | 'put-if' | 'delete' | 'scan' | 'delete-range' | 'append' | 'read')
     | ('put-vector' | 'put-vectors' | 'delete-vector' | 'delete-vectors' | 'search' | 'search-odd')
-  /** Without its table. Of a range, the table. Of vectors, their ids, such as `3–7`. Of a search, its query. */
+  /**
+   * The key without its table. For a range, this is the table; for vectors, their ids, such as `3–7`; for a search, its
+   * query.
+   */
   readonly key: string
   /** Undefined for transactions. */
   readonly table?: string | undefined
@@ -30,7 +33,7 @@ export interface LoggedRequest {
   outcome?: 'done' | 'refused' | 'unknown'
   /** `wrong`: its answer is impossible. `missed`: the last write of that key that was confirmed before. */
   mark?: 'wrong' | 'missed'
-  /** Of a scan or search whose answer is impossible. `value` is null if the answer lacks the row. */
+  /** The row that makes the answer of a scan or search impossible. `value` is null if the answer lacks the row. */
   wrongRow?: { readonly key: string; readonly value: string | null }
 }
 
@@ -46,7 +49,7 @@ export type LocateAnswer = (address: string, path: string) => Pick<LoggedRequest
 
 /** The requests of all clients with their events, for pictures. It never waits, so it cannot change a run. */
 export class RequestLog {
-  /** In the order in which clients asked. */
+  /** The requests, in the order in which clients asked. */
   readonly requests: LoggedRequest[] = []
   readonly #events: () => number
   readonly #locate: LocateAnswer

@@ -20,13 +20,13 @@ import type { UsedTable } from './used-table'
 import { splitPath } from './used-table'
 
 const SEPARATOR = ' '
-/** Before what only makes a row longer. */
+/** Ends the list in a row. The padding after it only makes the row longer. */
 const END = '\n'
 /** The row after a list. It exists while the list has an odd length, so that transactions also delete rows. */
 const MARKER = new TextEncoder().encode('odd')
 const MARKER_SUFFIX = '\0'
 const LOCK_PAUSE_MS = 1_000
-/** Then others may have ended the transaction because its client seemed to be gone. */
+/** After this time, others may have ended the transaction because its client seemed to be gone. */
 const LONG_MS = 10_000
 
 /** A key by its path, TABLE/KEY. */
@@ -36,9 +36,9 @@ export interface TransactionalKey {
 }
 
 export interface AppendOptions {
-  /** Default: they take turns. */
+  /** The shape of the transaction. By default, the shapes take turns. */
   readonly shape?: TransactionShape | undefined
-  /** Between the last read and the commit. */
+  /** A pause between the last read and the commit. */
   readonly pauseMs?: number
   readonly timeoutMs?: number
   /** The client can die or stop at any time. Its locks soon end. */
@@ -158,7 +158,8 @@ export class TransactionWorkload {
   }
 
   /**
-   * When the cluster has recovered: runs a few transactions alone, and reads all lists.
+   * Runs a few transactions alone, and reads all lists. Call it when the cluster has recovered.
+   *
    *
    * @param isThere whether the table of a key still exists
    */
@@ -212,7 +213,7 @@ export class TransactionWorkload {
     this.#options.report('snapshot-isolation', text(id, said))
   }
 
-  /** Those whose client is gone, as soon as they have expired. */
+  /** Resolves the locks whose client is gone, as soon as they have expired. */
   async #endLocks(client: ClusterClient): Promise<void> {
     const { clock, report } = this.#options
     const untilMs = clock.monotonicMs() + LAST_READ_MS

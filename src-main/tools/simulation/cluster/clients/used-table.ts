@@ -11,10 +11,10 @@ const decoder = new TextDecoder()
 export class UsedTable {
   readonly name: string
   readonly table: DefinedTable
-  /** Or will be soon. Scans then find nothing. */
+  /** Whether the table is dropped, or will be soon. Scans then find nothing. */
   isDropped = false
   readonly #keys: TableKeys
-  /** In the cluster, by the key of the clients. */
+  /** The keys as they are in the cluster, by the name that clients use. */
   readonly #used = new Map<string, Uint8Array>()
   readonly #onUse: ((key: Uint8Array) => void) | undefined
 

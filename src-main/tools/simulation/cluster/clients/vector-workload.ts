@@ -19,7 +19,7 @@ const HNSW = { nlinks: 3, efConstruction: 8 }
 export interface VectorWorkloadOptions {
   readonly clients: ClientPool
   readonly log: RequestLog
-  /** By default, the client chooses. */
+  /** The number of replicas. By default, the client chooses. */
   readonly replicas: number | undefined
   /** @param path TABLE/ID of the vector concerned */
   readonly report: (check: CheckName, said: Text, path?: string) => void
@@ -28,7 +28,7 @@ export interface VectorWorkloadOptions {
 interface UsedVectorTable {
   readonly table: VectorTable
   readonly history: VectorHistory
-  /** By id, the write that was confirmed last. */
+  /** For each vector id, the write that was confirmed last. */
   readonly confirmed: Map<number, LoggedRequest>
 }
 

@@ -66,7 +66,7 @@ export class Workload {
   readonly vectors: VectorWorkload
   readonly #cluster: SimulatedCluster
   readonly #options: WorkloadOptions
-  /** By name; undefined while a table is created, and for vector tables. */
+  /** The tables by name. The value is undefined while a table is created, and for vector tables. */
   readonly #tables = new Map<string, UsedTable | undefined>()
 
   constructor(cluster: SimulatedCluster, options: WorkloadOptions) {
@@ -291,7 +291,7 @@ export class Workload {
     })
   }
 
-  /** With the path of the key instead of that in the history. */
+  /** Describes an operation with the path of its key, instead of the key's name in the history. */
   #describe({ input, ...operation }: KeyValueOperation): string {
     const output = operation.outcome === 'known' ? operation.output : unknownOutput
     return keyValueModel.describeOperation({ ...input, key: this.#nameTable(input.key) }, output)

@@ -36,7 +36,7 @@ const MAX_TABLES = 4
 const OUTAGE_CHANCE = 0.6
 /** After a rest, faults begin first, so a node may restart between the collection of a key's versions and its next use. */
 const FAULTS_BEFORE_REQUESTS_MS = 2_000
-/** For a store to create its replicas of a new table, and to lose them. */
+/** The time for a store to create its replicas of a new table, and to lose them. */
 const CREATION_MS = 2_000
 /** Longer than an election, and short enough that clients still wait for its answers. */
 const OLD_LEADER_MS = 5_000
@@ -51,7 +51,7 @@ export class ActionSource {
   readonly #longestElectionMs: number
   readonly #maxLeaseFaultMs: number
   readonly #weights: Weights
-  /** In the order of their times. */
+  /** The planned actions, in the order of their times. */
   readonly #planned: DrawnAction[] = []
   readonly #next = new Map<ClusterFault | 'load' | 'transactions' | 'vectors' | 'clocks' | 'stops', number>()
   readonly #load: LoadSource

@@ -5,14 +5,17 @@ import type { DrawnAction } from './draw-load'
 
 const MEAN_INTERVAL_MS = 5_000
 const MEAN_SLEEP_MS = [500, 3_000, 10_000] as const
-/** Of wall clocks. With more, the locks of transactions would expire. */
+/** How far wall clocks may jump ahead. With more, the locks of transactions would expire. */
 const MOST_AHEAD_MS = [100, 5_000] as const
 
 /** Machines of a run that sleep, or whose wall clocks jump. */
 export class ClockFaults {
   readonly #random: Random
   readonly #nodes: readonly string[]
-  /** Not both: a machine whose wall clock is set back while it sleeps cannot notice that it has slept. */
+  /**
+   * Whether machines sleep or their clocks jump. A run never has both: a machine whose wall clock is set back while it
+   * sleeps cannot notice that it has slept.
+   */
   readonly #machinesSleep: boolean
   readonly #meanSleepMs: number
 

@@ -14,15 +14,15 @@ export const actionsAt = (atMs: number, ...actions: readonly Action[]): readonly
 
 /** The requests that every run makes, with their weights. */
 const usualRequests = { get: 4, put: 3, 'compare-and-set': 2, delete: 1 } as const
-/** In about half of the runs. */
+/** Each of these requests occurs in about half of the runs. */
 const rareRequests = ['insert', 'as-of', 'scan', 'batch', 'delete-range', 'batch-get'] as const
 export type LoadRequest = keyof typeof usualRequests | (typeof rareRequests)[number]
 
 /** Longer than a Raft message of some runs, a value that is stored apart, a chunk of a snapshot, and a page of a scan. */
 const LENGTHS = [0, 300, 5_000, 70_000, 300_000, 5_000_000] as const
-/** As many bytes in all values of one length, so that long ones are rare. */
+/** The values of each length get about the same number of bytes in total, so long ones are rare. */
 const BYTES_OF_LENGTH = 20_000
-/** Then new keys are used, which keeps the history of each short enough to check. */
+/** After this many operations per key, new keys are used, which keeps the history of each short enough to check. */
 const OPERATIONS_PER_KEY = 12
 /** The keys of a table. Later sets of keys have a number after the name. */
 const NAMES = ['ada', 'bob', 'cal', 'dan', 'eva', 'fay', 'gus', 'hal', 'ian', 'joe', 'kim', 'lou'] as const
@@ -33,11 +33,11 @@ const MAX_AGE_MS = 12_000
 interface LoadMix {
   /** Each as often as it is likely. */
   readonly requests: readonly LoadRequest[]
-  /** Of requests that come together and often concern the same key. */
+  /** The possible numbers of requests that come together and often concern the same key. */
   readonly burstSizes: readonly number[]
   readonly meanBurstIntervalMs: number
   readonly keys: number
-  /** Of requests for keys that have rested for a while. */
+  /** The share of requests for keys that have rested for a while. */
   readonly oldKeys: number
   readonly lengths: readonly number[]
 }
@@ -60,7 +60,7 @@ export class LoadSource {
   readonly #random: Random
   readonly #tables: readonly string[]
   readonly #mix: LoadMix
-  /** That the keys may have, by path. */
+  /** The values that the keys may have, by path. */
   readonly #values = new Map<string, string>()
   #operations = 0
 

@@ -204,7 +204,7 @@ export class StopSource {
     return this.#surround(transactions, { lists, stopped, isReader }, atMs, forMs)
   }
 
-  /** Its client is suspended: after a pause, it would have no time left for the call. */
+  /** Draws a late call. Its client is suspended: after a pause, it would have no time left for the call. */
   #stopLateCall([shape, moment, call]: LateCall, atMs: number, forMs: number): readonly DrawnAction[] {
     const transactions = this.#transactions
     if (transactions === undefined) return []

@@ -21,10 +21,10 @@ interface TransactionMix {
   readonly lists: number
   readonly meanIntervalMs: number
   readonly shapes: readonly TransactionShape[]
-  /** Of transactions that stay open for a while. */
+  /** The share of transactions that stay open for a while. */
   readonly pauses: number
   readonly areRowsLong: boolean
-  /** Of transactions whose lists others read until they have committed. */
+  /** The share of transactions whose lists others read until they have committed. */
   readonly watched: number
   /** The actions that change the regions of the lists. */
   readonly changes: readonly string[]
@@ -83,7 +83,7 @@ export class TransactionSource {
     return action('append VALUE to KEY and KEY as SHAPE MS?', this.#value(), ...lists, shape, ...pause)
   }
 
-  /** Its client dies after one of its calls. @param lists two paths */
+  /** Draws an append whose client dies after one of its calls. @param lists two paths */
   dyingAppend(lists: readonly string[]): Action {
     const calls = String(this.#random.integer(1, MOST_CALLS))
     return action('append VALUE to KEY and KEY for COUNT calls', this.#value(), ...lists, calls)

@@ -12,7 +12,7 @@ const LAST_POINT = 2_000
 export class VectorSource {
   readonly table: Action
   readonly #random: Random
-  /** With few, requests meet each other. With many, an index is built in several parts. */
+  /** The number of vector ids. With few, requests meet each other. With many, an index is built in several parts. */
   readonly #ids: number
   readonly #meanIntervalMs: number
 

@@ -14,7 +14,7 @@ export class DurableCuts {
   readonly #nodeId: NodeId
   readonly #report: ReportPromise
   readonly #durableNames: (directory: string) => readonly string[]
-  /** By region: the newest state machine, and its applied index when the last completed flush or sync began. */
+  /** For each region, the newest state machine, and its applied index when the last completed flush or sync began. */
   readonly #replicas = new Map<number, { readonly machine: StateMachine<unknown>; flushed: number }>()
 
   /** @param durableNames the files of a directory that a power loss would leave now */

@@ -12,15 +12,15 @@ import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/text'
 
 interface Transaction {
-  /** By prewritten key: the primary key that must be committed first; undefined for an asynchronous commit. */
+  /** For each prewritten key, the primary key that must be committed first; undefined for an asynchronous commit. */
   readonly prewritten: Map<string, string | undefined>
-  /** By key: the timestamp of its commit, or 0 after a rollback. */
+  /** For each key, the timestamp of its commit, or 0 after a rollback. */
   readonly ends: Map<string, bigint>
 }
 
 export interface OpenLock {
   readonly startTs: bigint
-  /** Hex-encoded. */
+  /** The locked key in hex. */
   readonly key: string
 }
 
@@ -32,7 +32,7 @@ const describeEnd = (commitTs: bigint): Text =>
  * the primary key first.
  */
 export class OneOutcome {
-  /** By start timestamp. */
+  /** The transactions, by start timestamp. */
   readonly #transactions = new Map<bigint, Transaction>()
 
   /** @param operations of a batch that a replica applies @returns the broken promise, if any */

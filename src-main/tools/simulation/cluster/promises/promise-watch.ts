@@ -37,7 +37,7 @@ export interface PromiseHooks {
 export class PromiseWatch {
   readonly coordinators: CoordinatorPromises
   readonly #outcomes = new OneOutcome()
-  /** By region. */
+  /** The checks of leases, by region. */
   readonly #leases = new Map<number, OneLease>()
   readonly #committedIndex: (regionId: number) => number
   readonly #report: ReportPromise

@@ -14,7 +14,7 @@ export function describeAnswer(answer: string | number | boolean | null | typeof
   return describeValue(answer)
 }
 
-/** For display; null means none. */
+/** Formats a value for display. Null means that there is none. */
 export function describeValue(value: string | number | null): string {
   return value === null ? 'nothing' : JSON.stringify(value)
 }

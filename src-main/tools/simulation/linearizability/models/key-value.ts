@@ -14,7 +14,7 @@ export type KeyValueInput =
       readonly key: string
       readonly expected: string | null
       readonly replacement: string | null
-      /** Sent as put-if-absent. */
+      /** Whether the operation was sent as put-if-absent. */
       readonly isInsert?: boolean
     }
 

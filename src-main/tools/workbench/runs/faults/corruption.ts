@@ -27,7 +27,7 @@ import { text } from '../../../../words/text'
 const limits = { maxKeyBytes: 100, maxValueBytes: 40 }
 const mix = { write: 10, flush: 1, compact: 1, reopen: 1 }
 const OPERATIONS = 10
-/** Their keys fill several blocks of each index and filter. */
+/** The keys of this many entries fill several blocks of each index and filter. */
 const MANY_ENTRIES = 300
 const MANY_PROBABILITY = 0.1
 /** Some seeds always put them into a table of several blocks. Also an early one, because an executable has time only for few. */
@@ -36,9 +36,9 @@ const TABLE_VALUE_BYTES = 20
 /** The most keys that are read one by one after a bit was flipped. */
 const MOST_GETS = 50
 const FLIPS = 200
-/** Of an executable, which takes long to start. */
+/** An engine that accesses its files directly gets fewer bit flips, because an executable takes long to start. */
 const FEWER_FLIPS = 25
-/** While the engine is open, which takes longer. */
+/** The number of bit flips while the engine is open, which take longer. */
 const FLIPS_DURING_USE = 50
 
 /**

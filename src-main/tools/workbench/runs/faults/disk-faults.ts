@@ -26,7 +26,7 @@ const mix = { write: 10, get: 1, scan: 1, flush: 2, sync: 1, compact: 1, reopen:
 const OPERATIONS = 10
 /** A test ends after this many failed writes, because each one doubles the number of possible states. */
 export const MOST_FAILED_WRITES = 4
-/** During the operations; there is one more after them. */
+/** The limit for power losses during the operations; there is one more after them. */
 const MOST_POWER_LOSSES = 2
 
 type Fault = Pick<DiskFaultRule, 'operations' | 'fault' | 'count'>
@@ -103,7 +103,7 @@ class FaultTest {
   #durable = 0
   #powerLosses = 0
   #failedOperation: DiskEvent | undefined
-  /** From now on, the engine must work again. */
+  /** Whether the fault is over. From then on, the engine must work again. */
   #isOver = false
   #at = 0
 

@@ -25,7 +25,7 @@ const MOST_ROUNDS = 8
 /** The program keeps these files beside those of the engine. */
 const OWN_FILES = ['engine.json', LOCK_FILE_NAME]
 
-/** For engines that access their files directly: strace makes one of their system calls fail, then another. */
+/** Tests engines that access their files directly: strace makes one of their system calls fail, then another. */
 export const injectedFaults: WorkbenchRun = async (context) => {
   const problem = await straceProblem()
   if (problem !== undefined) return { skipped: problem }

@@ -34,7 +34,7 @@ import type { Text, TextValue } from '../../../../words/text'
 
 /** Sets of files that the engine opens after a recording. */
 const MOST_OPENINGS = 48
-/** Of three openings, two are without torn writes. */
+/** Two of every three sets of files that the engine opens have no torn writes. */
 const PLAIN_OF_THREE = 2
 /** After the recording of a recovery, or to find a known defect with fewer operations. */
 const FEWER_OPENINGS = 16
@@ -54,7 +54,7 @@ const drawnLosses: readonly CrashOptions[] = [
 ]
 
 /**
- * For engines that access their files directly: records what their process does, and lets them open what power losses
+ * Tests engines that access their files directly: records what their process does, and lets them open what power losses
  * would have left.
  */
 export const recordedPowerLoss: WorkbenchRun = async (context) => {
@@ -196,7 +196,10 @@ class RecordedPowerLossTest {
     return { checks, failure: undefined, openings, recovered }
   }
 
-  /** During the recovery, and after later writes, which must not depend on data that the recovery ignored. */
+  /**
+   * Loses the power a second time: during the recovery, and after later writes, which must not depend on data that the
+   * recovery ignored.
+   */
   async #loseAgain(
     recovered: readonly Recovered[],
     { history, callNames }: RecordedMoments,
@@ -280,7 +283,10 @@ class RecordedPowerLossTest {
     return otherFailure
   }
 
-  /** In the directory of the recording, because an engine may store its path. */
+  /**
+   * Opens the files and reads the engine's content. This happens in the directory of the recording, because an engine
+   * may store its path.
+   */
   async #open(tree: FileTree, { columnFamilies }: OperationList, directory: string): Promise<Content | Failure> {
     const { env, engine, doing } = this.#context
     await writeTree(env.disk, directory, tree)

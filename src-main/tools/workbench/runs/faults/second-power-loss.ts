@@ -9,7 +9,7 @@ const later = (number: number, sync = false): EngineOperation => {
   return { kind: 'write', changes: [change], sync }
 }
 
-/** After a recovery, before the next power loss. */
+/** The writes after a recovery, before the next power loss. */
 export const laterWrites: ReadonlyArray<readonly EngineOperation[]> = [
   [later(1), later(2), { kind: 'flush' }, later(3)],
   // A flush can replace the log that the recovery has left, and so hide its defects.
