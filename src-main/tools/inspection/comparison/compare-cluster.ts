@@ -1,3 +1,13 @@
+// Finds where the coordinators' map and the stores disagree. A running cluster cannot be read at one moment, and its
+// stores report changes late, so one look also finds differences that are about to vanish.
+//
+// 1. Look once: check the map for holes, overlaps and missing leaders, and compare it with each store's replicas.
+// 2. If something is suspect, wait until the stores have reported again, and look at the suspect regions a second time.
+// 3. Keep the differences that both looks have found, and the errors of vector indexes that the second has found.
+// 4. Find the regions that have no leader now. If one of them is new, wait briefly, because it may be in a transfer.
+//
+// A saved cluster never changes, so it gets only the first look.
+
 import { Budget, MEBIBYTE, MOST_REGIONS, tooManyEntries } from '../../../base/budget'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'

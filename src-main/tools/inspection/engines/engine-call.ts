@@ -44,7 +44,6 @@ const MOST_LINE_CHARACTERS = 2_000
 /** @param bytes a WatchEngineCallsResponse */
 export const readEngineCalls = (bytes: Uint8Array) => decodeMessage(WatchEngineCallsResponseSchema, bytes)
 
-/** Both ends have the same version. */
 export const engineCallView = (call: EngineCall, names: TableNames): EngineCallView => ({
   atMs: call.atMs,
   tookUs: call.tookUs,

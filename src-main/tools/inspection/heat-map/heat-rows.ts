@@ -1,3 +1,11 @@
+// Divides the height of a heat map among the regions. Rows should stay where they are while the load changes, so the
+// load only decides whether a table is idle or busy.
+//
+// 1. Group neighbouring regions into runs that are all idle or all busy.
+// 2. Give each idle run one thin row.
+// 3. Share the remaining height equally among the busy regions. If there is room for each, a region may be cut into
+//    several rows (region-cuts.ts). Otherwise neighbours share a row, if possible only within a table.
+
 import { maxOf, pushAll } from '../../../base/collections'
 import type { HeatGroup, HeatKeys, HeatMap, HeatRow } from '../../../database/model/heat-map'
 import type { Catalogue } from '../tables/catalogue'

@@ -1,3 +1,16 @@
+// Estimates the write load of a remote cluster from the reports that its stores send anyway. Between two reports of a
+// region's leader, the committed index grows by the number of entries that were written. Stores report at different
+// times, so this growth has to be redistributed into columns that cover the same period for all regions.
+//
+// For each new set of reports:
+// 1. Find the stores whose report is new, and estimate when each was made. Reports have no timestamp.
+// 2. For each region whose leader has a new report, queue the growth of its index with the period that it covers.
+// 3. End the next column at the oldest last report of the running leaders, because up to then their growth is known. A
+//    leader that has been silent for too long is not waited for. If the column would be much narrower than the reports'
+//    periods, wait for more reports.
+// 4. Give the column its share of each queued growth, as if the writes were spread evenly over their period. Regions
+//    whose growth is not known for the whole column are marked as unknown.
+
 import type { Clock } from '../../../base/env'
 import { inSlices } from '../../../base/env/time/in-slices'
 import { bytesToHex } from '../../../base/bytes/hex'

@@ -1,3 +1,12 @@
+// Cuts one region of a heat map into rows, from a sample of the keys that were requested.
+//
+// 1. Find the hot keys. Each gets a thin row of its own.
+// 2. Give each key of the sample a share of the height, as `RegionCuts` describes.
+// 3. Keep the previous rows if the hot keys are the same, no row is crowded, and at most half of the rows are unused.
+//    Otherwise the picture would jump with each new sample.
+// 4. If not, walk through the keys in order, and begin a row whenever their shares have filled one. The parts of the
+//    region before and after the keys' common prefix become margins.
+
 import { LRUCache } from 'lru-cache'
 import type { HeatKeys } from '../../../database/model/heat-map'
 import { withoutChecksum } from '../../../database/model/heat-map'

@@ -1,3 +1,11 @@
+// Checks a user's Raft with the checkers that were written for our own. Those expect events, such as "the role changes"
+// or "entries are appended", but a user's node only shows its state. So this file compares each shown state with the
+// node's previous one, and turns the differences into events.
+//
+// It takes them in this order: the snapshot, the log (first what was removed, then what was appended), the role and
+// term, and last the commit index. A node need not show every field, and a missing one causes no events. Votes are
+// checked separately, when the node sends a message. At the end, the checkers' texts are replaced by ones for learners.
+
 import type { RaftCheck } from '../common/raft-checks'
 import type { ShownSnapshot } from '../common/shown-entries'
 import { NO_SHOWN_SNAPSHOT } from '../common/shown-entries'

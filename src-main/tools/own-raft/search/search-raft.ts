@@ -1,3 +1,18 @@
+// Searches for a short run in which a user's Raft breaks a rule. A random run that fails is far too long to read, and
+// shortening it can get stuck at a run that is still long. So the search shortens several failing runs, and keeps the
+// shortest.
+//
+// For each seed:
+// 1. Make a random run. If a known defect explains its failure, pass it over. If that defect needs power cuts, first
+//    try the seed again without them.
+// 2. Replay a failing run, because shortening needs the failure to repeat. If it does not repeat, check whether the
+//    code gives different answers to the same inputs. A sample of the passing runs gets that check, too.
+// 3. Shorten the run, and keep it if it is the shortest so far.
+//
+// Until a run fails, the caller decides when to stop. After that, the search ends when the best run is short enough,
+// when enough runs have been shortened, or when its budget of inputs is spent. A node that does not answer ends it at
+// once.
+
 import type { DefectSignature } from '../../user-code/common/defect-signature'
 import { explainsFailure } from '../../user-code/common/defect-signature'
 import type { RaftCheck } from '../common/raft-checks'

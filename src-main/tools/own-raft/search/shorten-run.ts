@@ -1,3 +1,11 @@
+// Shortens a failing run of a user's Raft by trial: change the run, replay it, and keep the change if it still fails.
+//
+// 1. Omit all steps of one node, and then ever smaller groups of steps.
+// 2. When no single step can go, try changes that only work as a whole: three nodes instead of five, one power cut
+//    less, a step with all that its messages have caused, the beginning of the run, and pairs of steps. After the first
+//    that works, return to 1.
+// 3. Make the result easy to read: group the ticks of a timer, rename the nodes, and renumber the requests.
+
 import type { Edit } from '../../simulation/common/shrinker'
 import { Shrinker } from '../../simulation/common/shrinker'
 import type { RaftNodes } from '../node-interface'

@@ -1,3 +1,13 @@
+// Shortens a failing run of a simulated cluster. Each attempt simulates a whole cluster, and removing an action shifts
+// the timing of all later ones, so a race may vanish by chance. Therefore the work is budgeted in simulated events, and
+// a cheap candidate gets several tries, each a little later.
+//
+// 1. Each round removes large parts first: the end, the beginning, tables, the clients' requests, kinds of actions,
+//    keys and nodes. Then it omits ever smaller groups of actions, as far as its budget allows.
+// 2. A round is repeated while it removes more than a fifth of the actions. Otherwise the next one gets a larger
+//    budget.
+// 3. If the run has become short, its details are simplified: plain settings, plainer actions and shorter gaps.
+
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { Shrinker } from '../common/shrinker'
 import type { Action } from './actions'

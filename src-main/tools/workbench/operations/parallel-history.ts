@@ -1,3 +1,15 @@
+// Judges operations that ran on an engine at the same time. Each write sets or deletes a whole group of keys, and the
+// length of its values identifies it. So a group behaves like one register, and the history can be checked for
+// linearizability.
+//
+// `findRace` first checks that each read sees one value in all keys of a group, and that a snapshot keeps its answers.
+// Then it checks the history of the registers. A read from a snapshot may take effect from the moment at which the
+// snapshot was requested. To explain a wrong answer, it tries each value of the group in its place, and lists those
+// that would fit.
+//
+// `findLostWrite` judges the content after a power loss. Flushes and synced writes that have returned, and the writes
+// that survived, are anchors: no group may be older than a write that returned before an anchor was called.
+
 import { checkHistory } from '../../simulation/linearizability/check'
 import { keyValueModel } from '../../simulation/linearizability/models/key-value'
 import type { KeyValueInput, KeyValueOutput } from '../../simulation/linearizability/models/key-value'

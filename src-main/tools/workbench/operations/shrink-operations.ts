@@ -1,3 +1,12 @@
+// Shortens a list of operations on which an engine fails. An engine can be slow and the time is limited, so the changes
+// that may remove most come first. Each is kept if the list still fails.
+//
+// 1. Try the last operation alone, and then the list without its earlier reads.
+// 2. Halve the keys of the bulk operations as often as possible.
+// 3. Omit ever smaller groups of operations, and try to join the bulk puts into one.
+// 4. Simplify each operation, from the last to the first: fewer keys, fewer changes, shorter values, no options.
+// 5. Move everything to the column family `default`, and rename the keys to `a`, `b` and so on.
+
 import { noBytes } from '../../../base/bytes/bytes'
 import { Shrinker } from '../../simulation/common/shrinker'
 import { batchesOf, keyOfNumber, keysIn, numberOfKey } from '../../../database/raw-engines/operations/many-keys'

@@ -26,7 +26,7 @@ const MOST_AT_ONCE = 6
 /** Each list is repeated with other delays, a short one more often. */
 const OPERATIONS_IN_ALL = 4 * OPERATIONS
 /**
- * A defect that is repeated or shortened gets this many times as many operations. The run must begin with the same
+ * A defect that is repeated or shortened gets more operations, by this factor. The run must begin with the same
  * attempts.
  */
 const PATIENCE = 5

@@ -1,3 +1,11 @@
+// The loop that the random tests of an engine share: draw operations from a seed, try them, and shrink and report the
+// first list that fails.
+//
+// With `keepGoing`, the search continues after a defect, and must not report the same one again. It identifies a defect
+// by its symptom and the kinds of operations that it needs, which it finds by leaving out one kind after another. When
+// a known defect explains a failure, the list is tried again without one of those kinds, because another defect may be
+// hidden after it.
+
 import type { Random } from '../../../base/env'
 import { SeededRandom } from '../../../base/env/seeded-random'
 import { counted } from '../../../base/strings/counted'

@@ -14,7 +14,7 @@ export const actionsAt = (atMs: number, ...actions: readonly Action[]): readonly
 
 /** The requests that every run makes, with their weights. */
 const usualRequests = { get: 4, put: 3, 'compare-and-set': 2, delete: 1 } as const
-/** Each of these requests occurs in about half of the runs. */
+/** Each of these requests occurs in about two of three runs. */
 const rareRequests = ['insert', 'as-of', 'scan', 'batch', 'delete-range', 'batch-get'] as const
 export type LoadRequest = keyof typeof usualRequests | (typeof rareRequests)[number]
 

@@ -62,7 +62,7 @@ export class InjectedFaultTest {
   readonly #traceFile: string
   /** The answers narrow it: a failed write that was read must not disappear. */
   readonly history: WriteHistory
-  /** The history without what reads have ruled out, because a power loss may take a failed write that was read. */
+  /** A second history that reads do not narrow, because a power loss may take a failed write that was read. */
   readonly #written: WriteHistory
   /** Number of writes acknowledged as durable. */
   #durable: number

@@ -1,3 +1,14 @@
+// Tests power losses for an engine that uses the real file system, where none can be simulated. The engine's system
+// calls are recorded once and repeated on a simulated disk, which knows what was not yet synced at each moment.
+//
+// 1. Run the operations under strace, and repeat the recorded calls.
+// 2. If that leaves other files than the engine did, and the engine does not find all its writes in them, skip the
+//    test: the recording has missed something.
+// 3. Simulate several kinds of loss at each chosen moment. Many leave the same files, and opening is slow, so each set
+//    of files is opened once, the most frequent first.
+// 4. Compare what the engine then contains with the writes that it had to keep.
+// 5. Record a recovery with further writes, and test power losses during that in the same way.
+
 import type { Random } from '../../../../base/env'
 import { SeededRandom } from '../../../../base/env/seeded-random'
 import type { ChangeFate, CrashOptions } from '../../../../base/env/simulated'
