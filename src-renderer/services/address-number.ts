@@ -4,7 +4,7 @@ export function numberInAddress(part: unknown): number | undefined {
   return Number.isSafeInteger(number) ? number : undefined
 }
 
-/** As {@link numberInAddress}, but also undefined for 0, which is the id of nothing. */
+/** Works like {@link numberInAddress}, but also returns undefined for 0, which is the id of nothing. */
 export function idInAddress(part: unknown): number | undefined {
   const id = numberInAddress(part)
   return id === 0 ? undefined : id

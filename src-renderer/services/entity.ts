@@ -8,7 +8,7 @@ export type Entity =
   | { readonly kind: 'entry'; readonly regionId: number; readonly storeId: number; readonly index: number }
   | { readonly kind: 'job'; readonly jobId: number }
 
-/** For URLs: `region-80001`, `entry-80001-20001-7`. */
+/** Formats an entity for URLs, such as `region-80001` or `entry-80001-20001-7`. */
 export function entityWord(entity: Entity): string {
   switch (entity.kind) {
     case 'coordinator':
@@ -28,7 +28,7 @@ export function entityWord(entity: Entity): string {
   }
 }
 
-/** Undefined if invalid. */
+/** Parses the result of {@link entityWord}. Returns undefined if the word is invalid. */
 export function parseEntityWord(word: string): Entity | undefined {
   const [, key] = /^key-((?:[0-9a-f]{2})*)$/.exec(word) ?? []
   if (key !== undefined) return { kind: 'key', hex: key }

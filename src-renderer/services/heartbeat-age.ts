@@ -5,7 +5,10 @@ import { useSessionStore } from './stores/session-store'
 /** Usual heartbeats are younger than this. */
 const FRESH_MS = 3_000
 
-/** In seconds. Young ages have a fixed text, because the server sends no updates for them (overview-poll.ts). */
+/**
+ * Returns a function that formats the age of a heartbeat. Young ages have a fixed text, because the server sends no
+ * updates for them (overview-poll.ts).
+ */
 export function useHeartbeatAge(): (ageMs: number) => string {
   const { t, locale } = useI18n()
   const session = useSessionStore()

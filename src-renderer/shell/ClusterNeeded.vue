@@ -12,7 +12,7 @@ import { runCommand } from '../services/commands/run-command'
 import { useProgressText } from '../services/words/progress-text'
 import type { Screen } from './screens'
 
-/** In place of a screen that shows a cluster. */
+/** Shown in place of a screen that needs a cluster. */
 defineProps<{ screen: Screen['name'] }>()
 
 const { t } = useI18n()

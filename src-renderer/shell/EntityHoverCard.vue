@@ -68,7 +68,7 @@ const facts = (entity: Entity): ReadonlyArray<readonly [string, string]> => {
   }
 }
 
-/** Above the chip if there is no room below. */
+/** The card's content and place. It is above the chip if there is no room below. */
 const card = computed(() => {
   const now = hovered.value
   if (now === undefined) return undefined

@@ -7,7 +7,7 @@ import { useSessionStore } from '../services/stores/session-store'
 import ActionButton from '../ui/ActionButton.vue'
 import IconButton from '../ui/IconButton.vue'
 
-/** On the website. The user decides when to reload, because that stops the cluster. */
+/** Announces a new version of the website. The user decides when to reload, because that stops the cluster. */
 const { t } = useI18n()
 const session = useSessionStore()
 const isOutdated = useOfflineCopy()

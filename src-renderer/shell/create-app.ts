@@ -21,7 +21,7 @@ const renderer = createRenderer<Node, Element>({
 })
 
 /**
- * As Vue's `createApp`, but escapes control characters in all texts: names, values and errors can come from others, and a
- * bidi override in one would reorder the text around it. Mount it on an element, not on a selector.
+ * Works like Vue's `createApp`, but escapes control characters in all texts: names, values and errors can come from
+ * others, and a bidi override in one would reorder the text around it. Mount it on an element, not on a selector.
  */
 export const createApp = (root: Component): App<Element> => renderer.createApp(root)

@@ -18,9 +18,9 @@ import { useTablesStore } from '../services/stores/tables-store'
 
 /** The content currently on screen. */
 interface Place {
-  /** Within the page, such as `/live`. @throws API errors */
+  /** Returns the address within the page, such as `/live`. @throws API errors */
   readonly address: () => string | Promise<string>
-  /** Of its iframe. Missing if it cannot be embedded. */
+  /** The subject in the title of the iframe. It is missing if the content cannot be embedded. */
   readonly subject?: string | undefined
   /** Why there is no link to it. */
   readonly refusal?: string | undefined

@@ -8,7 +8,8 @@ import { trustedScript } from '../services/connection/trusted-script'
 const UPDATE_EVERY_MS = 3_600_000
 
 /**
- * On the website: lets the service worker keep all files, and looks for new versions. Never reloads the page.
+ * On the website, this lets the service worker keep all files, and looks for new versions. Never reloads the page.
+ *
  *
  * @returns whether a newer version than this page is ready
  */

@@ -6,7 +6,7 @@ import { onWebsite } from '../services/commands/platform'
 import ClusterIcon from '../ui/ClusterIcon.vue'
 
 export interface Screen {
-  /** Also the first part of its address. */
+  /** The screen's name, which is also the first part of its address. */
   readonly name:
     | 'overview'
     | 'learn'
@@ -19,12 +19,12 @@ export interface Screen {
     | 'lab'
     | 'system'
     | 'connect'
-  /** In the sidebar; undefined if other screens link to it. */
+  /** The icon in the sidebar; undefined if other screens link to it. */
   readonly icon: Component | undefined
   readonly needsCluster: boolean
-  /** In the sidebar under "Tools". */
+  /** Whether the sidebar lists the screen under "Tools". */
   readonly isTool?: boolean
-  /** Its shortcut is Ctrl and this digit, unless an earlier screen of the open cluster has the same one. */
+  /** The screen's shortcut is Ctrl and this digit, unless an earlier screen of the open cluster has the same one. */
   readonly digit?: number
   /** Whether it can show the open cluster; otherwise it is not offered. Default: always. */
   readonly isFor?: (view: SessionView | undefined) => boolean
@@ -33,7 +33,7 @@ export interface Screen {
 const isOwn = (view: SessionView | undefined): boolean => view?.remote === undefined
 const isLab = (view: SessionView | undefined): boolean => view?.remote?.lab !== undefined
 
-/** In the order of the sidebar. */
+/** The screens, in the order of the sidebar. */
 export const screens: readonly Screen[] = [
   { name: 'learn', icon: GraduationCap, needsCluster: false, digit: 1, isFor: isOwn },
   { name: 'live', icon: ClusterIcon, needsCluster: true, digit: 2, isFor: isOwn },

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 defineProps<{
-  /** No frame until hovered. */
+  /** Hides the frame until the pointer is over the button. */
   quiet?: boolean
   /** The main action. */
   primary?: boolean
-  /** Deletes or breaks something. */
+  /** Marks an action that deletes or breaks something. */
   danger?: boolean
   /** 38 px high, for the main buttons of a screen. */
   large?: boolean

@@ -3,7 +3,7 @@ import { useId } from 'vue'
 
 defineProps<{
   title: string
-  /** For example a count. */
+  /** A short note, for example a count. */
   note?: string
 }>()
 

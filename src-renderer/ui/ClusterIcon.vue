@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Three connected nodes. */
 const { size = 16 } = defineProps<{
-  /** In px. */
+  /** The icon's size in px. */
   size?: number
 }>()
 </script>

@@ -12,7 +12,7 @@ const {
   text: string
   label: string
   doneLabel: string
-  /** For screen readers: what is copied. */
+  /** Says for screen readers what is copied. */
   description?: string
 }>()
 

@@ -12,7 +12,7 @@ const {
   icon: Component
   /** The tooltip, if it differs from the label. */
   hint?: string | undefined
-  /** In px. */
+  /** The size in px. */
   size?: number
 }>()
 </script>

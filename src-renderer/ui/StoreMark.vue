@@ -4,7 +4,7 @@ import { storeHue } from './store-hue'
 
 /** The mark of a store. It always has a label, so that it does not rely on colour alone. */
 const { ordinal, label = undefined } = defineProps<{
-  /** From 1, in order of ids. */
+  /** The store's number in the order of ids, from 1. */
   ordinal: number
   label?: string
 }>()

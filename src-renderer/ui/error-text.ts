@@ -1,6 +1,6 @@
 import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-error'
 
-/** For bug reports. 64-bit integers become text. */
+/** Formats an error for bug reports. 64-bit integers become text. */
 export function errorAsText(error: SerializedSandboxError): string {
   return JSON.stringify(error, (_key, value: unknown) => (typeof value === 'bigint' ? String(value) : value), 2)
 }

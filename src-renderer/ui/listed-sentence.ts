@@ -1,7 +1,7 @@
 /** A line of `SentenceList`, in the language of the page. */
 export interface ListedSentence {
   readonly text: string
-  /** Its moment, such as an event. */
+  /** The sentence's moment, such as an event. */
   readonly position: number
   /** Sentences without a number are grey. */
   readonly number?: number | undefined

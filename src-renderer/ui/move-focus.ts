@@ -23,7 +23,7 @@ export function moveFocus(event: KeyboardEvent, elements: ReadonlyArray<HTMLElem
   event.preventDefault()
 }
 
-/** For a list of links in which only the selected one is a stop of the Tab key. */
+/** Moves the focus within a list of links in which only the selected one is a stop of the Tab key. */
 export function moveFocusInList(event: KeyboardEvent): void {
   if (event.currentTarget instanceof HTMLElement) moveFocus(event, [...event.currentTarget.querySelectorAll('a')])
 }

@@ -2,7 +2,6 @@ import { computed } from 'vue'
 import { useRoute } from 'vue-router'
 import { useQueryChange } from '../../services/change-query'
 
-/** Query parameters. */
 type AddressField = 'trace' | 'stage' | 'side'
 
 /** The lists that can take the place of the explanation. */

@@ -1,9 +1,9 @@
 import type { OperationName, StageName } from '../../../src-main/database/tracing/common/stages'
 
-/** Where messages can be dropped, delayed or duplicated. */
+/** The stages where messages can be dropped, delayed or duplicated. */
 export const messageStages: readonly StageName[] = ['raft.send', 'raft.receive', 'raft.ack']
 
-/** In the order shown. */
+/** The operations, in the order shown. */
 const operations = {
   KvPut: 'write',
   KvGet: 'read',

@@ -45,7 +45,10 @@ export interface EventSources {
   readonly hour: readonly HourEvent[] | undefined
   /** The events that the page has found itself, newest first. */
   readonly seen: readonly LoggedEvent[]
-  /** In the program's own cluster, the user has asked for each change that no scheduler decided. */
+  /**
+   * Whether the program runs the cluster. In the program's own cluster, the user has asked for each change that no
+   * scheduler decided.
+   */
   readonly isOwnCluster: boolean
   readonly isSaved: boolean
   /** If false, the first election of a new region counts as a part of its creation or split. */

@@ -12,14 +12,14 @@ import type { ListedEvent } from './list-events'
 import { listEvents, newRegionOf, withRegions } from './list-events'
 import { useSeenEventsStore } from './seen-events-store'
 
-/** While a job runs, or after a failure. */
+/** The pause between two reads while a job runs, or after a failure. */
 const READ_AGAIN_MS = 3_000
 
 /** Selects events. Without any field, it selects all of them. */
 export interface EventFilter {
-  /** Also selects the changes of the regions that it came from, and the faults of its stores. */
+  /** Selects the events of this region, the changes of the regions that it came from, and the faults of its stores. */
   readonly regionId?: number | undefined
-  /** Also selects the faults of its stores. */
+  /** Selects the events of this table, and the faults of its stores. */
   readonly tableId?: number | undefined
   readonly nodeId?: number | undefined
 }

@@ -2,7 +2,7 @@
 import { Lock } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 
-/** Without a background, because it is no button. */
+/** The mark has no background, because it is not a button. */
 const { t } = useI18n()
 </script>
 

@@ -22,9 +22,9 @@ const {
   title: string
   /** Names the right column; needed with the slot `aside`. */
   asideLabel?: string | undefined
-  /** In px. */
+  /** The width of the right column, in px. */
   asideWidth?: 300 | 344 | 420 | 480
-  /** Without padding, for contents that scroll by themselves. */
+  /** Leaves out the padding, for contents that scroll by themselves. */
   flush?: boolean
 }>()
 /** Whether the right column of a small window is open. */

@@ -6,7 +6,7 @@ import { useNodeControlStore } from '../../services/stores/node-control-store'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import ConfirmDialog from '../../ui/overlays/ConfirmDialog.vue'
 
-/** For the store that the user has chosen to remove. */
+/** The dialog for the store that the user has chosen to remove. */
 const { t } = useI18n()
 const control = useNodeControlStore()
 const overview = useOverviewStore()

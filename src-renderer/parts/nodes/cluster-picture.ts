@@ -10,7 +10,7 @@ export type NodeCondition = ClusterNodeState | 'silent'
 
 interface NodeOfPicture {
   readonly nodeId: number
-  /** From 1, in order of ids. Determines position and colour. */
+  /** The node's number in the order of ids, from 1. It determines position and colour. */
   readonly ordinal: number
   /** `C1`, `S1`, or the id of a store of DingoDB. */
   readonly mark: string
@@ -49,7 +49,7 @@ export interface PictureRegion {
 export interface ClusterPicture {
   readonly coordinators: readonly CoordinatorOfPicture[]
   readonly stores: readonly StoreOfPicture[]
-  /** In order of ids. */
+  /** The regions, sorted by id. */
   readonly regions: readonly PictureRegion[]
 }
 

@@ -7,7 +7,7 @@ export interface TwoWayLink {
   /** Forth: first to second. Back: second to first. */
   readonly isCutForth: boolean
   readonly isCutBack: boolean
-  /** In ms; 0 without delay. */
+  /** The delay from `first` to `second` in ms, or 0 if there is none. */
   readonly delayForthMs: number
   readonly delayBackMs: number
 }

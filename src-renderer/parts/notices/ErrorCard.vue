@@ -17,7 +17,7 @@ const {
   retry = undefined,
 } = defineProps<{
   error: SerializedSandboxError
-  /** In place of those for the code. */
+  /** Words to show instead of those for the error's code. */
   words?: ErrorWords | undefined
   /** If set, the card has a button that calls it. */
   retry?: (() => unknown) | undefined

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { RaftAdvice } from '../../../src-main/tools/own-raft/story/raft-recording'
 import { textWords } from '../../services/words/text-words'
 
-/** "What to change". */
+/** The card "What to change". */
 defineProps<{ advice: RaftAdvice }>()
 
 const { t } = useI18n()

@@ -9,11 +9,11 @@ const { show, longest, room } = defineProps<{
   show: ShownState
   /** The last index of the longest log on the stage. */
   longest: number
-  /** In px. */
+  /** The available width in px. */
   room: number
 }>()
 
-/** In px, with the gap. */
+/** The width of an entry in px, including the gap. */
 const TILE = 50
 const GAP = 4
 const EARLIER = 26

@@ -21,7 +21,7 @@ const {
   position: number
   /** Shows between which two outputs the power has failed. */
   withCuts?: boolean
-  /** With which the run was recorded. Its lines are shown instead of those outputs. */
+  /** The code with which the run was recorded. Its lines are shown instead of those outputs. */
   code?: string | undefined
 }>()
 const emit = defineEmits<{ seek: [position: number] }>()
@@ -89,7 +89,7 @@ const sentences = computed(() => {
 })
 
 const list = useTemplateRef<ComponentPublicInstance>('list')
-/** Only the list scrolls, not the screen around it. */
+/** Scrolls the cursor into view. Only the list scrolls, not the screen around it. */
 function revealCursor(): void {
   const scroller = (list.value?.$el as Element | undefined)?.querySelector('ol')
   const row = [...(scroller?.querySelectorAll('[aria-current]') ?? [])].at(-1)?.getBoundingClientRect()

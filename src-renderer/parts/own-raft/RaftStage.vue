@@ -29,7 +29,7 @@ const {
   position: number
   /** Small cards without the client, as high as they need. Otherwise it fills its flex column. */
   isCompact?: boolean
-  /** It shrinks instead of scrolling. */
+  /** Whether the stage shrinks instead of scrolling. */
   isFitted?: boolean
   /** Messages from this position on that never arrive are not lost yet. Default: the last position. */
   waitingFrom?: number | undefined
@@ -52,7 +52,7 @@ const longest = computed(() =>
     0,
   ),
 )
-/** In the whole run, so that the cards keep their size. */
+/** Whether any moment of the run has log entries. The whole run counts, so that the cards keep their size. */
 const hasEntries = computed(() => hasLogEntries(recording))
 
 function lineOf(name: string, { isRunning, show, timers }: RecordedRaftNode): StoreLine {

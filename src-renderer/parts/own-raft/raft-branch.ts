@@ -25,7 +25,7 @@ export interface RaftBranch {
 export interface RaftChange {
   /** Names the branch, if it starts one. */
   readonly label: TextValue
-  /** Lines of steps. */
+  /** The steps to add, as lines of text. */
   readonly add?: readonly string[]
   /** All links that are cut from now on. */
   readonly cutLinks?: readonly RaftLink[]

@@ -42,7 +42,7 @@ export const useRaftCourseStore = defineStore('raft-course', () => {
 
   return {
     work,
-    /** It is set while the code is tested. */
+    /** This mark is set while the code is tested. */
     crashMark,
     write(bodies: CourseBodies): void {
       // At once, and not when the test begins: the start of a cluster can recreate the screen in between.

@@ -13,7 +13,10 @@ export interface LinkedRaftRun {
 }
 
 const MOST_TITLE = 80
-/** Of a log: its moments, each with the entries of all nodes. JSON would repeat what they share. */
+/**
+ * The size limit for a linked log, which counts its moments, each with the entries of all nodes. JSON would repeat what
+ * they share.
+ */
 const MOST_LOG_ITEMS = 20_000
 
 /** Sentences that are nested too deeply to be read from a link are written in English. */
@@ -35,7 +38,10 @@ export function portableRecording(recording: RaftRecording): RaftRecording {
   })
 }
 
-/** As JSON. Without stack traces and output, which can quote code and name the user's folders. */
+/**
+ * Formats a run as JSON for a link. Leaves out stack traces and output, which can quote code and name the user's
+ * folders.
+ */
 export function linkedRaftText({ title, found, recording }: LinkedRaftRun): string {
   const violation = recording.violation && { ...recording.violation, output: undefined }
   const linked = portableRecording({ ...recording, violation })

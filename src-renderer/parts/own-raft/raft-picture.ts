@@ -12,10 +12,10 @@ export const raftNodeId = ({ names }: RaftRecording, name: string): number =>
 /** The message that a link shows in one direction. */
 export interface PicturedMessage {
   readonly message: RecordedRaftMessage
-  /** Its place in the recording. */
+  /** The message's place in the recording. */
   readonly place: number
   readonly state: 'arrives' | 'flies' | 'lost'
-  /** It has arrived before. */
+  /** Whether the message has arrived before. */
   readonly isRepeated: boolean
   /** The other messages that are on their way in this direction. */
   readonly others: number
@@ -126,13 +126,13 @@ export function foldedPositions(recording: RaftRecording): ReadonlyArray<readonl
   return groups.flatMap((group) => (group.length < LEAST_FOLDED ? group.map((at) => [at]) : [group]))
 }
 
-/** The 58 of `my-raft.mjs:58`. */
+/** Returns the line of a place, such as 58 for `my-raft.mjs:58`. */
 export function lineOfPlace(place: string | undefined): number | undefined {
   const [, line] = /:(\d+)$/.exec(place ?? '') ?? []
   return line === undefined ? undefined : Number(line)
 }
 
-/** Of the running nodes that believe they lead, the one with the newest term. */
+/** Of the running nodes that believe they lead, returns the one with the newest term. */
 export function leaderAt({ names, moments }: RaftRecording, position: number) {
   return (moments[position]?.nodes ?? [])
     .flatMap(({ isRunning, show: { role, term = 0 } }, place) =>

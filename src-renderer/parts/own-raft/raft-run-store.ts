@@ -23,15 +23,15 @@ export type SubjectSource =
 
 /** Whose run the Lab shows. */
 export interface RaftSubject {
-  /** Such as `my-raft.mjs`. */
+  /** The subject's name, such as `my-raft.mjs`. */
   readonly title: string
   readonly source?: SubjectSource | undefined
-  /** With the code as it is at each call. Undefined for a log or a link, which cannot be changed. */
+  /** Runs a job with the code as it is at each call. Undefined for a log or a link, which cannot be changed. */
   readonly run?: RunRaftJob | undefined
   readonly readCode?: (() => Promise<string>) | undefined
   /** Shows a line of the code, from 1. */
   readonly openLine?: ((line: number) => void) | undefined
-  /** Of the log of a real run, which the program keeps until the next one. */
+  /** Set if the subject is the log of a real run, which the program keeps until the next one. */
   readonly log?: OpenedLog | undefined
 }
 
@@ -45,7 +45,7 @@ export interface OpenedRaftRun {
   readonly subject: RaftSubject
   readonly recording: RaftRecording
   readonly found?: RaftJobResult['found'] | undefined
-  /** Of the search. Replays use the same checks. */
+  /** The rules of the search. Replays use the same checks. */
   readonly rules?: RaftSearchRules | undefined
 }
 
@@ -103,7 +103,7 @@ export const useRaftRunStore = defineStore('raft-run', () => {
     show(run, [{ ...whole, name: MAIN, label: text('lab.main', {}), parent: undefined, isByHand }])
   }
 
-  /** Goes to the Lab. */
+  /** Opens a run, and goes to the Lab. */
   async function open(run: OpenedRaftRun, isByHand = false): Promise<void> {
     await showNew(run, isByHand)
     await router.push(RAFT_RUN_PATH)
@@ -215,7 +215,7 @@ export const useRaftRunStore = defineStore('raft-run', () => {
     else await showNew({ ...run, recording, found })
   }
 
-  /** Those that start in it then start in its parent. */
+  /** Removes a branch. Branches that start in it then start in its parent. */
   function removeBranch({ name, parent, from }: RaftBranch): void {
     branches.value = branches.value
       .filter((each) => each.name !== name)

@@ -17,7 +17,7 @@ import { typedRaftRunner } from './typed-raft'
 /** A Raft that the user has chosen on the Workbench. */
 export interface BenchedRaft extends RaftChoice {
   readonly tests: RaftTests
-  /** For the Lab. */
+  /** This Raft as the Lab needs it. */
   readonly subject: RaftSubject
 }
 
@@ -30,11 +30,11 @@ export const useRaftTestsStore = defineStore('raftTests', () => {
   /** Each keeps its findings while another one is chosen. */
   const known = new Map<string, BenchedRaft>()
   const chosen = shallowRef<BenchedRaft>()
-  /** For the editor of the website, which resets it. */
+  /** The line that the website's editor should show. The editor resets it. */
   const wantedLine = ref<number>()
   const crashMark = new CrashMark('raft')
 
-  /** Only on the website does the code run in the page, and can crash it. */
+  /** Marks the time in which a job runs. Only on the website does the code run in the page, where it can crash it. */
   function marked(run: RunRaftJob): RunRaftJob {
     return (job, options) => crashMark.during(() => run(job, options))
   }
@@ -81,7 +81,7 @@ export const useRaftTestsStore = defineStore('raftTests', () => {
     /** All of them throw API errors. */
     choose: (raftId: string) => client.raftBench.choose.mutate({ raftId }),
     chooseFile: () => client.raftBench.chooseFile.mutate(),
-    /** Only in a browser tab. */
+    /** Changes the example's code, which is possible only in a browser tab. */
     changeExample: (code?: string) => client.raftBench.changeExample.mutate({ code }),
   }
 })

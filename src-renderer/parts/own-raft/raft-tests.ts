@@ -13,14 +13,14 @@ type FailingRecording = RaftRecording & { readonly violation: NonNullable<RaftRe
 
 /** A run that has broken a rule, with this code or an earlier one. */
 export interface RaftFinding {
-  /** From 1, in the order in which they were found. */
+  /** The finding's number, from 1, in the order in which they were found. */
   readonly id: number
   /** `waiting`: not yet tried with the present code. `unproven`: it breaks no rule, but that shows nothing. */
   readonly state: 'new' | 'failing' | 'fixed' | 'unproven' | 'waiting'
-  /** As it was found. A replay that fails earlier has fewer steps. */
+  /** The run as it was found. A replay that fails earlier has fewer steps. */
   readonly run: string
   readonly found: RaftJobResult['found']
-  /** Of the last time that it failed. */
+  /** The recording of the last time that it failed. */
   readonly recording: FailingRecording
   /** With the present code, if it breaks no rule. */
   readonly passing?: RaftRecording | undefined
@@ -32,9 +32,9 @@ export interface RaftFinding {
 
 export interface RaftTestState {
   readonly phase: 'replaying' | 'searching' | 'ended'
-  /** The newest first. */
+  /** The findings, the newest first. */
   readonly findings: readonly RaftFinding[]
-  /** Of all searches with the present code that have ended. */
+  /** The totals of all searches with the present code that have ended. */
   readonly searched: { readonly runs: number; readonly tookMs: number }
   readonly progress: RaftSearchProgress | undefined
   /** 0 to 1, of the time of the search. */
@@ -53,7 +53,7 @@ export interface TestedRaft {
   readonly readCode: () => Promise<string | undefined>
 }
 
-/** Of the search after each save, and of each further one. */
+/** The duration of the search after each save, and of each further one. */
 const raftSearchMs = { first: 10_000, more: 60_000 } as const
 const HEALTHY_RUN = 'raft run\neverything is repaired'
 const MOST_FINDINGS = 12
@@ -83,7 +83,7 @@ export class RaftTests {
     this.#raft = raft
   }
 
-  /** Reactive. */
+  /** The state of the tests. It is reactive. */
   get state(): RaftTestState {
     return this.#state.value
   }
@@ -170,7 +170,10 @@ export class RaftTests {
     this.#add(recording, found, result.output)
   }
 
-  /** It replaces a finding with the same steps, and one that only a search can confirm. */
+  /**
+   * Adds a finding. It replaces one with the same steps. If only a search can confirm it, it also replaces others of
+   * that kind.
+   */
   #add(recording: FailingRecording, found: RaftFinding['found'], output: string): void {
     this.#lastId += 1
     const run = recording.runText ?? ''

@@ -7,12 +7,12 @@ import type {
   RegionRecording,
 } from '../../../src-main/tools/lab/recording'
 
-/** In events. A message that takes longer was probably lost, and is no longer shown. */
+/** A message that takes more events than this was probably lost, and is no longer shown. */
 const LONGEST_JOURNEY = 2_000
 
 /** A region at one event. */
 export interface RunPicture {
-  /** By store; without those that have deleted it. */
+  /** The replicas by store, without the stores that have deleted theirs. */
   readonly replicas: ReadonlyMap<number, RecordedReplica>
   readonly messages: readonly RecordedMessage[]
 }
@@ -133,7 +133,7 @@ const isDown = (state: ClusterNodeState): boolean => state !== 'running' && stat
 export interface RunNews {
   readonly event: number
   readonly kind: (typeof order)[number]
-  /** After the news; undefined for actions and violations. */
+  /** The replica after the news; undefined for actions and violations. */
   readonly replica?: RecordedReplica | undefined
   readonly message?: RecordedMessage | undefined
   /** Whether the message never arrives. */
@@ -147,13 +147,13 @@ export interface RunNews {
   readonly answer?: LabAnswer
 }
 
-/** The most important first. */
+/** The kinds of news, the most important first. */
 const order = [
   ...(['violation', 'action', 'ended', 'restarted', 'answer', 'raft', 'lost', 'gone'] as const),
   ...(['committed', 'added', 'saved', 'sent'] as const),
 ] as const
 
-/** By event; of one event, the most important first. */
+/** Lists the news of a branch, sorted by event. Within one event, the most important comes first. */
 export function newsOf(
   branch: LabBranch,
   region: RegionTimeline,

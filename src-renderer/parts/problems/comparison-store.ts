@@ -44,10 +44,13 @@ export const useComparisonStore = defineStore('comparison', () => {
     })
   }
 
-  /** For the user's own request: only then may stores count their vectors. */
+  /** Compares at the user's own request. Only then may stores count their vectors. */
   const run = () => compare({ onlyMap: false, withCounts: true })
 
-  /** In a large cluster it asks no store, and keeps what the user has compared. */
+  /**
+   * Compares automatically if the last comparison is old. In a large cluster it asks no store, and keeps what the user
+   * has compared.
+   */
   async function runIfOld({ regionCount, takenAtMs }: ClusterOverview): Promise<void> {
     const isLarge = regionCount > MOST_REGIONS
     if (takenAtMs - beganAtMs < AUTOMATIC_INTERVAL_MS || (isLarge && comparison.value?.onlyMap === false)) return
@@ -57,7 +60,7 @@ export const useComparisonStore = defineStore('comparison', () => {
     await compare({ onlyMap: isLarge })
   }
 
-  /** After the user has ended it. */
+  /** Removes a transaction from the comparison, after the user has ended it. */
   function forgetTransaction(startTs: bigint): void {
     const last = comparison.value
     if (last === undefined) return

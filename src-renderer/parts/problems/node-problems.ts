@@ -25,7 +25,7 @@ export function useNodeProblemTexts() {
     return t('overview.silent.text', { age: heartbeatAge(heartbeatAgeMs), host })
   }
 
-  /** Since when it is silent, and which regions it led. */
+  /** Says since when a store has been silent, and which regions it led. */
   function lastAnswerOf({ lastAnswer }: StoreView): string[] {
     if (lastAnswer === undefined) return []
     const { atMs, leaderCount, led } = lastAnswer

@@ -28,7 +28,7 @@ export type ProblemTexts = Pick<ClusterProblem, 'title' | 'effect' | 'advice' | 
 export interface ProblemPlace {
   readonly regionId?: number | undefined
   readonly storeId?: number | undefined
-  /** Of a region without a leader. Default: the first such region of the cluster. */
+  /** The voters of a region without a leader. Default: the first such region of the cluster. */
   readonly voters?: readonly Voter[] | undefined
 }
 
@@ -65,13 +65,16 @@ export function useProblemWords() {
       title: t(`problem.${kind}.title`, { count: formatCount(count, locale.value) }, count),
       effect,
       advice,
-      /** Effect and advice. */
+      /** The effect and the advice in one text. */
       text: [effect, advice].join(locale.value.startsWith('zh') ? '' : ' '),
     }
   }
 }
 
-/** As {@link useProblemWords}, for the list of problems, whose titles are sentences: "Two stores do not answer". */
+/**
+ * Works like {@link useProblemWords}, but for the list of problems, whose titles are sentences: "Two stores do not
+ * answer".
+ */
 export function useProblemHeadings() {
   const { t, locale } = useI18n()
   const problemWords = useProblemWords()

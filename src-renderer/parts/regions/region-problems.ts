@@ -31,7 +31,10 @@ export function regionProblems(
   return found
 }
 
-/** For lists of regions: the coordinators' view, and what the last comparison has found. */
+/**
+ * Returns a function that gives the problems of a listed region: the coordinators' view, and what the last comparison
+ * has found.
+ */
 export function useRowProblems(): (
   row: Pick<RegionDetail['row'], 'regionId' | 'concerns'>,
 ) => readonly RegionProblem[] {

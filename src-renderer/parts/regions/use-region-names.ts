@@ -19,7 +19,7 @@ export function useRegionNames() {
   const overview = useOverviewStore()
   const keysText = useRegionKeysText()
 
-  /** In the order of names; regions without a table come last. */
+  /** The tables with their regions, sorted by name. Regions without a table come last. */
   const tables = computed(() =>
     [...groupBy(overview.overview?.tiles ?? [], ({ tableId }) => tableId)]
       .map(([tableId, regions]: readonly [number | undefined, readonly RegionTile[]]) => ({
@@ -38,7 +38,7 @@ export function useRegionNames() {
     return tableName === undefined && name !== '' ? name : `R${regionId}`
   }
 
-  /** `people, keys before g` */
+  /** Returns a region's title, such as `people, keys before g`. */
   function titleOf(region: Named & { readonly tableName: string | undefined }): string {
     const keys = keysOf(region, 'sentence')
     return region.tableName === undefined ? keys : t('regions.title', { table: region.tableName, keys })
@@ -53,7 +53,10 @@ export function useRegionNames() {
   return { tables, keysOf, titleOf, headingOf }
 }
 
-/** In the order of ids, except that parts of a split region follow each other: the first part has a greater id. */
+/**
+ * Sorts regions in the order of ids, except that parts of a split region follow each other: the first part has a
+ * greater id.
+ */
 function byKey(regions: readonly RegionTile[]): readonly RegionTile[] {
   const startOf = ({ keys }: RegionTile) => (keys && 'from' in keys ? keys.from : '')
   const endOf = ({ keys }: RegionTile) => (keys && 'to' in keys ? keys.to : '')

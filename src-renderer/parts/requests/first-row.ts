@@ -9,7 +9,7 @@ import { useTableCreation } from './table-creation'
 import { useTableJobsStore } from '../../services/stores/table-jobs-store'
 import { useTablesStore } from '../../services/stores/tables-store'
 
-/** Also in the clusters that the window creates, with rows (tools/inspection/tables/example-table.ts). */
+/** The clusters that the window creates have this table, too, with rows (tools/inspection/tables/example-table.ts). */
 const TABLE = 'people'
 const KEY = 'ada'
 const VALUE = 'blue'

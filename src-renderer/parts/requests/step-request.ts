@@ -30,7 +30,9 @@ export function useStepRequests(step: 'each' | false = 'each') {
   }
 
   /**
-   * As `keyspace.compareAndSet`. The store compares as well, because the value may change while the request is paused.
+   * Works like `keyspace.compareAndSet`. The store compares as well, because the value may change while the request is
+   * paused.
+   *
    *
    * @returns undefined if the present value is not `expected`
    */

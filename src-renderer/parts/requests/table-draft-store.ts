@@ -28,7 +28,7 @@ import { LatestRequest } from '../../services/connection/latest-request'
 import { useTableJobsStore } from '../../services/stores/table-jobs-store'
 
 export interface DraftColumn {
-  /** Stable while rows move. */
+  /** An id that stays the same while rows move. */
   readonly rowId: number
   name: string
   sqlType: string
@@ -50,7 +50,7 @@ export interface TableForm {
   /** Vector tables always use Raft. */
   engine: StorageEngineName
   schema: string
-  /** It is undefined for the default, and counts only with Raft. */
+  /** The number of replicas. It is undefined for the default, and counts only with Raft. */
   replicas: number | undefined
   /** Whether transactions write the rows. It does not apply to vector tables. */
   isTransactional: boolean
@@ -212,7 +212,7 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
     const { dimension = 0 } = form
     return Number.isInteger(dimension) && dimension >= 1 && dimension <= MAX_VECTOR_DIMENSION
   })
-  /** From here, and from the server's last check. */
+  /** The problems that the form has found itself, and those from the server's last check. */
   const problems = computed<readonly FormProblem[]>(() => {
     const own = formProblems(form)
     const wrongFields = new Set(own.map(({ path }) => path))

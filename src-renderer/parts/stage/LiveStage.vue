@@ -56,12 +56,12 @@ const {
   hasStraightLinks?: boolean
   /** The height of cards in px, for a stage that is only as high as they need. */
   compactHeight?: number | undefined
-  /** It shrinks instead of scrolling, and has no tools. */
+  /** Whether the stage shrinks instead of scrolling. It then has no tools. */
   isFitted?: boolean
 }>()
 const emit = defineEmits<{ split: [storeIds: readonly number[]] }>()
 
-/** Height in px. */
+/** The height of a large card, in px. */
 const LARGE_CARD = 150
 
 const { t } = useI18n()
@@ -73,7 +73,7 @@ const layout = computed(() => {
   if (compactHeight !== undefined) return layOutCompactStage(storeIds, width.value, compactHeight)
   return (isFitted ? layOutFittedStage : layOutStage)(storeIds, { width: width.value, height: height.value })
 })
-/** Then only the stage itself can get the focus, to scroll by keyboard. */
+/** Whether no card has a control. The stage itself then gets the focus, so that the keyboard can scroll it. */
 const hasNoControls = computed(() => stores.every(({ card }) => card.shown !== undefined && card.actions.length === 0))
 const places = computed(() => layout.value.places)
 const isSmall = computed(() => (places.value[0]?.height ?? 0) < LARGE_CARD)
@@ -91,7 +91,7 @@ const roomStyle = computed(() => {
   }
 })
 const placeOf = (storeId: number) => places.value.find((place) => place.storeId === storeId)
-/** Where arrows begin and end. */
+/** The cards including their badges, which is where arrows begin and end. */
 const outline = computed(() =>
   withBadges(layout.value, {
     top: stores.some(({ card }) => (card.version ?? card.diskFault ?? card.diskDelayMs) !== undefined),

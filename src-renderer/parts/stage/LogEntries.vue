@@ -20,7 +20,7 @@ const {
   columns: readonly LogColumn[]
   /** The entry of the user's request. */
   ownIndex: number | undefined
-  /** Of that entry. A later leader can put another one at its index. */
+  /** The term of the entry at `ownIndex`. A later leader can put another one at its index. */
   ownTerm?: number | undefined
   /** Whether this store is about to save that entry. */
   isSaving: boolean

@@ -46,7 +46,7 @@ const {
   ordinal: number
   /** The last known one; undefined if the store has not answered yet. */
   replica: ReplicaMoment | undefined
-  /** Of a node that is no store, and has no replica. */
+  /** The role and term of a node that is not a store, and has no replica. */
   shown?: Partial<Pick<ReplicaMoment, 'role' | 'term'>> | undefined
   hasRaft: boolean
   state: ClusterNodeState
@@ -59,7 +59,7 @@ const {
   /** Undefined unless its disk is broken. */
   diskFault?: 'hang' | 'fail' | undefined
   line: StoreLine
-  /** Only in a region with vectors. `isHeld`: the store has an index, or builds one. */
+  /** The index, only in a region with vectors. `isHeld` means that the store has an index, or builds one. */
   index?: { readonly text: string; readonly isHeld: boolean } | undefined
   /** Who has voted, or who has saved the entry. */
   votes:
@@ -74,7 +74,7 @@ const {
   /** The entry of the user's request. */
   isSaving?: boolean
   isSmall?: boolean
-  /** While the user draws a line through the network. */
+  /** The side that the store is on, while the user draws a line through the network. */
   group: 0 | 1 | undefined
 }>()
 

@@ -6,7 +6,7 @@ import { hasData } from '../../services/words/entry-words'
 /** The entries of one index, aligned in all cards. */
 export interface LogColumn {
   readonly index: number
-  /** Of a log that has it, if possible one that changes a row. */
+  /** The entry of a log that has it, if possible one that changes a row. */
   readonly entry: ShortEntry
   /** Without a row, it needs no room for words. */
   readonly isThin: boolean
@@ -23,7 +23,10 @@ const LEAST_FOR_ROW = 78
 const LEAST_FOR_VECTORS = 104
 const DIGIT = 6.5
 const BETWEEN_NUMBERS = 3
-/** In a row. Many elections would fill the cards, and hide the rows before them. */
+/**
+ * At most this many thin entries are shown in a row. Many elections would fill the cards, and hide the rows before
+ * them.
+ */
 const MOST_THIN = 5
 
 /** The log has the entry, but a moment contains only the last ones. A gap would look like a lost entry. */

@@ -1,3 +1,13 @@
+// The geometry of the stage, in px: where the cards are, and how the links run between them.
+//
+// A layout puts the first store at the top and the others in rows below it. There are three: the usual one scrolls in a
+// small window, the fitted one shrinks instead and has at most two rows, and the compact one leaves out the user's
+// card.
+//
+// A link is a cubic Bézier curve. Its shape depends on how the two cards are placed: down to another row, straight
+// across, or in a bow above or below cards that are too close for a message. A message is drawn at a share of the
+// curve, which is limited so that it keeps some distance from the cards.
+
 export interface Point {
   readonly x: number
   readonly y: number
@@ -11,7 +21,7 @@ export interface Box extends Point {
   readonly hasCorners?: boolean
   /** Links between rows are so flat that two messages fit only side by side, in the middle. */
   readonly hasFlatLinks?: boolean
-  /** Its row is full, so all links leave on this side. */
+  /** The card's row is full, so all links leave on this side. */
   readonly linkSide?: 'top' | 'bottom'
 }
 
@@ -27,31 +37,31 @@ export interface StageSize {
 export interface StageLayout extends StageSize {
   /** The least height at which everything fits without scrolling. */
   readonly leastHeight: number
-  /** In large windows, the whole picture grows. */
+  /** The factor by which the whole picture is scaled. It grows in large windows. */
   readonly scale: number
   readonly places: readonly StoreBox[]
   /** The user's own card. */
   readonly you: Box
 }
 
-/** In px. */
+/** The sizes of a store's card, in px. */
 const CARD = { small: 236, smallHeight: 124, most: 320, height: 150 }
 /** The least sizes for two rows. Gaps are between cards that are side by side. */
 const WIDE = { card: 232, margin: 16, gap: 16, wantedGap: 40, top: 24, bottom: 14, height: 424 }
-/** On a phone. Messages between cards that are side by side pass below them. */
+/** The least sizes on a phone. Messages between cards that are side by side pass below them. */
 const TIGHT = { card: 128, margin: 8, gap: 20, wantedGap: 20, top: 12, bottom: 46, height: 360 }
 /** Narrower cards are small ones. */
 const LEAST_LARGE = 280
 const MOST_MARGIN = 32
 const MOST_GAP = 128
-/** Between cards that are one above the other. */
+/** The gap between cards that are one above the other. */
 const GAP_Y = 14
 const MESSAGE_WIDTH = 170
 const MESSAGE_HEIGHT = 44
-/** From the middle of a link to each of two messages. */
+/** The distance from the middle of a link to each of two messages. */
 const SIDE_BY_SIDE = 46
 const YOU = { x: 32, width: 168, height: 90 }
-/** Above the user's card, for the coordinator. */
+/** The room above the user's card, for the coordinator. */
 const ABOVE_YOU = 48
 /** Farther apart, the stores would no longer look connected. */
 const MOST = { width: 1100, height: 620 }
@@ -110,8 +120,8 @@ export function layOutStage(storeIds: readonly number[], available: StageSize): 
 const FITTED = { width: 580, card: 208, narrowCard: 180, margin: 10, rowHeight: 170 }
 
 /**
- * As {@link layOutStage}, but the whole picture is visible, however small the space is. It has at most two rows, because a
- * third one would make the text too small.
+ * Works like {@link layOutStage}, but the whole picture is visible, however small the space is. It has at most two
+ * rows, because a third one would make the text too small.
  */
 export function layOutFittedStage(storeIds: readonly number[], available: StageSize): StageLayout {
   const usual = layOutStage(storeIds, available)
@@ -139,10 +149,10 @@ export function layOutFittedStage(storeIds: readonly number[], available: StageS
   return { width, height, leastHeight, scale, places, you }
 }
 
-/** Between the rows of a compact stage. With more than two rows, messages must fit there. */
+/** The sizes of a compact stage. With more than two rows, messages must fit between them. */
 const COMPACT = { card: 208, margin: 14, gapY: 26, messageGapY: 40 }
 
-/** As {@link layOutStage}, but only as high as it needs, and without room for the user's card. */
+/** Works like {@link layOutStage}, but the stage is only as high as it needs, and has no room for the user's card. */
 export function layOutCompactStage(storeIds: readonly number[], available: number, cardHeight: number): StageLayout {
   const layout = layOutStage(storeIds, { width: Math.min(available, MOST.width), height: 0 })
   const { width } = layout
@@ -163,7 +173,7 @@ export function layOutCompactStage(storeIds: readonly number[], available: numbe
 
 /** How far badges reach over the upper and lower edge of a card, plus a margin, in px. */
 const BADGE = 13
-/** Between two rows, for a link. */
+/** The least gap between two rows, which leaves room for a link. */
 const LEAST_LINK = 16
 
 /** Makes the cards of a layout as high as they are with badges on these edges, so that arrowheads end outside of the badges. */
@@ -216,7 +226,7 @@ export const hasRoomForText = (own: Point, all: readonly Point[]): boolean =>
     (other) => other === own || Math.abs(other.x - own.x) >= LABEL.width || Math.abs(other.y - own.y) >= LABEL.height,
   )
 
-/** Between the cards of neighbouring rows. */
+/** Cards of neighbouring rows count as stacked if they overlap by this much from left to right. */
 const LEAST_OVERLAP = 100
 
 /** A straight link, for many nodes whose curves would cross each other and the cards. @param lane as of {@link linkBetween} */
@@ -298,7 +308,7 @@ function above(from: Box, to: Box, lane: number): Curve {
   return [start, end, { x: start.x, y }, { x: end.x, y }]
 }
 
-/** Below the cards, unless their links leave at the top. */
+/** Returns a bow below the cards, unless their links leave at the top. */
 function around(from: Box, to: Box, lane: number): Curve {
   const isUp = from.linkSide === 'top'
   const y = isUp ? from.y : from.y + from.height
@@ -307,7 +317,7 @@ function around(from: Box, to: Box, lane: number): Curve {
   return [start, end, { x: start.x, y: y + bend }, { x: end.x, y: y + bend }]
 }
 
-/** From the user's card to a store. */
+/** Returns the SVG path from the user's card to a store. */
 export function pathFromYou(you: Box, { x, y, width, height, linkSide }: Box): string {
   const right = you.x + you.width
   // Another card is in between.
@@ -325,7 +335,10 @@ export function pathFromYou(you: Box, { x, y, width, height, linkSide }: Box): s
 /** On a lower stage, a wide bow would put the answer on the link to a follower. */
 const LEAST_FOR_BOW = 490
 
-/** From a store back to the user's card. Several answers must not cover each other, so each stays near its store. */
+/**
+ * Returns the path from a store back to the user's card. Several answers must not cover each other, so each stays near
+ * its store.
+ */
 export function pathToYou(
   { you, height: stageHeight }: StageLayout,
   { x, y, width, height }: Box,

@@ -8,7 +8,7 @@ export interface StageStore {
   readonly card: Omit<CardProps, 'columns' | 'ownIndex' | 'group' | 'isSmall'>
 }
 
-/** Between two stores, in both directions. */
+/** The link between two stores, in both directions. */
 export interface StageLink {
   readonly from: number
   readonly to: number
@@ -33,7 +33,7 @@ export interface StageCall {
 
 /** The user's client. */
 export interface StageRequest {
-  /** Default: "You". */
+  /** The client's name. Default: "You". */
   readonly name?: string
   readonly text: string
   /** The CSS colour that is searched for. */
@@ -41,9 +41,9 @@ export interface StageRequest {
   readonly state: string
   /** Whether its answer breaks a rule. */
   readonly isWrong?: boolean
-  /** One for each store. */
+  /** The request's calls, one for each store. */
   readonly calls: readonly StageCall[]
-  /** Only while the client looks up the leader. */
+  /** Set only while the client looks up the leader. */
   readonly coordinator?: 'asked' | 'notAsked' | undefined
   /** The region's version as the client knows it. Set only where it matters. */
   readonly version?: number | undefined
@@ -66,9 +66,9 @@ export interface StageMessageView {
   readonly text: string
   readonly mark: 'request' | 'yes' | 'no'
   readonly isKept: boolean
-  /** Its line ends at the message. */
+  /** Whether the message is lost. Its line then ends at the message. */
   readonly isLost?: boolean
-  /** Its whole line is drawn as passed. */
+  /** Whether the message has arrived. Its whole line is then drawn as passed. */
   readonly hasArrived?: boolean
   /** Moves two messages on one link apart: -1, 0 or 1. */
   readonly lane?: number

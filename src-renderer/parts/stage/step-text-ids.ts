@@ -32,7 +32,7 @@ export function stepTextId(kind: RequestStepKind, request: RequestMoment | undef
   return variant === undefined ? `live.step.${kind}` : `live.variant.${variant}.step.${kind}`
 }
 
-/** By the cause of the stage, because a batch without a log entry has another one. */
+/** The explanation of each stage. The key is the stage's cause, because a batch without a log entry has another one. */
 const whyOfStage: Readonly<Partial<Record<TextId, keyof Messages['stageSentence']['why']>>> = {
   'causes.storage.write': 'chooseEngine',
   'causes.storage.read': 'chooseEngine',

@@ -108,7 +108,7 @@ export function useStage(
       : t('live.message.row', { index, row: entryWords.label(entry) })
   }
 
-  /** Of a store that is asked for its vote; undefined for all others. */
+  /** Returns the line of a store that is asked for its vote; undefined for all others. */
   function voteLine({ storeId, lastIndex: last }: ReplicaMoment): StoreLine | undefined {
     const round = vote()
     if (round === undefined || storeId === round.candidate.storeId) return undefined

@@ -23,7 +23,7 @@ export interface VoteRound {
   readonly term: number
   /** The candidate's state right after it asked for votes. */
   readonly candidate: ReplicaMoment
-  /** It only asks whether it could win. */
+  /** Whether the candidate only asks if it could win. */
   readonly isPreVote: boolean
   /** The answer of each store, by its id. */
   readonly ballots: ReadonlyMap<number, Ballot>

@@ -50,7 +50,7 @@ const definitions = computed<Definition[]>(() => {
     },
   ]
 })
-/** Also true if the number of keys is unknown. */
+/** Whether the table has keys, or their number is unknown. */
 const holdsKeys = computed(() => preview.value !== undefined && preview.value.keyCount !== 0)
 const isConfirmed = computed(() => preview.value !== undefined && (!holdsKeys.value || typed.value === table.name))
 

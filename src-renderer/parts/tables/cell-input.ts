@@ -9,9 +9,9 @@ import { breaksAfterEdit, lineBreaksOf, withBreaks, withPlainBreaks } from './li
 /** The field of a column. */
 export interface CellInput {
   readonly text: string
-  /** Only for texts: other types have no empty value. */
+  /** Whether an empty field means NULL. It matters only for texts, because other types have no empty value. */
   readonly isNull: boolean
-  /** Default: all are `\n`. */
+  /** The text's line breaks. By default, all are `\n`. */
   readonly breaks?: LineBreaks | undefined
   /** The field as it was filled from an edited row. */
   readonly filled?: FilledInput | undefined
@@ -65,7 +65,10 @@ export function typeInto(input: CellInput, text: string, isNull: boolean): CellI
 const textOfList = (list: readonly Cell[]) =>
   `[${list.map((element) => (typeof element === 'string' ? JSON.stringify(element) : cellText(element))).join(', ')}]`
 
-/** For the API, which also accepts texts of numbers, dates and bytes. Undefined if the column keeps its bytes. */
+/**
+ * Converts a field's input for the API, which also accepts texts of numbers, dates and bytes. Undefined if the column
+ * keeps its bytes.
+ */
 export function valueOfInput(input: CellInput, column: RowColumn): RowValue | undefined {
   if (isKept(input)) return undefined
   const { text, isNull, breaks = [] } = input

@@ -69,7 +69,7 @@ export const useDataTimesStore = defineStore('dataTimes', () => {
     }
   }
 
-  /** For a row that is no longer shown. */
+  /** Forgets the times of a row that is no longer shown. */
   const forgetRead = () => note('read', undefined)
 
   function clear(): void {

@@ -4,7 +4,7 @@ import type { KeyInput } from '../../../src-main/tools/inspection/keys/keyspace'
 import type { BytesInput } from '../../ui/fields/typed-bytes'
 import { bytesOfInput, problemOfForm, typedOfInput } from '../../ui/fields/typed-bytes'
 
-/** Namespace and partition id. */
+/** The bytes of the namespace and the partition id, with which a table's keys begin. */
 const TABLE_PREFIX = 9
 
 export type KeyProblem = 'empty' | 'notHex' | 'notText' | 'tooLong'

@@ -12,7 +12,7 @@ export interface ListColumn {
   readonly isNumber: boolean
   /** The least width. */
   readonly widthPx: number
-  /** From the left, if the column stays in view while the others scroll sideways. */
+  /** The distance from the left, if the column stays in view while the others scroll sideways. */
   readonly fixedPx: number | undefined
 }
 
@@ -25,7 +25,7 @@ export function typeText({ sqlType, elementType, precision, scale }: RowColumn):
   return elementType === undefined ? type : `${type} ${sqlType}`
 }
 
-/** With the time zone in which a TIMESTAMP is shown. */
+/** Formats a column's type, with the time zone in which a TIMESTAMP is shown. */
 export const typeInRows = (column: RowColumn, { timeZone }: RowTable): string =>
   columnTypeOf(column)?.kind === 'timestamp' ? `${typeText(column)}, ${timeZone}` : typeText(column)
 
@@ -75,6 +75,6 @@ export function listColumns(table: RowTable): readonly ListColumn[] {
 
 const isNumber = (type: ReturnType<typeof columnTypeOf>) => type?.isList === false && numbers.has(type.kind)
 
-/** For `grid-template-columns`. Numbers keep their width, so that they stay near their heading. */
+/** Returns the value for `grid-template-columns`. Numbers keep their width, so that they stay near their heading. */
 export const columnTracks = (columns: readonly ListColumn[]): string =>
   columns.map(({ widthPx, isNumber }) => (isNumber ? `${widthPx}px` : `minmax(${widthPx}px, ${widthPx}fr)`)).join(' ')

@@ -27,7 +27,7 @@ export interface WireMessage {
 const MAX_LEVELS = 12
 /** The most fields that are decoded, including nested ones. */
 const MAX_FIELDS = 2_000
-/** 2^29 - 1. */
+/** The largest field number of protobuf is 2^29 - 1. */
 const LARGEST_FIELD_NUMBER = 536_870_911
 
 /** @param bytes a message or its beginning; a cut field is ignored */
@@ -130,7 +130,7 @@ class WireReader {
     return { ...field, readings: [`0x${shortHex(content)}`] }
   }
 
-  /** Up to ten bytes of seven bits, lowest first. */
+  /** Reads a varint: up to ten bytes of seven bits, lowest first. */
   #varint(): bigint | undefined {
     let value = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {

@@ -136,7 +136,7 @@ export const useRowStore = defineStore('row', () => {
     if (isLatest()) places.value = new Map(found)
   }
 
-  /** After a change of a row: selects it, unless the user has selected another one meanwhile. */
+  /** Selects a row that was changed, unless the user has selected another one meanwhile. */
   async function showChanged(key: Uint8Array, selectedBefore: string | undefined): Promise<void> {
     if (shownHex() === selectedBefore) await show(key)
     // The change itself has succeeded.

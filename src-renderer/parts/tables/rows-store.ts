@@ -20,7 +20,7 @@ export const ROWS_A_PAGE = 100
 const MOST_PER_REQUEST = 1000
 /** A remote cluster can have thousands of empty regions. The list reads on while unread ones are in view. */
 const MOST_REMOTE_REGIONS = 8
-/** Of the whole list, which grows while the user scrolls. */
+/** The limits of the whole list, which grows while the user scrolls. */
 const LIST_LIMITS = { bytes: 256 * MEBIBYTE, entries: 200_000 }
 
 export interface RegionRange {
@@ -30,7 +30,7 @@ export interface RegionRange {
 
 /** The listed rows of one region. */
 export interface RegionRows extends RegionRange {
-  /** In key order. */
+  /** The rows, in key order. */
   readonly rows: readonly PairView[]
   /** Where the unread rows begin; undefined if all are read. */
   readonly next: Uint8Array | undefined
@@ -50,9 +50,9 @@ export const useRowsStore = defineStore('rows', () => {
   const line = useKeyLineStore()
   const overview = useOverviewStore()
   const timed = useDataTimesStore()
-  /** In key order. */
+  /** The regions with their rows, in key order. */
   const regions = shallowRef<readonly RegionRows[]>([])
-  /** Those with columns of which rows were read, by id. */
+  /** The tables with columns from which rows were read, by id. */
   const tables = shallowRef<ReadonlyMap<number, RowTable>>(new Map())
   const isLoading = ref(false)
   const latestRequest = new LatestRequest()

@@ -10,18 +10,18 @@ import { tableIdOf } from './key-ranges'
 
 /** The regions of a table, with their names for the user. */
 export interface Regions {
-  /** In key order. */
+  /** The regions' key ranges, in key order. */
   readonly segments: ComputedRef<readonly KeySegment[]>
   /** Undefined until it is known. In a large cluster, `segments` can have fewer. */
   readonly regionCount: ComputedRef<number | undefined>
   readonly detail: ComputedRef<TableDetail | undefined>
-  /** Such as `g to m`. */
+  /** Formats a region's keys, such as `g to m`. */
   readonly rangeText: (segment: KeySegment) => string
-  /** Such as `keys from g to m`. */
+  /** Formats a region's keys for a sentence, such as `keys from g to m`. */
   readonly keysSentence: (segment: KeySegment) => string
   /** The leader's store, if it cannot be reached. */
   readonly silentStoreOf: (segment: KeySegment) => number | undefined
-  /** Also finds regions of other tables. */
+  /** Finds a region's segment, even if it belongs to another table. */
   readonly segmentOf: (regionId: number) => KeySegment | undefined
 }
 
@@ -49,7 +49,6 @@ export function useRegions(tableId: () => number | undefined): Regions {
     tableId() === undefined || segment.keys === undefined
       ? { from: regionEndText(segment, 'from'), to: regionEndText(segment, 'to') }
       : segment.keys
-  /** `g to m` */
   const rangeText = (segment: KeySegment) => keysText(keysOf(segment), 'short')
   /** `keys from g to m` */
   const keysSentence = (segment: KeySegment) => keysText(keysOf(segment), 'sentence')

@@ -7,7 +7,7 @@ const { marked = [], missed = [] } = defineProps<{
   title: string
   vectors: readonly NamedResult[]
   words: WatchWords
-  /** Ids in bold. */
+  /** The ids that are shown in bold. */
   marked?: readonly string[]
   missed?: readonly string[]
 }>()

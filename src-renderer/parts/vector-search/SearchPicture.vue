@@ -55,7 +55,7 @@ const dots = computed(() => {
 
 const otherDots = computed(() => [...dots.value.values()].filter(({ id }) => !words.isQuery(id)))
 
-/** From the edge of one dot to the edge of the other; nothing if they touch. */
+/** Returns the line from the edge of one dot to the edge of the other, or nothing if they are too close. */
 function lineOf<Link extends { from: string; to: string }>(link: Link) {
   const [from, to] = [dots.value.get(link.from), dots.value.get(link.to)]
   if (from === undefined || to === undefined) return []

@@ -6,7 +6,7 @@ export interface DistanceScale {
   readonly rings: readonly number[]
   /** Whether the distances inside the first ring are compressed. */
   readonly isCut: boolean
-  /** Grows with the distance. */
+  /** Returns the radius for a distance. It grows with the distance. */
   readonly radiusOf: (distance: number) => number
 }
 
@@ -15,7 +15,7 @@ const LAST_RING = RINGS.length
 /** The rings enclose about this number of vectors, or the answer if it is longer. */
 const FEWEST_INSIDE = 12
 
-/** The next round number. */
+/** Rounds up to the next round number. */
 function roundUp(value: number, firstDigits: readonly number[]): number {
   if (value <= 0) return 1
   const power = 10 ** Math.floor(Math.log10(value))

@@ -10,7 +10,7 @@ export interface LabelBox extends PicturePoint {
 /** A text that belongs to a dot. */
 export interface WantedLabel extends PicturePoint {
   readonly text: string
-  /** Of the dot. */
+  /** The radius of the dot. */
   readonly radius: number
 }
 
@@ -18,14 +18,14 @@ export interface WantedLabel extends PicturePoint {
 export interface LabelObstacles {
   readonly width: number
   readonly height: number
-  /** Never covered. */
+  /** These texts are never covered. */
   readonly texts: readonly LabelBox[]
   /** Covered only if there is no better place. A higher cost protects a dot more. */
   readonly dots: ReadonlyArray<PicturePoint & { readonly radius: number; readonly cost: number }>
   readonly lines: ReadonlyArray<{ readonly ends: readonly [PicturePoint, PicturePoint]; readonly cost: number }>
 }
 
-/** Above, below, beside, and then the corners. */
+/** The places of a label around its dot: above, below, beside, and then the corners. */
 const SIDES = [
   [0, -1],
   [0, 1],

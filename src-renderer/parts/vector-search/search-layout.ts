@@ -3,7 +3,7 @@ import type { DrawnVector, RecordedSearch } from '../../../src-main/database/mod
 import type { DistanceScale } from './distance-scale'
 import { distanceScale } from './distance-scale'
 
-/** In px from the top left corner of the picture. */
+/** A point, in px from the top left corner of the picture. */
 export interface PicturePoint {
   readonly x: number
   readonly y: number
@@ -11,7 +11,7 @@ export interface PicturePoint {
 
 /** The places in the picture of a search. They are the same in all of its steps. */
 export interface SearchLayout {
-  /** The query. */
+  /** The place of the query. */
   readonly centre: PicturePoint
   /** `label` is the middle of the ring's number. */
   readonly rings: ReadonlyArray<{ readonly distance: number; readonly radius: number; readonly label: PicturePoint }>

@@ -6,7 +6,7 @@ export type DotRole = 'below' | 'pale' | 'compared' | 'way' | 'new' | 'current' 
 
 /** The content of the picture in one step, with ids instead of places. */
 export interface SearchScene {
-  /** The others are `pale`. */
+  /** The roles of the dots, by id. All other dots are `pale`. */
   readonly roles: ReadonlyMap<string, DotRole>
   /** The links that the search has followed. Older ones are faint, so that a long path hides nothing. */
   readonly arrows: ReadonlyArray<{ readonly from: string; readonly to: string; readonly isFaint: boolean }>

@@ -57,7 +57,7 @@ export function useWatchWords(shown: () => ShownSearch) {
       maximumSignificantDigits: isExtreme ? digits : Math.max(digits, size.toFixed(0).length),
     })
   }
-  /** In many dimensions, the nearest differ only in later digits. */
+  /** How many digits distances get. In many dimensions, the nearest differ only in later digits. */
   const digits = computed(() => {
     const { answer } = search.value.exact
     return digitsFor(answer[0]?.distance ?? 0, answer.at(-1)?.distance ?? 0, 2) + 1

@@ -28,9 +28,9 @@ const { steps, error, isThroughSsh, tookMs } = defineProps<{
 const emit = defineEmits<{
   /** The user knows a better address. */
   rule: [rule: ConnectionSettings['addressRules'][number]]
-  /** It may be another cluster than last time. */
+  /** The user accepts that this may be another cluster than last time. */
   accept: []
-  /** To the cluster that this program runs. */
+  /** The user wants to go to the cluster that this program runs. */
   own: []
 }>()
 
@@ -52,7 +52,7 @@ const question = computed(() =>
         nodeId === 0 || (!skipped.value.includes(nodeId) && (reason !== 'no-answer' || suggestion !== undefined)),
     ),
 )
-/** By node, because the test may run again while the user types. */
+/** The addresses are kept by node, because the test may run again while the user types. */
 const addresses = ref<Readonly<Record<number, string | undefined>>>({})
 const typed = computed({
   get: () => question.value && addresses.value[question.value.nodeId],

@@ -16,7 +16,7 @@ export interface ConnectionDraft {
   /** Separated by spaces or commas. */
   coordinators: string
   addressRules: readonly AddressRule[]
-  /** In s; undefined for the default. */
+  /** The time limit in seconds; undefined for the default. */
   timeoutS: number | undefined
   timeZone: string
   secretFile: string

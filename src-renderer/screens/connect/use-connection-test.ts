@@ -55,7 +55,7 @@ export function useConnectionTest(
   run()
   onScopeDispose(stop)
 
-  /** In ms, of all steps that have ended. */
+  /** The time of all steps that have ended, in ms. */
   const tookMs = computed(() => [...steps.value.values()].reduce((sum, step) => sum + (step.tookMs ?? 0), 0))
   const failure = computed(() => [...steps.value.values()].find(({ state }) => state === 'failed')?.error)
   const isOtherCluster = computed(() => failure.value?.code === 'CLUSTER_NOT_THE_SAME')

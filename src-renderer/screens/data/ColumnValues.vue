@@ -11,7 +11,7 @@ import { typeInRows } from '../../parts/tables/list-columns'
 const { row, table, isLoading } = defineProps<{ row: RowView; table: RowTable; isLoading: boolean }>()
 const emit = defineEmits<{ loadWhole: [] }>()
 
-/** In characters. Longer texts make the window slow; the bytes show everything. */
+/** Texts are cut to this many characters. Longer texts make the window slow; the bytes show everything. */
 const LONGEST_SHOWN = 16 * 1024
 const problems = {
   'unknown-type': 'unknownType',

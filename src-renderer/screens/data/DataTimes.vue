@@ -8,7 +8,7 @@ import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 
 /** The bottom of the right column: where the time of the screen's latest requests went. */
 const { isAdding } = defineProps<{
-  /** Below the form of a new row, only a failed write of that form is shown. */
+  /** Whether the form of a new row is open. Below it, only a failed write of that form is shown. */
   isAdding: boolean
 }>()
 const isOpen = defineModel<boolean>('open', { required: true })

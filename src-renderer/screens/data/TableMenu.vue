@@ -43,7 +43,7 @@ const items = computed(() =>
     return {
       tableId,
       name,
-      /** Above the first table of each schema, if there are several. */
+      /** The schema's name, above the first table of each schema, if there are several. */
       heading: hasSchemas.value && schema !== tables.tables[place - 1]?.schema ? schema : undefined,
       count: number === '' || known?.isExact ? number : t('data.about', { count: number }),
     }

@@ -18,7 +18,9 @@ export function useMissingTable(address: ReturnType<typeof useDataAddress>, isIn
   const line = useKeyLineStore()
   const row = useRowStore()
 
-  /** Without those of lessons, which soon go. The cluster still lists a table while it is deleted. */
+  /**
+   * The first table that will stay: tables of lessons soon go, and the cluster still lists a table while it is deleted.
+   */
   const firstTable = computed(() => {
     const drops = jobs.jobs.filter(({ kind, state }) => kind === 'drop' && state !== 'failed')
     const deleted = new Set(drops.map((job) => job.tableId))

@@ -12,7 +12,7 @@ import type { ShownVectors } from './vectors/vector-text'
 /** Loaded with the first vector table. */
 export const VectorTableViews = defineAsyncComponent(() => import('./vectors/VectorTable.vue'))
 
-/** As {@link VectorTableViews}. */
+/** Loaded on demand, like {@link VectorTableViews}. */
 export const VectorAside = defineAsyncComponent(() => import('./vectors/VectorDetail.vue'))
 
 /** The state that the Data screen needs if the open table has vectors. */

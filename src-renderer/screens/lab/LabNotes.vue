@@ -22,7 +22,10 @@ const kinds = [
   ...(['election-timeout', 'asked-to-lead', 'votes-requested', 'vote-granted', 'vote-refused'] as const),
   ...(['election-lost', 'elected', 'stepped-down', 'entries-replaced', 'snapshot-installed'] as const),
 ]
-/** Not in a notice: that would disappear while the website still starts, and leave the user with the wrong run. */
+/**
+ * Why the link's run was not opened. A notice would disappear while the website still starts, and leave the user with
+ * the wrong run.
+ */
 const refused = computed(() => lab.linkError && t('lab.otherRun', { ...errorWords(t, lab.linkError) }))
 const missed = computed(() => {
   if (lab.missed === undefined) return undefined

@@ -163,7 +163,7 @@ function onKeyDown(key: KeyboardEvent): void {
 }
 
 const error = computed(() => lab.error ?? lab.view?.error)
-/** Only a failed search leaves the run open. */
+/** Repeats a failed search, which leaves the run open. After any other failure, it begins again. */
 const retry = () =>
   lab.error === undefined && lab.view?.run !== undefined ? runAction(t('lab.search'), lab.searchAgain) : begin()
 </script>

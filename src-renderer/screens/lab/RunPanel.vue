@@ -26,7 +26,7 @@ const {
   timeView?: TimeView | undefined
 }>()
 
-/** In characters. Longer headlines are smaller. */
+/** Headlines with more characters than this get a smaller font. */
 const LONG = 56
 
 const { t } = useI18n()

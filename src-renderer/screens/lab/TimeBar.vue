@@ -48,13 +48,13 @@ const {
 }>()
 const emit = defineEmits<{ seek: [event: number]; choose: [branch: string] }>()
 
-/** Of two lines, from the middle of the row. */
+/** The distance of each of two compared lines from the middle of the row. */
 const LINE = 5
 const LABEL = 92
 /** A shorter time as the leader has no room for its label. */
 const LEADER_WIDTH = 52
 const MOST_BRANCHES = 5
-/** Height of the curve. */
+/** The height of the curve that shows the risk. */
 const RISK = 11
 /** The minimum distance between two times on the scale. */
 const TICK = 110
@@ -65,7 +65,7 @@ const nameOf = (storeId: number) => (words ?? labWords).nameOf(storeId)
 const actionLabel = (text: string) => (words ?? labWords).actionLabel(text)
 const branchLabel = (name: string) => (words ?? labWords).branchLabel(name)
 const isLow = useMediaQuery('(max-height: 859px)')
-/** In px. The buttons of several branches need the full height. */
+/** The height of a row, in px. The buttons of several branches need the full height. */
 const rowHeight = computed(() => ((isLow.value || tracks.length > 3) && branches.length === 1 ? 21 : 25))
 const area = useTemplateRef<HTMLElement>('area')
 const { width } = useElementSize(area)
@@ -148,7 +148,7 @@ const lines = computed(() =>
     }
   }),
 )
-/** Above the branch: how likely the violation was from each event on. */
+/** The curve above the branch, which shows how likely the violation was from each event on. */
 const risk = computed(() => {
   const y = lines.value.find(({ branch }) => branch === shown)?.y ?? 0
   const points = (shown.cause?.curve ?? []).map(({ event: at, share }) => `${x(at)} ${y - RISK * share}`)
@@ -165,7 +165,7 @@ const ticks = computed(() =>
     },
   ),
 )
-/** Only of the lines that are in view. Leaders have their own label. */
+/** The legend has only the states that are in view. Leaders have their own label. */
 const legend = computed(() => {
   const parts = bars.value.flatMap((bar) => bar.parts).filter(({ from, to }) => to > 0 && from < width.value)
   const names = {

@@ -12,7 +12,7 @@ const MOST_ACTION_CHARACTERS = 40
 /** A branch as the screen shows it. */
 export interface ShownBranch {
   readonly branch: LabBranch
-  /** Those that have a headline; by event, the most important first. */
+  /** The news that have a headline, sorted by event. Within one event, the most important comes first. */
   readonly news: readonly RunNews[]
   readonly timeAt: (event: number) => number
 }

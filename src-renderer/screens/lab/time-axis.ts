@@ -1,11 +1,11 @@
-/** Of the time bar, in px: room for marks at the first and the last event. */
+/** The margin of the time bar in px. It leaves room for marks at the first and the last event. */
 const EDGE = 9
 /** Browsers are slow with dashed lines that reach far beyond a zoomed view. */
 const BEYOND = 2_000
-/** On average. Chinese characters are twice as wide. */
+/** The average width of a character, in px. Chinese characters are twice as wide. */
 const CHARACTER = 6.4
 
-/** Events, both included. */
+/** A span of events that includes both ends. */
 export interface EventSpan {
   readonly from: number
   readonly to: number
@@ -29,6 +29,6 @@ export function timeAxis({ from, to }: EventSpan, width: number): TimeAxis {
   }
 }
 
-/** An estimate, in px. */
+/** Estimates the width of a label, in px. */
 export const labelWidth = (label: string): number =>
   (label.length + (label.match(/\p{Script=Han}/gu)?.length ?? 0)) * CHARACTER

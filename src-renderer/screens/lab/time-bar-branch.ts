@@ -10,9 +10,9 @@ export interface TimeBarBranch extends Pick<LabBranch, 'name' | 'parent' | 'from
 }
 
 export interface TimeBarWords {
-  /** Of the slider. */
+  /** The label of the slider. */
   readonly label: string
-  /** Of the row with the actions. */
+  /** The label of the row with the actions. */
   readonly actionsLabel: string
   readonly nameOf: (storeId: number) => string
   readonly actionLabel: (text: string) => string

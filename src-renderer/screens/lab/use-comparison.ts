@@ -70,7 +70,7 @@ export function useComparison(shown: () => ShownBranch) {
   }))
   const hasEnded = computed(() => shown().atMs > (compared.value?.recording.timesMs.at(-1) ?? Infinity))
 
-  /** By store, on the scale of the branch that is shown. */
+  /** The other branch's track of each store, on the scale of the branch that is shown. */
   const tracks: ComputedRef<ReadonlyMap<number, readonly TrackPart[]>> = computed(() => {
     const { recording } = compared.value ?? {}
     const toShown = (event: number) =>

@@ -13,7 +13,7 @@ import { useLessonStore } from '../../services/stores/lesson-store'
 import { useSessionStore } from '../../services/stores/session-store'
 import { mayDiscardAll } from '../../ui/fields/unsaved-input'
 
-/** Not for each event while the cursor is dragged. */
+/** The address changes after this delay, so not for each event while the cursor is dragged. */
 const ADDRESS_AFTER_MS = 200
 
 /** Without other parameters, such as that of the inspector. */

@@ -23,7 +23,7 @@ export function useLabCursor(news: () => readonly RunNews[], firstLeader: () => 
     return { branch, news: news(), timeAt: (event) => recording.timesMs[event - recording.firstEvent] ?? 0 }
   })
 
-  /** At first, the event at which the mistake happens, a challenge begins, or the region has a leader. */
+  /** Puts the cursor on the event at which the mistake happens, a challenge begins, or the region has a leader. */
   function goToFirst({ branch }: ShownBranch): void {
     const { firstEvent } = branch
     const opening = openingOf(lab.view?.exampleId, branch) ?? firstLeader()

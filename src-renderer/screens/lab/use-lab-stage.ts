@@ -121,7 +121,7 @@ export function useLabStage(source: () => StageSource) {
     return powerCut(storeId) === undefined || isStarting(storeId) ? undefined : t('lab.powerCut')
   }
 
-  /** Without the entries that are lost. */
+  /** Returns a replica without the entries that a power cut has lost. */
   function afterPowerCut(replica: RecordedReplica): RecordedReplica {
     const cut = powerCut(replica.storeId)
     if (cut === undefined || mayKeep(cut)) return replica
@@ -204,7 +204,9 @@ export function useLabStage(source: () => StageSource) {
     })
   })
 
-  /** They begin right before it is sent, and concern the next message of the link. */
+  /**
+   * Returns the actions for a message. They begin right before it is sent, and concern the next message of the link.
+   */
   function messageActions(message: RecordedMessage): readonly MenuItem[] {
     if (source().timeline?.isFirstOfEvent(message) !== true) return []
     const { from, to, sentAt } = message

@@ -106,7 +106,7 @@ export function useLabWords() {
     return { form: namedActions.find((each) => each === `${verb} ${how}`) ?? verb, target }
   }
 
-  /** For the time bar, where there is little room. */
+  /** Returns an action's short label for the time bar, where there is little room. */
   function actionLabel(text: string): string {
     const [, omitted] = /^without (.+)$/s.exec(text) ?? []
     if (omitted !== undefined) return t('lab.without', { action: actionLabel(omitted) })

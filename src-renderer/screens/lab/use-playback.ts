@@ -39,7 +39,7 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
     pace.value = ms
     resume()
   }
-  /** At the end, it plays the run again. */
+  /** Plays or pauses. At the end of the run, it plays the run again. */
   function toggle(): void {
     if (isActive.value) return pause()
     if (next() === undefined) replay()

@@ -52,7 +52,10 @@ const text = computed(() => {
   // Then the button does not name the lesson.
   return addStoresText(nextLesson.value) ? `${copies} ${String(nextText.value)}` : copies
 })
-/** By `?lesson=choose-a-leader`. Only a click starts it, because lessons change the cluster. */
+/**
+ * The lesson that the address names, as in `?lesson=choose-a-leader`. Only a click starts it, because lessons change
+ * the cluster.
+ */
 const linked = computed(() => lessons.lessons.find(({ lessonId }) => lessonId === route.query['lesson']))
 const linkedStep = computed(() => linked.value && idInAddress(route.query['step']))
 const linkError = computed(() => {

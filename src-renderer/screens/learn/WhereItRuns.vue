@@ -9,7 +9,7 @@ import { useSystemStore } from '../../services/stores/system-store'
 import ActionButton from '../../ui/ActionButton.vue'
 import ConfirmDialog from '../../ui/overlays/ConfirmDialog.vue'
 
-/** On the website: that the cluster runs in the tab, or why it ends with it. */
+/** Says on the website that the cluster runs in the tab, or why it ends with it. */
 const { t } = useI18n()
 const session = useSessionStore()
 const system = useSystemStore()

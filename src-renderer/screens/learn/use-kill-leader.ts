@@ -20,7 +20,7 @@ export function useKillLeader() {
   const live = useLiveStore()
   const exampleTable = useExampleTable()
 
-  /** Only if the other stores can elect a new leader. */
+  /** It is offered only if the other stores can elect a new leader. */
   const isOffered = computed(() => {
     const { topology, needsRepair = false } = session.view ?? {}
     return (topology?.stores ?? 3) >= 3 && !needsRepair

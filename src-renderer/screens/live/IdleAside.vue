@@ -2,7 +2,7 @@
 import type { MenuItem } from '../../ui/overlays/menu-item'
 import SuggestionList from '../../parts/stage/SuggestionList.vue'
 
-/** Without a request: what the picture shows, and what to try. The slot is for details of it. */
+/** The right column without a request: what the picture shows, and what to try. The slot is for details of it. */
 defineProps<{ title: string; text: string; suggestions: readonly MenuItem[] }>()
 </script>
 

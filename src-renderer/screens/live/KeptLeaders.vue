@@ -17,7 +17,7 @@ const { t } = useI18n()
 const client = useApiClient()
 const overview = useOverviewStore()
 const isInView = useInView()
-/** Its error is not shown: without an answer, there is no wait to explain. */
+/** This request's error is not shown: without an answer, there is no wait to explain. */
 const request = new LatestRequest()
 const isWaiting = ref(false)
 

@@ -92,7 +92,7 @@ const request = useLiveRequest(
 )
 /** The request as it was at the shown moment. */
 const shown = computed(() => live.shown?.request)
-/** Of its first row: a transaction can have rows in other regions. */
+/** The request's region. For a transaction, it is that of the first row, because it can have rows in other regions. */
 const regionOfRequest = computed(() => {
   const { summary, stages = [] } = tracing.traces.get(traceId.value ?? '') ?? {}
   if (tableJobKindOf(stages) !== undefined) return followedRegionOf(stages)

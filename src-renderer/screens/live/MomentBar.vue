@@ -77,7 +77,7 @@ const at = computed(() => marks.value.findLastIndex(({ id }) => id <= (live.show
 const ageOf = ({ moments }: Group) =>
   t('live.ago', { time: formatAge(nowMs.value - (moments.at(-1)?.atMs ?? 0), locale.value) })
 
-/** Also while the pointer moves along the marks. */
+/** Shows the moment under the pointer, also while it is dragged along the marks. */
 function showUnder({ buttons, clientX, clientY }: PointerEvent): void {
   const id = buttons === 1 && document.elementFromPoint(clientX, clientY)?.getAttribute('data-moment')
   if (typeof id === 'string') live.show(Number(id))

@@ -146,7 +146,7 @@ export function useLiveHeadline(region: LiveRegion) {
     return t(session.view?.writeLoad === undefined ? 'live.allUpToDate' : 'live.allRunning', { leader })
   }
 
-  /** From all other stores that run. */
+  /** Whether a store is disconnected from all other stores that run. */
   function isCutOff(moment: Moment, storeId: number): boolean {
     const others = runningIn(moment).filter((id) => id !== storeId)
     return others.length > 0 && others.every((other) => isCutBetween(moment, storeId, other))
@@ -174,7 +174,7 @@ export function useLiveHeadline(region: LiveRegion) {
     return region.hasRaft.value && text.value !== '' && leaderIdIn(live.shown) === undefined
   })
 
-  /** It ends with the shown moment, or counts until something happens. */
+  /** The time without a leader. It ends with the shown moment, or counts until something happens. */
   const countedMs = useMsSince(() => (live.isNow ? live.shown?.leaderlessSinceMs : undefined))
   const about = computed(() => {
     const { request, news, leaderlessSinceMs, atMs } = live.shown ?? {}

@@ -71,7 +71,7 @@ export function useRowActions(region: Pick<LiveRegion, 'tile'>, shown: () => Req
     enterOwn: () => own.open(),
     write: () => write(firstRow),
     readShown: () => read(stepping),
-    /** Without pauses, so that their times are meaningful. */
+    /** These send requests without pauses, so that their times are meaningful. */
     timeWrite: () => write(atFullSpeed.firstRow),
     timeRead: () => read(atFullSpeed.requests),
     openShown: () =>

@@ -204,7 +204,10 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
     )?.request
   }
 
-  /** Only for a put: a transaction has several entries, with other rows. */
+  /**
+   * Shows the written entry's value by its columns. This is only for a put, because a transaction has several entries,
+   * with other rows.
+   */
   function withColumns(replica: ReplicaMoment): ReplicaMoment {
     if (request.value?.summary.operation !== 'KvPut') return replica
     const { summary, stages, entry } = request.value
@@ -224,7 +227,10 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
     )
   })
   const lessonStoreIds = computed(() => live.shown?.lesson?.scene?.storeIds ?? [])
-  /** During a merge, the coordinators still list the replicas that the stores have removed. */
+  /**
+   * The stores that have removed their replica. During a merge, the coordinators still list the replicas that the
+   * stores have removed.
+   */
   const emptiedIds = computed(() => {
     const { summary, stages = [], pausedIds = [] } = request.value ?? {}
     if (summary?.operation !== 'MergeRegion' || summary.regionId !== region.regionId.value) return []

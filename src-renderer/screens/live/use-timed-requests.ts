@@ -32,7 +32,7 @@ export function useTimedRequests(
   return {
     /** Whether the user has asked for the times, by opening them or by timing a request. */
     isOpen,
-    /** Of the same kind as the shown one. */
+    /** The action that times another request of the same kind as the shown one. */
     again: computed<MenuItem | undefined>(() => {
       const operation = shown.value?.summary.operation
       if (!isRead(operation)) return write.value
@@ -40,7 +40,7 @@ export function useTimedRequests(
       if (operation === 'TxnGet') return undefined
       return { id: 'time', label: t('timeBar.readAtFullSpeed'), run: () => time(rows.timeRead) }
     }),
-    /** While a disk or a link is slow. */
+    /** Suggests timing a write while a disk or a link is slow. */
     suggestions: computed<readonly MenuItem[]>(() => {
       const { slowDisks = [], delayedLinks = [] } = session.view ?? {}
       return write.value !== undefined && slowDisks.length + delayedLinks.length > 0 ? [write.value] : []

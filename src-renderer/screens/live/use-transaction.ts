@@ -17,7 +17,7 @@ import type { LiveRegion } from './use-live-region'
 import { leaderIn } from '../../parts/stage/use-stage'
 
 const isNumber = (value: string | undefined) => /^-?\d{1,15}$/.test(value ?? '')
-/** For a row that is missing, or not known. */
+/** Shown for a row that is missing, or not known. */
 const NONE = '–'
 
 /** Undefined for other requests. The transaction of a single row is a write like others. */
@@ -59,7 +59,7 @@ export interface TransactionColumn {
 
 /** A transaction at the shown moment. All texts are in the user's language. */
 export interface TransactionView {
-  /** Such as `Transfer 30 from anna to ben`. */
+  /** The transaction in words, such as `Transfer 30 from anna to ben`. */
   readonly title: string
   readonly cards: readonly TransactionCard[]
   /** The other program of a lesson: its transfer, and how far it is. */

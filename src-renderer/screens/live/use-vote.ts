@@ -28,7 +28,7 @@ interface BallotLine {
   readonly isRunning: boolean
   /** Undefined if the store has not voted. */
   readonly isGranted: boolean | undefined
-  /** In the user's language. */
+  /** The reason for the vote, in the user's language. */
   readonly reason: string
   /** Whether the shown moment is about this store. */
   readonly isNewest: boolean

@@ -17,7 +17,7 @@ const {
   leaderless = undefined,
   selected = undefined,
 } = defineProps<{
-  /** Newest first. */
+  /** The events, newest first. */
   events: readonly ListedEvent[]
   shown: Period
   widthPx: number

@@ -34,7 +34,7 @@ const session = useSessionStore()
 const metrics = useMetricsStore()
 const overview = useOverviewStore()
 const isInView = useInView()
-/** There the title row has no room for the choice of the view. */
+/** On a phone, the title row has no room for the choice of the view. */
 const isPhone = useMediaQuery('(max-width: 599px)')
 
 watch(isInView, (inView) => (metrics.isDrawn = inView), { immediate: true })

@@ -9,7 +9,7 @@ import { formatCount, formatDurationMs } from '../../ui/format'
 import { figureColumn, shortGridHeightPx } from '../../ui/grid/short-grid'
 import { useOverviewStore } from '../../services/stores/overview-store'
 
-/** By node and method, the most requests first. */
+/** The requests by node and method, the highest rate first. */
 const { nodes } = defineProps<{ nodes: readonly NodeRequests[] }>()
 
 interface Row extends MethodRequests {

@@ -27,7 +27,7 @@ export function axisSteps(unit: FigureUnit): number[] {
   }
 }
 
-/** For an axis whose values are all 0. */
+/** Returns the top of an axis whose values are all 0. */
 export function leastTop(unit: FigureUnit): number {
   return unit === 'bytes' ? 1024 : 1
 }

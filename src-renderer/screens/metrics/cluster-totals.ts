@@ -1,6 +1,6 @@
 import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/metrics'
 
-/** Of all stores; undefined if none of them has answered twice. */
+/** The totals of all stores; undefined if none of them has answered twice. */
 export interface ClusterTotals {
   readonly callsPerSecond: number | undefined
   /** Counts only writes that succeeded. */

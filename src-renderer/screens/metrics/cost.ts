@@ -4,7 +4,7 @@ import type { HistoryEvent, HistoryEventKind } from '../../../src-main/app/sessi
 import type { ListedEvent } from '../../parts/events/list-events'
 import { totalsOf } from './cluster-totals'
 
-/** Wall time in ms. */
+/** A period of wall time, in ms. */
 export interface Period {
   readonly fromMs: number
   readonly toMs: number
@@ -29,7 +29,7 @@ export interface Cost {
   readonly event: HistoryEvent
   /** While regions had no leader, and accepted no writes. */
   readonly leaderless: (Period & { readonly regionCount: number; readonly isOver: boolean }) | undefined
-  /** In order, without those that have not begun. */
+  /** The phases in order, without those that have not begun. */
   readonly phases: readonly Phase[]
 }
 
@@ -50,7 +50,8 @@ const CAUSED_WITHIN_MS = 30_000
 const BEFORE_MS = 20_000
 
 /**
- * Of the last disturbance in a period.
+ * Calculates the cost of the last disturbance in a period.
+ *
  *
  * @param events oldest first, also those before the period
  * @param loadStartedMs the figures of the phase in which the load started do not include the time without it
@@ -142,7 +143,7 @@ export function changeDuringErrors(
   })
 }
 
-/** Only of samples that are completely inside. */
+/** Calculates a period's figures from the samples that are completely inside it. */
 export function figuresOf(samples: readonly MetricsSample[], { fromMs, toMs }: Period): PeriodFigures {
   const inside = samples.filter(({ atMs, intervalMs }) => atMs - intervalMs >= fromMs && atMs <= toMs)
   const totals = inside.map((sample) => ({ ...totalsOf(sample), seconds: sample.intervalMs / 1000 }))

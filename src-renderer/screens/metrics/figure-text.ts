@@ -14,7 +14,7 @@ export function figureText(value: number | undefined, unit: FigureUnit, locale: 
   }
 }
 
-/** For places that name the unit: `12.5`, `3`, but `64.0 MiB`. */
+/** Formats a figure for places that name the unit: `12.5`, `3`, but `64.0 MiB`. */
 export function shortText(value: number | undefined, unit: FigureUnit, locale: string): string {
   if (value === undefined) return '–'
   if (unit === 'bytes') return formatBytes(value, locale)

@@ -49,12 +49,12 @@ export interface Figure {
 
 export interface StorePlace {
   readonly storeId: number
-  /** From 1. */
+  /** The store's number, from 1. */
   readonly ordinal: number
   readonly name: string
 }
 
-/** In one interval, for all stores. */
+/** The figures of one method in one interval, for all stores. */
 export interface MethodFigures {
   readonly method: string
   readonly perSecond: number
@@ -277,7 +277,7 @@ export function processFigures(samples: readonly MetricsSample[]): readonly Figu
   ]
 }
 
-/** Most calls first. */
+/** Joins the stores' figures by method, the method with the most calls first. */
 export function figuresByMethod(sample: MetricsSample): readonly MethodFigures[] {
   const byMethod = new Map<string, Array<StoreSample['methods'][number]>>()
   for (const { methods } of sample.stores) {

@@ -25,7 +25,7 @@ export interface MetricsWindow {
   readonly measured: ComputedRef<Period>
   /** `14:02:07 to 14:07:07`, of the selected period if there is one. */
   readonly range: ComputedRef<string>
-  /** Undefined: the latest sample. */
+  /** The time at the cursor. Undefined means the latest sample. */
   readonly cursorAtMs: Ref<number | undefined>
   /** The cursor's sample; -1 without samples. */
   readonly at: ComputedRef<number>

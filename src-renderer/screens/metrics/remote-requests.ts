@@ -40,7 +40,7 @@ export interface RequestTotals {
   readonly slowestMs: number | undefined
 }
 
-/** Of all stores; undefined if none has answered. */
+/** Returns the totals of all stores, or undefined if none has answered. */
 export function requestTotals({ stores }: MetricsSample): RequestTotals | undefined {
   if (stores.length === 0) return undefined
   const methods = stores.flatMap((store) => store.methods)

@@ -4,7 +4,7 @@ import type { Period } from './cost'
 export const WINDOW_MINUTES = [1, 5, 60] as const
 export type WindowMinutes = (typeof WINDOW_MINUTES)[number]
 
-/** `toMs` is inclusive. */
+/** Returns the samples in a period, including one at `toMs`. */
 export function samplesOfWindow(samples: readonly MetricsSample[], { fromMs, toMs }: Period): readonly MetricsSample[] {
   return samples.filter(({ atMs }) => atMs > fromMs && atMs <= toMs)
 }

@@ -18,7 +18,7 @@ const session = useSessionStore()
 const clients = ['terminal', 'java', 'addresses'] as const
 const client = ref<(typeof clients)[number]>('terminal')
 const options = computed(() => clients.map((value) => ({ value, label: t(`overview.connect.${value}`) })))
-/** In parts, between which a line may break. */
+/** The code for the chosen client, in parts, between which a line may break. */
 const code = computed(() => {
   const list = addresses.join(',')
   const lines = {

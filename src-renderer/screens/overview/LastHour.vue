@@ -36,7 +36,7 @@ const FAILURE_LINES = 6
 const CHANGE_LINES = 4
 const LINE_PX = 20
 const LEAST_PX = 8
-/** Of the labels; wide letters. Chinese characters count twice. */
+/** The width of a wide letter in the labels. Chinese characters count twice. */
 const CHARACTER_PX = 6.6
 /** Requests still work, or another failure is the cause. */
 const paleKinds: ReadonlyArray<HourEvent['kind']> = ['no-leader', 'gc-stopped', 'safe-point-stuck', 'switched-off']
@@ -49,7 +49,7 @@ const spanMs = computed(() => {
 const fromMs = computed(() => props.hour.untilMs - spanMs.value)
 const plotPx = computed(() => width.value || 760)
 const place = (atMs: number) => (Math.max(0, atMs - fromMs.value) / spanMs.value) * plotPx.value
-/** `22:43`. */
+/** Formats a time without seconds, such as `22:43`. */
 const clock = (atMs: number) => formatTime(atMs, locale.value).slice(0, -3)
 const tickText = (atMs: number) => (spanMs.value < HOUR_MS ? formatTime(atMs, locale.value) : clock(atMs))
 const since = computed(() => clock(props.hour.sinceMs))

@@ -62,7 +62,7 @@ const picture = computed(() =>
   clusterPicture({ nodes: session.view?.nodes ?? [] }, past.value?.overview ?? overview.overview),
 )
 const addresses = computed(() => picture.value.coordinators.map(({ serverAddress }) => serverAddress))
-/** Then the right column is closed at first. */
+/** Whether the window is narrow. The right column is then closed at first. */
 const isNarrow = useMediaQuery(NARROW)
 const hasCards = computed(() => {
   const count = overview.overview?.regionCount ?? 0

@@ -17,11 +17,11 @@ const { regions, storeId } = defineProps<{
   storeId: number | undefined
 }>()
 
-/** The worst last. */
+/** The states of a square, the worst last. */
 const mapStates = ['healthy', 'replication-lag', 'degraded', 'differs', 'no-leader'] as const
 type MapState = (typeof mapStates)[number]
 
-/** Of the pitch; the rest separates the squares. */
+/** The size of a square, as a share of the pitch. The rest separates the squares. */
 const SQUARE = 0.82
 const SMALL_SQUARE = 0.36
 /** From this pitch in px on, a single square is easy to see. */
@@ -44,7 +44,7 @@ const layout = computed(() =>
     regions.tables.map((table) => `${nameOf(table)} ${table.regionCount}`.length * CHARACTER_PX),
   ),
 )
-/** Under the pointer, or chosen with the arrow keys. */
+/** The square under the pointer, or chosen with the arrow keys. */
 const pointed = ref<number>()
 const square = computed(() =>
   pointed.value !== undefined && pointed.value < regions.regionIds.length ? pointed.value : undefined,
@@ -82,7 +82,7 @@ function indexConcernsOf(state: number | undefined) {
   return isIndexConcern(name) ? [name] : []
 }
 
-/** By square. The replicas of a region can differ although all of them run. */
+/** The state of each square. The replicas of a region can differ although all of them run. */
 const states = computed<readonly MapState[]>(() =>
   Array.from(regions.states, (state, at) => {
     const known = squareStates[state] ?? 'healthy'
@@ -98,7 +98,9 @@ const degradedText = computed(() => {
   const replicas = t('overview.replicas', { count: replicasLeft }, replicasLeft)
   return silent === undefined ? replicas : t('overview.map.missingOn', { replicas, store: silent })
 })
-/** Only the leader has an index, so its problems are no difference between replicas. */
+/**
+ * The legend's text for `differs`. Only the leader has an index, so its problems are no difference between replicas.
+ */
 const differsText = computed(() => {
   const compared = [...comparison.kindsByRegion.values()].flatMap((each) => [...each])
   const kinds = [...compared, ...Array.from(new Set(regions.states)).flatMap(indexConcernsOf)]
@@ -150,7 +152,7 @@ const marker = computed(() => {
 /** A canvas does not know CSS variables. */
 const colour = (name: string) => getComputedStyle(document.documentElement).getPropertyValue(name).trim()
 
-/** By square: its state, and whether it is small because the selected store has no replica. */
+/** For each square, its state, and whether it is small because the selected store has no replica. */
 const looks = computed(() => {
   const place = regions.storeIds.indexOf(storeId ?? 0)
   const bytes = Math.ceil(regions.storeIds.length / 8)

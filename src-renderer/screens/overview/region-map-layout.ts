@@ -11,16 +11,16 @@ export interface SquareGroup {
 export interface RegionMapLayout {
   /** The most squares in a line. */
   readonly columns: number
-  /** From one square to the next, in px. */
+  /** The distance from one square to the next, in px. */
   readonly pitch: number
-  /** In px. */
+  /** The height of the map, in px. */
   readonly height: number
   readonly groups: readonly SquareGroup[]
 }
 
 /** The height of the name of a table, in px. */
 export const TABLE_NAME_PX = 21
-/** Of all squares together, in px. */
+/** The height limit of all squares together, in px. */
 const MOST_HEIGHT = 240
 const LARGEST_PITCH = 20
 const SMALLEST_PITCH = 2
@@ -66,7 +66,7 @@ export function layOutSquares(
   return { columns, pitch, height, groups }
 }
 
-/** In px from the top left. */
+/** Returns the place of a square, in px from the top left. */
 export function placeOf({ columns, pitch, groups }: RegionMapLayout, square: number): { x: number; y: number } {
   const { x = 0, y = 0, first = 0 } = groups.findLast((group) => group.first <= square) ?? {}
   const at = square - first

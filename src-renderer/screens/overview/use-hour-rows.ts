@@ -15,7 +15,7 @@ const VAGUE_MS = 30_000
 
 export interface HourRow {
   readonly event: HourEvent
-  /** Such as `22:43:10 – 22:43:50`. */
+  /** The event's time, such as `22:43:10 – 22:43:50`. */
   readonly when: string
   readonly label: string
 }

@@ -15,7 +15,7 @@ import { useRegionNames } from '../../parts/regions/use-region-names'
 const { selectedId } = defineProps<{
   /** Undefined while all regions are shown. */
   selectedId: number | undefined
-  /** It stays selected in the next region. */
+  /** The open tab, which stays selected in the next region. */
   tab: RegionTab
 }>()
 

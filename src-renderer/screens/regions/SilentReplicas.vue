@@ -14,12 +14,12 @@ const { t } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const wordsOf = useProblemWords()
-/** For stores outside of the Lab. This program reaches its own ones whenever they run. */
+/** Returns the advice for stores outside of the Lab. This program reaches its own ones whenever they run. */
 const adviceFor = (storeId: number) => {
   const isRunning = session.remote !== undefined && overview.storesById.get(storeId)?.state === 'STORE_NORMAL'
   return wordsOf(isRunning ? 'store-not-reached' : 'store-offline').advice
 }
-/** Only the heading of an error. The tooltip has the details. */
+/** Returns only the heading of an error. The tooltip has the details. */
 const why = (error: SerializedSandboxError) => errorWords(t, error).what
 </script>
 

@@ -15,6 +15,8 @@ export interface FieldRow {
   /** Is set if the coordinators and the stores have the same value. Its stores are shown as badges before the text. */
   readonly shared?: { readonly text: string; readonly storeIds?: readonly number[] } | undefined
   readonly coordinator?: FieldCell | undefined
-  /** In the order of the region's replicas; undefined for a store that does not report the field. */
+  /**
+   * The stores' values, in the order of the region's replicas; undefined for a store that does not report the field.
+   */
   readonly stores: ReadonlyArray<FieldCell | undefined>
 }

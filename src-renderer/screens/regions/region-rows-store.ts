@@ -46,7 +46,7 @@ export const useRegionRowsStore = defineStore('regionRows', () => {
   let isWatched = false
   let hasOldCriteria = false
 
-  /** Undefined until loaded. */
+  /** Returns a row, or undefined until its page is loaded. */
   function rowAt(index: number): RegionRow | undefined {
     void revision.value
     return pages.get(Math.floor(index / ROWS_PER_PAGE))?.rows[index % ROWS_PER_PAGE]
@@ -100,7 +100,7 @@ export const useRegionRowsStore = defineStore('regionRows', () => {
     fetchNext()
   }
 
-  /** In view before nearby, missing before outdated. */
+  /** Chooses the page to load next: one in view before a nearby one, and a missing one before an outdated one. */
   function neededPage(): number | undefined {
     if (hasOldCriteria) return loading.has(0) ? undefined : 0
     return worstPage(0) ?? worstPage(marginRows)

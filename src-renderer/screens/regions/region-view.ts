@@ -3,7 +3,7 @@ import type { LocationQuery } from 'vue-router'
 /** The tabs of a region. All regions together have no log. */
 export type RegionTab = 'metadata' | 'log' | 'history'
 
-/** By `view` in the address. Saved links may have the names of earlier views. */
+/** The tab for each value of `view` in the address. Saved links may have the names of earlier views. */
 const tabsOfViews = new Map<unknown, RegionTab>([
   ['log', 'log'],
   ['entries', 'log'],

@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOverviewStore } from '../../services/stores/overview-store'
 
-/** For a filter. Says which stores do not answer. */
+/** Returns the options for a filter by store. Their labels say which stores do not answer. */
 export function useStoreOptions() {
   const { t } = useI18n()
   const overview = useOverviewStore()

@@ -16,11 +16,11 @@ import type { whyNoFiles } from './why-no-files'
 
 /** Explains each place that the store checked for the key. */
 const { node, location, place, steps, others, isStore, reason } = defineProps<{
-  /** Such as `S1`. */
+  /** The node's name, such as `S1`. */
   node: string
   /** Undefined before the first search. */
   location: KeyLocation | undefined
-  /** In the column family of the picture. */
+  /** The key's place in the column family of the picture. */
   place: KeyPlace | undefined
   steps: readonly SearchStep[]
   /** The stores with the key's region, if this node does not have it. */

@@ -14,7 +14,7 @@ export interface KeyAxis {
 
 export interface TableStart {
   readonly name: string
-  /** Before all stored keys of the table. */
+  /** A key that sorts before all stored keys of the table. */
   readonly start: Uint8Array
 }
 
@@ -82,7 +82,7 @@ function shareBetween(low: Uint8Array | undefined, high: Uint8Array | undefined,
   return to === from ? 0.5 : Math.min(0.95, Math.max(0.05, (value - from) / (to - from)))
 }
 
-/** Of the namespace and the partition id, with which all keys of a partition begin. */
+/** The length of the namespace and the partition id, with which all keys of a partition begin. */
 const PARTITION_BYTES = 9
 /** Stored keys have a marker after every eight bytes. */
 const MARKER = 0xff

@@ -3,7 +3,7 @@ import type { ColumnFamilyView, KeyPlace, TableFileView } from '../../../src-mai
 import { inSearchOrder } from './tree-layout'
 
 export interface SearchStep {
-  /** Undefined for memory. */
+  /** The file that is searched, or undefined for memory. */
   readonly file: TableFileView | undefined
   /** `maybe`: the store did not report which of several places has the key. */
   readonly outcome: 'found' | 'maybe' | 'absent' | 'only-smaller' | 'only-larger'

@@ -3,7 +3,9 @@ import { groupBy } from '../../../src-main/base/collections'
 import type { TableFileView } from '../../../src-main/tools/inspection/engines/engine'
 import type { KeyAxis } from './key-axis'
 
-/** In px, except for `left` and `width`, which are shares of the key axis. */
+/**
+ * A file's block in the picture. Lengths are in px, except for `left` and `width`, which are shares of the key axis.
+ */
 export interface FileBlock {
   readonly file: TableFileView
   readonly left: number
@@ -18,7 +20,7 @@ export interface LevelRow {
   /** The first of the empty levels directly above it, not counting level 0; undefined if there are none. */
   readonly emptyFrom: number | undefined
   readonly bytes: number
-  /** In the order of a search. */
+  /** The files' blocks, in the order of a search. */
   readonly blocks: readonly FileBlock[]
   readonly top: number
   readonly height: number
@@ -34,7 +36,7 @@ export interface EmptyLevel {
 export interface TreeLayout {
   readonly levels: readonly LevelRow[]
   readonly empty: readonly EmptyLevel[]
-  /** Of the button between the levels that a compaction connects; undefined if there is nothing to merge. */
+  /** The top of the button between the levels that a compaction connects; undefined if there is nothing to merge. */
   readonly compactTop: number | undefined
   readonly height: number
 }
@@ -85,7 +87,7 @@ export function layOutTree(files: readonly TableFileView[], axis: KeyAxis): Tree
   return { levels, empty, compactTop, height: top }
 }
 
-/** By level; the newest first in level 0, and by key in other levels, whose files do not overlap. */
+/** Sorts files by level: the newest first in level 0, and by key in other levels, whose files do not overlap. */
 export function inSearchOrder(files: readonly TableFileView[]): readonly TableFileView[] {
   return files.toSorted(
     (one, other) =>
@@ -94,5 +96,5 @@ export function inSearchOrder(files: readonly TableFileView[]): readonly TableFi
   )
 }
 
-/** 12 for `000012.sst`. */
+/** Returns a file's number, such as 12 for `000012.sst`. */
 export const numberOfFile = ({ name }: Pick<TableFileView, 'name'>): number => Number.parseInt(name, 10)

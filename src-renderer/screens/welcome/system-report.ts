@@ -1,6 +1,6 @@
 import type { SystemInfo } from '../../services/connection/api-client'
 
-/** For bug reports, always in English. */
+/** Describes the system for bug reports, always in English. */
 export function systemReport({ program, host, runtime, workspaceDirectory, engines }: SystemInfo): string {
   const { electron, chromium, node, v8 } = runtime.versions
   const lines = [

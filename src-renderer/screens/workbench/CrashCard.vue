@@ -6,7 +6,7 @@ import { useEngineWords } from './use-engine-words'
 defineProps<{
   /** Signal or status; undefined if the engine did not answer. */
   end: string | undefined
-  /** The operation. */
+  /** The operation during which the engine crashed. */
   doing: TextValue
   output: string
 }>()

@@ -13,7 +13,7 @@ const { kind, name, read, change } = defineProps<{
   kind: CodeKind
   name: string
   read: () => Promise<string>
-  /** Without code, it restores the original. */
+  /** Saves the code. Without code, it restores the original. */
   change: (code?: string) => Promise<void>
 }>()
 

@@ -62,7 +62,7 @@ const rows = computed(() =>
   }),
 )
 
-/** In narrow windows, a menu. */
+/** In narrow windows, the list becomes a menu. */
 const isNarrow = useMediaQuery(NARROW)
 const items = computed<readonly MenuItem[]>(() => [
   ...rows.value.map(({ run, words }) => ({

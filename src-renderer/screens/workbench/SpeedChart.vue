@@ -8,9 +8,9 @@ const {
   most = 2,
   sign = undefined,
 } = defineProps<{
-  /** In the order of the engines. */
+  /** The ratios, in the order of the engines. */
   ratios?: ReadonlyArray<SpeedCell | undefined>
-  /** At the right end of the axis. */
+  /** The value at the right end of the axis. */
   most?: number
   sign?: number | undefined
 }>()

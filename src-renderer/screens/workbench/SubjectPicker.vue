@@ -8,12 +8,12 @@ import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '../../ui/overlays/menu-item'
 import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 
-/** In the title row: whether an engine or a Raft is tested, and which. */
+/** The picker in the title row, which shows whether an engine or a Raft is tested, and which. */
 const { subject, choices } = defineProps<{
   subject: WorkbenchSubject
-  /** Of the chosen one, if any. */
+  /** The name of the chosen engine or Raft, if any. */
   title: string | undefined
-  /** Of the menu, for screen readers. */
+  /** The label of the menu, for screen readers. */
   label: string
   choices: readonly MenuItem[]
   /** Whether it is tested at each change. */

@@ -11,7 +11,7 @@ const {
   share = 0.5,
 } = defineProps<{
   look?: 'waiting' | 'running' | 'passed' | 'partial' | 'skipped' | 'bugs'
-  /** Instead of a look. */
+  /** An icon to show instead of a look. */
   icon?: Component
   /** The look, for screen readers. */
   words?: string

@@ -89,7 +89,7 @@ const hasFiles = computed(
   () => finding.value?.remains !== undefined || steps.value.some((each) => filesOf(each).length > 0),
 )
 const isAllDone = computed(() => runs.value.every(({ state }) => state === 'ended') && !hasBugs.value)
-/** Until the user chooses a test. */
+/** Whether the results of all tests are shown, which lasts until the user chooses one. */
 const isShowingAll = computed(() => isAllDone.value && route.query['run'] === undefined)
 const total = computed(() => ({
   checks: runs.value.reduce((sum, { result }) => sum + (result?.checks ?? 0), 0),

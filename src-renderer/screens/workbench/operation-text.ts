@@ -5,7 +5,7 @@ import { hexToBytes } from '../../../src-main/base/bytes/hex'
 /** A key or value. */
 export interface TextBytes {
   readonly bytes: Uint8Array
-  /** `a\x80` */
+  /** The bytes as text, such as `a\x80`. */
   readonly text: string
 }
 
@@ -44,7 +44,7 @@ export type OperationPart =
     }
   | { readonly kind: 'reopen' | 'kill' | 'flush' | 'compact' | 'sync' }
   | { readonly kind: 'snapshot' | 'release'; readonly number: string }
-  /** Such as a power loss. */
+  /** Anything else, such as a power loss. */
   | { readonly kind: 'other'; readonly text: string }
 
 export interface TextPair {
@@ -52,14 +52,14 @@ export interface TextPair {
   readonly value: TextBytes
 }
 
-/** `ada = blue`. */
+/** Formats a pair, such as `ada = blue`. */
 export const entryText = ({ key, value }: TextPair): string => `${key.text} = ${value.text === '' ? '""' : value.text}`
 
 const tokens = /(?:'[^']*'|0x[0-9a-f]*)(?:\*\d+)?|\.\.|[;=]|#.*|[^\s;='#]+/gi
 const isBytes = (token: string | undefined): token is string => token !== undefined && /^(?:'|0x)/i.test(token)
 const MOST_CHARACTERS = 24
 
-/** Only the beginning of repeated bytes: they are compared, not stored. */
+/** Repeated bytes are expanded only this often, because they are compared, not stored. */
 const MOST_REPEATED = 256
 
 /** @param token `'text'`, `0x00ff` or `'a'*300` */

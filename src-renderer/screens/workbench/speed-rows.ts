@@ -13,14 +13,17 @@ export interface SpeedCell {
   readonly text: string | undefined
   /** The figure, compared with that of the last engine. */
   readonly times: number | undefined
-  /** For the picture. Above 1: better than the last engine. Undefined for that one, and until it is measured. */
+  /**
+   * The ratio for the picture. Above 1 means better than the last engine. It is undefined for that one, and until it is
+   * measured.
+   */
   readonly ratio: number | undefined
   /** 0.1: half of the rounds differ by at most 10 %. */
   readonly spread: number
 }
 
 export interface SpeedRow {
-  /** Of a workload, or `written` and `stored`: bytes for each byte of data. */
+  /** The name of a workload, or `written` or `stored`, whose rows show the bytes for each byte of data. */
   readonly name: string
   readonly cells: ReadonlyArray<SpeedCell | undefined>
   /** All ratios are between this number and its reciprocal. */
@@ -85,7 +88,7 @@ function cellsOf(
 const formatUs = (us: number, locale: string): string =>
   us < 1_000 ? `${formatFigure(us, locale)} µs` : formatDurationMs(us / 1_000, locale)
 
-/** Of all workloads, for the first engine. Undefined until one is measured. */
+/** Returns the first engine's median ratio over all workloads, or undefined until one is measured. */
 export function medianRatio(workloads: Workloads): number | undefined {
   const ratios = workloads.flatMap(({ figures }) => figures[0]?.ratio?.median ?? []).sort((left, right) => left - right)
   const [below, above] = [ratios[Math.ceil(ratios.length / 2) - 1], ratios[Math.floor(ratios.length / 2)]]

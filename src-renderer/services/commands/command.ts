@@ -3,16 +3,16 @@ export type KeyBinding = string
 
 /** The source of menus, palette, toolbar and help. */
 export interface PageCommand {
-  /** Stable, never shown: `cluster.killNode`. */
+  /** A stable id that is never shown, such as `cluster.killNode`. */
   readonly id: string
-  /** Translated; called when shown. */
+  /** Returns the translated title. It is called when the command is shown. */
   readonly title: () => string
-  /** In the palette and in the help. */
+  /** The command's group in the palette and in the help. */
   readonly group: 'file' | 'edit' | 'view' | 'go' | 'cluster' | 'run' | 'help'
   readonly keys?: readonly KeyBinding[]
   /** Replaces `keys` in browsers, which reserve some (F5, F11). */
   readonly browserKeys?: readonly KeyBinding[]
-  /** It interrupts the cluster or loses data, so the search asks again before it runs. */
+  /** Whether the command interrupts the cluster or loses data. If so, the search asks again before it runs. */
   readonly isHarmful?: boolean
   /** Whether it acts on what the user sees, so that the search offers it first. Default: if a screen provides it. */
   readonly isOnScreen?: () => boolean

@@ -57,13 +57,16 @@ export function matchesBinding(event: PressedKey, binding: KeyBinding, onMac: bo
   )
 }
 
-/** Such keys are text in an input field. */
+/**
+ * Whether a shortcut is a key without Ctrl, Cmd or Alt, other than a function key. In an input field, such keys are
+ * text.
+ */
 export function isSingleKey(binding: KeyBinding): boolean {
   const { key, mod, control, alt } = parse(binding)
   return !mod && !control && !alt && !/^f\d{1,2}$/.test(key)
 }
 
-/** `Ctrl+Shift+P`, `⇧⌘P`. */
+/** Formats a shortcut, such as `Ctrl+Shift+P` or `⇧⌘P`. */
 export function showBinding(binding: KeyBinding, onMac: boolean): string {
   const parts = binding.split('+').map((part) => KEY_SIGNS[part] ?? part)
   if (!onMac) return parts.map((part) => (part === 'Mod' ? 'Ctrl' : part)).join('+')

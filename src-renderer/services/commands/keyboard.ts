@@ -6,7 +6,7 @@ import type { PressedKey } from './key-binding'
 import { inBrowser, onMac } from './platform'
 import { runCommand } from './run-command'
 
-/** In a field, it undoes the typing. */
+/** In a field, this shortcut undoes the typing. */
 const UNDO = 'Mod+Z'
 
 /** The shortcuts of a command, which can differ in a browser. */

@@ -7,5 +7,5 @@ export const onWebsite = (): boolean => !('served' in document.documentElement.d
 /** Whether the page runs in a browser, which reserves some shortcuts. */
 export const inBrowser = (): boolean => window.sandboxWindow === undefined
 
-/** From the repository in package.json. Undefined without one. */
+/** The address of the releases, from the repository in package.json. It is undefined if there is none. */
 export const RELEASES_URL = import.meta.env['VITE_RELEASES_URL'] as string | undefined

@@ -25,10 +25,14 @@ async function openFrame(workerUrl: string, ...starts: readonly MessagePort[]): 
   document.body.append(frame)
 }
 
-/** For the engines of the Workbench. @param starts gets an `EngineStart` for each worker */
+/** Opens the frame for the engines of the Workbench. @param starts gets an `EngineStart` for each worker */
 export const openEngineFrame = (starts: MessagePort): Promise<void> => openFrame(engineUrl, starts)
 
-/** For Rafts. @returns the port of the worker that supervises their jobs, which takes `TypedRaftJob`s */
+/**
+ * Opens the frame for Rafts.
+ *
+ * @returns the port of the worker that supervises their jobs, which takes `TypedRaftJob`s
+ */
 export async function openRaftFrame(): Promise<MessagePort> {
   const [first, further, supervisor] = [new MessageChannel(), new MessageChannel(), new MessageChannel()]
   await openFrame(raftUrl, first.port2, further.port2)

@@ -32,7 +32,11 @@ export class LatestRequest {
     }
   }
 
-  /** As {@link run}. Keeps the old data while loading, and if it fails. @param receive gets only a current answer */
+  /**
+   * Works like {@link run}, and keeps the old data while loading, and if it fails.
+   *
+   * @param receive gets only a current answer
+   */
   load<Answer>(request: Promise<Answer>, receive: (answer: Answer) => void): Promise<void> {
     return this.run((isLatest) => this.#receive(request, receive, isLatest))
   }

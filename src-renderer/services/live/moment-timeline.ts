@@ -18,7 +18,7 @@ const shownMs: Readonly<Partial<Record<ReplicaEvent['kind'], number>>> = {
   elected: 800,
 }
 
-/** So does the build of a small index. */
+/** How long the start of an index's build is shown, which would otherwise pass too quickly for a small index. */
 const BUILD_SHOWN_MS = 1800
 
 function slowMotionMs(moment: Moment | undefined): number {

@@ -96,7 +96,7 @@ export function isNews({ storeId, event }: ReplicaMoment): boolean {
   }
 }
 
-/** For events of the same millisecond, causes first. */
+/** The order for events of the same millisecond: causes come first. */
 const causality: ReadonlyArray<NonNullable<ReplicaMoment['event']>['kind']> = [
   'election-timeout',
   'asked-to-lead',

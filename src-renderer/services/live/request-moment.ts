@@ -28,7 +28,7 @@ export interface PausedMessage {
 /** A stop in the view "Inside a store", which has several for one step. */
 export interface InsideStop {
   readonly stageId: string
-  /** Its place in the step, from 1. */
+  /** The stop's place in the step, from 1. */
   readonly part: number
   /** Whether the stop is one stage on the shown store. Otherwise, it is the step of another node. */
   readonly isOneStage: boolean

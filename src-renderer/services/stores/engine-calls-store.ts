@@ -19,7 +19,7 @@ export const useEngineCallsStore = defineStore('engineCalls', () => {
   const nodeId = ref<number>()
   /** The last ones, newest first. */
   const calls = shallowRef<readonly NumberedCall[]>([])
-  /** Since the page began to watch, also of those that are not in `calls`. */
+  /** The number of calls since the page began to watch, including those that are not in `calls`. */
   const count = ref(0)
   const recording = shallowRef<RecordingView>()
   let numberBefore: number | undefined

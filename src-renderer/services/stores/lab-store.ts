@@ -20,7 +20,7 @@ export const useLabStore = defineStore('lab', () => {
   const error = shallowRef<SerializedSandboxError>()
   const position = ref<LabPosition>({ branch: 'main', event: 0 })
   const regionId = ref<number>()
-  /** Of the branch that is shown; the last one until the next is loaded. */
+  /** The recording of the branch that is shown. The previous one stays until the next is loaded. */
   const recording = shallowRef<BranchRecording>()
   const region = shallowRef<RegionRecording>()
   /** The branch that is shown beside the chosen one. */
@@ -29,7 +29,7 @@ export const useLabStore = defineStore('lab', () => {
     readonly recording: BranchRecording
     readonly region: RegionRecording
   }>()
-  /** Of a link, until its branch is loaded or the user goes elsewhere. */
+  /** The target of a link, until its branch is loaded or the user goes elsewhere. */
   const target = shallowRef<LabTarget>()
   /** A link whose moment the run does not have, and where the cursor went instead. */
   const missed = shallowRef<{ readonly linked: LinkedPosition; readonly instead: LabPosition }>()
@@ -62,7 +62,9 @@ export const useLabStore = defineStore('lab', () => {
   )
   /** Whether the recordings are those of the cursor's branch and region. */
   const isLoaded = computed(() => branch.value?.state === 'done' && loaded.value === wanted.value)
-  /** For links. One that is passed on keeps its moment, even if this version has not found it. */
+  /**
+   * The position to put into links. A link that is passed on keeps its moment, even if this version has not found it.
+   */
   const linked = computed((): LinkedPosition => {
     if (target.value !== undefined) return target.value.position
     if (missed.value?.instead === position.value) return missed.value.linked
@@ -121,7 +123,7 @@ export const useLabStore = defineStore('lab', () => {
     }
   }
 
-  /** When the branch or the region has changed. */
+  /** Loads the recording when the branch or the region has changed. */
   async function loadRecording(): Promise<void> {
     const shown = branch.value
     if (shown?.state !== 'done') return
@@ -216,7 +218,7 @@ export const useLabStore = defineStore('lab', () => {
     link: () => client.lab.link.query({ position: linked.value }),
     /** The same, for the address bar. */
     address: () => client.lab.address.query({ position: linked.value }),
-    /** For the same bug as before. */
+    /** Searches for the same bug as before. */
     searchAgain: () => search(...searched),
     resume: () => client.lab.resume.mutate(),
     shorten: (name: string) => client.lab.shorten.mutate({ branch: name }),

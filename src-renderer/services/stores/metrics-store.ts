@@ -4,7 +4,7 @@ import type { MetricsSample } from '../../../src-main/tools/inspection/metrics/m
 import { useApiClient } from '../connection/api-client'
 import { LatestRequest } from '../connection/latest-request'
 
-/** Then the server's history replaces them, in which older samples are thinned. */
+/** At this number of samples, the server's history replaces them. Older samples are thinned there. */
 const MAX_SAMPLES = 1_000
 
 /** Recent samples, oldest first. */
@@ -31,7 +31,7 @@ export const useMetricsStore = defineStore('metrics', () => {
       for (const sample of came) receive(sample)
     })
 
-  /** Also ignores an answer that is still to come from the closed cluster. */
+  /** Drops the samples, and ignores an answer that is still to come from the closed cluster. */
   function clear(): void {
     latestRequest.forget()
     samples.value = []

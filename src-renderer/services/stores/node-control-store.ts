@@ -14,7 +14,7 @@ export interface FailedAction {
   readonly action: NodeAction | LinkAction | DelayAction | 'reconnectAll' | 'addStore' | 'removeStore'
   /** The node, or both ends of the link; empty for `reconnectAll` and `addStore`. */
   readonly nodeIds: readonly number[]
-  /** For `delayLink` only. */
+  /** The delay, only for `delayLink`. */
   readonly delayMs?: number
   readonly error: SerializedSandboxError
 }
@@ -28,7 +28,7 @@ export const useNodeControlStore = defineStore('nodeControl', () => {
   const isAddingStore = ref(false)
   /** The store that was added last. */
   const addedStoreId = ref<number>()
-  /** Until the user has confirmed or cancelled its removal. */
+  /** The store to remove, until the user has confirmed or cancelled that. */
   const storeToRemove = ref<number>()
 
   /** Runs an action, and puts its error into `failed` instead of rejecting. */

@@ -23,7 +23,7 @@ export const useSessionStore = defineStore('session', () => {
   const remote = computed(() => view.value?.remote)
   /** The event of a simulated cluster that is shown; undefined for others. */
   const labEvent = computed(() => remote.value?.lab?.event)
-  /** For a cluster in a file, and for one event of a cluster in the Lab. */
+  /** True for a cluster in a file, and for one event of a cluster in the Lab. */
   const neverChanges = computed(() => remote.value?.savedAtMs !== undefined)
   const isSaved = computed(() => neverChanges.value && labEvent.value === undefined)
   /** The engines that new tables of the open cluster can have. Only our own nodes can be inspected. */

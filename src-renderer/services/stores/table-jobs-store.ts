@@ -8,7 +8,7 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
   const client = useApiClient()
   const latestRequest = new LatestRequest()
   const byId = shallowRef<ReadonlyMap<string, TableJob>>(new Map())
-  /** Newest first. */
+  /** The jobs, newest first. */
   const jobs = computed(() => [...byId.value.values()].sort((one, other) => other.startedAtMs - one.startedAtMs))
 
   /** The deletion that the user waits for in a dialog. */
@@ -31,7 +31,7 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
       byId.value = new Map([...known.map((job): [string, TableJob] => [job.jobId, job]), ...received])
     })
 
-  /** When the cluster closes: its jobs report nothing more. */
+  /** Drops the jobs when the cluster closes, because they report nothing more. */
   function clear(): void {
     latestRequest.forget()
     byId.value = new Map()

@@ -24,20 +24,22 @@ export const useTablesStore = defineStore('tables', () => {
   const jobs = useTableJobsStore()
   const schemas = shallowRef<readonly SchemaNode[]>()
   const error = shallowRef<SerializedSandboxError>()
-  /** Only of a remote cluster: others have no tables of DingoDB's SQL layer. */
+  /**
+   * Whether all tables are known. Set only for a remote cluster, because others have no tables of DingoDB's SQL layer.
+   */
   const completeness = shallowRef<TableCompleteness>()
   const detail = shallowRef<TableDetail>()
   const treeRequest = new LatestRequest()
   const detailRequest = new LatestRequest()
 
-  /** By schema and name: first those of the default tenant, and those of the system last. */
+  /** The tables, sorted by schema and name: first those of the default tenant, and those of the system last. */
   const tables = computed<readonly TableNode[]>(() => {
     const ordered = (schemas.value ?? []).flatMap((schema) =>
       schema.tables.map((table) => ({ table, place: placeOf(table) })),
     )
     return ordered.sort((one, other) => (one.place < other.place ? -1 : 1)).map(({ table }) => table)
   })
-  /** Without document indexes. Examples look for their table here, by its name. */
+  /** The default tenant's tables, without document indexes. Examples look for their table here, by its name. */
   const ofDefaultTenant = computed(() =>
     tables.value.filter(({ tenant, rowFormat }) => tenant === undefined && rowFormat !== 'documents'),
   )

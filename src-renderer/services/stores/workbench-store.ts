@@ -15,12 +15,14 @@ export const useWorkbenchStore = defineStore('workbench', () => {
   /** Undefined until loaded. */
   const view = shallowRef<WorkbenchView>()
   const latestRequest = new LatestRequest()
-  /** Of the last defect whose steps were asked for; undefined until the engine has repeated them. */
+  /** The steps of the last defect whose steps were asked for; undefined until the engine has repeated them. */
   const steps = shallowRef<readonly ShownStep[]>()
   const replays = new LatestRequest()
   const crashMark = new CrashMark('engine')
 
-  /** Only on the website does the user's code run in the page, and can crash it. */
+  /**
+   * Whether tests are running in the page. Only on the website does the user's code run in the page, and can crash it.
+   */
   function isTestingInPage(): boolean {
     const { engine, error, runs = [] } = view.value ?? {}
     return (
@@ -84,7 +86,7 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     testWithheld,
     chooseFile: () => client.workbench.chooseFile.mutate(),
     openCode: (line: number) => client.workbench.openCode.mutate({ line }),
-    /** Only in a browser tab. */
+    /** Reads the example's code, which is possible only in a browser tab. */
     exampleCode: () => client.workbench.exampleCode.query(),
     changeExample,
     runFile: (engineId: string) => client.workbench.runFile.mutate({ engineId }),

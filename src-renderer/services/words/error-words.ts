@@ -144,14 +144,14 @@ const lessons: Readonly<Record<string, Lesson>> = {
   EREGION_UNAVAILABLE: 'regionUnavailable',
 }
 
-/** Such as a write to a follower. Screens show it quietly. */
+/** Whether an error teaches something, such as a write to a follower. Screens show it quietly. */
 export function isLesson(error: SerializedSandboxError): boolean {
   return error.code === 'DINGODB_ERROR' && lessons[errnoOf(error)] !== undefined
 }
 
 const errnoOf = ({ details }: SerializedSandboxError): string => String(details['name'] ?? details['errno'] ?? '')
 
-/** When the program does not answer. */
+/** Chooses the advice for when the program does not answer. */
 export const nextWithoutProgram = () =>
   inBrowser()
     ? onWebsite()

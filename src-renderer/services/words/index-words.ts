@@ -9,12 +9,12 @@ import { textWords } from './text-words'
 export function useIndexWords() {
   const { t, locale } = useI18n()
   const format = (count: number) => formatCount(count, locale.value)
-  /** `ready, 139 vectors` */
+  /** Formats an index's state, such as `ready, 139 vectors`. */
   const state = (index: IndexSummary) => textWords(t, indexSummaryText(index, format))
-  /** `139 vectors` */
+  /** Formats a count, such as `139 vectors`. */
   const vectors = (count: number) => textWords(t, vectorCountText(count, format))
 
-  /** For the card of the store that has the index: `Building its index: 60 of 139`. */
+  /** Returns the line for the card of the store that has the index, such as `Building its index: 60 of 139`. */
   function line(index: IndexSummary): string {
     const { count, build } = index
     if (count !== undefined) return t('indexState.card.ready', { vectors: vectors(count) })

@@ -36,7 +36,7 @@ function durationText({ afterMs, fromMs, lastMs, toMs, isLasting }: HourEvent): 
   return text('overview.hour.about', { time: rounded(leastMs + spreadMs / 2, spreadMs / 3, Math.round) })
 }
 
-/** In steps that are no finer than `errorMs`, and than a twentieth of the duration. */
+/** Rounds a duration in steps that are no finer than `errorMs`. Longer durations get coarser steps. */
 function rounded(durationMs: number, errorMs: number, round: (steps: number) => number): Text {
   const leastStep = Math.max(errorMs, Math.min(durationMs / 20, 600_000)) / 1000
   const step = STEPS.find((each) => each >= leastStep) ?? 3_600

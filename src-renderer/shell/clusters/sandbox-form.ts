@@ -11,14 +11,16 @@ export type SandboxPlace = (typeof sandboxPlaces)[number]
 
 export interface SandboxForm {
   size: SandboxSize
-  /** For `custom`. NaN for invalid input, undefined for an empty field. */
+  /**
+   * The number of coordinators for the size `custom`. It is NaN for invalid input, and undefined for an empty field.
+   */
   coordinators: number | undefined
   stores: number | undefined
   engine: RawEngineName
   place: SandboxPlace
-  /** For `new`; may be empty. */
+  /** The name for the place `new`. It may be empty. */
   name: string
-  /** For `directory`. */
+  /** The path for the place `directory`. */
   directory: string
 }
 
@@ -37,7 +39,7 @@ export type SandboxFormProblem =
   | 'directoryRelative'
   | 'directoryLong'
 
-/** Invalid fields only. */
+/** The problem of each invalid field. */
 export interface SandboxFormProblems {
   coordinators?: SandboxFormProblem
   stores?: SandboxFormProblem

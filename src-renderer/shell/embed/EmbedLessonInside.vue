@@ -20,7 +20,7 @@ recordStoreContents(
   () => true,
 )
 
-/** In px: the layers and the metadata are side by side at this width. */
+/** The width in px. The layers and the metadata are side by side at this width. */
 const WIDTH = 800
 </script>
 

@@ -22,7 +22,7 @@ const view = useStageView(region, request, useVote(region))
 const transaction = useTransaction(region)
 watch(region.regionId, (id) => live.watchRegion(id), { immediate: true })
 
-/** In px: the minimum width at which the rows of a transaction are side by side. */
+/** The minimum width in px at which the rows of a transaction are side by side. */
 const TRANSACTION_WIDTH = 640
 </script>
 

@@ -29,7 +29,7 @@ export type Inspected =
   | { readonly kind: 'entry'; readonly entry: RaftLogEntryDetail; readonly regionId: number; readonly storeId: number }
   | { readonly kind: 'job'; readonly job: JobDetail }
 
-/** Only for data that events do not deliver. */
+/** Asks the program about an entity, but only for data that events do not deliver. */
 async function ask(client: ApiClient, entity: Entity): Promise<Inspected | undefined> {
   switch (entity.kind) {
     case 'region':

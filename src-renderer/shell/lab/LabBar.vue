@@ -10,13 +10,13 @@ import { useLabStore } from '../../services/stores/lab-store'
 import { useSessionStore } from '../../services/stores/session-store'
 import { formatDurationMs } from '../../ui/format'
 
-/** Under the screens that show a simulated cluster: moves them to another event. */
+/** The bar under the screens that show a simulated cluster moves them to another event, after this delay. */
 const LOOK_AFTER_MS = 250
 
 const { t, locale } = useI18n()
 const lab = useLabStore()
 const session = useSessionStore()
-/** After a reload of the page. */
+/** The position to return to after a reload of the page. */
 const shown = session.remote?.lab
 if (lab.view === undefined) void lab.load().then(() => shown && lab.goTo(shown))
 

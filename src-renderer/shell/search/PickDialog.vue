@@ -8,7 +8,7 @@ const { title, placeholder, items, emptyText, confirmText } = defineProps<{
   title: string
   placeholder: string
   items: readonly Item[]
-  /** Shown without results. */
+  /** The text that is shown if there are no results. */
   emptyText: string
   /** Shown beside a harmful item that was chosen once. */
   confirmText: string

@@ -1,6 +1,6 @@
 import type { PickItem } from './pick'
 
-/** Not within a word or a number: `R80001` has the words `R` and `80001`, `openFile` has `open` and `File`. */
+/** Whether a word begins here: `R80001` has the words `R` and `80001`, and `openFile` has `open` and `File`. */
 function isWordStart(text: string, at: number): boolean {
   return at === 0 || !/^(?:[a-z]{2}|[A-Z][A-Za-z]|\d{2})$/.test(text.slice(at - 1, at + 1))
 }

@@ -7,7 +7,7 @@ export interface PickItem {
   readonly keywords?: string | undefined
   /** The shortcut, as shown. */
   readonly keys?: string | undefined
-  /** Why it is disabled. */
+  /** Why the item is disabled. */
   readonly disabledReason?: string | undefined
   readonly mono?: boolean
   /** The detail is a sentence, which is shown in full. */

@@ -4,7 +4,7 @@ import { keysNamed } from '../../parts/tables/keys-named'
 
 /** Keys that begin with `text`. */
 export interface KeySearch {
-  /** Undefined: in all tables. */
+  /** The tables to search. Undefined means all tables. */
   readonly tableIds?: number[]
   readonly text: TypedBytes
 }

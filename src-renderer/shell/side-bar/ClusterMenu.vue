@@ -57,7 +57,7 @@ watch(
 )
 
 const isLosingData = ref(false)
-/** After the user has agreed that the data of the temporary cluster is deleted. */
+/** The action to run after the user has agreed that the data of the temporary cluster is deleted. */
 let openNext: () => unknown
 
 function openOther(open: () => unknown): void {
@@ -66,7 +66,7 @@ function openOther(open: () => unknown): void {
   if (!isLosingData.value) open()
 }
 
-/** If it fails, the connection test shows why. */
+/** Connects to a cluster. If that fails, the connection test shows why. */
 async function connect(connectionId: string): Promise<void> {
   const isConnected = await connections.open(connectionId)
   await router.push(isConnected ? '/overview' : { path: '/connect', query: { connection: connectionId } })

@@ -36,7 +36,7 @@ const overview = useOverviewStore()
 const layout = useLayoutStore()
 const { standingCount, needsAttention } = useProblems()
 
-/** On a phone, it is a menu, which closes when something is chosen. */
+/** Whether the sidebar is open. On a phone, it is a menu, which closes when something is chosen. */
 const isOpen = ref(false)
 const close = () => (isOpen.value = false)
 const closeMenu = onEscape(() => isOpen.value, close)

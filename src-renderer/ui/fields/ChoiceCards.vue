@@ -13,7 +13,7 @@ defineProps<{
     readonly text: string
     /** The name of the choice in the code, such as a class. */
     readonly code?: string
-    /** Why it is disabled. */
+    /** Why the choice is disabled. */
     readonly disabledReason?: string | undefined
   }>
 }>()

@@ -9,7 +9,7 @@
 import { useId } from 'vue'
 
 defineProps<{
-  /** For screen readers. */
+  /** The label for screen readers. */
   label: string
   options: readonly Option[]
 }>()

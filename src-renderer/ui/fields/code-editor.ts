@@ -9,12 +9,12 @@ import { tags } from '@lezer/highlight'
 
 export interface CodeEditorOptions {
   readonly code: string
-  /** For screen readers. */
+  /** The label for screen readers. */
   readonly label: string
   /** Shown at the first syntax error. */
   readonly syntaxMessage: string
   readonly onChange: (editor: EditorView) => void
-  /** Their keys and styles win over the usual ones. */
+  /** Further extensions, whose keys and styles win over the usual ones. */
   readonly extensions?: Extension
 }
 

@@ -30,7 +30,7 @@ export function typedOfInput({ form, text, filled }: BytesInput): TypedBytes {
   return form === 'hex' ? { hex: text.trim() } : text
 }
 
-/** As text if it can be typed, otherwise as hex. */
+/** Fills a field with bytes: as text if they can be typed, otherwise as hex. */
 export function inputOfBytes(bytes: Uint8Array, form: BytesForm = 'text'): BytesInput {
   const text = form === 'text' ? typeableText(bytes) : undefined
   return text === undefined

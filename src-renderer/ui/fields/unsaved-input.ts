@@ -9,7 +9,7 @@ export interface UnsavedInput {
   mayClose(): Promise<boolean>
   /** Calls `close` unless the user wants to keep editing. */
   leave(close: () => void): Promise<void>
-  /** After saving: only later changes count. */
+  /** Call this after saving, so that only later changes count. */
   saved(): void
 }
 
@@ -24,7 +24,7 @@ interface Form extends Input {
 }
 
 const forms = new Set<Form>()
-/** In stores, which live as long as the page. */
+/** The inputs that are kept in stores, which live as long as the page. */
 const stored = new Set<Input>()
 
 function inputOf(typed: () => unknown): Input {
@@ -58,7 +58,7 @@ async function mayDiscard(isLost: (form: Form) => boolean): Promise<boolean> {
 /** Asks about unsaved input anywhere on the page, before all screens are recreated. */
 export const mayDiscardAll = (): Promise<boolean> => mayDiscard(() => true)
 
-/** Before the visible screen replaces its forms. */
+/** Whether the visible forms may be discarded. Call it before the screen replaces them. */
 export const mayDiscardVisible = (): Promise<boolean> => mayDiscard(({ isInView }) => isInView)
 
 // The browser or Electron asks when the window closes or the page reloads.

@@ -30,14 +30,14 @@ const {
   rowCount?: number
   rowAt?: (index: number) => Row | undefined
   columns: ReadonlyArray<GridColumn<Row>>
-  /** In px. */
+  /** The height of a row, in px. */
   rowHeight?: number
   rowKey: (row: Row) => string | number
   selectedKey?: string | number | undefined
   sort?: GridSort | undefined
   /** A group heading's text; undefined for other rows. */
   bandOf?: ((row: Row) => string | undefined) | undefined
-  /** For screen readers. */
+  /** The label for screen readers. */
   label: string
 }>()
 const emit = defineEmits<{
@@ -85,7 +85,10 @@ function onScroll(event: Event): void {
 
 /** The most rows drawn so far, whose elements Vue reuses. */
 let recycled = 1
-/** In reading order; while scrolling in order of reused elements, because moving elements is slow. */
+/**
+ * The rows to draw, in reading order. While scrolling, they are in the order of the reused elements, because moving
+ * elements is slow.
+ */
 const drawnRows = computed(() => {
   recycled = Math.max(recycled, drawn.value.length)
   const inOrder = drawn.value.map(({ index }) => {

@@ -2,7 +2,7 @@ export interface GridColumn<Row> {
   /** Stable; names the slot `cell-<id>`. */
   readonly id: string
   readonly title: string
-  /** In px. Columns that `grow`, or else the last one, take the rest. */
+  /** The width in px. Columns that `grow`, or else the last one, take the rest. */
   readonly width: number
   readonly grow?: boolean
   readonly align?: 'start' | 'end'
@@ -15,7 +15,7 @@ export interface GridColumn<Row> {
   readonly hint?: string
   /** The tooltip of a cell. */
   detail?(row: Row): string
-  /** For copying, screen readers and columns without a slot. */
+  /** Returns the cell's text for copying, screen readers and columns without a slot. */
   text(row: Row): string
 }
 
@@ -32,7 +32,7 @@ export interface GridRange {
 
 export interface ShownColumn<Row> {
   readonly column: GridColumn<Row>
-  /** From 1, counting all columns. */
+  /** The column's position, from 1, counting all columns. */
   readonly place: number
   /** The distance from the left edge of the first column. */
   readonly leftPx: number
@@ -72,7 +72,7 @@ export function columnsInView<Row>(
   )
 }
 
-/** Tab-separated, for spreadsheets. */
+/** Formats rows with tabs between the cells, for spreadsheets. */
 export function rowsAsText<Row>(columns: ReadonlyArray<GridColumn<Row>>, rows: readonly Row[]): string {
   const cell = (text: string) => text.replace(/[\t\n\r]+/g, ' ')
   const lines = [

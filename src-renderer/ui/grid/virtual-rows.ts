@@ -47,7 +47,7 @@ export function useVirtualRows(
   const offsetPx = computed(() => virtualizer.value.scrollOffset ?? 0)
   /** True until shortly after the last scroll event. */
   const isScrolling = computed(() => virtualizer.value.isScrolling)
-  /** Includes the header. */
+  /** The height of the scrolling area, including the header. */
   const heightPx = computed(() => virtualizer.value.scrollRect?.height ?? ASSUMED_HEIGHT_PX)
   const totalHeightPx = computed(
     () => toValue(heightsPx)?.reduce((sum, height) => sum + height, 0) ?? toValue(count) * toValue(rowHeightPx),

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import ActionButton from '../ActionButton.vue'
 import ModalDialog from './ModalDialog.vue'
 
-/** For actions that cannot be undone, or that change much at once. The slot lists the effects. */
+/** Asks before an action that cannot be undone, or that changes much at once. The slot lists the effects. */
 defineProps<{
   title: string
   text?: string

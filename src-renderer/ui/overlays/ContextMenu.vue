@@ -4,7 +4,7 @@ import { closesWithScreen } from './closes-with-screen'
 import MenuItems from './MenuItems.vue'
 import type { MenuItem } from './menu-item'
 
-/** For the one element in its slot. Also opens by menu key and Shift+F10. */
+/** A context menu for the one element in its slot. It also opens by menu key and Shift+F10. */
 defineProps<{ label: string; items: readonly MenuItem[] }>()
 const isOpen = closesWithScreen()
 

@@ -2,7 +2,7 @@
 import { DropdownMenuItem, DropdownMenuSeparator } from 'reka-ui'
 import type { MenuItem } from './menu-item'
 
-/** Of any menu: Reka UI's items of context menus are the same. */
+/** The items of any menu. Reka UI's items of context menus are the same. */
 defineProps<{ items: readonly MenuItem[] }>()
 </script>
 

@@ -25,7 +25,7 @@ closesWithScreen(open)
 const unsaved = unsavedInputOfDialog()
 const { t } = useI18n()
 
-/** By Escape, a click outside, or the button. */
+/** Opens or closes the dialog. The user closes it by Escape, a click outside, or the button. */
 function change(isOpen: boolean): void {
   if (isOpen || unsaved === undefined) open.value = isOpen
   else void unsaved.leave(() => (open.value = false))

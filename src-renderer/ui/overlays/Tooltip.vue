@@ -3,11 +3,13 @@ import { TooltipContent, TooltipPortal, TooltipProvider, TooltipRoot, TooltipTri
 import { nextTick } from 'vue'
 import { closesWithScreen } from './closes-with-screen'
 
-/** For the one element in its slot. */
+/** A tooltip for the one element in its slot. */
 defineProps<{ text: string; side?: 'top' | 'right' | 'bottom' | 'left' }>()
 const isOpen = closesWithScreen()
 
-/** There is no hovering on a touch screen. Reka UI closes the tooltip at each click. */
+/**
+ * Opens the tooltip at a tap, because there is no hovering on a touch screen. Reka UI closes the tooltip at each click.
+ */
 async function showByTap({ pointerType }: PointerEvent): Promise<void> {
   await nextTick()
   if (pointerType === 'touch') isOpen.value = true

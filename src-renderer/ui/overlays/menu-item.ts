@@ -4,9 +4,9 @@ export interface MenuItem {
   readonly run: () => void
   /** A second line that explains it. */
   readonly note?: string | undefined
-  /** Deletes or breaks something. */
+  /** Marks an item that deletes or breaks something. */
   readonly danger?: boolean
-  /** Why it is disabled. */
+  /** Why the item is disabled. */
   readonly disabledReason?: string | undefined
   /** The shortcut, as shown. */
   readonly keys?: string | undefined

@@ -11,7 +11,7 @@ const {
   noteId = undefined,
   placeholder = undefined,
 } = defineProps<{
-  /** For screen readers, if no visible label names {@link lineId}. */
+  /** The label for screen readers, if no visible label names {@link lineId}. */
   label: string
   lineId?: string | undefined
   /** The id of the element with the hint or error message. */

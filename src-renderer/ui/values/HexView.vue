@@ -7,7 +7,7 @@ import { formatCharacter } from '../format'
 import { kindOfBytes, partFill } from './key-parts'
 import { useVirtualRows } from '../grid/virtual-rows'
 
-/** Colours mark the parts. */
+/** Shows bytes in hex. Colours mark the parts. */
 const {
   bytes,
   parts = [],
@@ -17,7 +17,7 @@ const {
   bytes: Uint8Array
   parts?: readonly KeyPart[]
   label: string
-  /** Lines before it scrolls. */
+  /** How many lines are shown before the view scrolls. */
   mostRows?: number
 }>()
 

@@ -15,9 +15,9 @@ const {
 } = defineProps<{
   json: string
   label?: string
-  /** Levels expanded at first. */
+  /** How many levels are expanded at first. */
   depth?: number
-  /** Lines before it scrolls. */
+  /** How many lines are shown before the view scrolls. */
   mostRows?: number
 }>()
 

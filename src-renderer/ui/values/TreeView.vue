@@ -12,7 +12,7 @@ const {
 } = defineProps<{
   nodes: readonly Node[]
   label: string
-  /** In px. */
+  /** The height of a row, in px. */
   rowHeight?: number
 }>()
 const expanded = defineModel<readonly string[]>('expanded', { default: () => [] })

@@ -50,7 +50,7 @@ function jsonNode(text: string, node: Node, id: string, name: string | undefined
   return { id, name, label, kind, value: text.slice(node.offset, node.offset + node.length) }
 }
 
-/** For expanding all nodes down to a depth. */
+/** Returns the ids of the nodes to expand, down to a depth. */
 export function idsDownTo(node: JsonNode, depth: number): readonly string[] {
   if (depth <= 0 || node.children === undefined) return []
   return [node.id, ...node.children.flatMap((child) => idsDownTo(child, depth - 1))]

@@ -1,5 +1,5 @@
 export interface TreeNode {
-  /** Unique in the tree. */
+  /** An id that is unique in the tree. */
   readonly id: string
   readonly label: string
   /** A count or a kind. */
@@ -10,9 +10,9 @@ export interface TreeNode {
 
 export interface TreeLine<Node extends TreeNode> {
   readonly node: Node
-  /** From 1. */
+  /** The node's depth, from 1. */
   readonly level: number
-  /** Among its siblings, from 1. */
+  /** The node's position among its siblings, from 1. */
   readonly place: number
   readonly siblings: number
   readonly parentId: string | undefined

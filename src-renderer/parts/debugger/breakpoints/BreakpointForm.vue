@@ -34,7 +34,7 @@ import { placeInCondition } from './condition-problem'
 
 /** The server checks the condition while the user types. */
 const { breakpoint } = defineProps<{
-  /** Undefined to create one. */
+  /** The breakpoint to edit, or undefined to create one. */
   breakpoint: BreakpointView | undefined
 }>()
 const open = defineModel<boolean>('open', { required: true })

@@ -10,7 +10,7 @@ import type { KeyScopeForm } from './key-scope'
 /** Empty fields match everything. */
 export interface BreakpointForm extends KeyScopeForm {
   stage: StageName | ''
-  /** {@link ANY_NODE} for any. */
+  /** The node's id, or {@link ANY_NODE} for any node. */
   nodeId: number
   regionId: number | undefined
   operation: OperationName | ''

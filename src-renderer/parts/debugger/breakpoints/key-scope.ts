@@ -9,7 +9,7 @@ import { bytesOfInput, inputOfBytes, NO_INPUT, typedOfInput } from '../../../ui/
 export interface KeyScopeForm {
   /** {@link WHOLE_KEYS} for raw keys. */
   tableId: number
-  /** Empty for all keys. */
+  /** The prefix of the keys. An empty one matches all keys. */
   prefix: BytesInput
 }
 
@@ -42,7 +42,7 @@ export async function keysOfForm(
   return bytes.length === 0 ? undefined : { prefixes: [bytes], table: undefined }
 }
 
-/** `users/k1…`, `0x7200…`. */
+/** Formats a scope, such as `users/k1…` or `0x7200…`. */
 export function keyScopeText({ prefixes, table }: KeyScope): string {
   if (table !== undefined) return `${table.name}/${textOfBytes(table.prefix)}…`
   return prefixes.map((prefix) => `0x${bytesToHex(prefix)}…`).join(' ')

@@ -30,7 +30,7 @@ const options = computed(() => [
   { value: 'bytes' as const, label: t('tracing.datum.bytes') },
 ])
 const marks = computed(() => keyMarks(datum.bytes, tracedKey))
-/** `KvPutRequest`. */
+/** The type's name without its package, such as `KvPutRequest`. */
 const type = computed(() => datum.type.split('.').at(-1) ?? datum.type)
 const isPlain = computed(() => tree.value === undefined || tree.value.children === undefined)
 const text = computed(() => (shown.value === 'tree' ? (datum.json ?? '') : bytesToHex(datum.bytes)))

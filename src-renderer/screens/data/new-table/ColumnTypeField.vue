@@ -10,7 +10,7 @@ const { number } = defineProps<{
   /** The position of the column, from 1. */
   number: number
 }>()
-/** As SQL writes it: `DECIMAL(10,2) ARRAY`. Only read at the start. */
+/** The type as SQL writes it, such as `DECIMAL(10,2) ARRAY`. It is only read at the start. */
 const type = defineModel<string>({ required: true })
 
 const { t } = useI18n()

@@ -73,7 +73,9 @@ watch(
 let isGone = false
 onScopeDispose(() => (isGone = true))
 
-/** Otherwise, browsers ignore the same file when it is chosen again, such as after a correction. */
+/**
+ * Clears the file input. Otherwise, browsers ignore the same file when it is chosen again, such as after a correction.
+ */
 function forgetChoice({ target }: Event): void {
   ;(target as HTMLInputElement).value = ''
 }

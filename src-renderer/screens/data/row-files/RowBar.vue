@@ -8,7 +8,7 @@ import { formatCount } from '../../../ui/format'
 /** A bar with rows, rate and time left. It is not a live region, because it changes several times a second. */
 const { progress, rows } = defineProps<{
   progress: RowProgress | undefined
-  /** Such as `1,200 rows written`. */
+  /** The count in words, such as `1,200 rows written`. */
   rows: string
 }>()
 

@@ -28,7 +28,7 @@ const client = useApiClient()
 const line = useKeyLineStore()
 const format = ref<RowFileFormat>('csv')
 const formats = computed(() => rowFileFormats.map((value) => ({ value, label: t(`data.files.format.${value}`) })))
-/** So far; undefined before it begins. */
+/** The rows saved so far; undefined before saving begins. */
 const rowCount = ref<number>()
 const request = new LatestRequest()
 const { error } = request

@@ -90,7 +90,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     return [...wrong, ...refused].sort((one, other) => one.line - other.line)
   }
 
-  /** With `isDry`, only checks the first rows. */
+  /** Imports a file. With `isDry`, it only checks the first rows. */
   async function read(source: File, options: Options, fromLine = 1): Promise<void> {
     stopper.abort()
     const own = new AbortController()

@@ -42,13 +42,13 @@ const {
   columns = undefined,
   isTransactional = false,
 } = defineProps<{
-  /** Undefined for whole keys. */
+  /** The table's id, or undefined if the user enters whole keys. */
   tableId: number | undefined
-  /** To change; undefined to add one. */
+  /** The row to change, or undefined to add one. */
   row?: ShownRow | undefined
-  /** Of the table; undefined to enter a key and a value. */
+  /** The table's columns, or undefined to enter a key and a value. */
   columns?: readonly RowColumn[] | undefined
-  /** Such rows cannot expire, and their requests cannot be watched. */
+  /** Whether the table is for transactions. Such rows cannot expire, and their requests cannot be watched. */
   isTransactional?: boolean
 }>()
 const emit = defineEmits<{ saved: [hex: string]; cancel: [] }>()
@@ -69,7 +69,7 @@ const key = shallowRef<BytesInput>({ form: tableId === undefined ? 'hex' : 'text
 const isTooLarge = (row?.valueBytes ?? 0) > MAX_EDITED_BYTES
 const filled: ValueForm = isTooLarge ? { format: 'file', text: '' } : row?.value ? formOfValue(row.value) : NO_VALUE
 const value = shallowRef(filled)
-/** By column. Undefined until the row has loaded. */
+/** The input of each column. It is undefined until the row has loaded. */
 const cells = shallowRef(columns !== undefined && row === undefined ? columns.map(newCellInput) : undefined)
 const wrongColumn = shallowRef<WrongColumn>()
 watch(cells, () => (wrongColumn.value = undefined))
@@ -88,7 +88,7 @@ watch(
   },
   { immediate: true },
 )
-/** In seconds; undefined: unchanged. */
+/** The time to live in seconds. Undefined leaves it unchanged. */
 const timeToLive = ref<number>()
 const staysForever = ref(false)
 const isSaving = ref(false)

@@ -45,7 +45,7 @@ watch(
   { immediate: true },
 )
 
-/** Without the key, which all versions share. */
+/** Formats a version's value without the key, which all versions share. */
 function valueText(value: Uint8Array): string {
   const userKey = keyView.parts.find(({ kind }) => kind === 'user')
   const row = rows.value && userKey && decodeRow(rows.value, keyView.bytes.subarray(userKey.start), value)

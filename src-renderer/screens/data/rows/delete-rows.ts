@@ -11,7 +11,7 @@ import { formatCount } from '../../../ui/format'
 import { keyInSentence } from '../../../ui/values/key-parts'
 import { keyName } from '../../../parts/tables/key-ranges'
 
-/** Requests in flight. */
+/** How many requests are in flight at once. */
 const AT_ONCE = 8
 
 interface DeletedRow {

@@ -14,7 +14,7 @@ export function useMarkedRows(
   lines: () => readonly ListLine[],
   select: (rows: MarkedRows) => void,
 ) {
-  /** Where the range begins and ends that Shift changes. */
+  /** The range that Shift changes begins and ends here. */
   const anchor = ref<string>()
   const end = ref<string>()
   watch(

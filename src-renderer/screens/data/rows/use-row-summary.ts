@@ -26,7 +26,7 @@ export function useRowSummary(
           isFiltered.value ? undefined : line.segmentsById.get(id)?.keyCount || undefined,
         ),
   )
-  /** In a large cluster, only a part of the regions is listed. */
+  /** Whether only some of the regions are listed, as in a large cluster. */
   const isPart = computed(() => !isFiltered.value && regions.regionCount.value !== regions.segments.value.length)
   const isEmpty = computed(() => !isPart.value && counted.value?.isExact === true && counted.value.count === 0)
   const about = computed(() => {

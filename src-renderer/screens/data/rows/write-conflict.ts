@@ -19,7 +19,7 @@ export interface ConflictingValue {
 }
 
 export interface Versions {
-  /** As the user has seen it last; undefined for a new row. */
+  /** The value as the user has seen it last; undefined for a new row. */
   readonly before: PresentValue | undefined
   readonly present: PresentValue
   readonly mine: Uint8Array

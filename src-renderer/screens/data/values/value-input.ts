@@ -6,7 +6,7 @@ export type ValueFormat = 'text' | 'hex' | 'file'
 export interface ValueForm {
   readonly format: ValueFormat
   readonly text: string
-  /** For the format `file`. */
+  /** The chosen file, for the format `file`. */
   readonly file?: { readonly name: string; readonly bytes: Uint8Array } | undefined
   /** The original value until the user types. */
   readonly filled?: Uint8Array | undefined
@@ -23,7 +23,7 @@ export type ParsedValue =
   | { readonly bytes: Uint8Array; readonly problem?: undefined }
   | { readonly problem: ValueProblem; readonly bytes?: undefined }
 
-/** As text if it can be typed, otherwise as hex. */
+/** Fills the form with a value: as text if it can be typed, otherwise as hex. */
 export function formOfValue(value: Uint8Array): ValueForm {
   const form: ValueForm = { ...NO_VALUE, filled: value }
   return inFormat(form, textOfValue(value) === undefined ? 'hex' : 'text')

@@ -8,7 +8,7 @@ const PREVIEW_BYTES = 160
 const PREVIEW_HEX_BYTES = 48
 const PREVIEW_COLUMNS = 16
 
-/** As text if possible, otherwise as hex. */
+/** Formats the beginning of a value: as text if possible, otherwise as hex. */
 export function previewOf(value: Uint8Array): string {
   const head = beginningOf(value, PREVIEW_BYTES)
   const text = decodeText(head)

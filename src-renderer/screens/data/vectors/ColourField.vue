@@ -3,7 +3,7 @@ import { useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import FieldFrame from '../../../ui/fields/FieldFrame.vue'
 
-/** `#rrggbb` */
+/** The colour as `#rrggbb`. */
 const colour = defineModel<string>({ required: true })
 
 const { t } = useI18n()

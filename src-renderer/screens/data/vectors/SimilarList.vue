@@ -13,7 +13,7 @@ const emit = defineEmits<{ choose: [id: bigint] }>()
 
 const { t, locale } = useI18n()
 const hasScalars = computed(() => rows.some((row) => Object.keys(otherScalars(row)).length > 0))
-/** Without names, the first column has the ids. */
+/** Whether any row has a name. Without names, the first column has the ids. */
 const hasNames = computed(() => rows.some((row) => vectorNameOf(row)))
 
 function about(row: NearRow): string {

@@ -11,11 +11,11 @@ export function useVectorWords() {
   const { t, locale } = useI18n()
   const counted = (count: number) => ({ count: formatCount(count, locale.value) })
 
-  /** `3 numbers` */
+  /** Formats the dimension, such as `3 numbers`. */
   const dimension = (index: VectorIndexDefinition) =>
     t(isBinaryIndex(index) ? 'vectorData.bits' : 'vectorData.numbers', counted(index.dimension), index.dimension)
 
-  /** Those that this program lacks keep DingoDB's names. */
+  /** Names the type of an index. Types that this program lacks keep DingoDB's names. */
   const type = (index: VectorIndexDefinition) =>
     index.type === 'hnsw' || index.type === 'flat'
       ? t(`vectorData.type.${index.type}.name`)

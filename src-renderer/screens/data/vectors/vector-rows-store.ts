@@ -24,17 +24,17 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   const timed = useDataTimesStore()
   const listRequest = new LatestRequest()
   const rowRequest = new LatestRequest()
-  /** By id, each with only its first numbers. Undefined until the first page arrives. */
+  /** The rows in the order of ids, each with only its first numbers. Undefined until the first page arrives. */
   const rows = shallowRef<readonly VectorRow[]>()
   /** Undefined after the last page. */
   const next = ref<bigint>()
   /** See `VectorPage`. */
   const lacksScalars = ref(false)
-  /** With all its numbers. `row` is undefined if the table has none with this id. */
+  /** The selected row with all its numbers. `row` is undefined if the table has none with this id. */
   const selected = shallowRef<{ readonly id: bigint } & Omit<TimedVectorRow, 'times'>>()
   const form = ref<'add' | 'edit'>()
   let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
-  /** Of the rows; undefined unless they are all of their table. */
+  /** The id of the rows' table, but only if `rows` has all its rows. */
   const wholeTableId = ref<number>()
 
   async function read(
@@ -94,7 +94,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     changed(tableId, row.id, row)
   }
 
-  /** As {@link put}, but paused at each stage. @returns the trace id */
+  /** Works like {@link put}, but pauses at each stage. @returns the trace id */
   async function watchPut(tableId: number, row: VectorRow, replaces: boolean): Promise<string> {
     return (await vectors.watchPut.mutate({ tableId, ...rowInput(row), replaces })).traceId
   }

@@ -17,7 +17,7 @@ export function vectorNameOf({ scalars }: VectorRow): string | undefined {
   return typeof name === 'string' ? name : undefined
 }
 
-/** Its name, or else its id. */
+/** Returns a row's name, or else its id. */
 export const vectorLabel = (row: VectorRow): string => vectorNameOf(row) || String(row.id)
 
 /** The scalar values beside its name. */
@@ -26,7 +26,7 @@ export function otherScalars({ scalars = {} }: VectorRow): ScalarCells {
   return Object.fromEntries(Object.entries(scalars).filter(([key]) => key !== nameKey))
 }
 
-/** Strings are not quoted. */
+/** Formats a scalar value. Strings are not quoted. */
 export const scalarText = (cell: ScalarCells[string] | undefined): string =>
   cell === undefined ? '' : typeof cell === 'string' ? cell : scalarCellJson(cell)
 
@@ -35,13 +35,13 @@ export const numbersText = (values: VectorRow['values']): string => Array.from(v
 
 const FIRST_NUMBERS = 6
 
-/** Rounded, for lists. */
+/** Formats the first numbers of a vector, rounded, for lists. */
 export function firstNumbersText(values: VectorRow['values']): string {
   const first = Array.from(values.subarray(0, FIRST_NUMBERS), (value) => Number(value.toPrecision(4)))
   return first.join(', ') + (values.length > FIRST_NUMBERS ? ', …' : '')
 }
 
-/** With four digits, or all before the point. */
+/** Formats a distance with four digits. From 100 on, it has only those before the point. */
 export const similarityText = (distance: number, locale: string): string =>
   distance.toLocaleString(
     locale,

@@ -18,7 +18,7 @@ const { search, moment, words } = defineProps<{
   moment: SearchMoment
   words: WatchWords
   suggestions: readonly MenuItem[]
-  /** Of the watched region, now. */
+  /** The present state of the watched region's index. */
   index: IndexSummary | undefined
   /** Whether the store that recorded the search has lost the index. */
   hasMoved: boolean

@@ -18,7 +18,7 @@ const emit = defineEmits<{ change: [efSearch: number] }>()
 const WIDTHS = [1, 2, 3, 5, 7, 10, 15, 20, 30, 50, 100, 200, 500, WATCH_LIMITS.efSearch]
 
 const id = useId()
-/** It is ahead of the record while the new search runs. */
+/** The width that the user has chosen. It is ahead of the record while the new search runs. */
 const chosen = ref(0)
 watch(
   () => search,

@@ -60,7 +60,7 @@ const lines = computed(() =>
     .map(({ each, step }) => ({ step, text: words.tell(each)[1] }))
     .reverse(),
 )
-/** While the right column is closed. */
+/** The step's explanation, only while the right column is closed. */
 const why = computed(() =>
   isNarrow.value && !isDrawerOpen.value && moment.value ? words.why(moment.value) : undefined,
 )
@@ -68,13 +68,16 @@ const why = computed(() =>
 const leader = computed(() => (search.source.kind === 'leader' ? search.source : undefined))
 const region = computed(() => line.segmentsById.get(leader.value?.regionId ?? 0))
 const store = computed(() => nodeLabel(leader.value?.storeId ?? 0, overview.overview) ?? '')
-/** Only a change counts: the record can be newer than the region's leader. */
+/**
+ * Whether the leadership has left the store that was watched. Only a change counts: the record can be newer than the
+ * region's leader.
+ */
 const hasMoved = ref(false)
 watch([() => search, () => region.value?.leaderStoreId], ([record, now], [lastRecord, before]) => {
   const own = leader.value?.storeId
   hasMoved.value = record === lastRecord && own !== undefined && now !== own && (before === own || hasMoved.value)
 })
-/** Without its count, which stores report late. */
+/** The index's state, without its count, which stores report late. */
 const index = computed(() => {
   const reported = region.value?.leaderStoreId === leader.value?.storeId ? region.value?.index : undefined
   return reported?.state === 'ready' ? { ...reported, count: undefined } : reported

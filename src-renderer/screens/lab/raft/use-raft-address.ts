@@ -13,13 +13,13 @@ import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
 import { readRaftRecording } from '../../../parts/own-raft/read-raft-recording'
 import { useRaftFile } from './use-raft-file'
 
-/** Not for each step while the cursor is dragged. */
+/** The address changes after this delay, so not for each step while the cursor is dragged. */
 const ADDRESS_AFTER_MS = 200
 const STORAGE_KEY = 'raft-run'
 
 type RaftRunStore = ReturnType<typeof useRaftRunStore>
 
-/** For a reload of this tab. */
+/** Stores the run for a reload of this tab. */
 function keep({ opened, branches, branch }: RaftRunStore): void {
   try {
     sessionStorage.removeItem(STORAGE_KEY)
@@ -84,7 +84,7 @@ export function useRaftAddress() {
     await raft.showNew({ subject: { title }, ...linked })
   }
 
-  /** Also call it before copying the address. */
+  /** Writes the run and the cursor into the address. Also call it before copying the address. */
   async function write(): Promise<void> {
     const isLatest = writes.ask()
     const run = await packed.value

@@ -13,7 +13,7 @@ const { chart, axis, event, hasRows } = defineProps<{
   chart: RequestChart
   axis: TimeAxis
   event: number
-  /** Otherwise all clients share the height of one row, without texts. */
+  /** Whether each client has its own row. Otherwise all share the height of one row, without texts. */
   hasRows: boolean
 }>()
 const emit = defineEmits<{ seek: [event: number] }>()
@@ -37,7 +37,7 @@ const styleOf = ({ left, width }: PlacedSpan, row = 0) => ({
 const byMoment = computed(() => chart.bars.toSorted((one, other) => one.moment - other.moment))
 /** Several requests can have the same moment. */
 const chosen = shallowRef<RequestBar>()
-/** Of the last request up to the cursor; -1 before the first. */
+/** The position of the last request up to the cursor; -1 before the first. */
 const place = computed(() => {
   const own = chosen.value?.moment === event ? byMoment.value.indexOf(chosen.value) : -1
   return own < 0 ? byMoment.value.findLastIndex(({ moment }) => moment <= event) : own

@@ -1,3 +1,10 @@
+// Places the bars of requests on the time bar, and labels those that have room.
+//
+// Bars come first: those out of view are dropped, and so are plain ones that the previous bar of their row nearly
+// covers. For the labels, each row has an array that says which bar or label owns each px. Marked bars are labelled
+// first, and may cover others. Plain bars then get a label only if it fits inside or right after them. Last, the label
+// of each band of faults takes the first free place within the band.
+
 import type { TextValue } from '../../../../src-main/words/text'
 import type { TimeAxis } from '../time-axis'
 import { labelWidth } from '../time-axis'
@@ -27,7 +34,7 @@ export interface PlacedLabel extends PlacedSpan {
   readonly words: string
   /** Undefined for the label of a band. */
   readonly bar: RequestBar | undefined
-  /** Its bar is on its right. */
+  /** Whether the label is to the left of its bar. */
   readonly isBefore: boolean
 }
 
@@ -92,7 +99,7 @@ export function barAt({ bars, labels }: PlacedRequests, row: number, x: number):
 
 class Labels {
   readonly all: PlacedLabel[] = []
-  /** By row and px: the bar or label that is on top. */
+  /** For each row and px, the bar or label that is on top. */
   readonly #owners: ReadonlyArray<Array<PlacedBar | PlacedLabel | undefined>>
   readonly #width: number
   readonly #translate: Translate

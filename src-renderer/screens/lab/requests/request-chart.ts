@@ -21,11 +21,11 @@ export interface RequestBar extends EventSpan {
   readonly outcome: 'done' | 'refused' | 'unknown'
   /** `wrong`: its answer is impossible. `missed`: the write that was confirmed before that. */
   readonly mark: 'wrong' | 'missed' | undefined
-  /** Only few of thousands are ever shown. */
+  /** Makes the text on demand, because only a few of thousands are ever shown. */
   readonly text: () => TextValue
 }
 
-/** While the same things are broken. */
+/** A period while the same things are broken. */
 export interface FaultBand extends EventSpan {
   readonly faults: readonly TextValue[]
 }
@@ -34,7 +34,7 @@ export interface FaultBand extends EventSpan {
 export interface RequestChart {
   /** The name of each row. */
   readonly rows: readonly TextValue[]
-  /** In the order in which clients asked. */
+  /** The bars, in the order in which clients asked. */
   readonly bars: readonly RequestBar[]
   readonly bands: readonly FaultBand[]
 }
@@ -143,7 +143,7 @@ function faultsOf(cluster: RecordedCluster, haveRun: Set<number>): readonly Text
   return faults
 }
 
-/** Of a simulated cluster. @param last the event up to which the recording is valid */
+/** Builds the chart of a simulated cluster. @param last the event up to which the recording is valid */
 export function simulatedChart(
   logged: readonly LoggedRequest[],
   clusters: readonly RecordedCluster[],
@@ -166,7 +166,7 @@ export function simulatedChart(
   return chartOf(requests, bandsOf(changes, last), last)
 }
 
-/** Of a user's Raft, or of the log of a real run. Positions take the place of events. */
+/** Builds the chart of a user's Raft, or of the log of a real run. Positions take the place of events. */
 export function raftChart({ recording, cuts }: Pick<RaftBranch, 'recording' | 'cuts'>): RequestChart {
   const { names, moments, requests: recorded, violation } = recording
   const last = moments.length - 1

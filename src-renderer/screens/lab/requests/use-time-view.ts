@@ -5,12 +5,12 @@ import type { EventSpan } from '../time-axis'
 import type { RequestChart } from './request-chart'
 import { withOthersTogether } from './request-chart'
 
-/** In events. */
+/** The view never shows fewer events than this. */
 const LEAST_SPAN = 8
 const ZOOM_STEP = 3
-/** On each side of a wrong answer and its write, as a share of both. Their labels need it. */
+/** The room on each side of a wrong answer and its write, as a share of both. Their labels need it. */
 const MARGIN = 0.5
-/** In events. A run opens with at least this much around its mistake. */
+/** A run opens with at least this many events around its mistake. */
 const LEAST_FOCUS = 120
 
 export interface TimeViewSource {
@@ -19,7 +19,7 @@ export interface TimeViewSource {
   readonly whole: () => EventSpan
   readonly event: () => number
   readonly chart: () => RequestChart | undefined
-  /** From the first reason of a mistake to the mistake. A run that opens at the mistake is zoomed to this. */
+  /** The span from the first reason of a mistake to the mistake. A run that opens at the mistake is zoomed to this. */
   readonly focus?: () => EventSpan | undefined
   readonly seek: (event: number) => void
 }

@@ -16,7 +16,7 @@ const { outcome, progress, isStale, passedTitle, caption } = defineProps<{
   passedTitle: string
   /** Replaces the line above the headline. */
   caption: string | undefined
-  /** Where the code fails, if that is known. */
+  /** The line on which the code fails, if that is known. */
   line: number | undefined
 }>()
 const emit = defineEmits<{ open: []; showLine: [line: number] }>()

@@ -36,7 +36,7 @@ const stepView = useTemplateRef('stepView')
 const isDialogOpen = ref(false)
 
 const numbers = Array.from({ length: COURSE_END }, (_, place) => place + 1)
-/** Not computed: passing a step must not leave it. */
+/** The first step that is not done. It is not a computed value, because passing a step must not leave it. */
 const firstOpen = numbers.find((number) => !course.work.done.includes(number)) ?? COURSE_END
 const step = computed(() => numbers.find((number) => String(number) === route.query['step']) ?? firstOpen)
 // Reloads and links then show the same step.

@@ -29,7 +29,7 @@ import { testCourseCode, useCourseTest } from './use-course-test'
 
 /** One step of the course: task, editor and test. Each step gets a new one. */
 const { step, task } = defineProps<{
-  /** From 1. */
+  /** The step's number, from 1. */
   step: number
   /** Undefined after the last step. */
   task: Task | undefined

@@ -15,7 +15,7 @@ import type { CoursePart } from '../../../../src-main/tools/own-raft/common/cour
 
 /** A sentence below a line of code. */
 export interface LineNote {
-  /** From 1. */
+  /** The line's number, from 1. */
   readonly line: number
   readonly text: string
 }

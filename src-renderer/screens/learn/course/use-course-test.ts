@@ -9,7 +9,7 @@ import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { useRaftCourseStore } from '../../../parts/own-raft/raft-course-store'
 import { typedRaftRunner } from '../../../parts/own-raft/typed-raft'
 
-/** Of one version of the code. It has a result or an error. */
+/** The outcome of one version of the code. It has a result or an error. */
 export interface CourseOutcome {
   readonly code: string
   readonly result?: RaftJobResult

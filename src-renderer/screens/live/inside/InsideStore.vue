@@ -55,7 +55,7 @@ const rawNote = computed(() => {
   return t(`inside.rawNote.${kind}`, { store: name.value, rawEngine })
 })
 
-/** Only for the user's own engine, whose author wants to see them. */
+/** The store's last calls to its engine, only for the user's own engine, whose author wants to see them. */
 const ownCalls = computed(() => {
   const { rawEngine = '', calls = [] } = contents.value ?? {}
   if (rawEngineClass(rawEngine) !== undefined || calls.length === 0) return undefined

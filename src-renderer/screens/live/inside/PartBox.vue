@@ -14,7 +14,7 @@ const {
   title: string
   /** Comes before the title, which is the name of a class. */
   plainName?: string | undefined
-  /** Replaces the note. */
+  /** If set, this line replaces the note. */
   line?: PartLine | undefined
   note?: string | undefined
   /** Whether the box is inside another one. */

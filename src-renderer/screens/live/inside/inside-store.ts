@@ -26,7 +26,7 @@ export const useInsideStore = defineStore('inside', () => {
   const live = useLiveStore()
   const session = useSessionStore()
   const selected = ref<StorePart>()
-  /** By store, oldest first. */
+  /** The recorded contents of each store, oldest first. */
   const recorded = shallowRef<ReadonlyMap<number, readonly Recorded[]>>(new Map())
   /** The stores that have answered since the view was opened. Earlier answers can be minutes old. */
   const fresh = reactive(new Set<number>())

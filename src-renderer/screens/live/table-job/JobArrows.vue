@@ -8,9 +8,9 @@ const { arrows, width, height, gap, inset } = defineProps<{
   arrows: readonly JobArrow[]
   width: number
   height: number
-  /** Between the cards of the stores. */
+  /** The gap between the cards of the stores. */
   gap: number
-  /** Before the first store. */
+  /** The space before the first store. */
   inset: number
 }>()
 

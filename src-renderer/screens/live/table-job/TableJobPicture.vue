@@ -24,7 +24,7 @@ const { view, usualStores, isOver } = defineProps<{
 }>()
 defineEmits<{ choose: [regionId: number] }>()
 
-/** In px. */
+/** The widths of cards and their gap, in px. */
 const CARD = { narrow: 164, wide: 220, most: 300, gap: 12, leastLarge: 240 }
 const TABLE = { names: 220, leastColumn: 150 }
 
@@ -53,7 +53,9 @@ const arrowHeight = computed(() => {
   if (columns.value < view.stores.length) return CARD.gap
   return isLow.value ? 32 : 68
 })
-/** In a single column, the store of the present step would be out of sight below the others. */
+/**
+ * The store to keep in view. In a single column, the store of the present step would be out of sight below the others.
+ */
 const activeId = computed(() => {
   const active = view.stores.find(({ steps }) => steps.some(({ progress }) => progress === 'now'))
   return columns.value === 1 ? active?.storeId : undefined

@@ -33,7 +33,7 @@ export interface JobStoreView {
   /** Empty unless the store is at its first step. */
   readonly checks: readonly JobLine[]
   readonly facts: readonly JobFact[]
-  /** Where its record is saved; undefined while it has none. */
+  /** Where the store's record is saved; undefined while it has none. */
   readonly record: string | undefined
   readonly arrow: JobArrow
   readonly actions: readonly MenuItem[]
@@ -57,9 +57,9 @@ export interface JobCoordinatorView {
 export interface JobRegionMark {
   readonly regionId: number
   readonly name: string
-  /** Its name and progress, for the tooltip and for screen readers. */
+  /** The region's name and progress, for the tooltip and for screen readers. */
   readonly label: string
-  /** For each of its stores, the share of the steps that are done, from 0 to 1. */
+  /** For each of the region's stores, the share of the steps that are done, from 0 to 1. */
   readonly bars: ReadonlyArray<{ readonly ordinal: number; readonly share: number }>
   readonly isShown: boolean
 }

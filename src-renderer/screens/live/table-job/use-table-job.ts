@@ -73,7 +73,7 @@ export function useTableJob(region: LiveRegion) {
     whyIds,
     /** Whether the job has begun and not ended, even if nothing is paused. */
     isOpen: computed(() => job.value !== undefined && !hasEnded(live.shown?.request)),
-    /** It is undefined for all other requests. */
+    /** The picture of the job. It is undefined for all other requests. */
     view: computed(() => job.value && viewOf(job.value, followed.value)),
     /** Whether the usual cards of Live are those of the region in the picture. */
     hasUsualCards: computed(() => followed.value?.regionId === region.regionId.value),

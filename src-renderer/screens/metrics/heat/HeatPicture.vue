@@ -20,7 +20,7 @@ import { useHeatWords } from './use-heat-words'
 /** The cells with their axes and marks. The slot covers the cells. */
 const { layout, events, moves, top, zoom, selected } = defineProps<{
   layout: HeatLayout
-  /** Newest first. */
+  /** The events, newest first. */
   events: readonly ListedEvent[]
   moves: HeatMoves
   /** The figure of the strongest colour. */

@@ -77,7 +77,7 @@ export class HeatLayout {
     return column === -1 ? this.map.columns.length - 1 : column
   }
 
-  /** Per second; negative if unknown. */
+  /** Returns a cell's load per second, or a negative number if it is unknown. */
   value(row: number, column: number): number {
     return this.map.cells[row * this.map.columns.length + column] ?? -1
   }

@@ -27,7 +27,7 @@ export const limitSpan = (spanMs: number): number => Math.round(Math.min(MOST_SP
 /** Whether the map shows anything other than all keys in the latest period. */
 export const isHeatZoomed = (zoom: HeatZoom): boolean => Object.values(zoom).some((field) => field !== undefined)
 
-/** Ignores invalid fields. */
+/** Reads the zoom from the address, and ignores invalid fields. */
 export function heatZoomOf(query: LocationQuery): HeatZoom {
   const [start = '', end = ''] = match(query['keys'], KEY, KEY) ?? []
   const [span] = match(query['span'], TIME) ?? []
@@ -53,7 +53,7 @@ export function parseSpotWord(word: unknown): HeatSpotQuery | undefined {
   return start < end && fromMs < toMs ? { keys: { start, end }, fromMs, toMs } : undefined
 }
 
-/** For the address. */
+/** Formats a spot for the address. */
 export const spotWord = ({ keys, fromMs, toMs }: HeatSpotQuery): string =>
   [keys.start, keys.end, Math.round(fromMs), Math.round(toMs)].join('-')
 

@@ -83,7 +83,7 @@ export function useHeatMap(periodMs: () => number) {
     selected,
     spot,
     spotError: spotRequest.error,
-    /** Only the first step adds to the history, so that "Back" returns to everything. */
+    /** Changes the zoom. Only the first step adds to the history, so that "Back" returns to everything. */
     zoomTo: (next: HeatZoom) => void change(heatZoomFields(next), isZoomed.value ? 'replace' : 'push'),
     select: (next: HeatSpotQuery | undefined) => void change({ spot: next && spotWord(next) }, 'replace'),
   }

@@ -37,7 +37,7 @@ export function useHeatWords() {
     /** `12 writes per second`. @param value negative if unknown */
     rate: (measure: HeatMeasure, value: number) =>
       value < 0 ? t('busyKeys.unknown') : t(`busyKeys.rate.${measure}`, { figure: figure(value) }, value === 1 ? 1 : 2),
-    /** `m to p`. */
+    /** Describes the keys of a row, such as `m to p`. */
     keysOfRow(map: HeatMap, row: number): string {
       const { label: from = '', isHotKey = false, regionId = 0, regionCount = 1 } = map.rows[row] ?? {}
       if (isHotKey) return t('busyKeys.oneKey', { key: from })
@@ -48,7 +48,7 @@ export function useHeatWords() {
       return from === '' && to === '' ? regions(regionId, regionCount) : keysText({ from, to }, 'short')
     },
     regions,
-    /** With the reason, if the cluster reports it. */
+    /** Describes a change of a region, with the reason, if the cluster reports it. */
     mark({ kind, regionId, toStoreId, decision, count }: HeatMark): string {
       const store = toStoreId === undefined ? t('busyKeys.otherStore') : overview.storeName(toStoreId)
       const sentence =

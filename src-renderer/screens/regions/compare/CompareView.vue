@@ -170,7 +170,10 @@ const exportCsv = () => saveFile('region-differences.csv', differencesAsCsv(show
 const exportJson = () =>
   saveFile('region-differences.json', `${JSON.stringify(shown.value, undefined, 2)}\n`, 'application/json')
 
-/** In a remote cluster, the user decides when to ask all stores again. The view says how old the result is. */
+/**
+ * Compares only the program's own cluster. In a remote cluster, the user decides when to ask all stores again. The view
+ * says how old the result is.
+ */
 function compareOwnCluster(): void {
   if (session.remote === undefined) void store.run()
 }

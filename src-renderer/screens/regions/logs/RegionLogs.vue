@@ -29,7 +29,7 @@ const verdict = useVerdict(region)
 const rows = usePositionRows(() => detail)
 const showsAll = ref(useRoute().query['view'] === 'positions')
 
-/** `12 and 13`, `12–20` */
+/** Formats indexes, such as `12 and 13` or `12–20`. */
 function entryNumbers(indexes: readonly number[]): string {
   const numbers = indexes.map((index) => formatCount(index, locale.value))
   return numbers.length <= MAX_NUMBERS ? formatList(numbers, locale.value) : `${numbers[0]}–${numbers.at(-1)}`

@@ -4,7 +4,7 @@ import type { RaftLogEntryView } from '../../../../src-main/tools/inspection/reg
 /** A replica as it last answered. */
 export interface ReplicaWithLog {
   readonly storeId: number
-  /** Such as `S1`. */
+  /** The store's name, such as `S1`. */
   readonly name: string
   readonly role: 'leader' | 'candidate' | 'follower' | 'learner'
   readonly term: number
@@ -49,7 +49,7 @@ export interface LogComparison {
   readonly replacedOf: (replica: ReplicaWithLog) => readonly number[]
   /** The replicas that have this entry. */
   readonly holdersOf: (index: number, term: number) => readonly ReplicaWithLog[]
-  /** Up to this index, the replica has the entries of the leader. */
+  /** Returns the index up to which the replica has the entries of the leader. */
   readonly matchingIndexOf: (replica: ReplicaWithLog) => number
 }
 

@@ -9,7 +9,7 @@ const ENTRIES_PER_PAGE = 200
 const MAX_PAGES = 20
 
 export interface ReplicaLog {
-  /** Its last answer; undefined if there is none. */
+  /** The replica's last answer; undefined if there is none. */
   readonly head: Omit<RaftLogPage, 'entries'> | undefined
   /** The error of the last request. */
   readonly error: SerializedSandboxError | undefined

@@ -7,7 +7,7 @@ import { useOverviewStore } from '../../../services/stores/overview-store'
 import { formatCount } from '../../../ui/format'
 import type { FieldRow } from '../field-row'
 
-/** In the log, lowest first. */
+/** The positions in a log, lowest first. */
 const positions = ['firstIndex', 'appliedIndex', 'committedIndex', 'savedIndex', 'lastIndex'] as const
 
 /** Returns the Raft state of each replica, and what a leader knows about its followers. */

@@ -13,7 +13,7 @@ import type { FindEntry, IndexRange, LogComparison, ReplicaWithLog } from './com
 
 /** A region with the logs of its replicas. */
 export interface RegionLogs {
-  /** Its replicas are in the order of store ids, so that stores keep their places. */
+  /** The region. Its replicas are in the order of store ids, so that stores keep their places. */
   readonly detail: Readonly<Ref<RegionDetail | undefined>>
   readonly error: Readonly<Ref<SerializedSandboxError | undefined>>
   /** Whether the region does not exist any more. */

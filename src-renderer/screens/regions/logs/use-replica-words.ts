@@ -17,7 +17,7 @@ export function useLogCaptions({ comparison }: RegionLogs) {
     return t(`regions.replica.${replica.role}`)
   }
 
-  /** Its position, or the age of its data. */
+  /** Describes a replica's position, or the age of its data. */
   function noteOf(replica: ReplicaWithLog): string {
     const { leader, matchingIndexOf } = comparison.value
     if (replica.silentSinceMs === 0) return t('regions.replica.noData')

@@ -8,7 +8,7 @@ import { formatCount } from '../../../ui/format'
 /** Filters for concerns. A region is listed if it has any of the chosen ones. */
 const { chosen, counts } = defineProps<{
   chosen: readonly RegionConcern[]
-  /** For the whole cluster; undefined until loaded. */
+  /** The counts for the whole cluster; undefined until loaded. */
   counts: Readonly<Record<RegionConcern, number>> | undefined
   /** Whether "differs" is chosen. It asks the stores, and takes the place of the other filters. */
   isComparing: boolean

@@ -21,7 +21,7 @@ export interface RegionColumn {
   readonly sortBy?: RegionSortField
   /** The views of the grid that show it, besides "All". */
   readonly sets: ReadonlyArray<Exclude<ColumnSet, 'all'>>
-  /** Undefined if not reported. */
+  /** Returns the cell's value, or undefined if the cluster does not report it. */
   value(row: RegionRow): string | number | boolean | readonly number[] | undefined
 }
 
@@ -37,7 +37,10 @@ export function sortedStoreIds(storeIds: readonly number[]): readonly number[] {
 const followerStoreIds = ({ followers }: ReplicaRaft, areStable: boolean): readonly number[] =>
   followers.filter(({ isStable }) => isStable === areStable).flatMap(({ storeId }) => storeId ?? [])
 
-/** Such as `id 100`; empty for an open end. Undefined unless the region has vectors. */
+/**
+ * Formats one end of a range of ids, such as `id 100`. It is empty for an open end. Undefined unless the region has
+ * vectors.
+ */
 const idEnd = (keys: RegionRow['keys'], end: 'from' | 'to'): string | undefined =>
   keys !== undefined && 'areIds' in keys ? keys[end] && `id ${keys[end]}` : undefined
 

@@ -6,7 +6,7 @@ import { numberInAddress } from '../../../services/address-number'
 export const columnSets = ['basics', 'raft', 'metrics', 'all'] as const
 export type ColumnSet = (typeof columnSets)[number]
 
-/** Kept in the URL. */
+/** The user's choices, which are kept in the URL. */
 export interface RegionChoices extends RegionCriteria {
   readonly columns: ColumnSet
 }
@@ -41,7 +41,7 @@ export function writeChoices(choices: RegionChoices, query: LocationQuery): Loca
   }
 }
 
-/** Only what affects which rows are loaded. */
+/** Keeps only the choices that affect which rows are loaded. */
 export function criteriaOf({ columns: _columns, ...criteria }: RegionChoices): RegionCriteria {
   return criteria
 }

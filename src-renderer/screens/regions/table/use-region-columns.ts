@@ -18,7 +18,7 @@ import type { RegionLine } from './region-lines'
 import type { ColumnSet } from './region-query'
 
 const UNKNOWN = '–'
-/** In the badge of a store. */
+/** The width of a character in the badge of a store. */
 const CHARACTER_PX = 8
 
 /** A boundary of the region in hex, for the tooltip. */

@@ -20,7 +20,7 @@ import { useCallWords } from './use-call-words'
 
 /** The calls of a node to its raw engine, as they happen. */
 const { nodeId, traceId } = defineProps<{
-  /** Default: the first store. */
+  /** The node's id. Default: the first store. */
   nodeId: number | undefined
   /** Shows only the calls that this traced request needed, also earlier ones. */
   traceId: string | undefined
@@ -60,7 +60,7 @@ watch(
 )
 if (store.recording === undefined) store.loadRecording().catch(() => undefined)
 
-/** While paused: the calls that were shown then. */
+/** While the list is paused, the calls that it showed when the pause began. */
 const paused = shallowRef<readonly NumberedCall[]>()
 watch(
   () => node.value?.nodeId,

@@ -5,7 +5,7 @@ import type { EngineCallKeyView, EngineCallView } from '../../../../src-main/too
 export function useCallWords() {
   const { t } = useI18n()
 
-  /** `put people/ada` */
+  /** Describes what a call does with a key, such as `put people/ada`. */
   function keyWords({ kind, key, end }: EngineCallKeyView): string {
     if (kind !== 'scan' && kind !== 'delete-range') return t(`workbench.calls.op.${kind}`, { key: key ?? '' })
     const range =

@@ -72,7 +72,7 @@ function contentOf({ parts, replayed, isWrong, noted, answers }: CaseStep, side:
 const differenceOf = ({ actual, expected }: ComparedRow) =>
   actual === undefined ? 'missing' : expected === undefined ? 'extra' : 'changed'
 
-/** `z is missing`. */
+/** Describes how the rows differ after a step, such as `z is missing`. */
 function differences({ replayed }: CaseStep): string {
   const rows = replayed?.rows?.isReadable === true ? replayed.rows.shown.filter(isRowDifferent) : []
   const words = (['missing', 'extra', 'changed'] as const).flatMap((difference) => {

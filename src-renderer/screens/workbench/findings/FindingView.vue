@@ -31,7 +31,7 @@ const { name, engineWord, run, finding, isOutdated, at, count, steps, step } = d
   finding: Finding
   /** Whether the finding is about the code before the last change. */
   isOutdated: boolean
-  /** Its index, of `count` findings of this run. */
+  /** The finding's index among the `count` findings of this run. */
   at: number
   count: number
   steps: readonly CaseStep[]

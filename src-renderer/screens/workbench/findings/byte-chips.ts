@@ -4,7 +4,7 @@ import type { TextBytes } from '../operation-text'
 
 export interface ByteChip {
   readonly kind: 'key' | 'value' | 'other'
-  /** `13 00 00 00` */
+  /** The bytes in hex, such as `13 00 00 00`. */
   readonly hex: string
   /** The key or value. */
   readonly text: string | undefined

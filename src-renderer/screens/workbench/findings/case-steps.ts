@@ -91,12 +91,16 @@ function linesOf({ title, operations = '', expected }: KnownBug): readonly strin
   return expected === undefined || lines.some(isMarked) || hasShown ? lines : [...lines, 'scan default']
 }
 
-/** Of parallel operations, any one can have the wrong answer. */
+/** Whether a line is marked as wrong. Among parallel operations, any one can have the wrong answer. */
 const isMarked = (line: string): boolean => line.endsWith('  # wrong answer')
 
 export const isRowDifferent = ({ actual, expected }: ComparedRow): boolean => actual !== expected
 
-/** Its rows differ from those of a correct engine, which may be long before an answer does. @returns -1 if none does */
+/**
+ * Finds the first step whose rows differ from those of a correct engine, which may be long before an answer does.
+ *
+ * @returns -1 if none does
+ */
 export const firstDifferentStep = (steps: readonly CaseStep[]): number =>
   steps.findIndex(
     ({ isWrong, replayed }) =>

@@ -71,13 +71,13 @@ export function useCaseWords() {
       )
       .join('; ')
 
-  /** Undefined for other texts. */
+  /** Puts an operation into words. Returns undefined if the text is no operation. */
   function operationWords(text: string): string | undefined {
     const parts = parseOperationLine(text)
     return parts.some(({ kind }) => kind === 'other') ? undefined : wordsOf(parts)
   }
 
-  /** With its operation in words. */
+  /** Translates a title, and puts its operation into words. */
   function titleWords(title: TextValue): string {
     if (typeof title !== 'object' || !('id' in title)) return engineWords(title)
     const { operation } = title.parameters
@@ -121,13 +121,13 @@ export function useCaseWords() {
     return t(changed.length > 0 ? 'workbench.bug.changed' : 'workbench.bug.order', { name })
   }
 
-  /** Without the name of the engine. */
+  /** Describes a bug without the name of the engine. */
   function bugWords(run: RunName, bug: KnownBug): string {
     const isRule = run === 'conformance' && bug.crash === undefined
     return isRule ? engineWords(bug.rule ?? bug.title) : headline('', bug, caseSteps(bug, undefined)).trim()
   }
 
-  /** Also puts the operations inside a sentence into words. */
+  /** Puts a step into words, including the operations inside a sentence. */
   function stepWords({ parts, noted }: CaseStep): string {
     if (noted === undefined) return wordsOf(parts)
     const { operation } = noted

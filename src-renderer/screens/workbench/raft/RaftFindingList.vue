@@ -37,7 +37,7 @@ const rows = computed(() =>
   })),
 )
 
-/** In narrow windows, a menu. */
+/** In narrow windows, the list becomes a menu. */
 const isNarrow = useMediaQuery(NARROW)
 const items = computed(() =>
   [{ id: 0, title: t('raftBench.search'), note: search.value.words }, ...rows.value].map(({ id, title, note }) => ({

@@ -2,7 +2,7 @@ import type { RaftFinding } from '../../../parts/own-raft/raft-tests'
 
 /** The line of the user's file that matters most for a finding that still fails. */
 export interface FindingPlace {
-  /** From 1. */
+  /** The line's number, from 1. */
   readonly line: number
   /** The number of the step that runs it. Undefined at the start, and after the repair. */
   readonly step: number | undefined
