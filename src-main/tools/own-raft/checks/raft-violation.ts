@@ -7,7 +7,7 @@ export interface RaftViolation extends Omit<NodeFailure, 'failure'> {
   readonly check: RaftCheck
   /** The violation in this run, with its nodes, terms and entries. */
   readonly text: TextValue
-  /** What a known run shows about the code. It takes the place of the rule. */
+  /** The lesson of a known run about the code. It takes the place of the rule. */
   readonly lesson?: TextValue
   /** The positions of the steps that the lesson is about. */
   readonly decisive?: readonly number[]
