@@ -14,7 +14,7 @@ function cached(key: string, make: () => Intl.DateTimeFormat): Intl.DateTimeForm
   return format
 }
 
-/** `0.42 ms`, `820 ms`, `1.25 s`, `3 min 5 s`, `2 h 10 min`. */
+/** Formats a duration, such as `0.42 ms`, `820 ms`, `1.25 s`, `3 min 5 s` or `2 h 10 min`. */
 export function formatDurationMs(durationMs: number, locale: string): string {
   if (!Number.isFinite(durationMs)) return NO_TIME
   if (durationMs < 999.5) return `${durationMs === 0 ? '0' : threeFigures(durationMs, locale)} ms`
@@ -25,36 +25,36 @@ export function formatDurationMs(durationMs: number, locale: string): string {
   return `${decimal(Math.floor(minutes / 60), locale, 0)} h ${minutes % 60} min`
 }
 
-/** `1.4 s`, and from a minute on as {@link formatDurationMs}. For times that count upwards. */
+/** Formats a time that counts upwards, such as `1.4 s`. From a minute on, it works like {@link formatDurationMs}. */
 export function formatSeconds(durationMs: number, locale: string): string {
   return durationMs < 59_950 ? `${decimal(durationMs / 1000, locale, 1)} s` : formatDurationMs(durationMs, locale)
 }
 
-/** `12 s`, `3 min`: how long ago something was. */
+/** Formats how long ago something was, such as `12 s` or `3 min`. */
 export function formatAge(ageMs: number, locale: string): string {
   const seconds = Math.max(0, Math.round(ageMs / 1000))
   return seconds < 60 ? `${seconds} s` : `${decimal(Math.floor(seconds / 60), locale, 0)} min`
 }
 
-/** Instead of a time that no clock can show. */
+/** Shown instead of a time that no clock can show. */
 const NO_TIME = '–'
 
 const timeText = (key: string, atMs: number, make: () => Intl.DateTimeFormat): string =>
   isDate(atMs) ? cached(key, make).format(atMs) : NO_TIME
 
-/** `14:02:07`. @param atMs wall time in ms */
+/** Formats a time like `14:02:07`. @param atMs wall time in ms */
 export function formatTime(atMs: number, locale: string): string {
   const make = () =>
     new Intl.DateTimeFormat(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
   return timeText(`time ${locale}`, atMs, make)
 }
 
-/** `14:02:07.3`. @param atMs wall time in ms */
+/** Formats a time like `14:02:07.3`. @param atMs wall time in ms */
 export function formatMoment(atMs: number, locale: string): string {
   return isDate(atMs) ? `${formatTime(atMs, locale)}.${Math.floor((atMs % 1000) / 100)}` : NO_TIME
 }
 
-/** `14:02:07`, `yesterday` or `November 22`. @param atMs wall time in ms */
+/** Formats a time like `14:02:07`, `yesterday` or `November 22`. @param atMs wall time in ms */
 export function formatDay(atMs: number, nowMs: number, locale: string): string {
   const { format } = new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'long' })
   if (format(atMs) === format(nowMs)) return formatTime(atMs, locale)
@@ -62,13 +62,17 @@ export function formatDay(atMs: number, nowMs: number, locale: string): string {
   return isYesterday ? new Intl.RelativeTimeFormat(locale, { numeric: 'auto' }).format(-1, 'day') : format(atMs)
 }
 
-/** `Nov 22, 2026, 14:02:07`. @param atMs wall time in ms */
+/** Formats a time like `Nov 22, 2026, 14:02:07`. @param atMs wall time in ms */
 export function formatDateTime(atMs: number, locale: string): string {
   const make = () => new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' })
   return timeText(`date ${locale}`, atMs, make)
 }
 
-/** `Nov 22, 2026, 14:02:07 GMT+8`. For times that are compared with those of other programs. @param atMs wall time in ms */
+/**
+ * Formats a time like `Nov 22, 2026, 14:02:07 GMT+8`, for comparing it with those of other programs.
+ *
+ * @param atMs wall time in ms
+ */
 export function formatZonedTime(atMs: number, locale: string): string {
   const make = () =>
     new Intl.DateTimeFormat(locale, {

@@ -93,7 +93,7 @@ type Reports = ReadonlyMap<number, StoreReport> & { readonly tooLarge?: SandboxE
 
 interface Cached<Value> {
   readonly client: ClusterClient
-  /** Monotonic, when the request began. */
+  /** When the request began, by the monotonic clock. */
   readonly atMs: number
   readonly value: Value
 }

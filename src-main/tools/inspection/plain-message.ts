@@ -76,7 +76,10 @@ function valueOf({ enum: names }: DescField, value: unknown): unknown {
   return value
 }
 
-/** Indented, with the field names of the proto files. Omits default values, except ids that are not allocated yet. */
+/**
+ * Formats a message as JSON, indented, with the field names of the proto files. Omits default values, except ids that
+ * are not allocated yet.
+ */
 export function messageJson<Schema extends DescMessage>(schema: Schema, message: MessageShape<Schema>): string {
   const json = toJson(schema, message, { useProtoFieldName: true })
   // Only DingoCommonId has the field `entity_type`.

@@ -18,7 +18,7 @@ export class LabReplay {
   readonly replay: Replay
   readonly recorder: RunRecorder
   readonly journal: ActionJournal
-  /** With the events at which they happened, and the trace hashes there. */
+  /** The actions that were performed, with the events at which they happened, and the trace hashes there. */
   readonly performed: RunAction[] = []
   /** An inspection may have changed it, so it must not continue. */
   #isSpoilt = false

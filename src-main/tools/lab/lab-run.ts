@@ -54,7 +54,7 @@ export class LabRun {
   readonly #run: SimulationRun
   readonly #clock = new RealClock()
   readonly #changes = new Emitter<LabRunView>()
-  /** When a recording progresses or ends, and when the branches change. */
+  /** Fires when a recording progresses or ends, and when the branches change. */
   readonly onChange = this.#changes.event
   #branches: OpenBranch[] = []
   /** The names of all branches, including removed ones, so that a name always means the same branch. */

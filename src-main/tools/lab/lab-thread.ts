@@ -66,7 +66,7 @@ export class LabThread {
     return this.call('shrink', text, helpers.length)
   }
 
-  /** No thread starts after it. May be called twice; both calls wait until the thread has ended. */
+  /** Ends the thread, and prevents a new one. It may be called twice; both calls wait until the thread has ended. */
   close(): Promise<void> {
     const thread = this.#thread
     this.#end(labClosed())

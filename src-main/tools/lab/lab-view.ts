@@ -6,7 +6,7 @@ import type { TextValue } from '../../words/text'
 import type { CheckName } from './common/lab-rules'
 import type { JudgedViolation } from './common/lab-verdicts'
 
-/** After this many events of a branch, and all their immediate effects. */
+/** The position after this many events of a branch, and all their immediate effects. */
 export interface LabPosition {
   readonly branch: string
   readonly event: number

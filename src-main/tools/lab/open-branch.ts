@@ -33,7 +33,7 @@ export interface OpenBranch {
   actions: readonly RunAction[]
   /** How many of `actions` come from the parent. */
   sharedActions: number
-  /** Later actions: a broken rule has ended the branch before them. */
+  /** The actions that did not happen, because a broken rule has ended the branch before them. */
   unreached: readonly RunAction[]
   readonly endMs: number
   /** The recording of this branch itself, from `fromEvent` on. */

@@ -2,7 +2,7 @@ import { minOf } from '../../base/collections'
 import type { RunAction } from '../simulation/cluster/run-file'
 import type { LabReplay } from './lab-replay'
 
-/** Measured: a simulated cluster, and its growth per event. */
+/** The measured memory of a simulated cluster, and its growth per event. */
 const BYTES_PER_REPLAY = 2_000_000
 const BYTES_PER_EVENT = 150
 const BUDGET_BYTES = 256_000_000

@@ -20,7 +20,7 @@ import type { Transfer } from '../stepping/transfers'
 
 export interface LessonClusterParts {
   readonly clock: Clock
-  /** May repeat writes, because only the lesson writes to its table. */
+  /** This client may repeat writes, because only the lesson writes to its table. */
   readonly client: ClusterClient
   /** Opens another client, which the lesson may stop at any time. */
   readonly openProgram: () => ClusterClient
@@ -56,7 +56,7 @@ export class LessonCluster {
   #regionId: number | undefined
   /** The stores with a replica, in the order of {@link lessonStoreRoles}. */
   #stores: readonly number[] = []
-  /** Whose raw engine the lesson looks at: the first leader. */
+  /** The store whose raw engine the lesson looks at, which is the first leader. */
   engineStoreId = 0
   /** A running store without a replica of the region. */
   #free: number | undefined

@@ -333,7 +333,7 @@ export class LessonRun implements LessonPlace {
     await this.#follow(traceId)
   }
 
-  /** While its request is paused, so that it sends nothing more. */
+  /** Stops the program while its request is paused, so that it sends nothing more. */
   async #stopProgram(): Promise<void> {
     await this.#cluster.stopProgram()
     await this.resume()

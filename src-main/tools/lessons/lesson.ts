@@ -108,7 +108,7 @@ export interface LessonProgress {
   readonly action: LessonText | undefined
   /** The region to show; undefined until the lesson has chosen it. */
   readonly regionId: number | undefined
-  /** Paused with new entries, and not part of the traced request. */
+  /** A message that is paused with new entries, and not part of the traced request. */
   readonly message: LessonMessage | undefined
   /** The search that the picture `storage` shows; undefined until the lesson has chosen its table. */
   readonly search: LessonSearch | undefined

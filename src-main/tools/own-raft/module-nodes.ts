@@ -128,7 +128,10 @@ export class ModuleNodes implements RaftNodes {
     return { ...output, places: this.#placesIn(stack), ...(isInHelper && { isInHelper }) }
   }
 
-  /** Outermost first. Chromium and Firefox both end a frame with `address:line:column`. */
+  /**
+   * Returns the places of a stack that are in the user's file, outermost first. Chromium and Firefox both end a frame
+   * with `address:line:column`.
+   */
   #placesIn(stack = ''): readonly string[] {
     const frames = stack.matchAll(/([^/\\(@\n]+?)(?:\?[^:\s]*)?:(\d+):\d+\)?$/gm)
     const names = [this.#fileName, encodeURI(this.#fileName)]

@@ -23,7 +23,7 @@ export type RaftJob = { readonly rules?: RaftSearchRules | undefined } & (
       readonly mostRuns?: number | undefined
       /** Failures that these explain do not end the search. */
       readonly passedOver?: readonly DefectSignature[] | undefined
-      /** Replayed first. One that fails is the finding, as it is. */
+      /** These runs are replayed first. One that fails is the finding, as it is. */
       readonly knownRuns?: readonly KnownRaftRun[] | undefined
     }
   | {

@@ -7,8 +7,8 @@ import { RunningRaft } from './running-raft'
 
 export interface RaftRunEnd {
   /**
-   * Without the steps that were not possible, or came after the violation. If the repair has led to another violation than
-   * `liveness`, its inputs are steps.
+   * The run without the steps that were not possible, or came after the violation. If the repair has led to another
+   * violation than `liveness`, its inputs are steps.
    */
   readonly run: RaftRun
   readonly violation: RaftViolation | undefined

@@ -31,7 +31,7 @@ export type RaftJobEvent =
 export interface RaftJobServer {
   /** Loads the user's code. @param printed gets what the code prints, such as with `console.log` */
   readonly load: (printed: PrintedText) => Promise<RaftNodes>
-  /** Must reach the host even if this thread blocks right afterwards. */
+  /** Sends an event. It must reach the host even if this thread blocks right afterwards. */
   readonly post: (event: RaftJobEvent) => void
   readonly monotonicMs: () => number
 }

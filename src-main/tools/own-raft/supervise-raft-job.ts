@@ -36,7 +36,7 @@ export interface RaftJobHost {
 const START_MS = 60_000
 /** The first, one that finds the input, and one that records the run. Trying what would help may meet further such inputs. */
 const MOST_ATTEMPTS = 6
-/** Announcing inputs is slow, and must still get as far. */
+/** A repeated job gets at least this time: announcing its inputs is slow, and it must still get as far. */
 const LEAST_REPEATING_MS = 5_000
 
 interface Attempt {

@@ -14,7 +14,7 @@ export interface HistoryFault {
   readonly text: Text
   /** The operation as the model describes it, such as `get("people/ada") → nothing`. */
   readonly operation?: string
-  /** Whose answer no order explains; undefined if the check had too little memory. */
+  /** The operation whose answer no order explains; undefined if the check had too little memory. */
   readonly blocked?: KeyValueOperation
   /** The last write of the same key that was confirmed before its call. */
   readonly lastWrite?: KeyValueOperation & { readonly outcome: 'known' }

@@ -20,7 +20,7 @@ type Listeners = { readonly [Kind in keyof GroupChecker]-?: ReadonlyArray<NonNul
 export interface GroupWatchOptions {
   readonly start: EntryId
   readonly ignoredChecks?: readonly string[] | undefined
-  /** More than those of each Raft group. */
+  /** Creates checkers in addition to those that every Raft group has. */
   readonly checkers?: (group: GroupRecord) => readonly GroupChecker[]
   /** Returns the same text for equal results only. */
   readonly describeResult: (result: unknown) => string

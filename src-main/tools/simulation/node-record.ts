@@ -23,11 +23,13 @@ export class NodeRecord {
   /** The applied index since the node last started. */
   applied = 0
   confState: ConfState = NO_MEMBERS
-  /** Covered by the last completed sync. */
+  /** The hard state that the last completed sync has covered. */
   durableHardState: HardState = EMPTY_HARD_STATE
-  /** Covered by the last completed sync. */
+  /** The last index that the last completed sync has covered. */
   durableLastIndex = 0
-  /** Lost with their disks. Their durable entries may have been acknowledged, so they still count. */
+  /**
+   * The logs that were lost with their disks. Their durable entries may have been acknowledged, so they still count.
+   */
   readonly #lostLogs: CheckedLog[] = []
   /** The lowest index that has changed since the last completed sync; infinite if there is none. */
   unsyncedFrom = Number.POSITIVE_INFINITY

@@ -12,7 +12,7 @@ export interface TransportEvent {
   readonly message: PeerMessage
 }
 
-/** Always hashed, and printed if requested. */
+/** The trace of a run. It is always hashed, and printed if requested. */
 export class RunTrace {
   readonly #clock: SimulatedClock
   readonly #print: ((line: string) => void) | undefined

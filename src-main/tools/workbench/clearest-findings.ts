@@ -2,7 +2,7 @@ import { keysOfGroups } from './finding-file'
 import type { Finding, RunName } from './run-events'
 import { english, text } from '../../words/text'
 
-/** Expected where the engine reported one. */
+/** The expected answer of a finding in which the engine has reported an error. */
 export const NO_ERROR_TEXT = text('engines.noError')
 const MOST_NAMED = 5
 

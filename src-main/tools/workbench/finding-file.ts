@@ -45,7 +45,11 @@ export function readSettings(text: string): ChosenSettings | undefined {
   return pairs === undefined ? undefined : Object.fromEntries(new URLSearchParams(pairs.replaceAll(' ', '&')))
 }
 
-/** Without them, a whole run or a rule is repeated. @param text a file for `engine replay` */
+/**
+ * Whether a file has operations. Without them, a whole run or a rule is repeated.
+ *
+ * @param text a file for `engine replay`
+ */
 export const hasOperations = (text: string): boolean => /^(?!column-families\b)[a-z]/m.test(text)
 
 /** How many keys `put-many` and `delete-many` change. @param text a file for `engine replay` */

@@ -57,7 +57,7 @@ export interface Finding {
   readonly details?: readonly TextValue[] | undefined
   /** The paths whose creation, rename or removal a power loss has undone. Undefined without a power loss. */
   readonly lostNames?: readonly string[] | undefined
-  /** If the engine ended its process, or did not answer. `details` then has its last output. */
+  /** Set if the engine ended its process, or did not answer. `details` then has its last output. */
   readonly crash?: EngineCrash | undefined
   /** The important lines that the engine printed in the attempt that failed. */
   readonly output?: readonly EngineOutput[] | undefined
@@ -156,7 +156,7 @@ export interface TestedEngineView {
   /** The declared names that the program does not know, such as misspelled ones. */
   readonly ignoredCapabilities?: readonly string[] | undefined
   readonly observed: Partial<EngineCapabilities>
-  /** Assumed by the program: declared, else observed, else the careful choice. */
+  /** The capabilities that the program assumes: the declared ones, else the observed ones, else the careful choice. */
   readonly supports: RawEngineSupport
   /** Whether the engine accesses its files through `disk`, so they can be simulated. */
   readonly usesDisk: boolean
@@ -167,7 +167,10 @@ export interface TestedEngineView {
   readonly unconfined?: TextValue | undefined
 }
 
-/** Without the rest, the program flushes more often, or locks the directory itself. */
+/**
+ * The capabilities that a cluster needs. Without the others, the program flushes more often, or locks the directory
+ * itself.
+ */
 export const neededByCluster: Partial<EngineCapabilities> = {
   persistent: true,
   // Of the cluster's own records; clients' data may need more.

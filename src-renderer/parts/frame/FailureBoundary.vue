@@ -15,7 +15,10 @@ const reason = shallowRef<string>()
 const Part: FunctionalComponent = (_, { slots }) => slots['default']?.()
 Part.inheritAttrs = false
 
-/** After other errors, such as those of a click, the part is still shown. Released programs have only numbers. */
+/**
+ * Matches the errors that end rendering. After other errors, such as those of a click, the part is still shown.
+ * Released programs have only numbers.
+ */
 const endsRendering = /^(?:setup function|render function|component update)$|#runtime-(?:0|1|15)$/
 onErrorCaptured((thrown: unknown, _component, source) => {
   if (!endsRendering.test(source)) return true

@@ -8,7 +8,7 @@ import { useLessonText } from '../../services/lessons'
 export function useLessonSteps(progress: () => LessonProgress, canContinue: () => boolean) {
   const { lessons } = useApiClient()
   const textOf = useLessonText()
-  /** Explained until the cluster has shown the answer. */
+  /** The user's guess, which is explained until the cluster has shown the answer. */
   const guess = shallowRef<{ readonly isRight: boolean; readonly because: LessonText }>()
   const isAsking = ref(false)
   /** The program has not reported yet what follows. */

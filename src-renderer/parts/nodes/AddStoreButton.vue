@@ -5,7 +5,7 @@ import ActionButton from '../../ui/ActionButton.vue'
 import { useNodeControlStore } from '../../services/stores/node-control-store'
 import { useSessionStore } from '../../services/stores/session-store'
 
-/** Nothing for a cluster that this program does not run. */
+/** The button is not shown for a cluster that this program does not run. */
 const { t } = useI18n()
 const session = useSessionStore()
 const control = useNodeControlStore()

@@ -31,7 +31,7 @@ const snapshot = computed(() => {
   return { index, term, title: t('raftLab.snapshotUpTo', { index, term }), width: `${String(count * TILE - GAP)}px` }
 })
 
-/** `x=a`, `x+a` or `read x` for the commands of our clients. */
+/** Shortens a command, to `x=a`, `x+a` or `read x` for those of our clients. */
 function shortCommand(command: unknown): string {
   const { op, key, value = '' } = Object(command) as Readonly<Record<string, unknown>>
   if (op === 'get' && typeof key === 'string') return t('raftLab.readEntry', { key })

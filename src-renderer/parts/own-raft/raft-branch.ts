@@ -11,7 +11,7 @@ export interface RaftBranch {
   /** The last position that it shares with its parent. */
   readonly from: number
   readonly recording: RaftRecording
-  /** With which it was recorded, if that is known. */
+  /** The code with which the branch was recorded, if that is known. */
   readonly code: string | undefined
   /** The user builds it step by step: an action at its end makes it longer instead of starting a branch. */
   readonly isByHand: boolean

@@ -22,7 +22,7 @@ export interface RaftFinding {
   readonly found: RaftJobResult['found']
   /** The recording of the last time that it failed. */
   readonly recording: FailingRecording
-  /** With the present code, if it breaks no rule. */
+  /** The recording with the present code, if it breaks no rule. */
   readonly passing?: RaftRecording | undefined
   /** The code that `recording` has the lines of. */
   readonly code: string | undefined
@@ -37,7 +37,7 @@ export interface RaftTestState {
   /** The totals of all searches with the present code that have ended. */
   readonly searched: { readonly runs: number; readonly tookMs: number }
   readonly progress: RaftSearchProgress | undefined
-  /** 0 to 1, of the time of the search. */
+  /** How much of the search's time has passed, from 0 to 1. */
   readonly share: number
   /** A run without faults, which has all that the nodes show. */
   readonly healthy: RaftRecording | undefined

@@ -21,7 +21,6 @@ export interface ClusterProblem {
   readonly link?: { readonly label: string; readonly address: string }
 }
 
-/** The texts of a problem. */
 export type ProblemTexts = Pick<ClusterProblem, 'title' | 'effect' | 'advice' | 'lines' | 'link'>
 
 /** An affected replica, which the advice names. */

@@ -10,7 +10,7 @@ export function useDecisionWords() {
   const language = () => (locale.value.startsWith('zh') ? 'zhCN' : 'en')
   return {
     sentenceOf: (decision: DecisionView) => decisionSentence(decision, language(), overview.storeName),
-    /** `S1 had 4 leaders and S2 had 2` */
+    /** Gives the reason for a decision, such as `S1 had 4 leaders and S2 had 2`. */
     reasonOf: (decision: DecisionView) => decisionReason(decision, language(), overview.storeName),
     /** Why no scheduler has anything to do. */
     nothingMoves: (reason: 'calm' | 'resting' | 'off') => decisionWords[language()][reason],

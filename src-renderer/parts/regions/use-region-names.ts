@@ -31,7 +31,7 @@ export function useRegionNames() {
       .sort(firstIf(({ tableId }) => tableId !== undefined)),
   )
 
-  /** `before g`, and in sentences `keys before g`. */
+  /** Names a region's keys, such as `before g`, or `keys before g` in sentences. */
   const keysOf = ({ keys, name, tableName, regionId }: Named, form: 'short' | 'sentence' = 'short'): string => {
     if (keys !== undefined) return keysText(keys, form)
     // DingoDB's names begin with the table's, and are long.
@@ -44,7 +44,7 @@ export function useRegionNames() {
     return region.tableName === undefined ? keys : t('regions.title', { table: region.tableName, keys })
   }
 
-  /** `Region 80001: people, keys before g` */
+  /** Returns a region's heading, such as `Region 80001: people, keys before g`. */
   function headingOf(region: Named & { readonly tableName: string | undefined }): string {
     const about = region.keys === undefined ? (region.tableName ?? region.name) : titleOf(region)
     return t('regions.heading', { region: region.regionId, about })

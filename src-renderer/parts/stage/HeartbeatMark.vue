@@ -12,7 +12,7 @@ const { link, count, isAsleep } = defineProps<{
   /** Grows with each heartbeat. */
   count: number
   isAsleep: boolean
-  /** No room for a word. */
+  /** Whether there is no room for a word. */
   isSmall: boolean
 }>()
 

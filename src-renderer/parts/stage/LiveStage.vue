@@ -40,7 +40,7 @@ const {
   isFitted = false,
 } = defineProps<{
   stores: readonly StageStore[]
-  /** Whose logs are aligned; of the same stores. */
+  /** The replicas of the same stores, whose logs are aligned. */
   replicas: readonly ReplicaMoment[]
   links: readonly StageLink[]
   messages: readonly StageMessageView[]

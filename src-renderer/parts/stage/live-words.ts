@@ -110,7 +110,7 @@ export function useLiveWords(names?: NodeNames) {
   const changeText = (operation: OperationName | undefined) =>
     operation === undefined || isOfRow(operation) ? '' : t(`live.operation.${operation satisfies NamedOperation}`)
 
-  /** `Write ada = blue`, `Read ada`, `Split a region` */
+  /** Names a request, such as `Write ada = blue`, `Read ada` or `Split a region`. */
   function requestText({ summary, stages }: RequestMoment): string {
     const { operation, key } = summary
     const change = changeText(operation)

@@ -23,7 +23,7 @@ export const useRowTextStore = defineStore('row-text', () => {
     if (text !== undefined && asked.has(id)) texts.set(id, text)
   }
 
-  /** `Ada, 36` for a row with columns, as soon as it is known. Otherwise `value`. */
+  /** Returns a row's columns as soon as they are known, such as `Ada, 36`, and otherwise `value`. */
   function textOf(key: string | undefined, value: string): string {
     const [keyBytes, valueBytes] = [bytesOf(key), bytesOf(value)]
     if (keyBytes === undefined || valueBytes === undefined) return value

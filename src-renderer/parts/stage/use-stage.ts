@@ -94,12 +94,12 @@ export function useStage(
 
   const chipsOf = (storeIds: readonly number[], stateOfVote: (storeId: number) => VoteChip['state']) =>
     storeIds.map((storeId) => ({ storeId, name: nameOf(storeId), state: stateOfVote(storeId) }))
-  /** Nothing while a lesson asks for it. */
+  /** Says how many voters are needed, or nothing while the user guesses in a lesson. */
   function needs(id: 'live.needs' | 'live.needsVotes', all = voterIds.value.length): string {
     return lesson.isGuessing ? '' : t(id, { count: Math.floor(all / 2) + 1, all })
   }
 
-  /** `7: ada = blue`. Logs can have entries of other terms at the same index. */
+  /** Describes an entry, such as `7: ada = blue`. Logs can have entries of other terms at the same index. */
   function entryText({ index, term }: { readonly index: number; readonly term: number }): string {
     const all = replicas.value.flatMap(({ entries }) => entries)
     const entry = all.find((each) => each.index === index && each.term === term && hasData(each))

@@ -17,7 +17,7 @@ const {
   wrong = undefined,
 } = defineProps<{
   columns: readonly RowColumn[]
-  /** Has the time zone of the fields. */
+  /** The table, which has the time zone of the fields. */
   table?: RowTable | undefined
   /** Another key would be another row. */
   isKeyFixed: boolean

@@ -16,7 +16,7 @@ export interface ListColumn {
   readonly fixedPx: number | undefined
 }
 
-/** `VARCHAR(40)`, `DECIMAL(10, 2)`, `INTEGER ARRAY`. */
+/** Formats a column's type, such as `VARCHAR(40)`, `DECIMAL(10, 2)` or `INTEGER ARRAY`. */
 export function typeText({ sqlType, elementType, precision, scale }: RowColumn): string {
   // Texts have the scale 0.
   const digits = [precision, scale || undefined].filter((count) => count !== undefined).join(', ')

@@ -144,7 +144,7 @@ class WireReader {
   }
 }
 
-/** Unsigned, signed and zigzag, where they differ. */
+/** Reads a varint as unsigned, as signed if that differs, and as zigzag. */
 function readingsOfVarint(value: bigint): string[] {
   const readings = [String(value)]
   const signed = BigInt.asIntN(64, value)

@@ -115,7 +115,7 @@ export const useRowsStore = defineStore('rows', () => {
     let missing = most
     let at = place
     let regionsLeft = session.remote === undefined ? Infinity : MOST_REMOTE_REGIONS
-    /** After an error, to find the region that has it. */
+    /** After an error, regions are read one by one, to find the one that has it. */
     let isSingly = false
     while (at < found.length && missing > 0 && regionsLeft > 0) {
       const first = found[at]

@@ -50,7 +50,6 @@ export function useRegions(tableId: () => number | undefined): Regions {
       ? { from: regionEndText(segment, 'from'), to: regionEndText(segment, 'to') }
       : segment.keys
   const rangeText = (segment: KeySegment) => keysText(keysOf(segment), 'short')
-  /** `keys from g to m` */
   const keysSentence = (segment: KeySegment) => keysText(keysOf(segment), 'sentence')
 
   /** The leader's store, if it cannot be reached. */

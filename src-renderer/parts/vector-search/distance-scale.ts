@@ -22,7 +22,10 @@ function roundUp(value: number, firstDigits: readonly number[]): number {
   return (firstDigits.find((digits) => digits * power >= value) ?? 10) * power
 }
 
-/** True to scale. L2 is the square of a length, and so is the cosine distance, except for a factor. */
+/**
+ * Returns a scale that begins at zero and is true to lengths. L2 is the square of a length, and so is the cosine
+ * distance, except for a factor.
+ */
 function fromZero(metric: RecordedSearch['metric'], far: number): DistanceScale {
   const isSquare = metric !== 'hamming'
   const lengthOf = (distance: number) => (isSquare ? Math.sqrt(Math.max(0, distance)) : distance)

@@ -90,7 +90,7 @@ function title(name: TestStepName, step: ConnectionTestStep | undefined): string
 
 const wordsOf = (failure: SerializedSandboxError) => errorWords(t, failure)
 
-/** Behind the title; the address is monospaced. */
+/** Returns what is shown after a step's title. The address is separate, because it is monospaced. */
 function about(name: TestStepName, step: ConnectionTestStep | undefined): { address?: string; text: string } {
   if (step?.state === 'running') return { text: t('connect.waiting') }
   if (step?.state === 'failed') {

@@ -56,7 +56,7 @@ export function kindAndSubjectOf({ what }: Sight): readonly [kind: string, subje
   return [kind, subject]
 }
 
-/** `KIND.SUBJECT`, then perhaps `_` and numbers that may differ in another version. */
+/** Names a piece of news: `KIND.SUBJECT`, then perhaps `_` and numbers that may differ in another version. */
 function nameOf({ kind, replica, message, storeId = 0, text }: RunNews, { violation }: LabBranch): string {
   if (kind === 'violation') return `violation.${ruleOf(violation ?? { check: '' })}`
   if (text !== undefined) return `${kind}.${text.replaceAll(/[^a-z0-9]+/gi, '-').slice(0, MOST_ACTION_CHARACTERS)}`

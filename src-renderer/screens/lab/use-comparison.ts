@@ -27,7 +27,7 @@ interface ShownBranch {
   readonly atMs: number
 }
 
-/** What happens after them differs, too, but says less. */
+/** The kinds of news that explain a difference. What happens after them differs, too, but says less. */
 const telling: ReadonlySet<RunNews['kind']> = new Set<RunNews['kind']>([
   ...(['violation', 'action', 'ended', 'restarted', 'answer', 'lost'] as const),
 ])

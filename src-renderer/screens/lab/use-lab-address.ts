@@ -16,7 +16,7 @@ import { mayDiscardAll } from '../../ui/fields/unsaved-input'
 /** The address changes after this delay, so not for each event while the cursor is dragged. */
 const ADDRESS_AFTER_MS = 200
 
-/** Without other parameters, such as that of the inspector. */
+/** Returns the Lab's part of a query, without other parameters, such as that of the inspector. */
 const labPartOf = (query: LocationQuery): string => JSON.stringify(labParameters.map((name) => query[name]))
 
 /**

@@ -15,7 +15,7 @@ export function useLabScene() {
   const { actionLabel, newsText, violationText, riskText } = useLabWords()
 
   const branch = computed(() => lab.branch)
-  /** Until it is done, the stage shows the branch from before. */
+  /** Whether the branch is still being simulated. Until it is done, the stage shows the branch from before. */
   const isSimulating = computed(() => branch.value?.state === 'running')
   const timeline = computed(() => lab.region && new RegionTimeline(lab.region))
   const news = computed(() =>

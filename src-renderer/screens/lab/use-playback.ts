@@ -4,7 +4,6 @@ import { onDeactivated, ref } from 'vue'
 const PLAY_MS = 600
 const FOLLOW_MS = 300
 
-/** The cursor of a run. */
 export interface RunCursor {
   readonly at: () => number
   /** Undefined without a run. */

@@ -9,7 +9,7 @@ export function useTableJobWords() {
   const { t } = useI18n()
   const { nameOf, changeText } = useLiveWords()
 
-  /** `Create table books · step 6 of 7 on S1` */
+  /** Describes the job, such as `Create table books · step 6 of 7 on S1`. */
   function aboutText(request: RequestMoment | undefined): string | undefined {
     const kind = tableJobKindOf(request?.stages ?? [])
     if (request === undefined || kind === undefined) return undefined
@@ -21,7 +21,7 @@ export function useTableJobWords() {
     return t('live.tableJob.aboutStep', { job, number: step.storeStep, node: nameOf(step.nodeId) })
   }
 
-  /** While nothing is paused, and the job has not ended. */
+  /** Returns the sentence to show while nothing is paused, and the job has not ended. */
   function waitingText(request: RequestMoment | undefined): string | undefined {
     const kind = tableJobKindOf(request?.stages ?? [])
     return kind === undefined || hasEnded(request) ? undefined : t(`live.tableJob.waiting.${kind}`)

@@ -10,7 +10,7 @@ export interface Period {
   readonly toMs: number
 }
 
-/** Averages; undefined if there are no samples. */
+/** The figures of a period. Its rates and times are undefined if there are no samples. */
 export interface PeriodFigures {
   readonly writesPerSecond: number | undefined
   readonly errors: number | undefined
@@ -27,7 +27,7 @@ export interface Phase extends Period, PeriodFigures {
 /** Effects of a disturbance of the cluster on its clients. */
 export interface Cost {
   readonly event: HistoryEvent
-  /** While regions had no leader, and accepted no writes. */
+  /** The period in which regions had no leader, and accepted no writes. */
   readonly leaderless: (Period & { readonly regionCount: number; readonly isOver: boolean }) | undefined
   /** The phases in order, without those that have not begun. */
   readonly phases: readonly Phase[]

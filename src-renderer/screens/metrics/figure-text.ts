@@ -1,7 +1,9 @@
 import { formatBytes, formatCount, formatDurationMs, formatFigure, formatShare } from '../../ui/format'
 import type { FigureUnit } from './metrics-figures'
 
-/** `12.5 /s`, `1.25 ms`, `64.0 MiB`, `3`, `12.5 %`; a dash for undefined. */
+/**
+ * Formats a figure with its unit, such as `12.5 /s`, `1.25 ms`, `64.0 MiB`, `3` or `12.5 %`. Undefined becomes a dash.
+ */
 export function figureText(value: number | undefined, unit: FigureUnit, locale: string): string {
   if (value === undefined) return '–'
   switch (unit) {
@@ -22,7 +24,7 @@ export function shortText(value: number | undefined, unit: FigureUnit, locale: s
   return Number.isInteger(value) ? formatCount(value, locale) : formatFigure(value, locale)
 }
 
-/** `2 s`, `500 ms`, without decimals, because intervals are not exact. */
+/** Formats an interval, such as `2 s` or `500 ms`. It has no decimals, because intervals are not exact. */
 export function intervalText(intervalMs: number, locale: string): string {
   return intervalMs < 950
     ? `${formatCount(Math.round(intervalMs), locale)} ms`

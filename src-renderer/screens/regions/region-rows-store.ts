@@ -12,7 +12,7 @@ export type RegionCriteria = Omit<RegionRowsQuery, 'offset' | 'limit'>
 export const ROWS_PER_PAGE = 100
 /** The farthest from the view are dropped first. */
 const MAX_PAGES = 12
-/** Loaded beyond the view during slow scrolling. */
+/** This many rows are loaded beyond the view during slow scrolling. */
 const MARGIN_ROWS = 60
 /** More parallel requests would delay the page in view. */
 const MAX_REQUESTS = 2

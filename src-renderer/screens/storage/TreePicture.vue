@@ -18,7 +18,7 @@ import { whyNoFiles } from './why-no-files'
 const { view, family, tables, storedKey, keyText, steps, chosen, work, isOld, isDown, canWrite } = defineProps<{
   view: EngineView
   family: ColumnFamilyView
-  /** Named at the foot; empty for keys that do not belong to tables. */
+  /** The tables that are named at the foot; empty for keys that do not belong to tables. */
   tables: readonly TableStart[]
   /** The key that is searched. */
   storedKey: Uint8Array | undefined

@@ -18,7 +18,7 @@ export interface TableStart {
   readonly start: Uint8Array
 }
 
-/** Relative widths. Where no file has keys, little room is needed. */
+/** The relative widths of the parts of the axis. Where no file has keys, little room is needed. */
 const END_OF_FILE = 0.15
 const IN_FILES = 1
 const EMPTY_TABLE = 0.5

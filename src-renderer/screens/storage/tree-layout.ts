@@ -48,7 +48,7 @@ const LEVELS_TOP = 192
 /** Files of level 0 overlap, so each has its own line. */
 const OVERLAPPING = { height: 48, distance: 54 }
 const SORTED_HEIGHT = 48
-/** Has room for a button. */
+/** This height leaves room for a button. */
 const FIRST_FLUSH_HEIGHT = 116
 const EMPTY_DISTANCE = 32
 const LEVEL_DISTANCE = 64

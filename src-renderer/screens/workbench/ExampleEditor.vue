@@ -22,7 +22,7 @@ const frame = useTemplateRef('frame')
 const SAVE_AFTER_MS = 400
 let editor: EditorView | undefined
 let saved = ''
-/** Asked for before the code was loaded. */
+/** A line that was asked for before the code was loaded. */
 let firstLine: number | undefined
 
 async function save(): Promise<void> {

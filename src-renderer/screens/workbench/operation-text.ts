@@ -77,7 +77,6 @@ export function parseBytesLiteral(token: string): TextBytes {
   return { bytes, text: count === 1 ? text : `${text}×${times}` }
 }
 
-/** The lines that are operations. */
 export function operationLines(text: string): readonly string[] {
   return text.split('\n').filter((line) => line.trim() !== '' && !/^(?:#|column-families )/.test(line))
 }

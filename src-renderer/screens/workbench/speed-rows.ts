@@ -18,7 +18,7 @@ export interface SpeedCell {
    * measured.
    */
   readonly ratio: number | undefined
-  /** 0.1: half of the rounds differ by at most 10 %. */
+  /** How much the rounds vary: 0.1 means that half of them differ by at most 10 %. */
   readonly spread: number
 }
 

@@ -19,7 +19,7 @@ export function createTranslator() {
   })
 }
 
-/** Others are loaded only when they are needed. @throws ReportedError if the browser cannot load them */
+/** Loads a language when it is first needed. @throws ReportedError if the browser cannot load it */
 export async function loadLanguage({ global }: ReturnType<typeof createTranslator>, language: Language): Promise<void> {
   if (global.availableLocales.includes(language)) return
   const { zhCN } = await import('../../../src-main/words/zh-cn').catch(() => {

@@ -14,7 +14,7 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
   /** The deletion that the user waits for in a dialog. */
   const awaitedDropId = shallowRef<string>()
 
-  /** Newer than the answer to the current request. */
+  /** The jobs that are newer than the answer to the current request. */
   let received = new Map<string, TableJob>()
 
   function receive(job: TableJob): void {

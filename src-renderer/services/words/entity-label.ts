@@ -6,7 +6,8 @@ import type { Entity } from '../entity'
 const LONGEST_HEX = 24
 
 /**
- * `S1`, `C1`, `R80001`, `#7`, or a table's name; not translated.
+ * Returns an entity's label, such as `S1`, `C1`, `R80001`, `#7` or a table's name. It is not translated.
+ *
  *
  * @param overview without it, ids are shown
  */

@@ -15,24 +15,24 @@ export function useEntryWords() {
   const { t } = useI18n()
   const { vectors } = useIndexWords()
 
-  /** `lock`, `new term`, `add 139 vectors` */
+  /** Names an entry's kind, such as `lock`, `new term` or `add 139 vectors`. */
   const word = ({ kind, vectorCount }: ShortEntry) =>
     t(`logEntry.word.${kind}`, { vectors: vectorCount === undefined ? '' : vectors(vectorCount) })
 
-  /** `+139` for vectors: a narrow cell would cut the number in their word. */
+  /** Works like `word`, but gives `+139` for vectors, because a narrow cell would cut the number in their word. */
   const shortWord = (entry: ShortEntry) =>
     entry.vectorCount === undefined
       ? word(entry)
       : `${entry.kind === 'vector-add' ? '+' : '−'}${String(entry.vectorCount)}`
 
-  /** `ada = blue`, `ada` if it is deleted, or the word of an internal entry. */
+  /** Returns `ada = blue`, `ada` if it is deleted, or the word of an internal entry. */
   function label(entry: ShortEntry): string {
     const { key = '', value } = entry
     if (!hasRow(entry)) return word(entry)
     return value === undefined ? key : t('logEntry.row', { key, value })
   }
 
-  /** `Entry 5: term 2 begins` */
+  /** Describes an entry, such as `Entry 5: term 2 begins`. */
   function sentence(entry: ShortEntry): string {
     const { kind, index, term, key = '' } = entry
     return t(`logEntry.about.${kind}`, { index, term, key, row: label(entry) })

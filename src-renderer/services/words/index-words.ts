@@ -23,7 +23,7 @@ export function useIndexWords() {
     return t('indexState.card.buildingWith', { done: format(build.done), total: format(build.total) })
   }
 
-  /** `S2 has built the index of 139 vectors in 4 ms` */
+  /** Describes an event, such as `S2 has built the index of 139 vectors in 4 ms`. */
   const sentence = (event: IndexEvent, store: string) =>
     t(`indexState.event.${event.kind}`, {
       store,

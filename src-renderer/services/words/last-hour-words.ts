@@ -9,7 +9,7 @@ const STEPS = [5, 10, 30, 60, 300, 600, 3_600]
 /** If the shortest and the longest possible duration differ by more, and by more than half, both are named. */
 const WIDEST_GUESS_MS = 30_000
 
-/** With the duration, as exactly as it is known. */
+/** Describes an event with its duration, as exactly as it is known. */
 export function eventLabel(event: HourEvent): Text {
   const words = eventText(event)
   const took = isChangeFinding(event) ? undefined : durationText(event)

@@ -4,7 +4,7 @@ import type { Slots } from 'vue'
 import type { ShownColumn } from './data-grid'
 import GridRowCells from './GridRowCells.vue'
 
-/** Separate, so that scrolling redraws new rows only. */
+/** A row is a separate component, so that scrolling redraws new rows only. */
 const { row, rowId, band } = defineProps<{
   index: number
   /** Undefined until loaded. */

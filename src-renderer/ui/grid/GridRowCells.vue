@@ -3,7 +3,7 @@ import type { Slots } from 'vue'
 import { GridCell } from './grid-cell'
 import type { ShownColumn } from './data-grid'
 
-/** Separate, so that moving a row does not redraw its cells. */
+/** The cells are a separate component, so that moving a row does not redraw its cells. */
 defineProps<{
   /** Undefined until loaded. */
   row: Row | undefined

@@ -31,7 +31,7 @@ interface ReplicaChange {
   /** Aborting it prevents the next job. */
   readonly stop: AbortController
   latest: RegionJob
-  /** Known once the last job is accepted. */
+  /** The steps before the last job. They are known once that job is accepted. */
   earlierSteps?: readonly RegionChangeStep[]
 }
 

@@ -83,7 +83,7 @@ export function unanswered(thrown: unknown): undefined {
   if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
 }
 
-/** With these, old releases refuse unknown operations of a call that they know. */
+/** With these errors, old releases refuse unknown operations of a call that they know. */
 const unknownOperation: ReadonlySet<Errno | undefined> = new Set([Errno.ENOT_SUPPORT, Errno.EILLEGAL_PARAMTETERS])
 
 const isUnsupported = (thrown: unknown): boolean =>

@@ -80,7 +80,10 @@ async function askLeader({ inspection }: ClusterClient, address: string, options
   }
 }
 
-/** Document nodes neither split nor merge. */
+/**
+ * Asks the following coordinators and the running stores for their switches. Skips document nodes, which neither split
+ * nor merge.
+ */
 async function askOthers({ inspection }: ClusterClient, maps: Nodes, options: OperationOptions) {
   const ask = async (node: string, address: string, role: 'coordinator' | 'store' | 'index') => {
     const answer = await inspection.node(address).switches(role, options).catch(withoutAnswer)

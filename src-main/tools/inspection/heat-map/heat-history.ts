@@ -1,7 +1,9 @@
 import { HOUR_MS } from '../last-hour/common/last-hour'
 import type { HeatColumn, HeatKeys, HeatMeasure } from '../../../database/model/heat-map'
 
-/** With these, the last minute has a column for each second, and the oldest column is about a minute wide. */
+/**
+ * With this many columns, the last minute has a column for each second, and the oldest column is about a minute wide.
+ */
 const MOST_COLUMNS = 300
 /** The limit for all columns together, at 16 bytes each. Clusters with thousands of busy regions get wider columns. */
 const MOST_COUNTS = 1_000_000
@@ -74,7 +76,7 @@ function thinned(weightOf: ReadonlyMap<string, number>): KeySample {
 
 /** The columns of the last hour, in bounded memory: the older they are, the wider they get. */
 export class HeatHistory {
-  /** Oldest first. Replaced, not changed, so readers can keep it across turns. */
+  /** The columns, oldest first. The array is replaced, not changed, so readers can keep it across turns. */
   columns: readonly RecordedColumn[] = []
 
   /** @param column begins where the last one ended */

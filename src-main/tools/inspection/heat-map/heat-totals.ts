@@ -17,7 +17,6 @@ const LEAST_SIDE = 0.25
 const APPENDING_COLUMNS = 8
 const LEAST_APPENDING_STEPS = 3
 
-/** The load of a window. */
 export interface WindowLoad {
   readonly regions: readonly AxisPart[]
   /** The load of each of the regions. */

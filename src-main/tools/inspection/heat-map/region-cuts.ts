@@ -14,7 +14,7 @@ import { USER_KEY_AT } from '../../../database/model/keys/store-key'
 import type { KeySample } from './heat-history'
 import { firstPassing } from './key-axis'
 
-/** With more, a cell of a light load has so few requests that an even load looks speckled. */
+/** With more rows in a region, a cell of a light load has so few requests that an even load looks speckled. */
 const MOST_ROWS = 8
 const MOST_HOT_KEYS = 3
 /** A hot key has this share of its region's load, and this many times that of a typical key. */

@@ -9,7 +9,7 @@ import { HeatHistory, LoadSum } from './heat-history'
 /** Samples of the metrics come every 250 ms at most, and not exactly on time. */
 const LEAST_COLUMN_MS = 900
 const MOST_KNOWN_RANGES = 50_000
-/** With more, sorting the sample and merging old columns get turns of their own. */
+/** With more regions, sorting the sample and merging old columns get turns of their own. */
 const FEW_REGIONS = 1_000
 
 /** Turns the counts that our own stores report into columns. All times are wall times in ms. */

@@ -54,7 +54,10 @@ interface NamedTable {
 /** Use this to decode keys when no tables are known. */
 export const NO_TABLES: TableNames = { tableOfPartition: () => undefined }
 
-/** After eight bytes, another one gives their padding (dingo-store, mvcc/codec.cc). */
+/**
+ * Keys are stored in groups of eight bytes, each followed by a byte that gives its padding (dingo-store,
+ * mvcc/codec.cc).
+ */
 const GROUP_BYTES = 8
 const ENCODED_GROUP_BYTES = 9
 const FULL_GROUP = 0xff

@@ -233,7 +233,7 @@ export class ClusterKeyspaceViews {
     return this.#expiry(client, await keyOfInput(input, this.#reader))
   }
 
-  /** Timed only for its error: without a leader, an edit already fails here. */
+  /** Reads when a key expires. The read is timed only for its error: without a leader, an edit already fails here. */
   async #expiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
     return (await timeRequest(client, (timed) => readKeyExpiry(timed, key))).result
   }

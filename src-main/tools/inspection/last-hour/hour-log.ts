@@ -23,7 +23,7 @@ export class HourLog<Past> {
   #untilMs: number
   #entries: Array<Entry<Past>> = []
   #lastId = 0
-  /** When each was last read, since the last gap. */
+  /** When each source was last read, since the last gap. */
   readonly #readMs = new Map<Source, number>()
   #gapEndMs = Number.NEGATIVE_INFINITY
 

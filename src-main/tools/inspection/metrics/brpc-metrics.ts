@@ -12,7 +12,7 @@ import { VersionService } from '../../../database/rpc/generated/dingodb/version_
 
 /** The requests to one method in the last ten seconds. */
 export interface MethodRequests {
-  /** `StoreService.KvGet`; as brpc writes it if the method is unknown. */
+  /** The method's name, such as `StoreService.KvGet`. An unknown method is named as brpc writes it. */
   readonly method: string
   readonly perSecond: number
   /** Counts only calls that failed in brpc. DingoDB puts its own errors into answers. */

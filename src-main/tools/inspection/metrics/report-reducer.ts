@@ -57,7 +57,7 @@ export class ReportReducer {
   readonly #storeIdOf: StoreIdOfPeer
   readonly #regions = new WeakMap<StoreMetrics, Map<number, RegionReport>>()
   readonly #progress = new WeakMap<StoreMetrics, { madeAtMs?: number; committedSum: number }>()
-  /** Five replicas of each region, and the followers that leaders report. */
+  /** The limit allows for five replicas of each region, and the followers that leaders report. */
   readonly #kept = new Budget('reports', { entries: 10 * MOST_REGIONS })
   /** The reports of followers, by epoch. Only the epoch is kept of followers, so they can share their reports. */
   readonly #ofFollowers = new Map<string, RegionReport>()

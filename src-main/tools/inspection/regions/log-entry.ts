@@ -42,7 +42,7 @@ export interface ShortEntry {
   readonly vectorCount?: number
 }
 
-/** Fewer than the protocol's, so that a cut value has its mark. */
+/** Values are cut to this many bytes. That is fewer than the protocol's limit, so that a cut value has its mark. */
 const MOST_VALUE_BYTES = 48
 
 export const shortEntry = (entry: LogEntry): ShortEntry => ({

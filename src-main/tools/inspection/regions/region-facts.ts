@@ -23,7 +23,7 @@ import { lagOf } from './replica-raft'
 import type { LeaderFigures } from '../metrics/report-reducer'
 import { runningStoreIds } from '../health/read-stores'
 
-/** Until then, a new region normally has no leader, and replicas that are still being created. */
+/** Until this age, a new region normally has no leader, and replicas that are still being created. */
 const SETTLED_AFTER_MS = 10_000
 
 /** A region of the map, with what follows from the stores, their reports and the tables. Cheap enough for every region. */

@@ -66,7 +66,7 @@ export class RegionMapConverter {
   readonly #peers = new Map<string, readonly Peer[]>()
   #keys = noBytes
   #usedBytes = 0
-  /** Most regions begin where another one ends. */
+  /** The key that was copied last. Most regions begin where another one ends. */
   #lastKey = noBytes
 
   /** Pass it in the options of the call. */

@@ -188,7 +188,7 @@ function compareValues(left: Sortable, right: Sortable, direction: number): numb
 
 type Grouping = Exclude<RegionChoice['groupBy'], 'none'>
 
-/** Two schemas may have tables of the same name. */
+/** Sorts regions by their group. Two schemas may have tables of the same name. */
 function compareGroups(left: RegionFacts, right: RegionFacts, groupBy: Grouping): number {
   if (groupBy === 'leader') return compareValues(left.leaderStoreId, right.leaderStoreId, 1)
   return compareValues(left.tableName, right.tableName, 1) || listedTableIdOf(left.entry) - listedTableIdOf(right.entry)

@@ -4,7 +4,7 @@ import { lowerBound } from '../../../base/collections'
 import type { MappedRegion } from '../../../database/model/mapped-region'
 import { sortInSlices } from '../../../base/env/time/in-slices'
 
-/** Enough for five million boundaries, and short enough not to look like the key of a table. */
+/** Seven digits are enough for five million boundaries, and short enough not to look like the key of a table. */
 const DIGITS = 7
 
 /** Replaces keys by their place among the boundaries of all regions, so that ranges can still be compared. */

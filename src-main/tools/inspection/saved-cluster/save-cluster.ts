@@ -46,7 +46,7 @@ import { savedHour } from './saved-hour'
 import { mayHavePasswords } from '../keys/passwords'
 
 export interface SaveOptions {
-  /** Shown when the cluster is opened. */
+  /** The name that is shown when the cluster is opened. */
   readonly name: string
   /** Rows of each region to save with their values: 0 to {@link MOST_KEYS_PER_REGION}. */
   readonly keysPerRegion: number
@@ -64,7 +64,7 @@ export interface SavedFile {
   readonly missing: MissingParts
 }
 
-/** Missing in the file, because nodes did not answer. */
+/** The parts that are missing in the file, because nodes did not answer. */
 export interface MissingParts {
   /** The stores that said nothing about their replicas. */
   readonly storeIds: readonly number[]

@@ -5,7 +5,7 @@ import { CoordinatorService } from '../../../database/rpc/generated/dingodb/coor
 import { MetaService } from '../../../database/rpc/generated/dingodb/meta_pb'
 import { bytesToHex } from '../../../base/bytes/hex'
 
-/** Select elements of a list, which is saved as a whole. */
+/** These fields of a request select elements of a list, which is saved as a whole. */
 const selectors = ['regionIds', 'jobId'] as const
 
 /** Each coordinator has its own answer to these. */

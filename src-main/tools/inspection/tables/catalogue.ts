@@ -144,7 +144,12 @@ const partitionMessage = ({ partitionId, range }: TablePartition) => ({
   range: wireRangeOf(range),
 })
 
-/** None if the cluster refuses the call, or was saved by a version that did not make it. @throws if it does not answer */
+/**
+ * Lists the vector tables and document indexes. Returns none if the cluster refuses the call, or was saved by a version
+ * that did not make it.
+ *
+ * @throws if it does not answer
+ */
 export async function readListedIndexes(client: ClusterClient, options: OperationOptions): Promise<ListedIndexes> {
   try {
     return await client.vectors.listWithDocuments(options)

@@ -9,7 +9,10 @@ export const exampleTable = {
   partitions: { boundaries: [encode('g'), encode('m')] },
 } satisfies TableDescription
 
-/** Short, so that a log entry shows key and value. Without `ada`: the first step-by-step write adds her. */
+/**
+ * The rows are short, so that a log entry shows key and value. `ada` is missing, because the first step-by-step write
+ * adds her.
+ */
 const rows = {
   alan: 'green',
   barbara: 'gold',

@@ -28,7 +28,7 @@ export function sqlRetryMs({ error }: SqlTables): number {
   return error.code === 'CLIENT_TOO_LARGE' ? LARGE_SQL_RETRY_MS : SQL_RETRY_MS
 }
 
-/** If they cannot be read, returns the `last` ones, or those that the regions name. */
+/** Reads the SQL layer's tables. If they cannot be read, returns the `last` ones, or those that the regions name. */
 export async function readSqlTables(
   client: ClusterClient,
   listing: Promise<readonly DefinedTable[]>,

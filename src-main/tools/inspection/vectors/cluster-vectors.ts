@@ -201,7 +201,10 @@ export class ClusterVectors {
     return this.#row(this.#isPartial(table) ? table : { ...table, withTableData: true }, id, {}, client)
   }
 
-  /** Timed only for its error: without a leader, a change already fails here. */
+  /**
+   * Reads the row that is to be changed. The read is timed only for its error: without a leader, a change already fails
+   * here.
+   */
   async #rowToChange(table: VectorTable, id: bigint): Promise<VectorRow | undefined> {
     return (await this.#timedRead((client) => this.#wholeRow(table, id, client))).result
   }

@@ -91,11 +91,10 @@ export interface LinkedPosition {
   readonly sight?: Sight | undefined
 }
 
-/** A link to the Lab. */
 export interface LabLink {
   /** The text of the run. */
   readonly text?: string | undefined
-  /** Instead of a text that is too long for a link. Only a program that has the run can open it. */
+  /** Replaces a text that is too long for a link. Only a program that has the run can open it. */
   readonly fingerprint?: string | undefined
   /** The example with which the run began. */
   readonly exampleId?: string | undefined

@@ -89,7 +89,7 @@ export function transactionsBehind(
   )
 }
 
-/** Two stores that applied one entry differently, or one store before and after a restart. */
+/** Explains why two stores applied one entry differently, or one store before and after a restart. */
 function explainResults(violation: LabViolation, isTwice: boolean, byStore: Replicas) {
   const found = parametersOf(violation, 'violations.otherResult')
   if (found === undefined) return undefined

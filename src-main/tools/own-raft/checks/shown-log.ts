@@ -6,7 +6,7 @@ import type { ShownEntry } from '../node-interface'
 
 interface KeptEntry extends Entry {
   readonly json: string | undefined
-  /** Most commands are the same object as at the last look. */
+  /** The command as the node has shown it. Most commands are the same object as at the last look. */
   command: unknown
 }
 

@@ -148,13 +148,13 @@ function objectIn(content: string): { readonly fields: Fields | undefined; reado
   return { fields: undefined, rest: content }
 }
 
-/** Other structured logs have a field `event`, too. */
+/** Whether a line is one of our events. Other structured logs have a field `event`, too. */
 const isOurs = (fields: Fields): boolean =>
   kinds.includes(fields['event'] as string)
     ? 'ms' in fields || 'node' in fields
     : ['event', 'ms', 'node'].every((name) => name in fields)
 
-/** Many programs number their nodes. */
+/** Reads a node's name. Many programs number their nodes, so 1 becomes `S1`. */
 function nameOf(value: unknown): string | undefined {
   if (Number.isSafeInteger(value)) return `S${String(value)}`
   return typeof value === 'string' && value !== '' && value.length <= MOST_NAME ? printableLine(value) : undefined

@@ -166,7 +166,10 @@ export class ProcessNodes implements RaftNodes {
     this.#takeWaiting()?.resolve(answer)
   }
 
-  /** When such a line is noticed depends on chance, so its run cannot be repeated. */
+  /**
+   * Fails because the process has printed an extra line. When such a line is noticed depends on chance, so its run
+   * cannot be repeated.
+   */
   #failForExtra(line: string): void {
     this.#hasExtraLine = this.#waiting === undefined
     this.#fail({ failure: text('ownRaft.failed.extraLine', { line: quotedValue(line) }), isStuck: true })

@@ -51,7 +51,10 @@ export class RandomChoices {
     return { kind: 'request', node, command: op === 'get' ? base : { ...base, value } }
   }
 
-  /** Seldom amid an answer that saves. More often between two saves, or between a send and a later save. */
+  /**
+   * Chooses whether and where the power fails amid an answer that saves. That is seldom, but more likely between two
+   * saves, or between a send and a later save.
+   */
   readonly chooseCut = (outputs: readonly NodeOutput[]): number | undefined => {
     const lastSave = this.powerCuts === 0 ? -1 : outputs.findLastIndex(({ type }) => type === 'save')
     if (lastSave === -1) return undefined

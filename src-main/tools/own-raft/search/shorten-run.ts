@@ -86,7 +86,7 @@ const omitNode =
     return omitted.size > 0 ? without(run, omitted) : undefined
   }
 
-/** Three of the five nodes. */
+/** Returns edits that keep three of the five nodes. */
 function fewerNodes({ nodes }: RaftRun): ReadonlyArray<Edit<RaftRun>> {
   const names = raftNodeNames(nodes)
   return (nodes === 5 ? pairsOf(names) : []).map((gone) => (run) => {
@@ -96,7 +96,7 @@ function fewerNodes({ nodes }: RaftRun): ReadonlyArray<Edit<RaftRun>> {
   })
 }
 
-/** Without the power cut, the next start is skipped, too. */
+/** Returns edits that each remove one power cut. Without it, the next start is skipped, too. */
 const fewerCuts = ({ steps }: RaftRun): ReadonlyArray<Edit<RaftRun>> =>
   steps
     .filter(({ cutAfter }) => cutAfter !== undefined)
@@ -116,7 +116,10 @@ const omitWithEffects = ({ steps }: RaftRun): ReadonlyArray<Edit<RaftRun>> =>
     return omitted.size > 1 ? without(run, omitted) : undefined
   })
 
-/** Often only the end matters, but it needs a moment at which all nodes are alike. */
+/**
+ * Returns edits that keep only the last steps. Often only the end matters, but it needs a moment at which all nodes are
+ * alike.
+ */
 const omitBeginnings = ({ steps }: RaftRun): ReadonlyArray<Edit<RaftRun>> =>
   steps.slice(2).map((_, kept) => (run) => withSteps(run, run.steps.slice(-kept - 1)))
 

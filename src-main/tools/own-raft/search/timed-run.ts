@@ -106,7 +106,7 @@ export class TimedRun {
     return undefined
   }
 
-  /** Now and then of all nodes. */
+  /** Cuts the power of one node, and now and then of all nodes. */
   async #powerCut(first: string): Promise<void> {
     for (const node of this.#random.chance(0.1) ? this.#raft.names : [first]) {
       await this.#timeline.take({ kind: 'power-cut', node })

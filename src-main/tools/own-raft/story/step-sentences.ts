@@ -110,7 +110,7 @@ function forgottenEntries(before: ShownState, after: ShownState): readonly TextV
   ]
 }
 
-/** `{cause}: it {a} and {b}`, or only the cause. */
+/** Builds `{cause}: it {a} and {b}`, or only the cause if there are no effects. */
 export const withEffects = (cause: TextValue, effects: readonly TextValue[]): TextValue =>
   effects.length === 0 ? cause : text('ownRaft.step.effects', { cause, effects: inSeries(effects, 'clauses') })
 

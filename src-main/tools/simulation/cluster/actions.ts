@@ -62,7 +62,7 @@ export const actionForms = [
   'kill NODE',
   'power-loss NODE',
   'power-loss NODE keeps SURVIVAL',
-  /** After COUNT changes of its disk, and before a sync: when the most data can be lost or torn. */
+  /** Cuts the power after COUNT changes of its disk, and before a sync: when the most data can be lost or torn. */
   'power-loss NODE in COUNT writes',
   'lose-disk NODE',
   /** Ends a store and damages a file of its Raft log. */
@@ -145,12 +145,12 @@ export const SHORT_TTL_MS = 1_500
 export const transactionShapes = {
   /** Locks its keys at the end, and commits with another request. */
   optimistic: { mayCommitEarly: false },
-  /** Is committed as soon as its keys are locked. */
+  /** The transaction is committed as soon as its keys are locked. */
   early: { mayCommitEarly: true },
   pessimistic: { isPessimistic: true },
   /** The client rolls the transaction back instead of committing it. */
   'rolled-back': { isPessimistic: true, isRolledBack: true },
-  /** Others may end it soon, although its client lives. */
+  /** Others may end the transaction soon, although its client lives. */
   'short-ttl': { isPessimistic: true, lockLifeMs: SHORT_TTL_MS },
 } as const
 
@@ -162,7 +162,7 @@ export const vectorIndexTypes = ['flat', 'hnsw'] as const
 /** The greatest id of a vector. With the largest `efSearch`, HNSW finds all vectors up to this id. */
 export const MOST_VECTORS = 1_000
 
-/** Few, so that the ids of most runs are in several partitions. */
+/** A partition has few ids, so that the ids of most runs are in several partitions. */
 export const VECTORS_PER_PARTITION = 5
 
 /** The fate of a message for each word that `FATE` can be. */

@@ -38,7 +38,7 @@ export const addCoverage = (left: Coverage, right: Coverage): Coverage => ({
   places: sumOf(left.places, right.places),
 })
 
-/** Never reached by these runs. */
+/** Returns the places that these runs have never reached. */
 export const missedPlaces = (coverage: Coverage): readonly string[] =>
   coveragePoints.filter((place) => coverage.places[place] === undefined)
 

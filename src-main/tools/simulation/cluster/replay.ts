@@ -56,7 +56,7 @@ export class Replay {
   readonly #reuse: KeyReuse
   readonly #options: ReplayOptions
   readonly #nodeSettings: NodeSettings
-  /** Work that has begun, such as an action. */
+  /** Work that has begun and not ended, such as an action. */
   readonly #unfinished = new Set<{ readonly name: string }>()
   /** The event before which the event loop turns. */
   #nextTurn = EVENTS_PER_TURN

@@ -21,6 +21,6 @@ export interface RunObserver {
    *   action had no effect, or its client got no answer
    */
   performed(action: Action, answer: unknown): void
-  /** After each event, when all that it caused at once has happened. Can be called again for the same event. */
+  /** Called after each event, when all that it caused at once has happened. Can be called again for the same event. */
   settled(): void
 }

@@ -15,7 +15,7 @@ import type { Position, SimulationRun, RunAction } from './run-file'
 import { formatAction } from './run-file'
 
 export interface ClusterReport {
-  /** With its end, and the violation if there is one. {@link replayRun} gives the same course. */
+  /** The run with its end, and the violation if there is one. {@link replayRun} gives the same course. */
   readonly run: SimulationRun
   readonly violation: ClusterViolation | undefined
   readonly events: number
@@ -49,7 +49,7 @@ const FINISH: Action = { form: 'finish', values: [] }
 /** A run may grow by this factor to finish a rest, whose events would otherwise be wasted. */
 const REST_OVERRUN = 1.25
 
-/** Written into runs: another version may behave differently. */
+/** The version is written into runs, because another one may behave differently. */
 export const programVersion = program.version
 
 /**

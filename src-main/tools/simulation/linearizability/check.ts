@@ -11,8 +11,8 @@ export type LinearizabilityVerdict = 'linearizable' | 'not-linearizable' | 'unkn
 /** Without limits, the search runs until it has an answer. */
 export interface CheckLimits {
   /**
-   * Divided between partitions. The clock is read every 1,024 steps. The search does not yield, so a simulated clock
-   * never ends it: use `memoryBytes` there.
+   * The time limit, which is divided between the partitions. The clock is read every 1,024 steps. The search does not
+   * yield, so a simulated clock never ends it: use `memoryBytes` there.
    */
   readonly time?: { readonly limitMs: number; readonly monotonicMs: () => number }
   /**

@@ -11,7 +11,7 @@ export class OperationSet {
   windowStart: number
   /** The position after the last word with a placed completed operation. */
   windowEnd: number
-  /** Equal for sets with the same completed operations. */
+  /** A hash that is equal for sets with the same completed operations. */
   completedHash = 0
   private readonly openCount: number
 

@@ -36,7 +36,7 @@ const READS_AHEAD = 4
  */
 export class PartitionSearch<State, Input, Output> {
   private readonly model: SequentialModel<State, Input, Output>
-  /** Open operations first, as {@link OperationSet} requires. */
+  /** All operations, the open operations first, as {@link OperationSet} requires. */
   private readonly operations: ReadonlyArray<ClientOperation<Input, Output>>
   private readonly ranks: readonly number[]
   private readonly events: EventList

@@ -10,7 +10,7 @@ export function quantile(sorted: ArrayLike<number>, part: number): number {
 /** A median, and how far half of the numbers are from it at most. */
 export interface Middle {
   readonly median: number
-  /** 0.1: 10 % of the median. */
+  /** The distance as a share of the median: 0.1 means 10 %. */
   readonly spread: number
 }
 
@@ -25,7 +25,10 @@ export function middleOf(numbers: readonly number[]): Middle {
 export interface SpeedFigure extends Omit<Measurement, 'workload' | 'operationsPerSecond'> {
   /** Undefined if it cannot do this workload. */
   readonly operationsPerSecond: number | undefined
-  /** 2: twice as fast as the last engine. Compares rounds that followed each other. Undefined for the last engine itself. */
+  /**
+   * The speed relative to the last engine: 2 means twice as fast. It compares rounds that followed each other, and is
+   * undefined for the last engine itself.
+   */
   readonly ratio: Middle | undefined
 }
 

@@ -107,7 +107,7 @@ export async function pairsOf(reader: RawReader, options: IterateOptions = {}): 
   return pairs
 }
 
-/** Eight digits, so that keys sort like numbers. */
+/** Returns a key of eight digits, so that keys sort like numbers. */
 export function numberKey(number: number): Uint8Array {
   return bytes(String(number).padStart(8, '0'))
 }

@@ -226,7 +226,6 @@ export function describeIteration({ describe, open, test, expect }: ConformanceC
   })
 }
 
-/** @returns the sizes by the number of the key */
 interface KeySize {
   readonly key: string | undefined
   readonly bytes: number

@@ -13,7 +13,7 @@ export interface FormattedAnswers {
   readonly actual: string
 }
 
-/** Two answers as text. Of long ones, only where they differ. */
+/** Formats two answers. Of long ones, it shows only the part where they differ. */
 export function formatAnswers(expected: Answer, actual: Answer): FormattedAnswers {
   const [right, given]: readonly [Entries, Entries] = [expected ?? [], actual ?? []]
   const isLong = Math.max(right.length, given.length) > MANY_ENTRIES

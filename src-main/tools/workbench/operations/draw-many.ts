@@ -57,7 +57,10 @@ export function drawMany(
     const values = { leastBytes: Math.min(leastBytes, mostBytes), mostBytes, seed: seeds }
     operations.push({ kind: 'put-many', columnFamily, from, to, step, batch, ...values })
   }
-  /** Some of the keys written so far. A large part leaves whole files that are mostly garbage, beside others with old values. */
+  /**
+   * Draws some of the keys written so far. A large part leaves whole files that are mostly garbage, beside others with
+   * old values.
+   */
   const some = () => {
     const step = random.pick([1, 2, 3, 7])
     if (random.chance(0.3)) return { from: 0, to: written, step }

@@ -48,7 +48,7 @@ export interface DrawOptions {
   readonly syncProbability: number
 }
 
-/** Few keys, so that operations meet. */
+/** Draws a list of operations. It uses few keys, so that operations meet. */
 export function drawOperations(random: Random, { count, limits, mix, syncProbability }: DrawOptions): OperationList {
   const keys = Array.from({ length: 24 }, () =>
     Uint8Array.from({ length: random.integer(1, 3) }, () => random.pick(keyBytes)),

@@ -16,7 +16,10 @@ const GROUPS = BUSY_GROUPS + 2
 const KEYS = 3
 const FIRST_GROUP = 0x61
 const FIRST_KEY = 0x30
-/** With these, a list writes about 30 MB, so that most engines flush and merge their files during other operations. */
+/**
+ * With values of this length, a list writes about 30 MB, so that most engines flush and merge their files during other
+ * operations.
+ */
 const LONG_BYTES = 250_000
 const LONG_PROBABILITY = 0.25
 /**

@@ -161,7 +161,10 @@ function withOnePut(operations: readonly EngineOperation[]): readonly EngineOper
   })
 }
 
-/** Half of the keys. Also those that are read, so that most of them are still there. */
+/**
+ * Halves the numbers of an operation's keys. It does so for reads, too, so that most keys that they read are still
+ * there.
+ */
 function halved(operation: EngineOperation): EngineOperation {
   const half = (key: Uint8Array) => {
     const number = numberOfKey(key)

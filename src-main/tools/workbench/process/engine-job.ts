@@ -9,7 +9,7 @@ export interface EngineJob {
   readonly run: RunName | EngineTask | Observation
   /** The result from `observe`. Default: a first look. */
   readonly observed?: TestedEngineView | undefined
-  /** Empty, and removed by the host. A Disk path. */
+  /** An empty directory as a Disk path. The host removes it. */
   readonly directory: string
   /** The seed of random operations. Default: 1, 2, … until the time is up. */
   readonly seed?: number | undefined

@@ -52,7 +52,7 @@ export class JobStops implements DebuggerStops {
     }
   }
 
-  /** Earlier openings only show which program the command starts. */
+  /** Marks the beginning of the run. Earlier openings only show which program the command starts. */
   begin(): void {
     this.#hasBegun = true
   }

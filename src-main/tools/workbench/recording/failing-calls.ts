@@ -6,7 +6,7 @@ import { descriptorIn, pathsIn, straceOptions } from './system-calls'
 export interface FileCall {
   readonly thread: string
   readonly name: string
-  /** Absolute. A rename has two. */
+  /** The absolute paths of the call. A rename has two. */
   readonly paths: readonly string[]
   /** False for an opening that cannot create its file. */
   readonly changesDisk: boolean

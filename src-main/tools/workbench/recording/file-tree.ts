@@ -2,10 +2,10 @@ import type { Disk } from '../../../base/env'
 import { joinPath } from '../../../base/env/disk-path'
 import { crc32c } from '../../../base/bytes/crc32c'
 
-/** Relative paths, in a fixed order. Undefined for a directory. */
+/** The contents of files by relative path, in a fixed order. A directory has the value undefined. */
 export type FileTree = ReadonlyMap<string, Uint8Array | undefined>
 
-/** Everything below a directory. Empty if it does not exist. */
+/** Reads everything below a directory. The result is empty if the directory does not exist. */
 export async function readTree(disk: Disk, directory: string): Promise<FileTree> {
   const tree = new Map<string, Uint8Array | undefined>()
   const visit = async (path: string): Promise<void> => {

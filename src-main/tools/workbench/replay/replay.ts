@@ -23,7 +23,10 @@ import type { Text } from '../../../words/text'
 
 /** A longer list, such as a recording, is not quoted in a finding. */
 const MOST_SHOWN = 20
-/** Reading all rows after each operation would take too long. */
+/**
+ * Rows are compared only in lists of up to this many operations. In longer ones, reading all rows after each would take
+ * too long.
+ */
 const MOST_COMPARED = 1_000
 
 /**

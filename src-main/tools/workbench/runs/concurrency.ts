@@ -32,7 +32,10 @@ const OPERATIONS_IN_ALL = 4 * OPERATIONS
 const PATIENCE = 5
 /** The number of power losses at random moments. */
 const POWER_LOSSES = 3
-/** Directly after a flush or compaction, before a later sync hides what it has left undone. */
+/**
+ * About this many power losses come directly after a flush or compaction, before a later sync hides what it has left
+ * undone.
+ */
 const AIMED_POWER_LOSSES = 5
 /** Limits of the delays of a disk operation in ms. Each kind has its own, so that work in the background can end during a slow read. */
 const mostDelays = [3, 3, 30] as const

@@ -33,7 +33,7 @@ function draw(random: Random, seed: number, { supports, usesDisk }: TestedEngine
   return drawAllKinds(random, { ...supports, survivesProcessDeath, usesDisk })
 }
 
-/** Simulated where the engine allows it, which is faster. */
+/** Returns an empty place for the engine. It is simulated where the engine allows that, which is faster. */
 export async function emptyPlace(
   { engine, directory }: Pick<RunContext, 'engine' | 'directory'>,
   columnFamilies: readonly string[],

@@ -8,7 +8,7 @@ import { comparedValues } from './compared-values'
 
 /** An assertion of a rule: `expect(value, label).matcher(wanted)`. */
 export interface FailedCheck {
-  /** After `rejects`, it is the error, and undefined if there was none. */
+  /** The value that was checked. After `rejects`, it is the error, and undefined if there was none. */
   readonly value: unknown
   readonly label: string | undefined
   readonly matcher: string

@@ -31,13 +31,13 @@ export interface RunContext {
   readonly stopwatch: Pick<Clock, 'monotonicMs'>
   /** Numbers to draw operations from: one given by the user, or 1, 2, … until the time is up. */
   seeds(): Iterable<number>
-  /** Left of the time for random operations. Infinity for a given seed. */
+  /** Returns the time that is left for random operations, or Infinity for a given seed. */
   remainingMs(): number
   /** The time limit for a run without random operations. Default: none. */
   readonly limitMs?: number | undefined
   /** `addTime` makes up for the time that shortening has taken. */
   readonly keepGoing?: (KeepGoing & { addTime(ms: number): void }) | undefined
-  /** Replace random ones, to repeat a finding. */
+  /** These operations replace the random ones, to repeat a finding. */
   readonly operations?: OperationList | undefined
   /** Omits more of these operations, if possible. */
   readonly isShortening?: boolean | undefined

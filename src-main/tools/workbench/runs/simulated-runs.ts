@@ -6,7 +6,7 @@ import { diskFaults } from './faults/disk-faults'
 import { powerLoss } from './faults/power-loss'
 import { volume } from './volume'
 
-/** Need only the engine's code and a simulated disk. */
+/** These runs need only the engine's code and a simulated disk. */
 export const simulatedRuns = {
   ...{ conformance, differential, volume, 'power-loss': powerLoss },
   ...{ 'disk-faults': diskFaults, corruption, concurrency },

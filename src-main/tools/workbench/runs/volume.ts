@@ -42,7 +42,7 @@ const order = [
   ...[few, longValue, equalRecords, scans, more, holes, many, equalRecords],
   ...[longerScans, few, more, most, few, more, few, many],
 ]
-/** Fewer are easy to see in the operations. */
+/** A finding mentions its keys from this number on. Fewer are easy to see in the operations. */
 const NOTEWORTHY_KEYS = 100
 /** How much longer the next size takes, at least. The first one also needs time until the code is compiled. */
 const GROWTH = 3

@@ -33,7 +33,7 @@ const isFormOpen = computed({
 const error = shallowRef<SerializedSandboxError>()
 const busy = ref<string>()
 
-/** `log.sync · S2 · R80001`. */
+/** Describes a breakpoint, such as `log.sync · S2 · R80001`. */
 function wordsOf(breakpoint: BreakpointView): string {
   const parts = [
     breakpoint.stage ?? t('tracing.breakpoint.anyStage'),

@@ -77,7 +77,7 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
       separated: place === 0,
       run: () => void runCommand(id),
     }))
-  /** Instead of one reason for each format. */
+  /** One disabled item that asks for a selection, instead of one for each format. */
   const selectFirst = (): MenuItem => ({
     id: 'data.selectFirst',
     label: t('data.files.selected'),

@@ -21,7 +21,7 @@ export interface RefusedLine {
 }
 
 interface Progress {
-  /** Written, or in a preview those that can be. */
+  /** The number of rows that were written, or in a preview that can be. */
   readonly accepted: number
   readonly refusedCount: number
   /** The first of the lines that were refused. */

@@ -36,7 +36,7 @@ export function decodeValueText(bytes: Uint8Array, isWhole: boolean): string | u
   }
 }
 
-/** Wrapped, because `null` is valid JSON. Undefined if invalid. */
+/** Parses JSON, or returns undefined if it is invalid. The result is wrapped, because `null` is valid JSON. */
 export function parseJson(text: string): { readonly json: unknown } | undefined {
   try {
     return { json: JSON.parse(text) as unknown }

@@ -41,7 +41,7 @@ const words = useVectorWords()
 const opened = row
 const isNew = opened === undefined
 const nameKey = nameKeyOf((row ?? store.rows?.[0])?.scalars) ?? 'name'
-/** Unknown while the list has more pages. */
+/** The next free id, which is unknown while the list has more pages. */
 const freeId = store.next === undefined ? (store.rows?.at(-1)?.id ?? 0n) + 1n : ''
 const form = reactive({
   id: String(row?.id ?? freeId),

@@ -30,7 +30,7 @@ export function otherScalars({ scalars = {} }: VectorRow): ScalarCells {
 export const scalarText = (cell: ScalarCells[string] | undefined): string =>
   cell === undefined ? '' : typeof cell === 'string' ? cell : scalarCellJson(cell)
 
-/** With all digits, so that it can be edited and pasted. */
+/** Formats a vector with all digits, so that it can be edited and pasted. */
 export const numbersText = (values: VectorRow['values']): string => Array.from(values, shortFloat).join(', ')
 
 const FIRST_NUMBERS = 6

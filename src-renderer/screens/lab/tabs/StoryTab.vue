@@ -43,7 +43,7 @@ const sentences = computed(() =>
     hint: t('lab.cursor', { event: at }),
   })),
 )
-/** Shortening would replace a running search, or the offer of a shorter run. */
+/** Whether to offer shortening. Shortening would replace a running search, or the offer of a shorter run. */
 const mayShorten = computed(() => lab.view?.search === undefined && (isLong.value || lab.view?.isFinding !== true))
 const shorten = () => runAction(t('lab.shorten'), () => lab.shorten(branch.name))
 

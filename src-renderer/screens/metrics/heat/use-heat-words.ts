@@ -20,7 +20,7 @@ export function useHeatWords() {
 
   return {
     figure,
-    /** Short, for the axis: `people +2`. */
+    /** Returns a short name for the axis, such as `people +2`. */
     table: (group: HeatGroup | undefined) =>
       group !== undefined && group.tableCount > 1 ? `${nameOf(group)} +${figure(group.tableCount - 1)}` : nameOf(group),
     tableOfRow(map: HeatMap, row: number): string {
@@ -29,12 +29,12 @@ export function useHeatWords() {
       const more = group === undefined || group === groupOf(map, row + 1) ? 0 : group.tableCount - 1
       return more > 0 ? t('busyKeys.moreTables', { table: nameOf(group), count: figure(more) }, more) : nameOf(group)
     },
-    /** Whose figures the cells of a row show. */
+    /** Says whose figures the cells of a row show. */
     regionOfRow(map: HeatMap, row: number): string {
       const { regionId = 0, regionCount = 1 } = map.rows[row] ?? {}
       return regionCount > 1 ? t('busyKeys.busiestOf', { count: figure(regionCount) }) : regions(regionId, 1)
     },
-    /** `12 writes per second`. @param value negative if unknown */
+    /** Formats a rate, such as `12 writes per second`. @param value negative if unknown */
     rate: (measure: HeatMeasure, value: number) =>
       value < 0 ? t('busyKeys.unknown') : t(`busyKeys.rate.${measure}`, { figure: figure(value) }, value === 1 ? 1 : 2),
     /** Describes the keys of a row, such as `m to p`. */

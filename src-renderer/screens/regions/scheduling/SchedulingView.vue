@@ -67,7 +67,7 @@ const presets = computed(() =>
 )
 
 const leaving = computed(() => view.value?.stores.filter(({ isLeaving }) => isLeaving) ?? [])
-/** Shown with the drained store, not in the list. */
+/** Whether a drain is stuck. That is shown with the drained store, not in the list. */
 const isStuckDrain = (decision: DecisionView) => decision.scheduler === 'drain' && needsStore(decision)
 const isStuck = computed(() => view.value?.latest.some(isStuckDrain))
 /** Suggestions, and what the schedulers wait for. */

@@ -19,7 +19,7 @@ export function useCallWords() {
     return t(`workbench.op.${kind === 'scan' ? 'scan' : 'clear'}`, { range })
   }
 
-  /** `put people/ada and 2 more` */
+  /** Describes a call, such as `put people/ada and 2 more`. */
   function callWords({ kind, keys: [first], keyCount }: EngineCallView): string {
     if (first === undefined) return kind === 'get' || kind === 'scan' ? '' : t(`workbench.calls.op.${kind}`)
     const words = keyWords(first)

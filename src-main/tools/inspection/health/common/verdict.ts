@@ -120,7 +120,7 @@ export function verdictOf(evidence: Evidence): readonly FoundProblem[] {
   return problems.sort((left, right) => rank(left) - rank(right) || byProblem(left.kind, right.kind))
 }
 
-/** Empty if `count` is 0. */
+/** Returns one problem of the whole cluster, or none if `count` is 0. */
 const ofCluster = (kind: NodeProblem, severity: ProblemSeverity, count: number): FoundProblem[] =>
   count === 0 ? [] : [{ about: 'cluster', kind, severity, count }]
 

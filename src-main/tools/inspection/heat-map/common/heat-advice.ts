@@ -102,7 +102,10 @@ function adviceAt(
   return dominant && splitAdvice(dominant, totals, limits)
 }
 
-/** Best first. Each leaves both stores with clearly less load than `from` has now. */
+/**
+ * Returns the useful transfers of leadership, the best first. Each leaves both stores with clearly less load than
+ * `from` has now.
+ */
 function usefulHandovers(
   regions: readonly BusyRegion[],
   from: StoreHeat,

@@ -88,7 +88,10 @@ export const byWeight = (one: HourEvent, other: HourEvent): number =>
   other.count - one.count ||
   other.fromMs - one.fromMs
 
-/** Oldest first. Beyond {@link MOST_HOUR_EVENTS}, drops the least serious failures and the oldest changes and gaps. */
+/**
+ * Sorts events, oldest first. Beyond {@link MOST_HOUR_EVENTS}, drops the least serious failures and the oldest changes
+ * and gaps.
+ */
 export function limitEvents<Event extends HourEvent>(events: readonly Event[]): Event[] {
   const inOrder = (one: Event, other: Event) => one.fromMs - other.fromMs || one.id - other.id
   const newest = (some: Event[]) => some.sort(inOrder).slice(-MOST_HOUR_EVENTS)

@@ -55,7 +55,7 @@ export async function feedBatches<Row extends Numbered, Refused>(
   let sentLine = progress.doneLine
   const errors: unknown[] = []
   let isStopped = false
-  /** Oldest first. `reported` is false if this batch or an earlier one has failed. */
+  /** The batches in flight, oldest first. `reported` is false if this batch or an earlier one has failed. */
   const inFlight: Array<{ readonly keys: ReadonlySet<unknown>; readonly reported: Promise<boolean> }> = []
   let lastReported = Promise.resolve(true)
 

@@ -5,7 +5,10 @@ import type { RowCounts } from './row-meter'
 export class ImportCounter {
   readonly #size: number | undefined
   #readBytes = 0
-  /** Skipping is much faster than writing, so it must not count for the time left. Undefined until it has ended. */
+  /**
+   * The bytes that were skipped, or undefined until skipping has ended. It is much faster than writing, so it must not
+   * count for the time left.
+   */
   #skippedBytes: number | undefined
   #counts: RowCounts
 

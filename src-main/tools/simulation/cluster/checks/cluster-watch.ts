@@ -60,7 +60,7 @@ export class ClusterWatch {
   onRegionChange: ((regionId: number, nodeId: NodeId) => void) | undefined
   /** Open nodes, by id. */
   readonly nodes = new Map<NodeId, OpenNode>()
-  /** Right after a node has sent a Raft message. */
+  /** Called right after a node has sent a Raft message. */
   onSent: ((from: NodeId, message: Message) => void) | undefined
   /** Violations of these checks are not reported. */
   readonly ignoredChecks: Set<string>

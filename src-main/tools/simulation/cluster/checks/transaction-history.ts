@@ -21,7 +21,7 @@ export interface RecordedTransaction {
   commitTs: bigint | undefined
   /** From this position on, the transaction has no locks. */
   releasedAt: number
-  /** Failed because of another transaction. */
+  /** Whether the transaction has failed because of another one. */
   hasConflicted: boolean
 }
 

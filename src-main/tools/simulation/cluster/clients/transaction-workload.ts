@@ -184,7 +184,10 @@ export class TransactionWorkload {
     if (needless !== undefined) report('no-needless-abort', needless)
   }
 
-  /** With many lists and a slow network, stores collect the snapshot before the reads finish. No client writes, so the next snapshot is identical. */
+  /**
+   * Reads the final lists. With many lists and a slow network, stores collect the snapshot before the reads finish. No
+   * client writes, so the next snapshot is identical.
+   */
   async #readFinal(
     client: ClusterClient,
     keys: readonly TransactionalKey[],

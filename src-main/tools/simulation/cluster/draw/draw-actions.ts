@@ -238,7 +238,7 @@ export class ActionSource {
     this.#plan(lostMs + 2 * CREATION_MS, action('reconnect'))
   }
 
-  /** Often a leader, because its failure has the largest effect. */
+  /** Draws a node, often a leader, because its failure has the largest effect. */
   #drawNode(): string {
     return this.#random.chance(0.3) ? LEADER_OF + this.#drawKey() : this.#random.pick(this.#nodes)
   }
@@ -343,14 +343,17 @@ export class ActionSource {
     }
   }
 
-  /** Often merges the regions again: others rarely have a neighbour in their partition. */
+  /** Plans a split, and often a merge of its parts: other regions rarely have a neighbour in their partition. */
   #planSplit(atMs: number, key: string): void {
     this.#planChange(atMs, key, action('split KEY', key))
     if (this.#random.chance(0.3)) return
     this.#planChange(atMs + drawExponential(MEAN_INTERVAL_MS.merge, this.#random), key, action('merge KEY', key))
   }
 
-  /** Often to a store that has to catch up first, and while the old leader does not learn of its successor. */
+  /**
+   * Plans a transfer of leadership, often to a store that has to catch up first, and while the old leader does not
+   * learn of its successor.
+   */
   #planTransfer(atMs: number, key: string): void {
     const random = this.#random
     if (random.chance(0.3)) {

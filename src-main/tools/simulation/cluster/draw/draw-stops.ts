@@ -86,7 +86,7 @@ export interface Rest {
   readonly actions: readonly DrawnAction[]
   /** All clients are idle during this period. */
   readonly quietMs: readonly [from: number, until: number]
-  /** Other requests must wait until then. */
+  /** When the rest ends. Other requests must wait until then. */
   readonly endMs: number
 }
 

@@ -23,14 +23,14 @@ import type { CaseAttempt } from '../search'
 import { search } from '../search'
 import { text } from '../../../../words/text'
 
-/** Short, so that many of the bytes on the disk are the engine's own. */
+/** Keys and values are short, so that many of the bytes on the disk are the engine's own. */
 const limits = { maxKeyBytes: 100, maxValueBytes: 40 }
 const mix = { write: 10, flush: 1, compact: 1, reopen: 1 }
 const OPERATIONS = 10
 /** The keys of this many entries fill several blocks of each index and filter. */
 const MANY_ENTRIES = 300
 const MANY_PROBABILITY = 0.1
-/** Some seeds always put them into a table of several blocks. Also an early one, because an executable has time only for few. */
+/** Some seeds always fill a table of several blocks. One is early, because an executable has time for only a few. */
 const hasTable = (seed: number): boolean => seed % 5 === 2
 const TABLE_VALUE_BYTES = 20
 /** The most keys that are read one by one after a bit was flipped. */
@@ -160,7 +160,7 @@ function beforeLastChange(history: WriteHistory): Content {
   return history.content(Math.max(0, writes))
 }
 
-/** No drawn key: an engine need not store a write without an effect. */
+/** This key is never drawn, because an engine need not store a write without an effect. */
 const laterKey = Uint8Array.of(0x7a)
 
 interface DamagedPlace {
@@ -230,7 +230,7 @@ async function flipDuringUse(
   return undefined
 }
 
-/** Evenly distributed over the used bytes of the engine's files. */
+/** Chooses the places to damage, evenly distributed over the used bytes of the engine's files. */
 function placesIn(disk: SimulatedDisk, random: SeededRandom, count: number): DamagedPlace[] {
   const files = [...disk.visibleFiles()]
     .filter(([path]) => isEngineFile(path))

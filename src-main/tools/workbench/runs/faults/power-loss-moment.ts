@@ -47,7 +47,7 @@ export const losses: readonly CrashOptions[] = [
   {},
 ]
 
-/** Just before a change of the disk, or after an operation. */
+/** A moment just before a change of the disk, or after an operation. */
 export interface PowerLossMoment {
   readonly disk: SimulatedDisk
   readonly next: DiskEvent | undefined

@@ -47,7 +47,7 @@ import type { Text, TextValue } from '../../../../words/text'
 const MOST_OPENINGS = 48
 /** Two of every three sets of files that the engine opens have no torn writes. */
 const PLAIN_OF_THREE = 2
-/** After the recording of a recovery, or to find a known defect with fewer operations. */
+/** The limit for openings after the recording of a recovery, or to find a known defect with fewer operations. */
 const FEWER_OPENINGS = 16
 /**
  * Names change in their order, and before later bytes arrive, as on file systems with a journal. LevelDB relies on it. The
@@ -157,7 +157,10 @@ class RecordedPowerLossTest {
     return recorded
   }
 
-  /** If the replay leaves other files than the engine did, the engine must at least accept them. */
+  /**
+   * Says why a recording cannot be trusted. If the replay leaves other files than the engine did, the engine must at
+   * least accept them.
+   */
   async #whyUnreliable(
     { disk, history }: RecordedMoments,
     list: OperationList,
@@ -249,7 +252,10 @@ class RecordedPowerLossTest {
     return { checks, failure: undefined }
   }
 
-  /** First those that most losses leave, and torn writes from the beginning. */
+  /**
+   * Yields the sets of files that power losses leave. Those that most losses leave come first, mixed with torn writes
+   * from the start.
+   */
   async *#remainsOf(moments: readonly PowerLossMoment[], random: Random): AsyncGenerator<Remains> {
     const [plain, torn] = [new Map<string, Remains>(), new Map<string, Remains>()]
     for (const [some, remains] of [[plainLosses, plain] as const, [drawnLosses, torn] as const]) {
