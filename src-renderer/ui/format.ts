@@ -76,8 +76,14 @@ export function formatDateTime(atMs: number, locale: string): string {
 export function formatZonedTime(atMs: number, locale: string): string {
   const make = () =>
     new Intl.DateTimeFormat(locale, {
-      ...{ year: 'numeric', month: 'short', day: 'numeric' },
-      ...{ hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23', timeZoneName: 'short' },
+      year: 'numeric',
+      month: 'short',
+      day: 'numeric',
+      hour: '2-digit',
+      minute: '2-digit',
+      second: '2-digit',
+      hourCycle: 'h23',
+      timeZoneName: 'short',
     })
   return timeText(`zoned ${locale}`, atMs, make)
 }

@@ -6,7 +6,8 @@ import { SandboxError } from '../../src-main/base/errors/sandbox-error'
 describe('questions to another thread', () => {
   it('get their own answers, in any order', async () => {
     const questions = new Questions()
-    const [first, second] = [questions.ask(() => undefined), questions.ask(() => undefined)]
+    const first = questions.ask(() => undefined)
+    const second = questions.ask(() => undefined)
     questions.settle({ kind: 'answer', question: 2, answer: 'two' })
     questions.settle({ kind: 'answer', question: 1, answer: 'one' })
     questions.settle({ kind: 'answer', question: 1, answer: 'again' })

@@ -84,8 +84,10 @@ async function replay(state: string, { hello = 'Hello-normal', safePoint = `${st
       }),
       GetRegionInfo: (request: { regionIds: bigint[] }) => ({
         regions: asked(request).map((each) => ({
-          ...{ id: each.id, definition: each.regionDefinition },
-          ...{ state: each.storeRegionState, leaderId: each.leaderStoreId },
+          id: each.id,
+          definition: each.regionDefinition,
+          state: each.storeRegionState,
+          leaderId: each.leaderStoreId,
         })),
       }),
       GetRaftStatus: (request: { regionIds: bigint[] }) => ({

@@ -119,7 +119,8 @@ it('replays the calls for tables without transactions', async () => {
 })
 
 it('replays calls for regions, ids and auto-increment columns', async () => {
-  const [coordinator, meta] = ['coordinator.CoordinatorService', 'meta.MetaService']
+  const coordinator = 'coordinator.CoordinatorService'
+  const meta = 'meta.MetaService'
   const table = { table_id: { entity_id: 1200 } }
   const keys = { start_key: base64(partitionKey(1523)), end_key: base64(partitionKey(1524)) }
   const report = await checkCalls(

@@ -116,7 +116,8 @@ export class MissingCoordinatorCalls {
     if (method === deleteAutoIncrement) this.#counters.delete(table)
     const { start_id, end_id } = answer
     if (method !== generateAutoIncrement || start_id === undefined) return
-    const [next, start] = [this.#counters.get(table), BigInt(start_id as string)]
+    const next = this.#counters.get(table)
+    const start = BigInt(start_id as string)
     if (next === undefined)
       yield { method: createAutoIncrement, request: { table_id, start_id } as JsonObject, answer: {} }
     else if (start >= next + BigInt((request['auto_increment_increment'] ?? 1) as string))

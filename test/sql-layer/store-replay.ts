@@ -103,7 +103,8 @@ class StoreReplay {
       batch.put(storedKey, storedValue, family)
     const pairs = this.#pairsBefore(call).filter(({ key }) => !this.#versions.covers(bytesFromBase64(key)))
     for (const { key, value } of this.#known.unexplained(pairs)) {
-      const [keyBytes, valueBytes] = [bytesFromBase64(key), value === undefined ? undefined : bytesFromBase64(value)]
+      const keyBytes = bytesFromBase64(key)
+      const valueBytes = value === undefined ? undefined : bytesFromBase64(value)
       // Transactions that began earlier can read new keys, too.
       const startTs = this.#known.has(key) ? latestTimestamp(call.request) - 2n : EARLIER
       if (isTransactional(call.method.name)) putCommitted(batch, keyBytes, valueBytes, startTs)

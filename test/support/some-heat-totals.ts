@@ -13,11 +13,23 @@ export function someHeatTotals(given: readonly GivenHeat[], more: Partial<HeatTo
   const regions = given
     .map(([count, numbers, own], place): BusyRegion => {
       const storeIds = numbers.map((number) => 20_000 + number)
-      const [startLabel, endLabel] = [labelAt(place), labelAt(place + 1)]
+      const startLabel = labelAt(place)
+      const endLabel = labelAt(place + 1)
       return {
-        ...{ regionId: 80_001 + place, tableId: 7, tableName: 'people', count, storeIds, leaderId: storeIds[0] },
-        ...{ startLabel, endLabel, start: peopleKeyHex(startLabel), end: peopleKeyHex(endLabel || '~') },
-        ...{ sizeBytes: 3 * 2 ** 20, middle: undefined, isAppending: false, ...own },
+        regionId: 80_001 + place,
+        tableId: 7,
+        tableName: 'people',
+        count,
+        storeIds,
+        leaderId: storeIds[0],
+        startLabel,
+        endLabel,
+        start: peopleKeyHex(startLabel),
+        end: peopleKeyHex(endLabel || '~'),
+        sizeBytes: 3 * 2 ** 20,
+        middle: undefined,
+        isAppending: false,
+        ...own,
       }
     })
     .sort((one, other) => other.count - one.count)

@@ -147,7 +147,12 @@ it(
         ? press('F10')
         : ifThere('Write a row, step by step')
     const actions: Readonly<Record<string, () => Promise<unknown>>> = {
-      ...{ act, 'act more': act, 'act on': act, 'act further': act, 'act again': act, 'act still': act },
+      act,
+      'act more': act,
+      'act on': act,
+      'act further': act,
+      'act again': act,
+      'act still': act,
       finish: () => ifThere('Finish'),
       back: () => ifThere('Back'),
       'far back': () => press('ArrowLeft').then(() => press('ArrowLeft')),

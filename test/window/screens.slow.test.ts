@@ -71,7 +71,8 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
       await choose(page, theme, language)
       const problems: Record<string, readonly string[]> = {}
       await visitScreens(page, table, visited, async (name) => {
-        const [wide, high] = [await page.evaluate(horizontalOverflow), await page.evaluate(verticalOverflow)]
+        const wide = await page.evaluate(horizontalOverflow)
+        const high = await page.evaluate(verticalOverflow)
         const found = await brokenRules(page)
         if (wide > 0 || high > 0) found.push(`The window scrolls by ${String(wide)} × ${String(high)} px.`)
         if (found.length > 0) problems[name] = found

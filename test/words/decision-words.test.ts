@@ -3,16 +3,36 @@ import type { DecisionView } from '../../src-main/words/decisions'
 import { decisionSentence } from '../../src-main/words/decisions'
 
 const split: DecisionView = {
-  ...{ jobId: 7, atMs: 0, scheduler: 'split', reason: 'too-large', change: 'split', regionId: 80_001, error: '' },
-  ...{ targetRegionId: 80_004, fromStoreId: 0, toStoreId: 0, splitKey: 'people/m', rejections: [] },
+  jobId: 7,
+  atMs: 0,
+  scheduler: 'split',
+  reason: 'too-large',
+  change: 'split',
+  regionId: 80_001,
+  error: '',
+  targetRegionId: 80_004,
+  fromStoreId: 0,
+  toStoreId: 0,
+  splitKey: 'people/m',
+  rejections: [],
   figures: { regionSize: 1_258_291, regionKeys: 9, regionMaxSize: 1_048_576 },
 }
 const lost: DecisionView = {
-  ...{ ...split, scheduler: 'repair', reason: 'store-lost', change: 'move', fromStoreId: 3, toStoreId: 4 },
+  ...split,
+  scheduler: 'repair',
+  reason: 'store-lost',
+  change: 'move',
+  fromStoreId: 3,
+  toStoreId: 4,
   figures: { silentMs: 301_000, repairAfterMs: 300_000 },
 }
 const waiting: DecisionView = {
-  ...{ ...split, jobId: 0, scheduler: 'balance-regions', reason: 'no-region-ready', change: undefined, regionId: 0 },
+  ...split,
+  jobId: 0,
+  scheduler: 'balance-regions',
+  reason: 'no-region-ready',
+  change: undefined,
+  regionId: 0,
   rejections: [{ regionId: 80_002, reason: 'changed-recently' }],
 }
 

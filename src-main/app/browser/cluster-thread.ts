@@ -61,7 +61,9 @@ async function answer(
   const cancelled = new AbortController()
   port.onmessage = () => cancelled.abort()
   const request = new Request(url, {
-    ...{ method, headers, signal: cancelled.signal },
+    method,
+    headers,
+    signal: cancelled.signal,
     ...(body !== undefined && { body }),
   })
   const response = await handle(request)

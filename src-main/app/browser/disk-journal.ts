@@ -108,7 +108,8 @@ export class DiskJournal implements DiskKeeper {
 
   /** Starts a new journal in the spare file, and writes all current files into it. */
   #beginJournal(): void {
-    const [older, newer] = [this.#journal, this.#spare]
+    const older = this.#journal
+    const newer = this.#spare
     const writer = new ChangeWriter(this.tree.root)
     newer.clear()
     try {

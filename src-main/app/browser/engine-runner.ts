@@ -30,7 +30,8 @@ export function workerEngineRunner({ clock, disk, frame, interrupt }: EngineRunn
         ? new TextDecoder().decode(await disk.readFile(engine.module))
         : undefined
     const options: AttemptOptions = {
-      ...{ ...listeners, clock },
+      ...listeners,
+      clock,
       signal: signal === undefined ? interrupt : AbortSignal.any([interrupt, signal]),
     }
     const work = { job: { ...job, directory: '/tested', everyOperation }, code }

@@ -44,7 +44,10 @@ export async function serveEngine(port: MessagePort, addressOf: (code: string) =
     }
     const mount = disk.mount()
     const surroundings: JobSurroundings = {
-      ...{ env: { clock, disk: mount, memory: memoryOfTab }, stopwatch: clock, runs, loadUserEngine },
+      env: { clock, disk: mount, memory: memoryOfTab },
+      stopwatch: clock,
+      runs,
+      loadUserEngine,
       openRawEngine: async (engine, options) =>
         typeof engine === 'string'
           ? openMemoryEngine(engine, options)

@@ -9,7 +9,8 @@ export function startFrameWorker<Event>(
   frame: Pick<MessagePort, 'postMessage'>,
   receive: (message: MessageEvent, emit: (event: Event) => void, finish: (status: string) => void) => void,
 ) {
-  const [{ port1: port, port2: worker }, { port1: killer, port2: end }] = [new MessageChannel(), new MessageChannel()]
+  const { port1: port, port2: worker } = new MessageChannel()
+  const { port1: killer, port2: end } = new MessageChannel()
   const message: EngineStart = { worker, end }
   frame.postMessage(message, [worker, end])
   let finish: (status: string) => void = () => undefined

@@ -9,7 +9,11 @@ import { projectDir } from './build.mjs'
  */
 export async function serveWebsite({ folder = '/', project = projectDir } = {}) {
   const server = await preview({
-    ...{ configFile: false, root: project, base: folder, appType: 'mpa', logLevel: 'error' },
+    configFile: false,
+    root: project,
+    base: folder,
+    appType: 'mpa',
+    logLevel: 'error',
     build: { outDir: join(project, 'out', 'renderer') },
     preview: { host: '127.0.0.1' },
   })

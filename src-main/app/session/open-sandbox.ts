@@ -157,7 +157,8 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       path: joinDiskPath(userData, `${subject}s.json`),
       ask: askToRun && ((code) => askToRun(code, subject)),
     })
-  const [ownEngines, ownRafts] = [await openOwn('engine'), await openOwn('raft')]
+  const ownEngines = await openOwn('engine')
+  const ownRafts = await openOwn('raft')
   const workbench: Workbench = new Workbench({
     disk: env.disk,
     runner: machine.createEngineRunner(ending.signal),
@@ -165,7 +166,8 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     isInTab: machine.host === 'browser',
     own: ownEngines,
     history: await EngineHistory.open({
-      ...{ clock, disk: env.disk },
+      clock,
+      disk: env.disk,
       path: joinDiskPath(userData, 'engine-results.json'),
     }),
     readExample: () => resources.disk.readFile(resources.exampleEngine),
@@ -174,13 +176,20 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     watchCode: machine.watchCode,
   })
   const raftBench = new RaftBench({
-    ...{ clock, disk: env.disk, own: ownRafts, watchCode: machine.watchCode },
+    clock,
+    disk: env.disk,
+    own: ownRafts,
+    watchCode: machine.watchCode,
     runners: machine.createRaftRunners?.(),
     readExample: (name) => resources.disk.readFile(joinDiskPath(resources.raftsDirectory, name)),
     copiesDirectory: joinDiskPath(userData, 'rafts'),
   })
   const lab = new Lab({
-    ...{ clock, disk: env.disk, random: random.fork('lab'), session, resources },
+    clock,
+    disk: env.disk,
+    random: random.fork('lab'),
+    session,
+    resources,
     startThread: machine.startLabThread,
     threads: machine.freeThreads,
     keptRun: joinDiskPath(userData, 'last-run.lab'),
@@ -232,7 +241,10 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     },
   })
   const lessons = new LessonRunner({
-    ...{ clock, lab, disk: resources.disk, directory: resources.lessonsDirectory },
+    clock,
+    lab,
+    disk: resources.disk,
+    directory: resources.lessonsDirectory,
     open: () => {
       const { host } = session.hosted()
       const lessonClient = stepping.running().openRetryingClient()

@@ -70,7 +70,11 @@ function definitionOf(
     columns: columns.map((column) => {
       const { sqlType, elementType = '', precision = 0, scale = 0 } = parseSqlType(column.sqlType)
       return {
-        ...{ name: column.name, sqlType, elementType, precision, scale },
+        name: column.name,
+        sqlType,
+        elementType,
+        precision,
+        scale,
         nullable: column.nullable ?? !keyColumns.includes(column.name),
         indexOfKey: keyColumns.indexOf(column.name),
       }
@@ -218,7 +222,8 @@ export class TableKeys {
     const { layout } = this
     const isPossible = (partition: number): boolean => {
       if (layout.strategy !== 'range') return true
-      const [start, end] = [layout.boundaries[partition - 1], layout.boundaries[partition]]
+      const start = layout.boundaries[partition - 1]
+      const end = layout.boundaries[partition]
       return rangesOverlap({ start, end }, prefixRange(userPrefix))
     }
     return this.#prefixes

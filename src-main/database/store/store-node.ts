@@ -168,7 +168,16 @@ export class StoreNode {
     const { env, rawEngine, probe = noProbe } = this.options
     const { clock } = env
     const context = {
-      ...{ clock, meta, regions: meta, server: meta.server, storage, controller, metrics, garbage, rawEngine, probe },
+      clock,
+      meta,
+      regions: meta,
+      server: meta.server,
+      storage,
+      controller,
+      metrics,
+      garbage,
+      rawEngine,
+      probe,
       wake: this.#context.wake,
       faults: this.options.faults,
       onDataError: this.options.onDataError,

@@ -62,7 +62,8 @@ class ConditionParser {
   #either(): BreakpointCondition {
     let left = this.#both()
     while (this.#takes('sign', '||')) {
-      const [one, other] = [left, this.#both()]
+      const one = left
+      const other = this.#both()
       left = (facts) => one(facts) || other(facts)
     }
     return left
@@ -71,7 +72,8 @@ class ConditionParser {
   #both(): BreakpointCondition {
     let left = this.#single()
     while (this.#takes('sign', '&&')) {
-      const [one, other] = [left, this.#single()]
+      const one = left
+      const other = this.#single()
       left = (facts) => one(facts) && other(facts)
     }
     return left

@@ -14,7 +14,8 @@ export function anglesAround(centre: Float32Array, vectors: readonly Float32Arra
   const second = mainDirection(rests, centre.length)
   // If the vectors lie on a line, the residuals are rounding errors, which can point along it.
   addScaled(second, first, -dot(second, first))
-  const [x, y] = [dot(centre, first), dot(centre, second)]
+  const x = dot(centre, first)
+  const y = dot(centre, second)
   // Rounded, because `atan2` can differ between machines.
   return vectors.map(
     (vector) => Math.trunc(1_000 * Math.atan2(dot(vector, second) - y, dot(vector, first) - x)) / 1_000 || 0,

@@ -50,7 +50,8 @@ export function recordSearch(
   const isDrawn = (id: bigint) => drawn.has(id)
 
   const { metric, dimension, hnsw } = index.options
-  const [answer, exactAnswer] = [found.map(rankedOf), exact.map(rankedOf)]
+  const answer = found.map(rankedOf)
+  const exactAnswer = exact.map(rankedOf)
   const record: RecordedSearch = {
     type: hnsw === undefined ? 'flat' : 'hnsw',
     metric,

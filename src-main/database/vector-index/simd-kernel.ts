@@ -58,7 +58,12 @@ const repeatWhile = (condition: Bytes, body: Bytes): Bytes => [
 ]
 
 // Three parameters, which are addresses, and then the other variables. Those start at 0.
-const [A, B, A_END, SUM, NUMBER, PAIR] = [0, 1, 2, 3, 4, 5]
+const A = 0
+const B = 1
+const A_END = 2
+const SUM = 3
+const NUMBER = 4
+const PAIR = 5
 const PAIR_SUMS = [6, 7, 8, 9]
 const VARIABLES = list([
   [2, type.f64],

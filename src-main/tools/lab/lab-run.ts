@@ -241,7 +241,12 @@ export class LabRun {
   ): OpenBranch {
     const fromEvent = from.event
     const branch: OpenBranch = {
-      ...{ name, parent, from, fromEvent, planned, endMs },
+      name,
+      parent,
+      from,
+      fromEvent,
+      planned,
+      endMs,
       actions: planned.actions,
       unreached: [],
       sharedActions: 0,

@@ -190,7 +190,9 @@ export class RunRecorder implements RunObserver {
     const store = this.#run.cluster.host.nodes().find(({ serverAddress }) => serverAddress === from)
     const value = typeof output === 'string' ? output : undefined
     this.#part.answers.set(action, {
-      ...{ event: this.#event, value, isRefused: output === false },
+      event: this.#event,
+      value,
+      isRefused: output === false,
       storeId: store?.nodeId,
     })
   }
@@ -299,7 +301,10 @@ export class RunRecorder implements RunObserver {
   #recordRestart(track: ReplicaTrack): void {
     track.log = undefined
     track.restart = this.#change(track, ({ role }) => ({
-      ...{ role: role === 'learner' ? role : 'follower', leaderId: 0, votes: [], followers: [] },
+      role: role === 'learner' ? role : 'follower',
+      leaderId: 0,
+      votes: [],
+      followers: [],
       atMs: this.#run.atMs,
     }))
   }

@@ -150,8 +150,10 @@ export function parseLesson(lessonId: string, source: string): Lesson {
     const named = lessonChapters.find((each) => content === `chapter ${each}`)
     if (setting !== undefined) numbers.set(setting, Number(value))
     else if (named !== undefined) chapter = named
-    else if (example !== undefined && part === undefined) [lab, picture] = [example, 'lab']
-    else if (wanted !== undefined) picture = wanted
+    else if (example !== undefined && part === undefined) {
+      lab = example
+      picture = 'lab'
+    } else if (wanted !== undefined) picture = wanted
     else if (heading !== undefined) part = heading
     else if (part === undefined) throw syntaxError('statements belong to a part; start one with "see"')
     else steps[part].push({ kind: 'statement', statement: readStatement(content) })

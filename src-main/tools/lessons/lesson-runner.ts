@@ -95,7 +95,11 @@ export class LessonRunner {
     const stopping = new AbortController()
     const { visit, place } = this.#enter(lesson, stopping.signal)
     const active: ActiveLesson = {
-      ...{ lesson, visit, place, stopping, firstStep },
+      lesson,
+      visit,
+      place,
+      stopping,
+      firstStep,
       progress: firstProgressOf(lesson),
       proceed: () => undefined,
       stopWatching: visit.watch(),
@@ -275,7 +279,11 @@ const filled = ({ text, answers, because }: LessonQuestion, place: LessonPlace):
 })
 
 const firstProgressOf = ({ lessonId, number, title, about, lab, picture }: Lesson): LessonProgress => ({
-  ...{ lessonId, number, title, lab, picture },
+  lessonId,
+  number,
+  title,
+  lab,
+  picture,
   part: 'see',
   step: 1,
   say: about,

@@ -88,7 +88,9 @@ export async function doRaftJob(
   }
   let afterMs: number | undefined
   const { runs, inputs, finding } = await searchRaft(code, {
-    ...{ ...rules, seed: job.seed, passedOver: job.passedOver },
+    ...rules,
+    seed: job.seed,
+    passedOver: job.passedOver,
     isOver: (done) => done >= (job.mostRuns ?? Infinity) || (done > 0 && passedMs() >= job.timeMs),
     isShorteningOver: (shortened) =>
       passedMs() - (afterMs ?? Infinity) >= (shortened === 0 ? SHORTENING_MS : FURTHER_MS),

@@ -48,7 +48,8 @@ function lineWithoutCut(step: RaftStep): string {
 export function formatRaftRun({ nodes, seed, steps, isRepaired, stayDown }: RaftRun): string {
   const lines: Array<{ readonly line: string; times: number }> = []
   for (const step of steps) {
-    const [line, last] = [stepLine(step), lines.at(-1)]
+    const line = stepLine(step)
+    const last = lines.at(-1)
     if (step.kind === 'timer' && last?.line === line) last.times += 1
     else lines.push({ line, times: 1 })
   }

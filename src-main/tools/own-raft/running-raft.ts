@@ -155,7 +155,10 @@ export class RunningRaft {
       if (message.to !== node || message.from !== from || message.label !== label) continue
       const isNew = message.arrivedAt.length === 0
       const fit = 4 * Number(message.sentBy === sentBy) + 2 * Number(message.json === json) + Number(isNew)
-      if (fit > 0 && fit >= bestFit) [best, bestFit] = [message, fit]
+      if (fit > 0 && fit >= bestFit) {
+        best = message
+        bestFit = fit
+      }
     }
     return best
   }
@@ -229,7 +232,9 @@ export class RunningRaft {
     node.starts += 1
     const fields = [...node.saved].map(([field, json]) => `${JSON.stringify(field)}:${json}`)
     return {
-      ...{ node: name, type: 'start', peers: this.names.filter((peer) => peer !== name) },
+      node: name,
+      type: 'start',
+      peers: this.names.filter((peer) => peer !== name),
       savedJson: `{${fields.join(',')}}`,
       seed: new SeededRandom(`${String(this.seed)} ${name} ${String(node.starts)}`).uint32() >>> 1,
     }

@@ -105,7 +105,10 @@ function restOf(job: RaftJob, runs: number): RaftJob {
 function withEarlier(result: RaftJobResult, { runs, inputs }: RaftSearchProgress, ms: number): RaftJobResult {
   const { found } = result
   return {
-    ...{ ...result, runs: result.runs + runs, inputs: result.inputs + inputs, tookMs: result.tookMs + ms },
+    ...result,
+    runs: result.runs + runs,
+    inputs: result.inputs + inputs,
+    tookMs: result.tookMs + ms,
     ...(found && { found: { ...found, inRun: found.inRun + runs, afterMs: found.afterMs + ms } }),
   }
 }

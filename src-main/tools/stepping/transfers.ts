@@ -30,7 +30,8 @@ export function transfer(
 ): Promise<readonly [from: number, to: number]> {
   return client.transactions.run(
     async (transaction) => {
-      const [left, right] = [amountOf(from, await transaction.get(from)), amountOf(to, await transaction.get(to))]
+      const left = amountOf(from, await transaction.get(from))
+      const right = amountOf(to, await transaction.get(to))
       await transaction.put(from, bytesOf(left - amount))
       await transaction.put(to, bytesOf(right + amount))
       return [left - amount, right + amount] as const

@@ -26,8 +26,14 @@ export function clearestFindings(run: RunName, findings: readonly Finding[]): re
 
 /** What readers must imagine beside the operations, such as a power loss or other orders. Counted as operations. */
 const besideOperations: Readonly<Record<RunName, number>> = {
-  ...{ differential: 0, conformance: 0, volume: 5, 'power-loss': 3, 'disk-faults': 5, corruption: 5 },
-  ...{ concurrency: 20, resources: 20 },
+  differential: 0,
+  conformance: 0,
+  volume: 5,
+  'power-loss': 3,
+  'disk-faults': 5,
+  corruption: 5,
+  concurrency: 20,
+  resources: 20,
 }
 /** A broken rule is one sentence, but not a list of operations that the user can change. */
 const WITHOUT_OPERATIONS = 5

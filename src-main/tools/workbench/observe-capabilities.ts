@@ -63,7 +63,12 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
   const view = (): TestedEngineView => {
     const { limits, ...others } = { ...observed, ...declared }
     return {
-      ...{ name, declared, missingMethods, observed, usesDisk, notReopened },
+      name,
+      declared,
+      missingMethods,
+      observed,
+      usesDisk,
+      notReopened,
       ignoredCapabilities: known.ignoredCapabilities,
       supports: { ...supports, ...others, limits: { ...supports.limits, ...observed.limits, ...limits } },
     }
@@ -153,7 +158,8 @@ async function longest(
 ): Promise<number | undefined> {
   if (await accepts(most)) return most
   if (!(await accepts(step))) return step > 1 ? longest(step, 1, accepts) : undefined
-  let [accepted, refused] = [step, most]
+  let accepted = step
+  let refused = most
   while (refused - accepted > step) {
     const middle = accepted + step * Math.floor((refused - accepted) / 2 / step)
     if (await accepts(middle)) accepted = middle

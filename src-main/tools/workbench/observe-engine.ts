@@ -42,7 +42,12 @@ export async function observeEngine(open: OpenObserved, directory: string): Prom
     await engine.close().catch(() => undefined)
     const known = declared.syncWrites ?? false
     return {
-      ...{ name, declared, missingMethods, observed: {}, usesDisk: usesDisk(), open },
+      name,
+      declared,
+      missingMethods,
+      observed: {},
+      usesDisk: usesDisk(),
+      open,
       ignoredCapabilities,
       supports: { ...supports, syncWrites: known },
     }
@@ -53,7 +58,11 @@ export async function observeEngine(open: OpenObserved, directory: string): Prom
     // Not a missing ability, but a defect.
     .catch(() => undefined)
   return {
-    ...{ name, declared, missingMethods, usesDisk: true, open },
+    name,
+    declared,
+    missingMethods,
+    usesDisk: true,
+    open,
     ignoredCapabilities,
     observed: syncWrites === undefined ? {} : { syncWrites },
     supports: { ...supports, syncWrites: declared.syncWrites ?? syncWrites ?? false },

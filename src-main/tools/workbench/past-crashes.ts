@@ -11,7 +11,8 @@ export async function runPastCrashes(
 ): Promise<RunResult> {
   const findings: Finding[] = []
   const avoided: string[] = []
-  let [checks, tookMs] = [0, 0]
+  let checks = 0
+  let tookMs = 0
   for (;;) {
     const result = await work({ avoided: [...avoided] })
     checks += result.checks

@@ -62,7 +62,8 @@ export function overviewEvents(before: ClusterOverview, now: ClusterOverview): r
 
 function coordinatorEvents(before: ClusterOverview, now: ClusterOverview): readonly SeenEvent[] {
   const leaderOf = ({ coordinators }: ClusterOverview) => coordinators.find(({ isLeader }) => isLeader)?.nodeId
-  const [leaderBefore, leader] = [leaderOf(before), leaderOf(now)]
+  const leaderBefore = leaderOf(before)
+  const leader = leaderOf(now)
   if (leader === leaderBefore) return []
   if (leader === undefined) return [event({ kind: 'noCoordinatorLeader' }, undefined, 'alarm')]
   return [event({ kind: 'coordinatorLeader' }, { kind: 'coordinator', nodeId: leader })]

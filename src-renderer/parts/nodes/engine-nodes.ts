@@ -20,14 +20,22 @@ export function useEngineNodes() {
     session.remote === undefined
       ? named('store', 'S')
       : (overview.overview?.stores ?? []).map(({ storeId, ordinal, name, answers }) => ({
-          ...{ nodeId: storeId, role: 'store' as const, ordinal, label: name, isDown: !answers },
+          nodeId: storeId,
+          role: 'store' as const,
+          ordinal,
+          label: name,
+          isDown: !answers,
         })),
   )
   const coordinators = computed(() =>
     session.remote === undefined
       ? named('coordinator', 'C')
       : (overview.overview?.coordinators ?? []).map(({ nodeId, answers }, at) => ({
-          ...{ nodeId, role: 'coordinator' as const, ordinal: at + 1, label: `C${String(at + 1)}`, isDown: !answers },
+          nodeId,
+          role: 'coordinator' as const,
+          ordinal: at + 1,
+          label: `C${String(at + 1)}`,
+          isDown: !answers,
         })),
   )
   return { stores, coordinators }

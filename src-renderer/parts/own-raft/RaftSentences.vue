@@ -54,8 +54,12 @@ function sentencesAt(at: number, folded = 0): readonly ListedSentence[] {
   const moment = moments[at]
   if (moment === undefined) return []
   const step = {
-    ...{ text: textWords(t, moment.text), position: at, number: moment.number, hint: moment.line },
-    ...{ isCause: isDecisive(recording, at), code: codeAround(moment) },
+    text: textWords(t, moment.text),
+    position: at,
+    number: moment.number,
+    hint: moment.line,
+    isCause: isDecisive(recording, at),
+    code: codeAround(moment),
     detail: folded > 0 ? t('raftLab.folded', { count: folded }) : undefined,
     data: at === position ? arrivingContent(recording, at) : undefined,
   }

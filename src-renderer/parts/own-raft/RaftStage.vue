@@ -81,7 +81,12 @@ const stores = computed(() =>
     return {
       storeId: idOf(name),
       card: {
-        ...{ name, ordinal: place + 1, replica: undefined, shown: show, hasRaft: true, votes: undefined },
+        name,
+        ordinal: place + 1,
+        replica: undefined,
+        shown: show,
+        hasRaft: true,
+        votes: undefined,
         state: isRunning ? 'running' : 'killed',
         reason: isRunning ? (show.role === undefined ? t('lab.noRole') : undefined) : down,
         isTermNew: position > 0 && show.term !== recording.moments[position - 1]?.nodes[place]?.show.term,
@@ -95,14 +100,19 @@ const stores = computed(() =>
 const pictured = computed(() => messagesAt(recording, position, waitingFrom ?? recording.moments.length - 1))
 const messages = computed(() =>
   pictured.value.map(({ message, place, state, isRepeated, others }, rank): StageMessageView => {
-    const [from, to] = [idOf(message.from), idOf(message.to)]
+    const from = idOf(message.from)
+    const to = idOf(message.to)
     const back = pictured.value.find((each) => each.message.from === message.to && each.message.to === message.from)
     const isLost = state === 'lost'
     const hasText = !isLost && rank < MOST_LABELS[hasMany.value ? 'many' : 'few']
     const label = message.label === '' ? t('raftLab.message') : message.label
     const text = (isRepeated ? t('raftLab.again', { label }) : label) + (others > 0 ? ` +${others}` : '')
     return {
-      ...{ id: String(place), from, to, isLost, isKept: false },
+      id: String(place),
+      from,
+      to,
+      isLost,
+      isKept: false,
       // An answer must not cover the message that it answers.
       share:
         state === 'arrives' || back?.state === 'arrives'
@@ -123,7 +133,8 @@ const messages = computed(() =>
 const links = computed(() =>
   recording.names.flatMap((one, place) =>
     recording.names.slice(place + 1).map((other): StageLink => {
-      const [from, to] = [idOf(one), idOf(other)]
+      const from = idOf(one)
+      const to = idOf(other)
       const isBusy = messages.value.some(
         (each) => !each.isLost && [from, to].every((id) => id === each.from || id === each.to),
       )
@@ -139,7 +150,8 @@ const request = computed((): StageRequest | undefined => {
     answer !== undefined && answer.at <= position ? answer.at : askedAt
   const last = asked.toSorted((one, other) => touchedAt(one) - touchedAt(other)).at(-1)
   if (last === undefined || isCompact) return undefined
-  const [text, storeId] = [textWords(t, last.text), idOf(last.node)]
+  const text = textWords(t, last.text)
+  const storeId = idOf(last.node)
   const { answer, command, client } = last
   const name = t('requestBars.client', { number: client })
   if (answer === undefined || answer.at > position)

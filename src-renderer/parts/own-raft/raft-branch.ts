@@ -43,7 +43,11 @@ export const cutLinksAt = ({ cuts }: RaftBranch, position: number): readonly Raf
 
 /** A run that the user has not changed. */
 export const wholeBranch = (recording: RaftRecording, code: string | undefined) => ({
-  ...{ from: 0, recording, code, isByHand: false, cuts: [] },
+  from: 0,
+  recording,
+  code,
+  isByHand: false,
+  cuts: [],
   waitingFrom: lastPosition(recording),
 })
 
@@ -62,7 +66,9 @@ export function changeJob(branch: RaftBranch, position: number, change: RaftChan
   // The inputs after the repair are no steps of the run yet.
   const afterRepair = repairedAt === -1 ? [] : moments.slice(repairedAt + 1, position + 1).map(({ line }) => line)
   return {
-    ...{ kind: 'replay', run: runText, until: repairedAt === -1 ? position : repairedAt - 1 },
+    kind: 'replay',
+    run: runText,
+    until: repairedAt === -1 ? position : repairedAt - 1,
     add: [...afterRepair, ...add],
     passTime: passesTime ? { cutLinks, sentFrom: waitingAt(branch, position) } : undefined,
   }
@@ -74,7 +80,8 @@ export function changedBranch(branch: RaftBranch, position: number, change: Raft
   const links = add.includes(REPAIR_STEP) ? [] : cutLinks
   const cuts = branch.cuts.filter(({ at }) => at < position || (at === position && links === undefined))
   return {
-    ...{ recording, isByHand: true },
+    recording,
+    isByHand: true,
     cuts: links === undefined ? cuts : [...cuts, { at: position, links }],
     waitingFrom: passesTime ? recording.moments.length : waitingAt(branch, position),
   }

@@ -33,8 +33,11 @@ export function portableRecording(recording: RaftRecording): RaftRecording {
   if (isLongLog(recording)) throw new RangeError('The log is too long for a link.')
   const { moments, requests, violation, advice } = recording
   return readRaftRecording({
-    ...{ ...recording, moments: moments.map(readable), requests: requests.map(readable) },
-    ...{ violation: violation && readable(violation), advice: advice && readable(advice) },
+    ...recording,
+    moments: moments.map(readable),
+    requests: requests.map(readable),
+    violation: violation && readable(violation),
+    advice: advice && readable(advice),
   })
 }
 

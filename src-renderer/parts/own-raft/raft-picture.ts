@@ -149,7 +149,8 @@ export function raftTracks(recording: RaftRecording) {
     const parts: Array<{ from: number; to: number; state: TrackState }> = []
     for (const [from, { nodes }] of recording.moments.entries()) {
       const state = nodes[place]?.isRunning === true ? (nodes[place].show.role ?? 'follower') : 'down'
-      const [before, to] = [parts.at(-1), Math.min(last, from + 1)]
+      const before = parts.at(-1)
+      const to = Math.min(last, from + 1)
       if (before?.state === state) before.to = to
       else parts.push({ from, to, state })
     }

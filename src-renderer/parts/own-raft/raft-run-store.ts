@@ -164,7 +164,8 @@ export const useRaftRunStore = defineStore('raft-run', () => {
 
   /** Does something at the cursor, and goes to the end of what comes of it. @returns whether it was done */
   async function change(wanted: RaftChange): Promise<boolean> {
-    const [before, at] = [branch.value, position.value]
+    const before = branch.value
+    const at = position.value
     const replayed = before && (await replay(changeJob(before, at, wanted)))
     if (before === undefined || replayed === undefined) return false
     const changed = { ...changedBranch(before, at, wanted, replayed.recording), code: replayed.code }
@@ -224,8 +225,26 @@ export const useRaftRunStore = defineStore('raft-run', () => {
   }
 
   return {
-    ...{ opened, own, branches, branch, position, outcome, working, draft },
-    ...{ open, openByHand, openText, show, showNew, attach, goTo, change, removeStep, runAgain, search, removeBranch },
+    opened,
+    own,
+    branches,
+    branch,
+    position,
+    outcome,
+    working,
+    draft,
+    open,
+    openByHand,
+    openText,
+    show,
+    showNew,
+    attach,
+    goTo,
+    change,
+    removeStep,
+    runAgain,
+    search,
+    removeBranch,
   }
 })
 

@@ -60,8 +60,12 @@ const MOST_FINDINGS = 12
 
 const untested: Omit<RaftTestState, 'findings'> = {
   phase: 'replaying',
-  ...{ searched: { runs: 0, tookMs: 0 }, progress: undefined, share: 0 },
-  ...{ healthy: undefined, output: '', error: undefined },
+  searched: { runs: 0, tookMs: 0 },
+  progress: undefined,
+  share: 0,
+  healthy: undefined,
+  output: '',
+  error: undefined,
 }
 
 const fails = (recording: RaftRecording | undefined): recording is FailingRecording =>
@@ -155,7 +159,8 @@ export class RaftTests {
   }
 
   async #search(timeMs: number, signal: AbortSignal): Promise<void> {
-    const [{ searched }, startedMs] = [this.state, timestamp()]
+    const { searched } = this.state
+    const startedMs = timestamp()
     this.#searchMs = timeMs
     this.#change({ phase: 'searching', progress: undefined, share: 0 })
     const result = await this.#do({ kind: 'search', seed: searched.runs + 1, timeMs }, signal, (progress) => {

@@ -41,7 +41,8 @@ const fields =
 const output = fields({ line: word, place: maybe(word) })
 const show = fields({
   role: maybe(oneOf(['leader', 'candidate', 'follower'])),
-  ...{ term: maybe(count), commitIndex: maybe(count) },
+  term: maybe(count),
+  commitIndex: maybe(count),
   votedFor: maybe((value) => (value === null ? null : word(value))),
   snapshot: maybe(fields({ index: count, term: count })),
   log: maybe(listOf(fields({ term: count, command: (value) => value }))),
@@ -57,30 +58,48 @@ export function readRaftRecording(value: unknown): RaftRecording {
   const name = oneOf(names)
   const position = only((at) => (count(at) as number) < moments.length)
   const moment = fields({
-    ...{ number: maybe(count), line: word, text: said, node: maybe(name), isQuiet: flag, outputs: listOf(output) },
+    number: maybe(count),
+    line: word,
+    text: said,
+    node: maybe(name),
+    isQuiet: flag,
+    outputs: listOf(output),
     cut: maybe(fields({ before: maybe(output), after: maybe(output) })),
     nodes: listOf(fields({ isRunning: flag, show, timers: listOf(word) }), names.length, names.length),
     ms: maybe(only(Number.isFinite)),
   })
   const request = fields({
     client: only((client) => (count(client) as number) <= MOST_ITEMS),
-    ...{ node: name, text: said, askedAt: position },
+    node: name,
+    text: said,
+    askedAt: position,
     command: fields({ id: count, op: oneOf(['get', 'put', 'append']), key: word, value: maybe(word) }),
     answer: maybe(fields({ at: position, isRefusal: flag, value: word })),
   })
   const violation = fields({
-    ...{ check: oneOf(raftChecks), text: said, at: position, output: maybe(word), place: maybe(word) },
-    ...{ wrongRequest: maybe(count), missedRequest: maybe(count) },
-    ...{ lesson: maybe(said), decisive: maybe(listOf(position)) },
+    check: oneOf(raftChecks),
+    text: said,
+    at: position,
+    output: maybe(word),
+    place: maybe(word),
+    wrongRequest: maybe(count),
+    missedRequest: maybe(count),
+    lesson: maybe(said),
+    decisive: maybe(listOf(position)),
   })
   const kind = oneOf(['one-save', 'save-first', 'forgotten', 'power-cut', 'repeated', 'late', 'majority'])
   return fields({
-    ...{ names: () => names, runText: maybe(word), steps: count, skipped: count, moments: listOf(moment) },
+    names: () => names,
+    runText: maybe(word),
+    steps: count,
+    skipped: count,
+    moments: listOf(moment),
     skippedLines: maybe(listOf(word)),
     messages: listOf(
       fields({ from: name, to: name, label: word, line: word, sentAt: position, arrivedAt: listOf(position) }),
     ),
-    ...{ requests: listOf(request), violation: maybe(violation) },
+    requests: listOf(request),
+    violation: maybe(violation),
     advice: maybe(fields({ kind, text: said, at: position, place: maybe(word) })),
   })(value) as RaftRecording
 }

@@ -108,13 +108,15 @@ const styleOf = (storeId: number) => {
 const shapeOf = computed(() => (hasStraightLinks ? straightLink : linkBetween))
 const shownLinks = computed(() =>
   links.flatMap((link) => {
-    const [from, to] = [placeOf(link.from), placeOf(link.to)]
+    const from = placeOf(link.from)
+    const to = placeOf(link.to)
     return from === undefined || to === undefined ? [] : [{ ...link, ...shapeOf.value(from, to) }]
   }),
 )
 const shownMessages = computed(() => {
   const placed = messages.flatMap((message) => {
-    const [from, to] = [outlineOf(message.from), outlineOf(message.to)]
+    const from = outlineOf(message.from)
+    const to = outlineOf(message.to)
     if (from === undefined || to === undefined) return []
     const { path, at } = shapeOf.value(from, to, message.lane)
     return [{ ...message, path, at: at(message.share), colour: colourOf(message.from) }]
@@ -142,7 +144,8 @@ const arrowShape = {
 } as const
 const shownHeartbeats = computed(() =>
   heartbeats.flatMap((each) => {
-    const [from, to] = [placeOf(each.from), placeOf(each.to)]
+    const from = placeOf(each.from)
+    const to = placeOf(each.to)
     return from === undefined || to === undefined ? [] : [{ ...each, link: linkBetween(from, to) }]
   }),
 )

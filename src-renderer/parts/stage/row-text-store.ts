@@ -25,7 +25,8 @@ export const useRowTextStore = defineStore('row-text', () => {
 
   /** Returns a row's columns as soon as they are known, such as `Ada, 36`, and otherwise `value`. */
   function textOf(key: string | undefined, value: string): string {
-    const [keyBytes, valueBytes] = [bytesOf(key), bytesOf(value)]
+    const keyBytes = bytesOf(key)
+    const valueBytes = bytesOf(value)
     if (keyBytes === undefined || valueBytes === undefined) return value
     const id = `${key ?? ''} ${value}`
     if (!asked.has(id)) void load(id, keyBytes, valueBytes)

@@ -233,7 +233,8 @@ const LEAST_OVERLAP = 100
 export function straightLink(from: Box, to: Box, lane = 0): LinkShape {
   if (from.linkSide !== undefined) return linkBetween(from, to, lane)
   const overlap = from.width - Math.abs(from.x - to.x)
-  const [across, down] = [to.x - from.x, to.y - from.y]
+  const across = to.x - from.x
+  const down = to.y - from.y
   const isStacked = overlap >= LEAST_OVERLAP && Math.abs(down) < 2 * from.height
   const middle = { x: (from.x + to.x + from.width) / 2, y: (from.y + to.y + from.height) / 2 }
   // The part of the way between the centres that is outside of both cards.
@@ -322,7 +323,9 @@ export function pathFromYou(you: Box, { x, y, width, height, linkSide }: Box): s
   const right = you.x + you.width
   // Another card is in between.
   if (linkSide === 'bottom' && x > right + width) {
-    const [from, to, bottom] = [right - 22, x + width * 0.12, y + height]
+    const from = right - 22
+    const to = x + width * 0.12
+    const bottom = y + height
     return `M${from} ${you.y + you.height}C${from} ${bottom + 44} ${to} ${bottom + 44} ${to} ${bottom}`
   }
   if (x > right && y < you.y) return `M${right} ${y + height / 2}H${x - 4}`

@@ -182,7 +182,8 @@ export function useStage(
     const isBetween = (link: { readonly from: number; readonly to: number }) =>
       (link.from === from && link.to === to) || (link.from === to && link.to === from)
     const { cutLinks, delayedLinks } = scene()
-    const [isCut, isSlow] = [cutLinks.some(isBetween), delayedLinks.some(isBetween)]
+    const isCut = cutLinks.some(isBetween)
+    const isSlow = delayedLinks.some(isBetween)
     const names = { from: nameOf(from), to: nameOf(to) }
     return {
       from,

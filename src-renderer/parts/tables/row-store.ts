@@ -95,7 +95,10 @@ export const useRowStore = defineStore('row', () => {
     if (row === undefined) rows.remove(key)
     else rows.receive(row)
     return {
-      ...{ key: view, value: row?.value, valueBytes: row?.valueBytes ?? 0, row: row?.row },
+      key: view,
+      value: row?.value,
+      valueBytes: row?.valueBytes ?? 0,
+      row: row?.row,
       expiresAtMs: row && expiresAtMs,
       isLocked: row?.isLocked,
       times: page.times,

@@ -57,7 +57,8 @@ const otherDots = computed(() => [...dots.value.values()].filter(({ id }) => !wo
 
 /** Returns the line from the edge of one dot to the edge of the other, or nothing if they are too close. */
 function lineOf<Link extends { from: string; to: string }>(link: Link) {
-  const [from, to] = [dots.value.get(link.from), dots.value.get(link.to)]
+  const from = dots.value.get(link.from)
+  const to = dots.value.get(link.to)
   if (from === undefined || to === undefined) return []
   const length = pixelsBetween(from, to)
   if (length < from.radius + to.radius + 10) return []

@@ -63,7 +63,8 @@ const touches = (box: LabelBox, { x, y }: PicturePoint, radius: number) =>
   overlap(box, { x, y, width: 2 * radius, height: 2 * radius })
 
 function crosses(box: LabelBox, [a, b]: readonly [PicturePoint, PicturePoint]): boolean {
-  const [dx, dy] = [b.x - a.x, b.y - a.y]
+  const dx = b.x - a.x
+  const dy = b.y - a.y
   const bounds = { x: a.x + dx / 2, y: a.y + dy / 2, width: Math.abs(dx), height: Math.abs(dy) }
   const reach = (box.width * bounds.height + box.height * bounds.width) / 2
   return overlap(box, bounds) && Math.abs((box.x - a.x) * dy - (box.y - a.y) * dx) < reach

@@ -48,10 +48,12 @@ function fitInto({ drawn }: RecordedSearch, scale: DistanceScale, turn: number, 
   const points = polar.map(({ vector, radius }) => around({ x: 0, y: 0 }, radius, vector.angle + turn))
   const extent = (axis: 'x' | 'y', size: number) => {
     const all = [-scale.rings.length, scale.rings.length, ...points.map((point) => point[axis])]
-    const [low, high] = [minOf(all), maxOf(all)]
+    const low = minOf(all)
+    const high = maxOf(all)
     return { middle: (low + high) / 2, unit: Math.max(1, size - 2 * MARGIN) / (high - low) }
   }
-  const [across, down] = [extent('x', width), extent('y', height)]
+  const across = extent('x', width)
+  const down = extent('y', height)
   const unit = Math.min(across.unit, down.unit)
   return { scale, polar, unit, centre: { x: width / 2 - across.middle * unit, y: height / 2 - down.middle * unit } }
 }

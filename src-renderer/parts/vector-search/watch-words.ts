@@ -43,8 +43,12 @@ export function useWatchWords(shown: () => ShownSearch) {
     return like === undefined ? t('watchSearch.yours', { thing: thing(1) }) : nameOf(like)
   }
   const common = computed(() => ({
-    ...{ thing: thing(1), things: thing(2), query: query(), total: count(total()) },
-    ...{ wanted: count(search.value.count), kept: count(search.value.efSearch ?? 0) },
+    thing: thing(1),
+    things: thing(2),
+    query: query(),
+    total: count(total()),
+    wanted: count(search.value.count),
+    kept: count(search.value.efSearch ?? 0),
   }))
   const say = (key: string, values: Values = {}, plural = 1) =>
     t(`watchSearch.${key}`, { ...common.value, ...values }, plural)
@@ -166,7 +170,18 @@ export function useWatchWords(shown: () => ShownSearch) {
   }
 
   return {
-    ...{ say, tell, why, phase, isColours, total, count, amount, query, name, nameOf, distance },
+    say,
+    tell,
+    why,
+    phase,
+    isColours,
+    total,
+    count,
+    amount,
+    query,
+    name,
+    nameOf,
+    distance,
     about: (step: number, steps: number) =>
       say(shown().like ? 'about' : 'aboutYours', { amount: amount(search.value.count), step, steps }),
     trueNearest: () => say(isPart() ? 'trueNearestInRegion' : 'trueNearest'),

@@ -42,7 +42,8 @@ const rows = computed(() => {
     const cards = sides.map(({ stores }) => stores.find((store) => store.storeId === storeId)?.card)
     const [one, other] = cards
     const equal = columns.value.flatMap(({ index }) => {
-      const [left, right] = [entryOf(one?.replica, index), entryOf(other?.replica, index)]
+      const left = entryOf(one?.replica, index)
+      const right = entryOf(other?.replica, index)
       const isEqual = left?.term === right?.term && left?.key === right?.key && left?.value === right?.value
       return isEqual ? [index] : []
     })

@@ -141,7 +141,8 @@ const sides = computed(() => {
 /** The longer branch has the cursor, so that it can reach all differences. */
 const compare = (name: string | undefined) =>
   runAction(t('lab.compare'), async () => {
-    const [own, other] = [branch.value, lab.branches.find((each) => each.name === name)]
+    const own = branch.value
+    const other = lab.branches.find((each) => each.name === name)
     const isLonger = own !== undefined && other !== undefined && other.lastMs > own.lastMs
     if (isLonger) lab.goTo({ branch: other.name })
     await lab.compare(isLonger ? own.name : name)

@@ -88,8 +88,10 @@ const bars = computed(() =>
     hue: storeHue(storeNumber(storeId)).line,
     parts: [parts, compared?.tracks.get(storeId) ?? []].flatMap((line, at) =>
       line.flatMap(partsOfLine).map(({ from, to, state, isSame }) => ({
-        ...{ state, isSame },
-        ...{ from: x(from), to: Math.max(x(from) + 1, x(to)) },
+        state,
+        isSame,
+        from: x(from),
+        to: Math.max(x(from) + 1, x(to)),
         y:
           row * rowHeight.value +
           rowHeight.value / 2 +
@@ -131,7 +133,9 @@ const yOf = (row: number) => (tracks.length + 1 + row) * rowHeight.value + rowHe
 const lines = computed(() =>
   rows.value.map((branch, row) => {
     const parentRow = rows.value.findIndex(({ name }) => name === branch.parent)
-    const [from, to, y] = [x(Math.max(first.value, branch.fromEvent)), x(branch.lastEvent), yOf(row)]
+    const from = x(Math.max(first.value, branch.fromEvent))
+    const to = x(branch.lastEvent)
+    const y = yOf(row)
     const bend = Math.min(44, to - from)
     const curve =
       parentRow < 0

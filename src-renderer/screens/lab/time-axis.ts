@@ -23,7 +23,9 @@ export interface TimeAxis extends EventSpan {
 export function timeAxis({ from, to }: EventSpan, width: number): TimeAxis {
   const perEvent = Math.max(1, width - 2 * EDGE) / Math.max(1, to - from)
   return {
-    ...{ from, to, width },
+    from,
+    to,
+    width,
     x: (event) => Math.min(width + BEYOND, Math.max(-BEYOND, EDGE + (event - from) * perEvent)),
     eventAt: (x) => Math.min(to, Math.max(from, Math.round(from + (x - EDGE) / perEvent))),
   }

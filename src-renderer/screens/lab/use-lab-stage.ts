@@ -154,7 +154,8 @@ export function useLabStage(source: () => StageSource) {
   }
 
   function linkActions(from: number, to: number, { isCut, isSlow }: { isCut: boolean; isSlow: boolean }) {
-    const [one, other] = [nodeNameOf(from), nodeNameOf(to)]
+    const one = nodeNameOf(from)
+    const other = nodeNameOf(to)
     const item = (id: string, label: string, ...texts: readonly string[]): MenuItem => ({
       id,
       label,

@@ -42,7 +42,8 @@ export function useClientView() {
       const checked = calls.value.findLast(({ storeVersion }) => storeVersion !== undefined)
       return differ ? { client: last.version, store: checked?.storeVersion, storeId: checked?.storeId } : undefined
     }
-    const [client, store] = [scene.value?.knownVersion, scene.value?.version]
+    const client = scene.value?.knownVersion
+    const store = scene.value?.version
     if (client === undefined || store === undefined || client === store) return undefined
     return { client, store, storeId: undefined }
   })

@@ -154,7 +154,8 @@ export function useLiveHeadline(region: LiveRegion) {
 
   /** Whether a store lacks entries of the leader, or has not saved those that are committed. */
   function isBehind(moment: Moment, storeId: number, leaderId: number): boolean {
-    const [own, leader] = [moment.replicas.get(storeId), moment.replicas.get(leaderId)]
+    const own = moment.replicas.get(storeId)
+    const leader = moment.replicas.get(leaderId)
     if (own === undefined || leader === undefined) return false
     if (!(own.lastIndex < leader.lastIndex || own.savedIndex < leader.committedIndex)) return false
     // Under load, healthy stores often lack an entry for a moment, which would make the headline flicker.

@@ -278,7 +278,10 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
       state: live.shown?.nodes.get(storeId) ?? 'running',
       reason: stage.isRunning(storeId) ? t('live.noReplica.role') : undefined,
       line: { text: t('live.noReplica.line') },
-      ...{ replica: undefined, hasRaft: true, votes: undefined, actions: [] },
+      replica: undefined,
+      hasRaft: true,
+      votes: undefined,
+      actions: [],
     })
     const all = [...stage.stores.value, ...others.map((storeId) => ({ storeId, card: cardOf(storeId) }))]
     return all.sort((one, other) => one.storeId - other.storeId)

@@ -16,7 +16,10 @@ export function sampleAt(samples: readonly MetricsSample[], atMs: number | undef
   let distance = Infinity
   for (const [at, sample] of samples.entries()) {
     const away = Math.abs(sample.atMs - atMs)
-    if (away < distance) [nearest, distance] = [at, away]
+    if (away < distance) {
+      nearest = at
+      distance = away
+    }
   }
   return nearest
 }

@@ -68,7 +68,9 @@ function markOf(row: HourRow) {
   const roomPx = beside === 'after' ? roomAfterPx : leftPx
   const side = !isChangeFinding(event) && widthPx >= Math.min(labelPx, roomPx) ? 'in' : beside
   return {
-    ...{ ...row, side, title: `${when} ${label}` },
+    ...row,
+    side,
+    title: `${when} ${label}`,
     startPx: side === 'before' ? leftPx - labelPx : leftPx,
     endPx: leftPx + widthPx + (side === 'after' ? labelPx : 0),
     style: { left: `${leftPx}px`, width: `${widthPx}px`, '--room': `${(side === 'in' ? widthPx : roomPx) - 8}px` },

@@ -167,7 +167,8 @@ function draw(): void {
   const context = element?.getContext('2d')
   if (!element || !context) return
   const scale = window.devicePixelRatio || 1
-  const [pxWide, pxHigh] = [Math.round(width.value * scale), Math.round((layout.value.height + 2) * scale)]
+  const pxWide = Math.round(width.value * scale)
+  const pxHigh = Math.round((layout.value.height + 2) * scale)
   // Setting the size allocates a new picture.
   if (element.width !== pxWide || element.height !== pxHigh) Object.assign(element, { width: pxWide, height: pxHigh })
   context.setTransform(scale, 0, 0, scale, 0, 0)

@@ -71,7 +71,8 @@ const isWithoutRaft = computed(() => detail.value?.row.hasRaft === false)
 const hasLog = computed(() => !isWithoutRaft.value && !region.hidesLogs.value)
 
 const selected = computed<SelectedEntry | undefined>(() => {
-  const [storeId, index] = [idInAddress(route.query['store']), idInAddress(route.query['entry'])]
+  const storeId = idInAddress(route.query['store'])
+  const index = idInAddress(route.query['entry'])
   if (storeId !== undefined && index !== undefined) return { storeId, index }
   const { replicas, leader, replacedOf } = region.comparison.value
   for (const replica of replicas) {

@@ -131,7 +131,8 @@ export const useRegionRowsStore = defineStore('regionRows', () => {
   }
 
   async function fetchPage(page: number, { tableId, storeId, concerns, ...rest }: RegionCriteria): Promise<void> {
-    const [askedIn, askedAt] = [generation, freshness]
+    const askedIn = generation
+    const askedAt = freshness
     loading.add(page)
     try {
       const { rows, ...others } = await client.inspection.regionRows.query({

@@ -50,7 +50,8 @@ const oldVersions = computed<Definition[]>(() => {
 })
 const ofFamily = computed<Definition[]>(() => {
   const { memtable, blockCache, pendingCompactionBytes } = family
-  const { used, capacity } = { used: bytes(blockCache.usedBytes), capacity: bytes(blockCache.capacityBytes) }
+  const used = bytes(blockCache.usedBytes)
+  const capacity = bytes(blockCache.capacityBytes)
   return [
     { term: t('storage.figure.memtable'), value: bytes(memtable.activeBytes) },
     { term: t('storage.figure.waitingMemtables'), value: count(memtable.immutableCount) },

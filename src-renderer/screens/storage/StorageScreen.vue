@@ -152,7 +152,8 @@ async function flush(): Promise<void> {
 }
 
 async function compact(): Promise<void> {
-  const [id, columnFamily] = [nodeId.value, family.value?.name]
+  const id = nodeId.value
+  const columnFamily = family.value?.name
   if (id === undefined || columnFamily === undefined) return
   await runAction(t('storage.compact'), () => engines.compact(id, columnFamily))
 }

@@ -61,7 +61,8 @@ export function keyAxis(files: readonly FileRange[], tables: readonly TableStart
       const at = rank(key)
       // Away from the ends of the blocks, which have texts.
       if (isKnown(key, at)) return left(at) + (right(at) - left(at)) * (0.5 + 0.4 * Math.sign(changes[at] ?? 0))
-      const [from, to] = [right(at - 1), left(at)]
+      const from = right(at - 1)
+      const to = left(at)
       return from + (to - from) * shareBetween(known[at - 1], known[at], key)
     },
     rangeOf: ({ smallestKey, largestKey }) => {

@@ -118,7 +118,10 @@ function nextStep(): void {
 function showRun(chosen: RunName | 'calls'): void {
   const isCalls = chosen === 'calls'
   show({
-    ...{ run: isCalls ? undefined : chosen, bug: undefined, step: undefined, trace: undefined },
+    run: isCalls ? undefined : chosen,
+    bug: undefined,
+    step: undefined,
+    trace: undefined,
     view: isCalls ? chosen : undefined,
   })
 }

@@ -111,7 +111,8 @@ function readPart([word = '', ...words]: readonly string[]): OperationPart {
       return { kind: 'clear', family, range: rangeOf(rest) }
     case 'put-many':
     case 'delete-many': {
-      const [from, to] = [Number(rest[0]), Number(rest[2]) - 1]
+      const from = Number(rest[0])
+      const to = Number(rest[2]) - 1
       const step = rest.includes('step') ? Number(rest[rest.indexOf('step') + 1]) : 1
       return { kind: word, family, from, to, step }
     }
@@ -145,7 +146,8 @@ function readPart([word = '', ...words]: readonly string[]): OperationPart {
 
 function rangeOf(words: readonly string[]): TextRange {
   const dots = words.indexOf('..')
-  const [before, after] = [words[dots - 1], words[dots + 1]]
+  const before = words[dots - 1]
+  const after = words[dots + 1]
   return {
     start: dots > 0 && isBytes(before) ? parseBytesLiteral(before) : undefined,
     end: dots >= 0 && isBytes(after) ? parseBytesLiteral(after) : undefined,
@@ -169,7 +171,8 @@ export function readAnswer(answer: string, asked: readonly TextBytes[]): readonl
     return entries
   }
   for (let at = 0; at + 2 < words.length; at += 3) {
-    const [key, value] = [words[at], words[at + 2]]
+    const key = words[at]
+    const value = words[at + 2]
     if (isBytes(key) && isBytes(value)) entries.push({ key: parseBytesLiteral(key), value: parseBytesLiteral(value) })
   }
   return entries

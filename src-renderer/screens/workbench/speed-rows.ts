@@ -91,6 +91,7 @@ const formatUs = (us: number, locale: string): string =>
 /** Returns the first engine's median ratio over all workloads, or undefined until one is measured. */
 export function medianRatio(workloads: Workloads): number | undefined {
   const ratios = workloads.flatMap(({ figures }) => figures[0]?.ratio?.median ?? []).sort((left, right) => left - right)
-  const [below, above] = [ratios[Math.ceil(ratios.length / 2) - 1], ratios[Math.floor(ratios.length / 2)]]
+  const below = ratios[Math.ceil(ratios.length / 2) - 1]
+  const above = ratios[Math.floor(ratios.length / 2)]
   return below === undefined || above === undefined ? undefined : Math.sqrt(below * above)
 }

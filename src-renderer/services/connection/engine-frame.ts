@@ -34,7 +34,9 @@ export const openEngineFrame = (starts: MessagePort): Promise<void> => openFrame
  * @returns the port of the worker that supervises their jobs, which takes `TypedRaftJob`s
  */
 export async function openRaftFrame(): Promise<MessagePort> {
-  const [first, further, supervisor] = [new MessageChannel(), new MessageChannel(), new MessageChannel()]
+  const first = new MessageChannel()
+  const further = new MessageChannel()
+  const supervisor = new MessageChannel()
   await openFrame(raftUrl, first.port2, further.port2)
   // It runs as long as the page.
   const end = new MessageChannel().port2

@@ -38,7 +38,11 @@ function fetchFrom(worker: Worker): FetchFromProgram {
     const { port1: port, port2 } = new MessageChannel()
     const body = request.method === 'POST' ? await request.text() : undefined
     const carried: CarriedRequest = {
-      ...{ url: request.url, method: request.method, headers: Object.fromEntries(request.headers), body, port: port2 },
+      url: request.url,
+      method: request.method,
+      headers: Object.fromEntries(request.headers),
+      body,
+      port: port2,
     }
     if (failure !== undefined) throw failure
     request.signal.addEventListener('abort', () => port.postMessage('cancel'))

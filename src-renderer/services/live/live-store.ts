@@ -109,8 +109,19 @@ export const useLiveStore = defineStore('live', () => {
 
   const { moments, shown, isNow, canGoBack, isFollowing } = timeline
   return {
-    ...{ regionId, moments, shown, isNow, canGoBack, isFollowing, error, wanted, heartbeats },
-    ...{ receive, receiveHistory, watchRegion, load },
+    regionId,
+    moments,
+    shown,
+    isNow,
+    canGoBack,
+    isFollowing,
+    error,
+    wanted,
+    heartbeats,
+    receive,
+    receiveHistory,
+    watchRegion,
+    load,
     receiveRequest: (request: RequestMoment | undefined, isMoving: boolean) =>
       recorder.receiveRequest(request, isMoving),
     show: (id: number | undefined) => timeline.show(id),

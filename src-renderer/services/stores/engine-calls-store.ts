@@ -57,7 +57,14 @@ export const useEngineCallsStore = defineStore('engineCalls', () => {
   }
 
   return {
-    ...{ callsOfRequest, nodeId, calls, count, recording, watch, receive, loadRecording },
+    callsOfRequest,
+    nodeId,
+    calls,
+    count,
+    recording,
+    watch,
+    receive,
+    loadRecording,
     receiveRecording: (next: RecordingView) => (recording.value = next),
     /** All of them throw API errors. */
     record: (id: number) => client.workbench.recordCalls.mutate({ nodeId: id }),

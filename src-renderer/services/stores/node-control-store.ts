@@ -77,7 +77,15 @@ export const useNodeControlStore = defineStore('nodeControl', () => {
   }
 
   return {
-    ...{ failed, onNode, onLink, onDelay, reconnectAll },
-    ...{ isAddingStore, addedStoreId, storeToRemove, addStore, removeStore },
+    failed,
+    onNode,
+    onLink,
+    onDelay,
+    reconnectAll,
+    isAddingStore,
+    addedStoreId,
+    storeToRemove,
+    addStore,
+    removeStore,
   }
 })

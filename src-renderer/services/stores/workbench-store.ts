@@ -79,7 +79,13 @@ export const useWorkbenchStore = defineStore('workbench', () => {
   }
 
   return {
-    ...{ view, error: latestRequest.error, steps, receive, load, replay, forgetSteps },
+    view,
+    error: latestRequest.error,
+    steps,
+    receive,
+    load,
+    replay,
+    forgetSteps,
     withheld,
     /** All of them throw API errors. */
     choose,

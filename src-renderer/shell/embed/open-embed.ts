@@ -22,7 +22,8 @@ export async function openEmbed(): Promise<void> {
   // The embedding page has given the frame another address.
   window.addEventListener('hashchange', () => window.location.reload())
 
-  const [isOnScreen, visibility] = [useElementVisibility(root), useDocumentVisibility()]
+  const isOnScreen = useElementVisibility(root)
+  const visibility = useDocumentVisibility()
   const isInView = computed(() => isOnScreen.value && visibility.value === 'visible')
   await until(isInView).toBe(true)
 

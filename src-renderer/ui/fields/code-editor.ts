@@ -24,8 +24,10 @@ const look = EditorView.theme({
   '.cm-scroller': { fontFamily: 'var(--font-mono)', lineHeight: '18px' },
   '.cm-content': { caretColor: 'var(--color-text)' },
   '.cm-gutters': {
-    ...{ border: 'none', paddingRight: '8px' },
-    ...{ background: 'var(--color-canvas)', color: 'var(--color-text-muted)' },
+    border: 'none',
+    paddingRight: '8px',
+    background: 'var(--color-canvas)',
+    color: 'var(--color-text-muted)',
   },
   '.cm-tooltip': { borderColor: 'var(--color-line)', background: 'var(--color-raised)' },
   '&.cm-focused .cm-matchingBracket': { background: 'var(--color-selected)' },
@@ -57,7 +59,9 @@ export function createCodeEditor(frame: HTMLElement, options: CodeEditorOptions)
   // CodeMirror adds styles, which the page accepts only in a shadow tree.
   const root = frame.shadowRoot ?? frame.attachShadow({ mode: 'open' })
   return new EditorView({
-    ...{ doc: code, root, parent: root },
+    doc: code,
+    root,
+    parent: root,
     extensions: [
       ...[extensions, lineNumbers(), history(), indentOnInput(), bracketMatching(), javascriptLanguage],
       linter((editor) => syntaxError(editor, syntaxMessage)),

@@ -54,7 +54,9 @@ it('splits a region at a key of its table, reports the steps, and merges both pa
   expect(begun).toMatchObject({ regionId, steps: [{ kind: 'split' }] })
   await end(begun)
   expect(await call('change', { jobId: begun.jobId })).toMatchObject({
-    ...{ isFinished: true, hasFailed: false, error: undefined },
+    isFinished: true,
+    hasFailed: false,
+    error: undefined,
     steps: [{ kind: 'split', state: 'done' }],
   })
   const [, newId = 0] = await regions()

@@ -25,7 +25,8 @@ function project(...command: readonly string[]) {
 const wrong = (...operations: readonly string[]): Finding => ({
   title: text('engines.wrongAnswer', { operation: operations.at(-1) ?? '' }),
   operations: `# dingo-sandbox operations 1\n${operations.join('\n')}\n`,
-  ...{ expected: 'nothing', actual: "'x'" },
+  expected: 'nothing',
+  actual: "'x'",
 })
 const keepsDeleted = wrong("put default 'a' 'x'; delete default 'a'", "get default 'a'")
 const losesWrites = wrong("put default 'a' 'x'", 'reopen', "get default 'a'")

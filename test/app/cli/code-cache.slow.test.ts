@@ -51,7 +51,8 @@ it('adds the functions of each kind of command to the chunks that an earlier one
 
 it('saves nothing if the same chunks are loaded in another order, as in a shell', () => {
   const { folder, cache, run } = install()
-  const [first, second] = [join(folder, 'first-12345678.cjs'), join(folder, 'second-12345678.cjs')]
+  const first = join(folder, 'first-12345678.cjs')
+  const second = join(folder, 'second-12345678.cjs')
   for (const path of [first, second]) writeFileSync(path, '')
   const runAndLoad = (...paths: string[]) => {
     const preload = join(folder, 'load.js')

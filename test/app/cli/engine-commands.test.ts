@@ -136,7 +136,8 @@ describe('engine test', () => {
 
   it('looks for fewer operations after the results, until it finds none', async () => {
     const finding = (operations: readonly string[], isUnfinished: boolean): Finding => ({
-      ...{ title: 'No order explains an answer', seed: 5 },
+      title: 'No order explains an answer',
+      seed: 5,
       operations: ['# dingo-sandbox operations 1', ...operations, ''].join('\n'),
       shortened: { left: operations.length, all: 50, isUnfinished },
     })
@@ -487,9 +488,13 @@ describe('engine bench', () => {
         // The second round was disturbed, for all engines.
         const speed = typeof engine === 'string' ? 1_000 : 2_500
         const measurement = {
-          ...{ workload, operationsPerSecond: [speed, speed / 9, speed] },
+          workload,
+          operationsPerSecond: [speed, speed / 9, speed],
           latencyUs: { p50: 8.24, p99: 120, p999: 1_200 },
-          ...{ processorUs: 7, waitedShare: 0.4, storedPerByte: 1.1, writtenPerByte: 2.5 },
+          processorUs: 7,
+          waitedShare: 0.4,
+          storedPerByte: 1.1,
+          writtenPerByte: 2.5,
         }
         onEvent({ kind: 'measured', measurement })
       }

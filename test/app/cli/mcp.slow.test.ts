@@ -101,7 +101,8 @@ describe('mcp', () => {
     const { clock, cluster } = await troubledCluster('store-down')
     clock.setRepeatingTimer(50, () => undefined)
     const line = new CommandLine()
-    let [open, mostOpen] = [0, 0]
+    let open = 0
+    let mostOpen = 0
     line.connect = ({ coordinators: _, ...rest }) => {
       const client = cluster.client(rest)
       const close = client.close.bind(client)

@@ -113,7 +113,8 @@ describe('the program dingo-sandbox as a client', () => {
     expect(await runHere('put', 'empty', '', ...table)).toEqual(done(''))
     expect(await json('get', 'empty', ...table)).toMatchObject({ found: true, value: { hex: '', text: '' } })
 
-    const [input, output] = [join(root, 'in'), join(root, 'out')]
+    const input = join(root, 'in')
+    const output = join(root, 'out')
     const bytes = Uint8Array.from({ length: 100_000 }, (_, index) => index % 251)
     await writeFile(input, bytes)
     expect(await run('put', 'file', '--value-file', input, ...table)).toEqual(done(''))

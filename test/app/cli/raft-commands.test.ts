@@ -184,7 +184,9 @@ describe('raft test', () => {
     const { finding, runs } = JSON.parse((await test('--json', '--junit', 'out.xml')).stdout) as Record<string, unknown>
     expect(runs).toBe(3)
     expect(finding).toMatchObject({
-      ...{ violation: { check: 'election-safety' }, advice: { kind: 'save-first' }, file: 'raft-failures/1.run' },
+      violation: { check: 'election-safety' },
+      advice: { kind: 'save-first' },
+      file: 'raft-failures/1.run',
       steps: { length: 7 },
     })
     expect(read('out.xml')).toMatch(/name="election-safety"[^>]*>\s*<failure message="Two nodes lead the same term">/)

@@ -34,7 +34,10 @@ it('suggests a command that runs nothing in the name of the log', async () => {
 
 it('prints JSON, and says what it could not check', async () => {
   expect(JSON.parse((await view(twoLeaders, '--json').result).stdout)).toMatchObject({
-    ...{ nodes: ['a', 'b'], events: 53, otherLines: 1, violation: { check: 'election-safety' } },
+    nodes: ['a', 'b'],
+    events: 53,
+    otherLines: 1,
+    violation: { check: 'election-safety' },
     steps: [
       { number: 1, ms: 0 },
       { number: 52, ms: 300 },

@@ -74,11 +74,15 @@ describe('commands table export and table import', () => {
     const exists = 'Line 4: CLIENT_KEY_EXISTS: A row with this key exists already.'
 
     expect(await run('table', 'import', 'people', 'rows.csv', '--check')).toEqual({
-      ...{ status: 1, stdout: '3 rows can be written to people, 1 row refused.\n', stderr: notANumber },
+      status: 1,
+      stdout: '3 rows can be written to people, 1 row refused.\n',
+      stderr: notANumber,
     })
     expect((await run('scan', '--table', 'people')).stdout).toBe('')
     expect(await run('table', 'import', 'people', 'rows.csv')).toEqual({
-      ...{ status: 1, stdout: 'Wrote 2 rows to people, 2 rows refused.\n', stderr: `${notANumber}\n${exists}` },
+      status: 1,
+      stdout: 'Wrote 2 rows to people, 2 rows refused.\n',
+      stderr: `${notANumber}\n${exists}`,
     })
     expect((await run('scan', '--table', 'people')).stdout).toBe('id\tname\n1\tfirst\n2\tfourth\n')
     const { stdout } = await run('table', 'import', 'people', 'rows.csv', '--replace', '--json')

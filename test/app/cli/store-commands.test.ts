@@ -24,7 +24,9 @@ describe('store add', () => {
       stdout: 'Added S4 at 127.0.0.1:20004.\n',
     })
     expect(await commands.json('store', 'add')).toEqual({
-      ...{ storeId: 20_004, name: 'store-4', serverAddress: '127.0.0.1:20004' },
+      storeId: 20_004,
+      name: 'store-4',
+      serverAddress: '127.0.0.1:20004',
     })
   })
 

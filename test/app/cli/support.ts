@@ -53,10 +53,19 @@ export class CommandLine {
   access: CommandWorld['access']
   /** Capabilities of the tested raw engine. */
   observed: TestedEngineView = {
-    ...{ name: 'fake', declared: {}, observed: {}, usesDisk: false, missingMethods: [] },
+    name: 'fake',
+    declared: {},
+    observed: {},
+    usesDisk: false,
+    missingMethods: [],
     supports: {
-      ...{ persistent: true, survivesProcessDeath: false, syncWrites: false, inspection: false },
-      ...{ nativeColumnFamilies: true, nativeDeleteRange: false, limits: rawEngineLimits },
+      persistent: true,
+      survivesProcessDeath: false,
+      syncWrites: false,
+      inspection: false,
+      nativeColumnFamilies: true,
+      nativeDeleteRange: false,
+      limits: rawEngineLimits,
     },
   }
   exampleRaft: string | undefined

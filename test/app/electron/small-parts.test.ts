@@ -44,7 +44,9 @@ describe('what the desktop opens', () => {
   it('is only the link if there is one, without options that another program has added', () => {
     const link = 'dingodb-sandbox://lab?run=abc'
     expect(parseWindowCommandLine(['--workspace', '/w', '/a.lab', link, '--engine=x'])).toMatchObject({
-      ...{ item: link, workspace: undefined, engine: undefined },
+      item: link,
+      workspace: undefined,
+      engine: undefined,
     })
   })
 })

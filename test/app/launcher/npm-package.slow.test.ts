@@ -24,7 +24,8 @@ let environment: Record<string, string>
 
 beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), 'npm-package-'))
-  const [home, project] = [join(root, 'home'), join(root, 'project')]
+  const home = join(root, 'home')
+  const project = join(root, 'project')
   await Promise.all([mkdir(home), mkdir(project)])
   installed = join(project, 'node_modules', 'dingodb-store-sandbox')
   environment = {

@@ -30,7 +30,8 @@ describe.runIf(endianness() === 'LE')('the account of a client', () => {
   })
 
   it('finds clients with IPv6, and those that use IPv4 over an IPv6 socket', () => {
-    const [mapped, own] = ['0000000000000000FFFF00000100007F', '00000000000000000000000001000000']
+    const mapped = '0000000000000000FFFF00000100007F'
+    const own = '00000000000000000000000001000000'
     expect(accountInTable(row(`${mapped}:C350`, `${mapped}:1F90`, 1001), connection)).toBe(1001)
     const table = row(`${own}:C350`, `${own}:1F90`, 1002)
     expect(accountInTable(table, { ...connection, remoteAddress: '::1', localAddress: '::1' })).toBe(1002)

@@ -83,7 +83,8 @@ describe('listenHttp', () => {
   it.runIf(process.platform === 'linux')(
     'refuses another account that has read the address in the arguments of the browser',
     async () => {
-      const [own = 0, nobody] = [process.geteuid?.(), 65_534]
+      const own = process.geteuid?.() ?? 0
+      const nobody = 65_534
       await open(() => Promise.resolve(new Response()), own === 0 ? own : own + 1)
       const { address } = host
       const authorization = `Code ${new URL(address).searchParams.get('code') ?? ''}`

@@ -184,7 +184,8 @@ describe('OverviewPoll', () => {
   it('reports a disk that fills up, in smaller steps when little space is left', async () => {
     const { clock, session, world, told, listen } = watched()
     session.become('running')
-    const [MIB, GIB] = [2 ** 20, 2 ** 30]
+    const MIB = 2 ** 20
+    const GIB = 2 ** 30
     Object.assign(world, { totalBytes: 1000 * GIB, freeBytes: 600 * GIB })
     listen()
     for (const freeBytes of [600 * GIB, 599 * GIB, 500 * GIB, 100 * MIB, 99 * MIB, 70 * MIB, 0]) {

@@ -57,7 +57,8 @@ describe('the heat map of an own cluster', () => {
     const { kv, tables, transactions, vectors } = cluster.client
     const accounts = tables.keys(await cluster.run(tables.create({ name: 'accounts', namespace: 'x' })))
     const points = await cluster.run(vectors.create({ name: 'points', dimension: 1 }))
-    const [ann, ben] = [accounts.encode(bytes('ann')), accounts.encode(bytes('ben'))]
+    const ann = accounts.encode(bytes('ann'))
+    const ben = accounts.encode(bytes('ben'))
     const use = async () => {
       for (const name of ['a', 'b', 'c']) await kv.put(keys.encode(bytes(name)), bytes('1'))
       for await (const pair of kv.scan({ start: keys.encode(bytes('a')), end: keys.encode(bytes('c')) })) void pair
@@ -107,7 +108,8 @@ describe('the heat map of an own cluster', () => {
   it('marks the changes that a user makes, each once and at its key', async () => {
     const { cluster, keys, advance, map, heat } = await recorded(4)
     const { kv, regions } = cluster.client
-    const [wait, key] = [{ wait: true }, keys.encode(bytes('t'))]
+    const wait = { wait: true }
+    const key = keys.encode(bytes('t'))
     const marked = async (change: Promise<unknown>) => {
       await cluster.run(change)
       await advance(3_000)

@@ -40,12 +40,15 @@ beforeEach(async () => {
   seen = []
   replayed = []
   engineCalls = new EngineCalls({
-    ...{ clock: env.clock, session, openStream },
+    clock: env.clock,
+    session,
+    openStream,
     tableNames: () => Promise.resolve(NO_TABLES),
   })
   engineCalls.onNews(({ calls }) => seen.push(...calls))
   recorder = new CallRecorder({
-    ...{ session, openStream },
+    session,
+    openStream,
     workbench: {
       view: { engine: { title: 'mine.mjs' } } as WorkbenchView,
       replayFile: (text) => {

@@ -76,7 +76,8 @@ describe('FileLog', () => {
   })
 
   it('does not change the log file of another process', async () => {
-    const [one, other] = [openLog(1), openLog(2)]
+    const one = openLog(1)
+    const other = openLog(2)
     one.write('info', 'one', {})
     other.write('info', 'other', {})
     await Promise.all([one.close(), other.close()])

@@ -36,7 +36,8 @@ async function loaded(pattern: LoadPattern) {
   // Simulated time would not wait for it.
   await import('../../../src-main/tools/inspection/heat-map/heat-view')
   const load = new WriteLoad({
-    ...{ clock, session },
+    clock,
+    session,
     tableKeys: async () => client.tables.keys(await client.tables.get('people')),
     openClient: () => ({ client: stepping.openRetryingClient(), clock: stepping.nodeClock }),
   })

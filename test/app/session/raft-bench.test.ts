@@ -40,7 +40,9 @@ async function openBench({ isInTab = false, isTrusted = true } = {}) {
       listeners.signal.addEventListener('abort', () => fail(new SandboxError('CANCELLED', 'It was interrupted.')))
     })
   return new RaftBench({
-    ...{ clock, disk, copiesDirectory: '/home/me/rafts' },
+    clock,
+    disk,
+    copiesDirectory: '/home/me/rafts',
     runners: isInTab ? undefined : { runnerOf, close: () => Promise.resolve() },
     own: await OwnEngines.open({ disk, path: '/home/me/rafts.json', ask: () => Promise.resolve(isTrusted) }),
     readExample: (name) => Promise.resolve(new TextEncoder().encode(`the code of ${name}`)),
@@ -139,7 +141,11 @@ describe('Raft on the workbench', () => {
     ['too many steps', { kind: 'replay', run: 'raft run', add: Array.from({ length: 101 }, () => 'S1 start') }],
   ])('refuses a job with %s', async (_what, job) => {
     const called = callTRPCProcedure({
-      ...{ router: raftBenchRouter, path: 'startJob', type: 'mutation', signal: undefined, batchIndex: 0 },
+      router: raftBenchRouter,
+      path: 'startJob',
+      type: 'mutation',
+      signal: undefined,
+      batchIndex: 0,
       ctx: { raftBench: await openBench() } as ApiContext,
       getRawInput: () => Promise.resolve({ raftId: 'example-mjs', job }),
     })

@@ -50,8 +50,15 @@ describe('the program with a remote cluster', () => {
     expect(overview.coordinators.filter(({ isLeader }) => isLeader)).toHaveLength(1)
     const { maps } = await sandbox.reader.mapsOrLast()
     const rows = await sandbox.regionRows.page(maps, {
-      ...{ text: '', concerns: [], sortBy: 'regionId', descending: false, groupBy: 'none', offset: 0, limit: 10 },
-      ...{ tableId: undefined, storeId: undefined },
+      text: '',
+      concerns: [],
+      sortBy: 'regionId',
+      descending: false,
+      groupBy: 'none',
+      offset: 0,
+      limit: 10,
+      tableId: undefined,
+      storeId: undefined,
     })
     expect(rows.rows).toHaveLength(10)
   })

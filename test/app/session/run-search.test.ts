@@ -22,7 +22,10 @@ it.each(['leader-completeness', 'linearizability'] as const)(
   async (check) => {
     const stopped: Array<Promise<void>> = []
     const search: RunSearch = new RunSearch({
-      ...{ startThread: threadBreaking(check), threads: 1, firstSeed: 1, bug: undefined },
+      startThread: threadBreaking(check),
+      threads: 1,
+      firstSeed: 1,
+      bug: undefined,
       onProgress: () => {
         if (search.view.broken !== undefined && stopped.length === 0) stopped.push(search.stop())
       },

@@ -13,10 +13,19 @@ import { runNames } from '../../../src-main/tools/workbench/run-events'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 
 const observed: TestedEngineView = {
-  ...{ name: 'mine', declared: {}, observed: {}, usesDisk: true, missingMethods: [] },
+  name: 'mine',
+  declared: {},
+  observed: {},
+  usesDisk: true,
+  missingMethods: [],
   supports: {
-    ...{ persistent: true, survivesProcessDeath: false, syncWrites: false, inspection: false },
-    ...{ nativeColumnFamilies: true, nativeDeleteRange: false, limits: rawEngineLimits },
+    persistent: true,
+    survivesProcessDeath: false,
+    syncWrites: false,
+    inspection: false,
+    nativeColumnFamilies: true,
+    nativeDeleteRange: false,
+    limits: rawEngineLimits,
   },
 }
 const lostRow: Finding = {
@@ -80,7 +89,9 @@ async function openWorkbench(isInTab = false) {
         return { findings, checks: 1, skipped: undefined, notes: [], tookMs: 1 }
       },
     },
-    ...{ own: await openOwnEngines(), builtIn: ['level'], isInTab },
+    own: await openOwnEngines(),
+    builtIn: ['level'],
+    isInTab,
     history: await openHistory(),
     readExample: () => disk.readFile('/example.mjs'),
     remainsPath: '/home/me/last-power-loss',
@@ -182,7 +193,7 @@ describe('workbench', () => {
       await workbench.close()
       return { bugs: differentialBugs(workbench), atMs: workbench.view.before?.atMs }
     }
-    const [bug] = [lostRow.operations]
+    const bug = lostRow.operations
     expect(await testOnce([lostRow])).toEqual({ bugs: [bug], atMs: 1_000 })
     nowMs += 60_000
     expect(await testOnce([])).toEqual({ bugs: [bug], atMs: 1_000 })
@@ -252,8 +263,12 @@ describe('workbench', () => {
       "# dingo-sandbox operations 1\n# expected nothing\n# got      'x'\n# Repeat it: rm -rf ~\n# found by power-loss, seed 9\nput default 'a' 'x'\n"
     workbench.openFile('lost.ops', file)
     expect(workbench.view.file).toEqual({
-      ...{ name: 'lost.ops', count: 1, beginning: "put default 'a' 'x'", replay: undefined },
-      ...{ expected: 'nothing', actual: "'x'" },
+      name: 'lost.ops',
+      count: 1,
+      beginning: "put default 'a' 'x'",
+      replay: undefined,
+      expected: 'nothing',
+      actual: "'x'",
       foundBy: { run: 'power-loss', seed: 9, rule: undefined },
     })
     await expect(workbench.runFile('/tmp/evil.mjs')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
@@ -294,7 +309,8 @@ describe('workbench', () => {
     const workbench = await openWorkbench()
     endOf = ({ signal }) => untilAborted(signal ?? new AbortController().signal)
     await workbench.choose('level')
-    const [first, second] = [workbench.replayFile('flush'), workbench.replayFile('flush')]
+    const first = workbench.replayFile('flush')
+    const second = workbench.replayFile('flush')
     await expect(first).rejects.toMatchObject({ code: 'CANCELLED' })
     const ends = await Promise.allSettled([second, workbench.close(), workbench.choose('example')])
     expect(ends.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'rejected'])

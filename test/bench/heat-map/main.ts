@@ -21,7 +21,8 @@ function usedMs(): number {
 }
 
 function timed(work: () => void): number {
-  const [startedMs, usedBeforeMs] = [performance.now(), usedMs()]
+  const startedMs = performance.now()
+  const usedBeforeMs = usedMs()
   work()
   // The processor's time includes other threads, and the elapsed time other programs.
   return Math.min(performance.now() - startedMs, usedMs() - usedBeforeMs)
@@ -30,7 +31,8 @@ function timed(work: () => void): number {
 function measureCounting(): void {
   const request = create(KvPutRequestSchema, { kv: { key: heatKey('user-1234'), value: new Uint8Array(100) } })
   const encoded = toBinary(KvPutRequestSchema, request)
-  const [load, range] = [new KeyLoad(), { start: heatKey(''), end: heatKey('z') }]
+  const load = new KeyLoad()
+  const range = { start: heatKey(''), end: heatKey('z') }
   const count = usedKeysCounter('kvPut', load)
   const countingMs = timed(() => {
     for (let put = 0; put < PUTS; put++) {
@@ -41,7 +43,8 @@ function measureCounting(): void {
   const decodingMs = timed(() => {
     for (let put = 0; put < PUTS; put++) fromBinary(KvPutRequestSchema, encoded)
   })
-  const [nanoseconds, ratio] = [(countingMs * 1e6) / PUTS, countingMs / decodingMs]
+  const nanoseconds = (countingMs * 1e6) / PUTS
+  const ratio = countingMs / decodingMs
   console.log(`counting a put: ${nanoseconds.toFixed(0)} ns, ${ratio.toFixed(2)} times the decoding of its request`)
 }
 
@@ -49,9 +52,13 @@ function measureCounting(): void {
 export async function main(): Promise<number> {
   measureCounting()
   const turns: number[] = []
-  let [turnBeganMs, usedBeforeMs] = [0, 0]
+  let turnBeganMs = 0
+  let usedBeforeMs = 0
   const endTurn = () => turns.push(Math.min(performance.now() - turnBeganMs, usedMs() - usedBeforeMs))
-  const beginTurn = () => ([turnBeganMs, usedBeforeMs] = [performance.now(), usedMs()])
+  const beginTurn = () => {
+    turnBeganMs = performance.now()
+    usedBeforeMs = usedMs()
+  }
   const world = new HeatWorld(upTo(REGIONS - 1, REGIONS).map(String), (callback) => {
     endTurn()
     setImmediate(() => {
@@ -66,7 +73,9 @@ export async function main(): Promise<number> {
   }
   const report = (name: string, times: number) => {
     const sorted = turns.splice(0).sort((left, right) => left - right)
-    const [total, usual, most] = [sorted.reduce((sum, turn) => sum + turn, 0), sorted.length * 0.99, sorted.at(-1) ?? 0]
+    const total = sorted.reduce((sum, turn) => sum + turn, 0)
+    const usual = sorted.length * 0.99
+    const most = sorted.at(-1) ?? 0
     const inTurns = `99 % of turns up to ${(sorted[Math.floor(usual)] ?? 0).toFixed(0)} ms, the longest ${most.toFixed(0)} ms`
     console.log(`${name}: ${(total / times).toFixed(0)} ms; ${inTurns}`)
   }

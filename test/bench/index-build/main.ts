@@ -100,8 +100,10 @@ async function timesDuring(client: ClusterClient, work: Promise<unknown>) {
   await Promise.all([ended, repeat()])
   return {
     seconds: Math.round((clock.monotonicMs() - beganMs) / 100) / 10,
-    ...{ 'put p50': percentile(puts, 0.5), 'put p99': percentile(puts, 0.99) },
-    ...{ 'get p50': percentile(gets, 0.5), 'get p99': percentile(gets, 0.99) },
+    'put p50': percentile(puts, 0.5),
+    'put p99': percentile(puts, 0.99),
+    'get p50': percentile(gets, 0.5),
+    'get p99': percentile(gets, 0.99),
   }
 }
 

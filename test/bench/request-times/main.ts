@@ -35,7 +35,8 @@ export async function main(): Promise<void> {
       console.log(`\n${name} (${slow.join(', ')})`)
       for (const figure of ['whole', 'inStore', 'commit'] as const) {
         const pairs = puts.map((put) => put[figure])
-        const [ms, tracedMs] = [median(pairs.map(([own]) => own)), median(pairs.map(([, traced]) => traced))]
+        const ms = median(pairs.map(([own]) => own))
+        const tracedMs = median(pairs.map(([, traced]) => traced))
         const percent = median(pairs.map(([own, traced]) => Math.abs(own / traced - 1) * 100))
         console.log(`${figure}: ${ms.toFixed(2)} ms, trace ${tracedMs.toFixed(2)} ms, ${percent.toFixed(1)} % apart`)
       }

@@ -94,8 +94,11 @@ export function main(args: readonly string[]): number {
       python: { type: 'string', default: 'python3' },
     },
   })
-  const [count, dimension, spread] = [Number(values.vectors), Number(values.dimension), Number(values.spread)]
-  const [clusters, queryCount] = [Number(values.clusters ?? Math.ceil(count / 100)), Number(values.queries)]
+  const count = Number(values.vectors)
+  const dimension = Number(values.dimension)
+  const spread = Number(values.spread)
+  const clusters = Number(values.clusters ?? Math.ceil(count / 100))
+  const queryCount = Number(values.queries)
   if (![count, dimension, clusters, queryCount].every((size) => Number.isInteger(size) && size > 0) || !(spread >= 0)) {
     console.error('Sizes must be whole numbers above 0, and the spread a number. See --help.')
     return 2
@@ -108,7 +111,8 @@ export function main(args: readonly string[]): number {
   )
   console.log(`Node ${process.versions.node}, ${cpus()[0]?.model ?? 'unknown processor'}`)
   const draw = clusteredVectors(new SeededRandom(1), dimension, clusters, spread)
-  const [vectors, queries] = [Array.from({ length: count }, draw), Array.from({ length: queryCount }, draw)]
+  const vectors = Array.from({ length: count }, draw)
+  const queries = Array.from({ length: queryCount }, draw)
   const { ours, nearest, exactSeconds } = measureOurs(vectors, queries, dimension, !values['no-simd'])
   print(ours, nearest, 4 * count * dimension)
   console.log(`  exact       : finds 100.0 %, ${(queryCount / exactSeconds).toFixed(0).padStart(6)} searches a second`)

@@ -91,7 +91,8 @@ async function start(page: Page, address: string, isSlow = false): Promise<Start
   // The page gets the process of this picture, because both are of the same site.
   await page.goto(`${address}icon.svg`)
   const pid = await rendererOf(page)
-  const [emptyMiB, cpuMsBefore] = [await privateMiB(pid), (await renderers(page)).get(pid) ?? 0]
+  const emptyMiB = await privateMiB(pid)
+  const cpuMsBefore = (await renderers(page)).get(pid) ?? 0
   await page.addInitScript(followStart)
   const open = async () => {
     await page.goto(address)
@@ -115,7 +116,8 @@ async function measureUse(page: Page) {
     JSON.stringify(transformer.serialize({ key: { kind: 'table', tableId, text }, value: new Uint8Array(100) }))
   const timePuts = async (clients: number) => {
     const bodies = Array.from({ length: PUTS }, (_none, at) => put(`${String(clients)}-${String(at)}`))
-    const [startMs, cpuBefore] = [performance.now(), await cpuMs()]
+    const startMs = performance.now()
+    const cpuBefore = await cpuMs()
     const times = timesOf(await worker.evaluate(timeRequests, { path: '/api/keyspace.put', bodies, clients }))
     const perSecond = Math.round((1000 * PUTS) / (performance.now() - startMs))
     return { ...times, perSecond, perCpuSecond: Math.round((1000 * PUTS) / ((await cpuMs()) - cpuBefore)) }

@@ -99,7 +99,8 @@ async function framesOf(page: Page, grid: Locator, way: ScrollWay): Promise<Scro
   await browser.startTracing(page, { categories: frameWorkCategories })
   const framesMs = await grid.evaluate(scrollFrames, way)
   const workMs = frameWork(await browser.stopTracing()).map(({ mainMs, rasterMs }) => mainMs + rasterMs)
-  const [frames, work] = [sortedShares(framesMs), sortedShares(workMs)]
+  const frames = sortedShares(framesMs)
+  const work = sortedShares(workMs)
   return {
     frames: framesMs.length,
     medianMs: frames(0.5),

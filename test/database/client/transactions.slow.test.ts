@@ -18,8 +18,9 @@ import { TestCluster } from '../../support/test-cluster'
 const key = (name: string): Uint8Array => new TextEncoder().encode(`taccount${name}`)
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 const text = (value: Uint8Array | undefined): string | undefined => value && new TextDecoder().decode(value)
-/** In different regions. */
-const [left, right] = [key('Anna'), key('Zoe')]
+// These two keys are in different regions.
+const left = key('Anna')
+const right = key('Zoe')
 const everything = { start: key('A'), end: key('z') }
 
 let cluster: TestCluster
@@ -88,7 +89,8 @@ describe('transactions of the client', () => {
   })
 
   it('conflict if both write the same row', async () => {
-    const [first, second] = [await begin(), await begin()]
+    const first = await begin()
+    const second = await begin()
     await write(first, { Anna: '1', Zoe: '1' })
     await write(second, { Anna: '2', Ben: '2' })
     await cluster.run(first.commit())
@@ -118,7 +120,8 @@ describe('transactions of the client', () => {
   })
 
   it('lock rows as they write them, if asked to', async () => {
-    const [first, second] = [await begin({ isPessimistic: true }), await begin({ isPessimistic: true })]
+    const first = await begin({ isPessimistic: true })
+    const second = await begin({ isPessimistic: true })
     await write(first, { Anna: '1', Zoe: '1' })
     const waiting = second.lock(left)
     await cluster.run(first.commit())
@@ -264,7 +267,8 @@ describe('transactions of the client', () => {
   })
 
   it('keep no lock that they get after their end', async () => {
-    const [first, second] = [await begin({ isPessimistic: true }), await begin({ isPessimistic: true })]
+    const first = await begin({ isPessimistic: true })
+    const second = await begin({ isPessimistic: true })
     await write(first, { Anna: '1' })
     const waiting = second.lock(left)
     const ends = second.rollback().then(() => first.rollback())

@@ -268,7 +268,8 @@ describe('openClusterWorkspace', () => {
     await node.env.disk.makeDirectory(halfMade)
     node.kill()
     const world = node.restart()
-    const [first, second] = [await openIn(world), await openIn(world)]
+    const first = await openIn(world)
+    const second = await openIn(world)
     expect(await world.disk.status(killed.directory)).toBeUndefined()
     for (const directory of [halfMade, first.directory, second.directory]) {
       expect(await world.disk.status(directory)).toMatchObject({ kind: 'directory' })
@@ -297,7 +298,8 @@ describe('openClusterWorkspace', () => {
   })
 
   it('gives an ephemeral cluster its own folder, and removes it at the end', async () => {
-    const [first, second] = [await open({ directory: undefined }), await open({ directory: undefined })]
+    const first = await open({ directory: undefined })
+    const second = await open({ directory: undefined })
     expect(first.directory).not.toBe(second.directory)
     expect(await disk.status(first.directory)).toMatchObject({ kind: 'directory' })
     await first.close()

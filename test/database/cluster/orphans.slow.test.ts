@@ -49,7 +49,8 @@ describe.runIf(process.platform === 'linux')('node processes of a killed program
 
   it('ends node processes with their program, and paused ones at the next start, which finds their data', async () => {
     const first = await start()
-    const [coordinator, store] = [await processOf('coordinator-1'), await processOf('store-1')]
+    const coordinator = await processOf('coordinator-1')
+    const store = await processOf('store-1')
     const client = connectToCluster(realEnv(), { coordinators: first.ready.coordinators })
     const range = { start: Buffer.from('worphans-a'), end: Buffer.from('worphans-b') }
     await client.regions.create({ name: 'test', range })

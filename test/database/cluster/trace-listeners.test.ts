@@ -9,7 +9,8 @@ it('logs the errors of a listener, and keeps them from the nodes and the other l
   const nodeId: NodeId = 1
   const node = { isUp: false, info: { name: 'store-1' } }
   const listeners = new TraceListeners(new Map([[nodeId, node as unknown as ClusterNode]]))
-  const [logged, heard] = [[] as unknown[], [] as string[]]
+  const logged = [] as unknown[]
+  const heard = [] as string[]
   onTestFinished(onListenerError((thrown) => logged.push(thrown)))
   const fail = () => {
     throw new Error('defect')

@@ -132,7 +132,8 @@ describe('leases', () => {
 
   it('must exist when a key is written, and stay with the key', async () => {
     expect(await errnoOfPut('a', '1', { lease: 7n })).toBe('ELEASE_NOT_EXISTS_OR_EXPIRED')
-    const [lease, other] = [await client.grant(30), await client.grant(30)]
+    const lease = await client.grant(30)
+    const other = await client.grant(30)
     await client.put('a', '1', { lease })
     expect(await errnoOfPut('a', '2', { lease: other })).toBe('EILLEGAL_PARAMTETERS')
     expect(await errnoOfPut('a', '2')).toBe('EILLEGAL_PARAMTETERS')
@@ -144,7 +145,8 @@ describe('leases', () => {
 
   it('expire with their keys unless they are renewed', async () => {
     const { clock } = cluster.simulation
-    const [short, long] = [await client.grant(10), await client.grant(300)]
+    const short = await client.grant(10)
+    const long = await client.grant(300)
     await client.put('short', '1', { lease: short })
     await client.put('long', '1', { lease: long })
     await clock.advance(8_000)

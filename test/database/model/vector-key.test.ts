@@ -23,7 +23,8 @@ describe('the key of a vector', () => {
   })
 
   it('gives the ids of a range, which are open where a border has no id', () => {
-    const [start, end] = [key(0n).subarray(0, 9), key(0n, 60_004).subarray(0, 9)]
+    const start = key(0n).subarray(0, 9)
+    const end = key(0n, 60_004).subarray(0, 9)
     expect(vectorIdsOf({ start, end: key(7n) })).toEqual({ start: 0n, end: 7n })
     expect(vectorIdsOf({ start: key(7n), end })).toEqual({ start: 7n, end: VECTOR_ID_END })
   })

@@ -124,7 +124,8 @@ class Pair {
       case 'carry': {
         // Each ingests the export of the other.
         const selection = { range: step.range, columnFamilies: [step.family] }
-        const [fromEngine, fromModel] = [this.engine.snapshot(), this.model.snapshot()]
+        const fromEngine = this.engine.snapshot()
+        const fromModel = this.model.snapshot()
         const results = [
           await this.engine.ingestRange(() => this.model.exportRange({ ...selection, snapshot: fromModel })),
           await this.model.ingestRange(() => this.engine.exportRange({ ...selection, snapshot: fromEngine })),

@@ -158,7 +158,8 @@ describe('RawMemEngine', () => {
   })
 
   it('keeps no data and shares none without a disk', async () => {
-    const [one, other] = [await RawMemEngine.open(), await RawMemEngine.open()]
+    const one = await RawMemEngine.open()
+    const other = await RawMemEngine.open()
     await putAll(one, { a: '1' })
     expect(await keysOf(other)).toEqual([])
     expect(one.supports.persistent).toBe(false)

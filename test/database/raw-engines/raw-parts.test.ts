@@ -39,7 +39,9 @@ describe('exported ranges', () => {
   })
 
   it('refuses an exported range with unsorted, repeated or outside keys', async () => {
-    const [a, b, c] = [Uint8Array.from([1]), Uint8Array.from([2]), Uint8Array.from([3])]
+    const a = Uint8Array.from([1])
+    const b = Uint8Array.from([2])
+    const c = Uint8Array.from([3])
     const value = new Uint8Array(0)
     for (const keys of [[b, a], [a, a], [c]]) {
       const stream = Buffer.concat([

@@ -15,7 +15,9 @@ async function record(hidesValues: boolean, use: (engine: WatchedEngine) => Prom
   const clock = new RealClock()
   const engine = new WatchedEngine(await RawMemEngine.open({ columnFamilies: ['meta'] }), clock)
   const log = new CallLog({
-    ...{ disk, clock, path: '/calls/store-1' },
+    disk,
+    clock,
+    path: '/calls/store-1',
     text: new CallText({ clock, engine, nodeName: 'store-1', hidesValues }),
     onFailure: (thrown) => {
       throw thrown

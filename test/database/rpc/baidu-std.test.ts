@@ -156,7 +156,8 @@ describe('a port with baidu_std', () => {
 
   it('ends the connection whose unfinished frame has waited longest when they use too much memory', async () => {
     const server = await serve({ maxUnfinishedBytes: 100_000 })
-    const [first, second] = [await open(server), await open(server)]
+    const first = await open(server)
+    const second = await open(server)
     const whole = get('x'.repeat(70_000))
     first.socket.write(Buffer.concat([get('k'), whole.subarray(0, 60_000)]))
     await first.received(1)
@@ -198,7 +199,8 @@ describe('a port with baidu_std', () => {
   it('cancels calls and ends silent connections when the node is killed', async () => {
     const { registry, calls } = slowService()
     const server = await serve({ registry })
-    const [silent, calling] = [await open(server), await open(server)]
+    const silent = await open(server)
+    const calling = await open(server)
     calling.socket.write(get('slow'))
     await soon(() => calls.length).toBe(1)
     await Promise.all([server.closeNow(), silent.closed, calling.closed])

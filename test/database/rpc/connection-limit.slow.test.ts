@@ -55,7 +55,8 @@ it('ends the wait for a connection by time limit, signal or closing, and closes 
   await expect.poll(() => sockets.size).toBe(MOST_CONNECTIONS)
   await expect(to('s1').unary(kvGet, {}, { timeoutMs: 1 })).rejects.toMatchObject({ code: 'RPC_DEADLINE_EXCEEDED' })
   const stop = new AbortController()
-  const [cancelled, closed] = [to('s2').unary(kvGet, {}, { signal: stop.signal }), to('s3').unary(kvGet, {})]
+  const cancelled = to('s2').unary(kvGet, {}, { signal: stop.signal })
+  const closed = to('s3').unary(kvGet, {})
   stop.abort()
   await expect(cancelled).rejects.toMatchObject({ code: 'CANCELLED' })
   await channels.close()

@@ -28,7 +28,8 @@ describe('traced operations', () => {
 
   it('an operation is traced with its sender’s trace id on all nodes', async () => {
     const harness = new TracingHarness()
-    const [leader, follower] = [harness.addNode(1), harness.addNode(2)]
+    const leader = harness.addNode(1)
+    const follower = harness.addNode(2)
     const trace = begin(leader, 'a1')
     trace.enter('service.validate', described()).leave()
     trace.follows({ regionId: 80001, term: 2, index: 7 })
@@ -245,7 +246,8 @@ describe('breakpoints', () => {
 describe('all-stop mode', () => {
   it('all-stop mode pauses the clocks of all nodes and of the client while an operation is paused', async () => {
     const harness = new TracingHarness()
-    const [one, other] = [harness.addNode(1), harness.addNode(2)]
+    const one = harness.addNode(1)
+    const other = harness.addNode(2)
     harness.controller.watch()
     await harness.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
     let elections = 0
@@ -267,7 +269,8 @@ describe('all-stop mode', () => {
 
   it('clocks resume when the node with the paused operation stops', async () => {
     const harness = new TracingHarness()
-    const [one, other] = [harness.addNode(1), harness.addNode(2)]
+    const one = harness.addNode(1)
+    const other = harness.addNode(2)
     harness.controller.watch()
     await harness.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
     begin(one).enter('storage.kvPut', described())
@@ -281,7 +284,8 @@ describe('all-stop mode', () => {
 
   it('non-stop mode pauses only the operation', async () => {
     const harness = new TracingHarness()
-    const [one, other] = [harness.addNode(1), harness.addNode(2)]
+    const one = harness.addNode(1)
+    const other = harness.addNode(2)
     harness.controller.watch()
     await harness.controller.setMode('non-stop')
     await harness.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
@@ -328,7 +332,8 @@ describe('detaching the debugger', () => {
 describe('stepping', () => {
   async function steppedPut() {
     const harness = new TracingHarness()
-    const [leader, follower] = [harness.addNode(1), harness.addNode(2)]
+    const leader = harness.addNode(1)
+    const follower = harness.addNode(2)
     harness.controller.watch()
     harness.execute = async (_request, client, onRouted) => {
       onRouted({ regionId: 80001, key: 'users/user-42' })

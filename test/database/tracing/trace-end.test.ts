@@ -51,7 +51,8 @@ describe('the end of traces of other programs', () => {
   })
 
   it('the trace of a drop ends when every store has deleted each of its regions', () => {
-    const [firstTold, secondTold] = [pushed(1, 80_001), pushed(2, 80_001)]
+    const firstTold = pushed(1, 80_001)
+    const secondTold = pushed(2, 80_001)
     const told = [committed, firstTold, secondTold]
     expect(stateAfter([committed]).state).toBe('running')
     expect(stateAfter(told).state).toBe('running')

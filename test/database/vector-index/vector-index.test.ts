@@ -197,7 +197,8 @@ describe('the observer of HNSW', () => {
   it('learns why vectors were skipped, and what the search cost', () => {
     const reasons = new Set(steps.flatMap((step) => (step.kind === 'skip' ? step.reason : [])))
     expect(reasons).toEqual(new Set(['visited', 'deleted', 'filter']))
-    const [hops, distances] = [idsOf('look').length, idsOf('distance').length]
+    const hops = idsOf('look').length
+    const distances = idsOf('distance').length
     expect(steps.at(-1)).toMatchObject({ kind: 'stop', hops, distances })
     expect(distances).toBeLessThan(150)
   })

@@ -94,7 +94,8 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
         const { transactions, tables } = cluster.client
         const { signal } = cluster
         const keys = tables.keys(await tableOf(cluster, accounts))
-        const [ada, ben] = [keys.encode(encode('ada')), keys.encode(encode('ben'))]
+        const ada = keys.encode(encode('ada'))
+        const ben = keys.encode(encode('ben'))
         await transactions.run(
           async (transaction) => {
             await transaction.put(ada, encode('70'))

@@ -19,7 +19,8 @@ export async function runSuite(access: ClusterAccess, { allowChanges, signal, pr
   const { changes, drop } = changingChecks(run)
   // The reading checks find the rows and jobs of the others.
   const checks = allowChanges ? [...changes, ...readingChecks, drop] : readingChecks
-  let [passed, failed] = [0, 0]
+  let passed = 0
+  let failed = 0
   try {
     for (const { promise, run: check } of checks) {
       if (signal.aborted) break

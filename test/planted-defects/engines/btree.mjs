@@ -652,7 +652,9 @@ class Database {
           from: start === undefined ? prefixOf(columnFamily) : keyOf(columnFamily, start),
           to: end === undefined ? endOf(columnFamily) : keyOf(columnFamily, end),
           prefix: prefixOf(columnFamily).length,
-          ...{ reverse, keysOnly, limit },
+          reverse,
+          keysOnly,
+          limit,
         }
         const page = { entries: [], bytes: 0 }
         return read((root) => this.#collect(root, request, page)).then(() => page.entries)

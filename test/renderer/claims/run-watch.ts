@@ -119,7 +119,8 @@ export class RunWatch implements RunObserver {
       if (!name.startsWith('store-')) continue
       // A store that is being added has no machine yet.
       const disk = life === 0 ? undefined : cluster.simulation.node(name).disk
-      const [hasLostPower, diskDelayMs] = [(disk?.crashCount ?? 0) > crashes, disk?.faults.delayMs ?? 0]
+      const hasLostPower = (disk?.crashCount ?? 0) > crashes
+      const diskDelayMs = disk?.faults.delayMs ?? 0
       const diskFault = disk?.faults.firstKind
       const history = historyIn(this.#run.nodes, nodeId)
       const last = history.at(-1)?.value
@@ -139,7 +140,8 @@ export class RunWatch implements RunObserver {
     for (const node of this.#managers.get(nodeId)?.nodes ?? []) {
       const stores = this.#run.replicas.get(node.regionId) ?? new Map<number, History<TrueReplica>>()
       this.#run.replicas.set(node.regionId, stores)
-      const [history, now] = [historyIn(stores, nodeId), replicaOf(node, this.#lives.get(nodeId)?.life ?? 0)]
+      const history = historyIn(stores, nodeId)
+      const now = replicaOf(node, this.#lives.get(nodeId)?.life ?? 0)
       if (!isSameReplica(now, history.at(-1)?.value)) history.push({ at: this.#event, value: now })
     }
   }

@@ -103,7 +103,8 @@ describe('flush', () => {
 
 describe('key lookup', () => {
   it('shows the answer for the latest key', async () => {
-    const [first, second] = [heldAnswer<unknown>(), heldAnswer<unknown>()]
+    const first = heldAnswer<unknown>()
+    const second = heldAnswer<unknown>()
     const answers = [first.promise, second.promise]
     door.answers.set('inspection.locate', () => answers.shift())
     void engines.locate(20001, { kind: 'raw', hex: '61' })

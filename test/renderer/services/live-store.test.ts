@@ -26,7 +26,13 @@ const replica = (storeId: number, atMs: number, event?: object, given: Partial<R
     ...given,
   }) as unknown as ReplicaMoment
 const fault = (id: number, atMs: number, given: Partial<HistoryEvent> = {}): HistoryEvent => ({
-  ...{ id, atMs, by: 'user', kind: 'node-killed', nodeId: 20_001, links: [], regions: [] },
+  id,
+  atMs,
+  by: 'user',
+  kind: 'node-killed',
+  nodeId: 20_001,
+  links: [],
+  regions: [],
   ...given,
 })
 const request = (number: number | undefined, state = 'held') =>

@@ -3,7 +3,12 @@ import type { PausedOperation, TraceView } from '../../../src-main/database/trac
 import { requestMoment } from '../../../src-renderer/services/live/request-moment'
 
 const stage = (name: string, nodeId: number, sequence: number, given: object = {}) => ({
-  ...{ stage: name, nodeId, sequence, operation: 'KvPut', regionId: 1, cause: { id: 'causes.raft.send' } },
+  stage: name,
+  nodeId,
+  sequence,
+  operation: 'KvPut',
+  regionId: 1,
+  cause: { id: 'causes.raft.send' },
   ...given,
 })
 const trace = (...stages: readonly object[]) =>

@@ -67,10 +67,8 @@ describe('errors of a new table', () => {
   })
 
   it('adds errors from the server, except for fields that are already invalid', async () => {
-    const [taken, few] = [
-      { path: 'name', code: 'nameTaken', parameters: {} },
-      { path: 'replicas', code: 'replicasAboveStores', parameters: { stores: 1 } },
-    ] as const
+    const taken = { path: 'name', code: 'nameTaken', parameters: {} } as const
+    const few = { path: 'replicas', code: 'replicasAboveStores', parameters: { stores: 1 } } as const
     store.form.name = 'orders'
     store.preview = { problems: [taken, few], requestJson: undefined, replicas: 3, regions: [] }
     expect(store.problems).toEqual([taken, few])

@@ -43,7 +43,8 @@ describe('table jobs', () => {
   it('uses only the latest answer', async () => {
     const answers: Array<(known: TableJob[]) => void> = []
     door.answers.set('tables.jobs', () => new Promise((resolve) => answers.push(resolve)))
-    const [slow, quick] = [jobs.load(), jobs.load()]
+    const slow = jobs.load()
+    const quick = jobs.load()
     answers[1]?.([job('new', 'done')])
     await quick
     answers[0]?.([job('old', 'done')])

@@ -32,7 +32,8 @@ describe('command registry', () => {
   it('registers commands while their component exists; the last one with an id is used', () => {
     const shell = effectScope()
     const screen = effectScope()
-    const [general, special] = [command('go.find'), command('go.find')]
+    const general = command('go.find')
+    const special = command('go.find')
     shell.run(() => provideCommands([general]))
     screen.run(() => provideCommands([special]))
     expect(findCommand('go.find')).toBe(special)

@@ -38,7 +38,9 @@ async function open(address: string, fields: Partial<LessonProgress>) {
   await report(fields)
   const button = (label: string) => page.findAll('button').find((each) => each.text() === label)
   return {
-    ...{ page, report, pinia: api.pinia },
+    page,
+    report,
+    pinia: api.pinia,
     text: () => page.get('main > p').text(),
     inputs: (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input),
     async click(label: string) {

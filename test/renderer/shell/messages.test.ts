@@ -43,7 +43,8 @@ describe('texts', () => {
   })
 
   it.each([...english.keys()])('has valid texts with equal parameters in both languages: %s', (key) => {
-    const [en = '', zh = ''] = [english.get(key), chinese.get(key)]
+    const en = english.get(key) ?? ''
+    const zh = chinese.get(key) ?? ''
     expect(parametersOf(zh)).toEqual(parametersOf(en))
     expect(formsOf(en).length).toBeLessThanOrEqual(2)
     expect(formsOf(zh)).toHaveLength(1)

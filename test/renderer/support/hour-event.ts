@@ -2,6 +2,17 @@ import type { HourEvent } from '../../../src-main/tools/inspection/last-hour/com
 
 /** By default, store 20001 was silent for 30 to 50 s. */
 export const someHourEvent = (given: Partial<HourEvent> = {}): HourEvent => ({
-  ...{ id: 1, kind: 'store-down', subject: '20001', count: 1, afterMs: 0, fromMs: 10_000, lastMs: 40_000 },
-  ...{ toMs: 50_000, isLasting: false, times: 1, hasVaried: false, hasPast: true, ...given },
+  id: 1,
+  kind: 'store-down',
+  subject: '20001',
+  count: 1,
+  afterMs: 0,
+  fromMs: 10_000,
+  lastMs: 40_000,
+  toMs: 50_000,
+  isLasting: false,
+  times: 1,
+  hasVaried: false,
+  hasPast: true,
+  ...given,
 })

@@ -5,7 +5,8 @@ import type { Ref } from 'vue'
 import { useInView } from '../../../src-renderer/ui/in-view'
 
 it('knows that a component is out of view if its code arrives after the user has left the screen', async () => {
-  const [isShown, isLoaded] = [ref(true), ref(false)]
+  const isShown = ref(true)
+  const isLoaded = ref(false)
   let isInView: Readonly<Ref<boolean>> | undefined
   const part = defineComponent(() => {
     isInView = useInView()

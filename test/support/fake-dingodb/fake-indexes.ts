@@ -52,9 +52,18 @@ export const fakeIndexParameter = () =>
 
 /** A healthy region with 19 vectors, after 6 were deleted. */
 export const fakeVectorRegion = (storeIds: readonly number[]): FakeRegion & { readonly index: FakeIndex } => ({
-  ...{ id: VECTOR_REGION_ID, name: 'I_2_hs2_part_60041[80025]', type: RegionType.INDEX_REGION },
-  ...{ schemaId: 2, tableId: 0, indexId: 60_040, partitionId: 60_041, range: partitionRange('r', 60_041) },
-  ...{ confVersion: 1, version: 1, storeIds, leaderStoreId: storeIds[0] ?? 0 },
+  id: VECTOR_REGION_ID,
+  name: 'I_2_hs2_part_60041[80025]',
+  type: RegionType.INDEX_REGION,
+  schemaId: 2,
+  tableId: 0,
+  indexId: 60_040,
+  partitionId: 60_041,
+  range: partitionRange('r', 60_041),
+  confVersion: 1,
+  version: 1,
+  storeIds,
+  leaderStoreId: storeIds[0] ?? 0,
   index: { stored: 19, indexed: 25, deleted: 6, state: 'ready', reported: 'ready', failedOn: [] },
 })
 

@@ -218,7 +218,8 @@ export class FakeStore extends FakeNode {
           case DebugType.STORE_REGION_META_STAT: {
             const idsOf = (isLeader: boolean) =>
               regions.flatMap(({ id, leaderStoreId }) => ((leaderStoreId === this.id) === isLeader ? BigInt(id) : []))
-            const [leaderRegoinIds, followerRegoinIds] = [idsOf(true), idsOf(false)]
+            const leaderRegoinIds = idsOf(true)
+            const followerRegoinIds = idsOf(false)
             return {
               regionMetaStat: {
                 stateCounts: { NORMAL: regions.length },
@@ -256,7 +257,8 @@ export class FakeStore extends FakeNode {
 
   #raftStatusOf(region: FakeRegion, failing: readonly FakeNode[] = []) {
     const { leaderStoreId, storeIds } = region
-    const [{ load }, sentMs] = [this.#cluster, this.reportedAtMs]
+    const { load } = this.#cluster
+    const sentMs = this.reportedAtMs
     const leader = leaderStoreId === 0 ? undefined : this.#cluster.store(leaderStoreId)
     return raftStatusOf(
       this,

@@ -5,11 +5,9 @@ import { commonKeys, heatFinding } from '../../../src-main/tools/inspection/heat
 import type { HeatMeasure, HeatTotals } from '../../../src-main/database/model/heat-map'
 import { peopleKeyHex, someHeatTotals } from '../../support/some-heat-totals'
 
-const [S1, S2, S3] = [
-  [1, 2, 3],
-  [2, 3, 1],
-  [3, 1, 2],
-] as const
+const S1 = [1, 2, 3] as const
+const S2 = [2, 3, 1] as const
+const S3 = [3, 1, 2] as const
 /** Each store leads one of three regions. */
 const three = (first: number, second: number, third: number, more: Partial<HeatTotals> = {}) =>
   someHeatTotals(

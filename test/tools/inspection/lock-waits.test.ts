@@ -25,7 +25,9 @@ async function waits() {
   const { holders } = await readSelectedLocks(reader, { tableId: undefined, regionId: undefined, limit: 100 })
   return holders.flatMap(({ startTs: holder, waiters }) =>
     (waiters ?? []).map(({ startTs, key: row, isDeadlock }) => ({
-      ...{ holder, startTs, isDeadlock },
+      holder,
+      startTs,
+      isDeadlock,
       row: new TextDecoder().decode(row.bytes.subarray(8)),
     })),
   )
@@ -34,7 +36,8 @@ const untilWaits = (count: number) => cluster.until(async () => (await waits()).
 
 describe('transactions that wait for a lock', () => {
   it('are listed with its holder until it commits', async () => {
-    const [first, second] = [await begin(), await begin()]
+    const first = await begin()
+    const second = await begin()
     await cluster.run(first.put(key('Anna'), value))
     const waiting = second.lock(key('Anna'))
     await untilWaits(1)
@@ -47,7 +50,9 @@ describe('transactions that wait for a lock', () => {
   })
 
   it('are marked in a deadlock, which ends when one of them reaches its time limit', async () => {
-    const [first, second, third] = [await begin(), await begin(), await begin()]
+    const first = await begin()
+    const second = await begin()
+    const third = await begin()
     await cluster.run(first.put(key('Anna'), value))
     await cluster.run(second.put(key('Zoe'), value))
     const attempt = async (transaction: Transaction, name: string) => {
@@ -68,7 +73,8 @@ describe('transactions that wait for a lock', () => {
   })
 
   it('are forgotten soon after their client has given up', async () => {
-    const [first, second] = [await begin(), await begin()]
+    const first = await begin()
+    const second = await begin()
     await cluster.run(first.put(key('Anna'), value))
     const givesUp = second.lock(key('Anna')).catch(() => undefined)
     await untilWaits(1)

@@ -70,8 +70,13 @@ beforeAll(async () => {
 
   const border = (partition: number) => vectorKey('t'.charCodeAt(0), partition, 0n).slice(0, 9)
   const request = {
-    ...{ regionName: 'I_77_DOCS.FEATURE_part_903', regionType: RegionType.INDEX_REGION, replicaNum: 1n },
-    ...{ schemaId: 77n, tableId: 901n, indexId: 902n, partId: 903n },
+    regionName: 'I_77_DOCS.FEATURE_part_903',
+    regionType: RegionType.INDEX_REGION,
+    replicaNum: 1n,
+    schemaId: 77n,
+    tableId: 901n,
+    indexId: 902n,
+    partId: 903n,
     range: wireRangeOf({ start: border(903), end: border(904) }),
     indexParameter: indexParameterMessage({ type: 'flat', metric: 'l2', dimension: 2, scalarSchema: [] }),
   }

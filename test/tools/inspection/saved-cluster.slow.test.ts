@@ -64,7 +64,15 @@ describe('a saved cluster', () => {
       const { tables, sqlError } = await reader.catalogue()
       return {
         stores: stores.map((store) => ({ ...store, heartbeatAgeMs: 0 })),
-        ...{ coordinators, tiles, regionCount, concerns, replicas, coordinator, differing, startKey, sqlError },
+        coordinators,
+        tiles,
+        regionCount,
+        concerns,
+        replicas,
+        coordinator,
+        differing,
+        startKey,
+        sqlError,
         tables: tables.map(({ schema, name, source, rows }) => ({ schema, name, source, rows })),
       }
     }
@@ -133,7 +141,8 @@ describe('a saved cluster', () => {
     const isOfAllClusters = (key: string) =>
       key.startsWith('t\0\0\0\0\0\0\0') && key.length === 9 && key.charCodeAt(8) <= 3
     expect(boundaries.filter((key) => !isOfAllClusters(key) && content.includes(key))).toEqual([])
-    const [shown, live] = [viewsOf(open(file)), viewsOf({ client: cluster.client() })]
+    const shown = viewsOf(open(file))
+    const live = viewsOf({ client: cluster.client() })
     const order = async ({ keyspace }: typeof live) =>
       (await keyspace.line()).segments.map((segment) => segment.regionId)
     expect(await order(shown)).toEqual(await order(live))

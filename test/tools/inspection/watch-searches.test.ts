@@ -87,7 +87,8 @@ it('watches the region with the nearest vector, or a chosen one', async () => {
 describe('for a remote cluster', () => {
   it('watches a copy, which is kept for a while, and never sends efSearch', async () => {
     const { steps, drawn } = await watch(own, colours, missing, { count: 5, efSearch: 5 })
-    const [scan, search] = [vi.spyOn(cluster.client.vectors, 'scan'), vi.spyOn(cluster.client.vectors, 'search')]
+    const scan = vi.spyOn(cluster.client.vectors, 'scan')
+    const search = vi.spyOn(cluster.client.vectors, 'search')
     const copies = () => scan.mock.calls.filter(([, options]) => options?.limit === 10_000).length
     const watched = await watch(remote, colours, missing, { count: 5, efSearch: 5 })
     expect(watched).toMatchObject({ steps, drawn, source: { kind: 'copy', clusterMissed: [] } })

@@ -29,7 +29,11 @@ const replicas = [
 ]
 
 const leadsWithout = text('violations.leadsWithout', {
-  ...{ node: 20_002, leads: 3, index: 3, term: 2, held: text('violations.nothing') },
+  node: 20_002,
+  leads: 3,
+  index: 3,
+  term: 2,
+  held: text('violations.nothing'),
 })
 
 function explained(said: TextValue, shown: readonly RecordedReplica[] = replicas, isTwice = false): readonly string[] {
@@ -69,7 +73,12 @@ it('names the read that has seen an unconfirmed write, if a later read returns t
 it('lists the results of two stores for the same entry', () => {
   const [one, other] = [false, true].map((state) => `{"kind":"applied","ts":"5","keyStates":[${String(state)}]}`)
   const message = text('violations.otherResult', {
-    ...{ node: 20_002, index: 3, term: 2, result: String(one), peer: 20_001, peerResult: String(other) },
+    node: 20_002,
+    index: 3,
+    term: 2,
+    result: String(one),
+    peer: 20_001,
+    peerResult: String(other),
   })
   expect(explained(message)).toEqual([
     '20: S1 applies entry 3 (write ada): done.',

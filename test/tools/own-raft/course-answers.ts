@@ -24,7 +24,8 @@ const each = (line: string) =>
 const merge = each('if (this.termAt(index) !== entry.term) { this.log.length = index - 1; this.log.push(entry) }')
 const others = (test: string) => `this.node.peers.filter((peer) => ${test}).length`
 const have = others('this.matchIndex[peer] >= index')
-const [ownTerm, ownIndex] = ['this.termAt(this.log.length)', 'this.log.length']
+const ownTerm = 'this.termAt(this.log.length)'
+const ownIndex = 'this.log.length'
 
 // oxfmt-ignore
 export const wrongCourseAnswers: ReadonlyArray<readonly [step: number, mistake: string, check: RaftCheck, body: string]> = [

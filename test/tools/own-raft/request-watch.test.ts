@@ -14,7 +14,8 @@ function request(id: number, written: string | undefined, answered: string | und
     ...(written === undefined ? { op: 'get' } : { op: 'put', value: written }),
   }
   return {
-    ...{ node: 'S1', askedAt: 2 * id },
+    node: 'S1',
+    askedAt: 2 * id,
     ...(answered !== undefined && { answer: { at: 2 * id + 1, node: 'S1', isRefusal: false, value: answered } }),
     get command() {
       looks += 1

@@ -33,7 +33,8 @@ async function supervise(job: RaftJob, trouble: Trouble) {
   const start = async (nodes: RaftNodes, order: RaftJobOrder): Promise<RaftJobProcess> => {
     orders.push(order)
     const posted: RaftJobEvent[] = []
-    let [kill, nowMs] = [(): void => undefined, 0]
+    let kill = (): void => undefined
+    let nowMs = 0
     const killed = new Promise<void>((resolve) => (kill = resolve))
     const end = await new Promise<unknown>((resolve) => {
       void serveRaftJob(order, {
@@ -71,7 +72,8 @@ describe('a job in a process that may block', () => {
   it('reports the run up to the input that gets no answer, without repeating all runs before it', async () => {
     // Each run starts S1 with another seed.
     const seeds: number[] = []
-    let [isFifthRun, last] = [false, '']
+    let isFifthRun = false
+    let last = ''
     const { recording, found, orders } = await supervise(search, (input) => {
       if (input.type === 'start' && input.node === 'S1' && input.savedJson === '{}') {
         if (!seeds.includes(input.seed)) seeds.push(input.seed)

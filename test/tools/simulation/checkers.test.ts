@@ -51,7 +51,8 @@ describe('checkers', () => {
   const found = (checker: GroupChecker): boolean => group.violation?.check === checker.name
 
   it('ElectionSafety accepts a leader of several terms and refuses a second leader of one term', async () => {
-    const [one, two] = [await nodeWith(1, []), await nodeWith(2, [])]
+    const one = await nodeWith(1, [])
+    const two = await nodeWith(2, [])
     const checker = new ElectionSafety(group)
     checker.roleChanges(one, 'StateLeader', 4)
     checker.roleChanges(one, 'StateLeader', 4)
@@ -62,7 +63,8 @@ describe('checkers', () => {
   })
 
   it('LogMatching also compares the term before an entry', async () => {
-    const [one, two] = [await nodeWith(1, [1, 3]), await nodeWith(2, [2, 3])]
+    const one = await nodeWith(1, [1, 3])
+    const two = await nodeWith(2, [2, 3])
     const checker = new LogMatching(group)
     checker.nodeRecovers(one)
     checker.logAppended(two, { entries: [entry(2, 3)] })
@@ -70,7 +72,9 @@ describe('checkers', () => {
   })
 
   it('CommittedOnQuorum requires a quorum that would survive a power loss', async () => {
-    const [one] = [await nodeWith(1, [1, 1]), await nodeWith(2, [1]), await nodeWith(3, [])]
+    const one = await nodeWith(1, [1, 1])
+    await nodeWith(2, [1])
+    await nodeWith(3, [])
     leads(one, 1)
     const checker = new CommittedOnQuorum(group)
     checker.commits(one, 1)
@@ -80,7 +84,9 @@ describe('checkers', () => {
   })
 
   it('CommittedOnQuorum requires both halves of a joint membership', async () => {
-    const [one] = [await nodeWith(1, [1]), await nodeWith(2, [1]), await nodeWith(3, [])]
+    const one = await nodeWith(1, [1])
+    await nodeWith(2, [1])
+    await nodeWith(3, [])
     leads(one, 1)
     one.confState = { ...one.confState, voters: [1, 2], votersOutgoing: [1, 3] }
     const checker = new CommittedOnQuorum(group)
@@ -89,7 +95,8 @@ describe('checkers', () => {
   })
 
   it('CommittedOnQuorum requires an entry of the term that the node leads', async () => {
-    const [one] = [await nodeWith(1, [1]), await nodeWith(2, [1])]
+    const one = await nodeWith(1, [1])
+    await nodeWith(2, [1])
     leads(one, 2)
     const checker = new CommittedOnQuorum(group)
     checker.commits(one, 1)
@@ -97,7 +104,8 @@ describe('checkers', () => {
   })
 
   it('CommittedForGood notices a different committed entry and a replaced one', async () => {
-    const [one, two] = [await nodeWith(1, [1, 1]), await nodeWith(2, [1, 2])]
+    const one = await nodeWith(1, [1, 1])
+    const two = await nodeWith(2, [1, 2])
     group.history.append([entry(1, 1), entry(2, 1)])
     const checker = new CommittedForGood(group)
     checker.commits(one, 2)
@@ -114,7 +122,8 @@ describe('checkers', () => {
   })
 
   it('LeaderCompleteness also checks leaders that were elected before the commit was known', async () => {
-    const [one, two] = [await nodeWith(1, [1]), await nodeWith(2, [2])]
+    const one = await nodeWith(1, [1])
+    const two = await nodeWith(2, [2])
     leads(two, 2)
     const checker = new LeaderCompleteness(group)
     checker.roleChanges(two, 'StateLeader', 2)
@@ -186,7 +195,8 @@ describe('checkers', () => {
     ]
     for (const [wrong, result] of steps) {
       group = new GroupRecord({ index: 0, term: 0 })
-      const [one, two] = [await nodeWith(1, [1]), await nodeWith(2, [1])]
+      const one = await nodeWith(1, [1])
+      const two = await nodeWith(2, [1])
       group.history.append([entry(1, 1), entry(2, 1)])
       const checker = new StateMachineSafety(group, String)
       checker.applies(one, [entry(1, 1)], ['result'])

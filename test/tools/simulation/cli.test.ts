@@ -5,8 +5,14 @@ import { differenceOf, missedPlacesOf, noResults, resultsPath } from './cli'
 import { usualPlaces } from './usual-places'
 
 const options: CliOptions = {
-  ...{ isCluster: false, firstSeed: 1, seeds: 5, events: 100, twice: 2, nodes: undefined },
-  ...{ trace: false, json: false },
+  isCluster: false,
+  firstSeed: 1,
+  seeds: 5,
+  events: 100,
+  twice: 2,
+  nodes: undefined,
+  trace: false,
+  json: false,
 }
 
 test('a command that was interrupted still compares both runs of a seed', () => {

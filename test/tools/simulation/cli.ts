@@ -182,7 +182,12 @@ export function differenceOf(
 
 export const noResults = (code: string, firstSeed: number): Results => ({
   code,
-  ...{ nextSeed: firstSeed, doneAhead: [], seeds: 0, events: 0, virtualMs: 0, elapsedMs: 0 },
+  nextSeed: firstSeed,
+  doneAhead: [],
+  seeds: 0,
+  events: 0,
+  virtualMs: 0,
+  elapsedMs: 0,
   findings: [],
   coverage: noCoverage,
   hashes: {},

@@ -19,8 +19,14 @@ const shortScenario = (mix: FaultMix, flushesOnRequest: boolean): FaultMix => ({
   diskLatency: { read: 0.1, write: 0.1, sync: 0.5, name: 0.1 },
   link: { minDelayMs: 0.5, maxDelayMs: 1 },
   clients: {
-    ...{ count: 2, meanPauseMs: 10, timeoutMs: 200, readPercent: 20 },
-    ...{ keys: 2, operationsPerKeySet: 20, maxValueBytes: 40, rest: undefined },
+    count: 2,
+    meanPauseMs: 10,
+    timeoutMs: 200,
+    readPercent: 20,
+    keys: 2,
+    operationsPerKeySet: 20,
+    maxValueBytes: 40,
+    rest: undefined,
   },
   faults: new Map([
     ['transfer', 150],

@@ -17,7 +17,9 @@ describe('simulateGroup', () => {
   })
 
   it('repeats a run exactly for the same seed', async () => {
-    const [first, again, other] = [await simulate(5), await simulate(5), await simulate(6)]
+    const first = await simulate(5)
+    const again = await simulate(5)
+    const other = await simulate(6)
     expect(again).toEqual(first)
     expect(other.traceHash).not.toBe(first.traceHash)
   })

@@ -12,7 +12,9 @@ import {
 import { stageId } from '../../../src-main/database/tracing/common/trace-order'
 import { SteppedCluster } from '../../support/stepped-cluster'
 
-const [S1, S2, S3] = [20001, 20002, 20003] as const
+const S1 = 20001
+const S2 = 20002
+const S3 = 20003
 
 let cluster: SteppedCluster
 let tables: ClusterTableViews

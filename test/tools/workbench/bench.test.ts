@@ -46,7 +46,8 @@ scanlengthdistribution=uniform`,
 
 describe('withLoads', () => {
   it('loads the records once for all workloads that need the same', () => {
-    const [a = '', c = ''] = [coreWorkloads.get('A'), coreWorkloads.get('C')]
+    const a = coreWorkloads.get('A') ?? ''
+    const c = coreWorkloads.get('C') ?? ''
     const other = parseWorkload('mine', 'recordcount=500')
     const all = withLoads([parseWorkload('A', a), parseWorkload('C', c), other])
     expect(all.map(({ name }) => name)).toEqual(['load', 'A', 'C', 'load mine', 'mine'])
@@ -77,7 +78,9 @@ describe('bench', () => {
       env: { disk: new RealDisk() },
       stopwatch: new RealClock(),
       directory: () => mkdtemp(join(tmpdir(), 'bench-')),
-      ...{ doing: nothing, progress: nothing, report: nothing },
+      doing: nothing,
+      progress: nothing,
+      report: nothing,
       post: (event: ProcessEvent) => events.push(event),
       pause: () => Promise.resolve(void (pauses += 1)),
     } as unknown as TaskContext)

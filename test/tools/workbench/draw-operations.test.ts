@@ -6,7 +6,8 @@ import { drawAllKinds } from '../../../src-main/tools/workbench/operations/draw-
 it("rarely opens an engine on the machine's own disk, which takes long", () => {
   const engine = { limits: rawEngineLimits, persistent: true, survivesProcessDeath: true }
   const operationsPerOpening = (usesDisk: boolean) => {
-    let [operations, openings] = [0, 0]
+    let operations = 0
+    let openings = 0
     for (let seed = 1; seed <= 20; seed += 1) {
       const list = drawAllKinds(new SeededRandom(seed), { ...engine, usesDisk })
       operations += list.operations.length

@@ -17,7 +17,9 @@ get default 'a'
 async function needsOfDefects(avoided: readonly string[]) {
   const findings: Finding[] = []
   const context = {
-    ...{ engine: { name: 'mine' }, env: { clock: { monotonicMs: () => 0 } }, seeds: () => [1, 2, 3] },
+    engine: { name: 'mine' },
+    env: { clock: { monotonicMs: () => 0 } },
+    seeds: () => [1, 2, 3],
     keepGoing: { avoided, addTime: () => undefined },
     report: (finding: Finding) => findings.push(finding),
   }

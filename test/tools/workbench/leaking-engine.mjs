@@ -1,7 +1,10 @@
 // An executable that keeps every request in memory, and opens a file for each get. It has no data.
 import { openSync } from 'node:fs'
 
-const [OPEN, GET, WRITE, SCAN] = [1, 2, 3, 4]
+const OPEN = 1
+const GET = 2
+const WRITE = 3
+const SCAN = 4
 const kept = []
 let rest = Buffer.alloc(0)
 const chunks = []

@@ -26,7 +26,8 @@ class WatchedDisk extends RealDisk {
 
   override async open(path: string, options: OpenOptions): Promise<DiskFile> {
     const file = await super.open(path, options)
-    const [reference, close] = [new WeakRef(file), file.close.bind(file)]
+    const reference = new WeakRef(file)
+    const close = file.close.bind(file)
     this.openFiles.add(reference)
     file.close = () => close().finally(() => this.openFiles.delete(reference))
     return file
@@ -49,7 +50,10 @@ afterEach(async () => {
 
 async function observe(module: EngineModule) {
   const options: ObservationOptions = {
-    ...{ engine: { module: 'mine.mjs' }, env: { clock: new RealClock(), disk }, directory, doing: () => undefined },
+    engine: { module: 'mine.mjs' },
+    env: { clock: new RealClock(), disk },
+    directory,
+    doing: () => undefined,
     open: ({ disk: place = disk, ...options }) => openModuleEngine(module, { ...options, disk: place, settings: {} }),
     loadUserEngine: () => Promise.resolve(module),
   }

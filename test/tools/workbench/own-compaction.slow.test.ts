@@ -18,7 +18,9 @@ const logWithout = (garbageIn: (bytes: number) => number, mostGarbage = 256 * 10
   async open({ directory, columnFamilies, disk }) {
     const data = new Map(columnFamilies.map((name) => [name, new SortedTree()]))
     for (const { name } of await disk.list(directory)) await disk.remove(`${directory}/${name}`)
-    let [files, end, garbage] = [0, 0, 0]
+    let files = 0
+    let end = 0
+    let garbage = 0
     const create = () => disk.open(`${directory}/log-${String((files += 1))}`, { mode: 'create' })
     let file = await create()
     const treeOf = (name: string) => data.get(name) as SortedTree
@@ -40,7 +42,8 @@ const logWithout = (garbageIn: (bytes: number) => number, mostGarbage = 256 * 10
         if (garbage < mostGarbage) return
         const old = file
         file = await create()
-        ;[end, garbage] = [0, 0]
+        end = 0
+        garbage = 0
         await old.close()
         await disk.remove(old.path)
       },

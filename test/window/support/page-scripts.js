@@ -132,7 +132,8 @@ export async function attackFromElsewhere({ origin, body }) {
 /** Violated accessibility rules, each with the first elements. Needs axe-core in the page. */
 export async function accessibilityViolations(tags) {
   const { violations } = await window.axe.run({ runOnly: tags, resultTypes: ['violations'] })
-  const [mostNodes, mostCharacters] = [4, 160]
+  const mostNodes = 4
+  const mostCharacters = 160
   return violations.map(({ id, nodes }) => {
     const shown = nodes
       .slice(0, mostNodes)

@@ -2,7 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 /** Polls, also outside of tests. @throws Error after 30 s, naming what was awaited */
 export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const [everyMs, mostMs] = [200, 30_000]
+  const everyMs = 200
+  const mostMs = 30_000
   for (let waitedMs = 0; waitedMs < mostMs; waitedMs += everyMs) {
     if (await holds()) return
     await pause(everyMs)

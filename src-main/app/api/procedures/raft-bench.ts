@@ -24,13 +24,15 @@ const rules = z
 
 const job = z.discriminatedUnion('kind', [
   z.strictObject({
-    ...{ kind: z.literal('search'), rules },
+    kind: z.literal('search'),
+    rules,
     seed: z.int().min(0).max(1e14),
     timeMs: z.number().min(0).max(LONGEST_SEARCH_MS),
     mostRuns: z.int().min(1).optional(),
   }),
   z.strictObject({
-    ...{ kind: z.literal('replay'), rules },
+    kind: z.literal('replay'),
+    rules,
     run: z.string().max(MOST_RUN_CHARACTERS),
     until: step.optional(),
     without: z.array(step).max(MOST_STEPS).readonly().optional(),

@@ -130,7 +130,8 @@ async function sampleKeys(reader: TableReader, range: KeyRange, signal: AbortSig
   }
   await read(range.start, MOST_KEYS)
   for (let count = MOST_KEYS; found.length === count && count < MOST_KEYS + MOST_FURTHER_KEYS; count++) {
-    const [first = range.start, last = range.start] = [found[0], found.at(-1)]
+    const first = found[0] ?? range.start
+    const last = found.at(-1) ?? range.start
     const differsAt = last.findIndex((byte, index) => byte !== first[index])
     const start = endOfPrefix(last.subarray(0, Math.max(0, differsAt)))
     if (start === undefined || compareBytes(start, range.end) >= 0) break

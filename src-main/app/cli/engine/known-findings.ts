@@ -59,7 +59,8 @@ export function compareEngineRun(
 export function comparedRunJson(run: RunName, { result, known, gone }: ComparedRun, keepsGoing: boolean) {
   const signed = (finding: Finding) => ({ signature: signatureOfFinding(run, finding) })
   return {
-    ...{ run, ...resultInEnglish(result) },
+    run,
+    ...resultInEnglish(result),
     findings: result.findings.map((finding) => ({ ...findingInEnglish(finding), ...signed(finding) })),
     ...(keepsGoing && { known: known.map((finding) => ({ title: english(finding.title), ...signed(finding) })), gone }),
   }

@@ -93,7 +93,8 @@ export const testCommand: Command = engineCommand({
       baseline: await readBaseline(world, options, 'engine', engine.words + selection),
       engine,
       runs: runNames.filter((run) => only?.includes(run) !== false),
-      ...{ seed, timeMs },
+      seed,
+      timeMs,
       fileSystem,
       json: options.flag('json'),
     })
@@ -178,11 +179,16 @@ class PrintedTests {
       })),
       defects: await Promise.all(
         shown.map(async ({ run, finding }) => ({
-          ...{ title: `${run}: ${english(finding.title)}`, details: findingText(finding) },
-          ...{ file: finding.file, repeat: finding.repeat, link: await linkToFinding(run, finding) },
+          title: `${run}: ${english(finding.title)}`,
+          details: findingText(finding),
+          file: finding.file,
+          repeat: finding.repeat,
+          link: await linkToFinding(run, finding),
         })),
       ),
-      ...{ notes, hasBaseline: baseline !== undefined, isPartial: endedEarly.length + leftOut.length > 0 },
+      notes,
+      hasBaseline: baseline !== undefined,
+      isPartial: endedEarly.length + leftOut.length > 0,
     }
   }
 

@@ -53,7 +53,9 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
       let hasEnough = false
       let ignored: readonly string[] = []
       const tests = new EngineTests<Finding>(world, {
-        ...{ engine: spec, runs, timeMs: Math.ceil((1000 * seconds * SEARCH_SHARE) / runs.length) },
+        engine: spec,
+        runs,
+        timeMs: Math.ceil((1000 * seconds * SEARCH_SHARE) / runs.length),
         fileSystem,
         keep: (_run, finding) => finding,
         onEvent(event) {

@@ -147,7 +147,8 @@ class ToolCalls {
 
   #progressOf({ mcpReq }: ServerContext): (line: string) => void {
     const progressToken = mcpReq._meta?.progressToken
-    let [progress, lastMs] = [0, -Infinity]
+    let progress = 0
+    let lastMs = -Infinity
     return (line) => {
       const nowMs = this.#world.env.clock.monotonicMs()
       if (progressToken === undefined || nowMs - lastMs < PROGRESS_EVERY_MS) return

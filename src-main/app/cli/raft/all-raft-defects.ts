@@ -45,11 +45,18 @@ export class RaftDefects {
     first: Search,
     run: (job: Search) => Promise<{ readonly result: RaftJobResult; readonly printed: string }>,
   ): Promise<RaftJobResult> {
-    let [runs, inputs, tookMs, searchedMs, repeated] = [0, 0, 0, 0, 0]
+    let runs = 0
+    let inputs = 0
+    let tookMs = 0
+    let searchedMs = 0
+    let repeated = 0
     for (;;) {
       const seed = first.seed + runs
       const { result, printed } = await run({
-        ...{ ...first, seed, timeMs: first.timeMs - searchedMs, passedOver: this.all.map((each) => each.signature) },
+        ...first,
+        seed,
+        timeMs: first.timeMs - searchedMs,
+        passedOver: this.all.map((each) => each.signature),
         mostRuns: first.mostRuns === undefined ? undefined : first.mostRuns - runs,
       })
       const { afterMs = result.tookMs, inRun = result.runs } = result.found ?? {}

@@ -61,7 +61,8 @@ export interface NamedRaft {
 export function namedRaft(file: string, command: string | undefined): NamedRaft {
   if (command !== undefined) {
     if (command.trim() === '') throw refused('--exec needs a command')
-    const [source, words] = [{ command: wordsOfCommand(command) }, `--exec ${quoted(command)}`]
+    const source = { command: wordsOfCommand(command) }
+    const words = `--exec ${quoted(command)}`
     // A command such as `go run .` names no file: its code is in the working directory.
     const files = codeFilesOf(source).filter((path) => path !== resolve())
     return {
@@ -74,7 +75,8 @@ export function namedRaft(file: string, command: string | undefined): NamedRaft 
       sharedWords: isPlainCommand(source.command) ? words : '--exec COMMAND',
     }
   }
-  const [path, ending] = [resolve(file), extname(file)]
+  const path = resolve(file)
+  const ending = extname(file)
   const named = {
     title: file,
     name: withoutFolders(file),

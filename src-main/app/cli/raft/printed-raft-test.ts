@@ -94,13 +94,16 @@ export class PrintedRaftTest {
     const signatures = all.map(({ signature }) => signature)
     const gone = endedEarly ? [] : goneFromBaseline(baseline, '', signatures, search.rules?.ignoredChecks ?? [])
     const notes = baselineLines(baseline, {
-      ...{ fresh: fresh.length, known: known.length, gone },
+      fresh: fresh.length,
+      known: known.length,
+      gone,
       endedEarly: endedEarly ? ['the search'] : [],
       leftOut: [],
     })
     const parts = fresh.length === 0 ? [this.#passedText(outcome)] : fresh.map(({ details }) => details)
     await this.#write(outcome, [...parts, ...notes.map((note) => `${note}\n`)].join(''), {
-      ...{ notChecked: [...(outcome.impossible?.keys() ?? [])], finding: fresh[0]?.json ?? null },
+      notChecked: [...(outcome.impossible?.keys() ?? [])],
+      finding: fresh[0]?.json ?? null,
       ...(keepsGoing && { findings: fresh.map(({ json }) => json), known: known.map(knownJson), gone, endedEarly }),
     })
     const cases = this.#cases(outcome, (check) => {
@@ -192,7 +195,8 @@ export class PrintedRaftTest {
 
   /** Describes a defect, and saves its run. */
   async #described(defect: RaftDefect): Promise<DescribedDefect> {
-    const [world, { raft, search }] = [this.#world, this.#options]
+    const world = this.#world
+    const { raft, search } = this.#options
     const { savedFile, result, recording, signature, seed = search.seed } = defect
     const { afterMs = 0 } = result.found ?? {}
     const broken = recording.violation?.check
@@ -243,11 +247,13 @@ export class PrintedRaftTest {
     const ignored = this.#options.search.rules?.ignoredChecks ?? []
     return [
       ...replayed.map(({ file, tookMs, doubt }) => ({
-        ...{ name: file, tookMs },
+        name: file,
+        tookMs,
         outcome: doubt === undefined ? undefined : { kind: 'skipped' as const, message: `It ${doubt}.` },
       })),
       ...raftChecks.map((check) => ({
-        ...{ name: check, tookMs: result.tookMs / raftChecks.length },
+        name: check,
+        tookMs: result.tookMs / raftChecks.length,
         outcome: ignored.includes(check) ? { kind: 'skipped' as const, message: 'It is ignored.' } : outcomeOf(check),
       })),
     ]

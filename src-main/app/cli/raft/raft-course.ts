@@ -58,7 +58,9 @@ export async function testCourseFile(
   { advances = true } = {},
 ): Promise<boolean> {
   const { output } = world
-  const [template, code, module] = [await readTemplate(world), await readModule(world, raft), resolve(raft.title)]
+  const template = await readTemplate(world)
+  const code = await readModule(world, raft)
+  const module = resolve(raft.title)
   const { step, hints } = readCourseMarker(code) ?? { step: COURSE_END, hints: 0 }
   const methods = givenCourseParts(code)
   const source = { module, borrowed: { code: template, methods } }

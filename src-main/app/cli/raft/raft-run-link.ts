@@ -16,8 +16,11 @@ const readable = <Item extends { readonly text: TextValue }>(item: Item): Item =
 export async function linkToRaftRecording(title: string, recording: RaftRecording): Promise<string | undefined> {
   const { moments, requests, violation, advice } = recording
   const linked = {
-    ...{ ...recording, moments: moments.map(readable), requests: requests.map(readable) },
-    ...{ violation: violation && readable({ ...violation, output: undefined }), advice: advice && readable(advice) },
+    ...recording,
+    moments: moments.map(readable),
+    requests: requests.map(readable),
+    violation: violation && readable({ ...violation, output: undefined }),
+    advice: advice && readable(advice),
   }
   const run = await packLinked(JSON.stringify({ title, recording: linked }))
   return run === undefined ? undefined : linkToPage(`${RAFT_RUN_PATH}?run=${run}`)

@@ -169,8 +169,11 @@ export function raftRecordingJson(recording: RaftRecording) {
       violation === undefined
         ? null
         : {
-            ...{ check: violation.check, title: raftVerdictTitle(recording), text: english(violation.text) },
-            ...{ place: violation.place ?? null, output: violation.output ?? null },
+            check: violation.check,
+            title: raftVerdictTitle(recording),
+            text: english(violation.text),
+            place: violation.place ?? null,
+            output: violation.output ?? null,
           },
     advice:
       advice === undefined ? null : { kind: advice.kind, text: english(advice.text), place: advice.place ?? null },

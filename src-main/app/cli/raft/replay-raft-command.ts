@@ -31,7 +31,8 @@ export const replayRaftCommand: Command = ownCodeCommand('Raft', {
   ],
   async run(options, world) {
     const [file = ''] = options.expectWords('FILE')
-    const [code, command] = [options.text('raft'), options.text(raftExecOption.name)]
+    const code = options.text('raft')
+    const command = options.text(raftExecOption.name)
     if (code === undefined && command === undefined)
       throw refused('--raft is missing', 'Name your Raft: --raft ./my-raft.mjs')
     if (code !== undefined && command !== undefined) throw refused('--raft and --exec both name a Raft', 'Omit one')

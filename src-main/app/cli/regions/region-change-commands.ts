@@ -105,7 +105,8 @@ DingoDB needs two jobs for a move. The command waits for the first one, which ad
   async run(options, world) {
     const [word = ''] = options.expectWords('REGION')
     const regionId = parseRegionId(word)
-    const [typedFrom, typedTo] = [options.text('from'), options.text('to')]
+    const typedFrom = options.text('from')
+    const typedTo = options.text('to')
     if (typedFrom === undefined && typedTo === undefined) throw refused('Give --from, --to or both')
     const [from, to] = [typedFrom, typedTo].map((text) => (text === undefined ? undefined : parseStore(text)))
     return withClient(world, options, 'writes', async (client) => {
@@ -189,7 +190,8 @@ function waiting(options: ParsedOptions, { output, signal }: CommandWorld, nodes
 }
 
 function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep, nodes: NodeNames): string {
-  const [region, other] = [`region ${String(regionId)}`, `region ${String(otherRegionId)}`]
+  const region = `region ${String(regionId)}`
+  const other = `region ${String(otherRegionId)}`
   switch (kind) {
     case 'split':
       return `split ${region}, and choose a leader for ${other}`

@@ -51,7 +51,8 @@ export const searchCommand: Command = {
   async run(options, world) {
     const { signal, output } = world
     const [name = ''] = options.expectWords('TABLE')
-    const [like, list] = [options.text('like'), options.text('vector')]
+    const like = options.text('like')
+    const list = options.text('vector')
     if ((like === undefined) === (list === undefined)) throw refused('Give either --like ID or --vector LIST')
     const likeId = like === undefined ? undefined : parseVectorId(like)
     const words = list === '-' ? new TextDecoder().decode(await world.readStandardInput()) : (list ?? '')

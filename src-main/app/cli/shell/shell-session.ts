@@ -91,7 +91,8 @@ export class ShellSession {
 
   /** Runs one command, which Ctrl+C can end. Prints its errors. @returns its exit status */
   async execute(words: Words, output = this.#world.output): Promise<number> {
-    const [interrupt, abandon] = [new AbortController(), new AbortController()]
+    const interrupt = new AbortController()
+    const abandon = new AbortController()
     setMaxListeners(0, interrupt.signal)
     const abort = () => {
       interrupt.abort()

@@ -94,7 +94,9 @@ function knownDefect(group: unknown, finding: Fields): KnownDefect | undefined {
   const title = finding['title'] ?? fieldsOf(finding['violation'])['title']
   if (typeof symptom !== 'string' || typeof title !== 'string' || !Array.isArray(needs)) return undefined
   return {
-    ...{ group: typeof group === 'string' ? group : '', title, signature: { symptom, needs: needs.map(String) } },
+    group: typeof group === 'string' ? group : '',
+    title,
+    signature: { symptom, needs: needs.map(String) },
     runText: typeof finding['run'] === 'string' ? finding['run'] : undefined,
   }
 }

@@ -22,7 +22,10 @@ export interface JunitCase {
 export function junitXml(suite: string, cases: readonly JunitCase[]): string {
   const count = (kind: string) => cases.filter(({ outcome }) => outcome?.kind === kind).length
   const totals = attributes({
-    ...{ name: suite, tests: cases.length, failures: count('failure'), errors: count('error') },
+    name: suite,
+    tests: cases.length,
+    failures: count('failure'),
+    errors: count('error'),
     time: seconds(cases.reduce((sum, { tookMs = 0 }) => sum + tookMs, 0)),
   })
   const lines = cases.map(({ name, tookMs = 0, outcome }) => {

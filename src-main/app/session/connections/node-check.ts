@@ -53,7 +53,8 @@ export function suggestionFor(
   { address, coordinators }: Pick<Contact, 'address' | 'coordinators'>,
   { tunnel }: Pick<ClusterRoute, 'tunnel'>,
 ): AddressRule | undefined {
-  const [from, to] = [hostOf(announced), hostOf(address)]
+  const from = hostOf(announced)
+  const to = hostOf(address)
   // Rules that lead to this machine bypass the tunnel.
   if (from === to || !canBeMapped(announced) || (tunnel !== undefined && leadsToSelf(to))) return undefined
   const { port } = parseHostPort(address)

@@ -40,7 +40,10 @@ export class CurrentSearch {
     this.#drop()
     const { startThread, threads, onChange } = this.#options
     const search: RunSearch = new RunSearch({
-      ...{ ...from, startThread, threads, fewerThan: this.#fewerThan },
+      ...from,
+      startThread,
+      threads,
+      fewerThan: this.#fewerThan,
       onProgress: () => {
         if (this.#search !== search) return
         onChange(this.#isPaused ? { ...search.view, isDone: false } : search.view)

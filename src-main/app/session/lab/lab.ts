@@ -70,7 +70,8 @@ export class Lab {
   constructor(parts: LabParts) {
     this.#parts = parts
     this.#current = new CurrentSearch({
-      ...{ startThread: parts.startThread, threads: parts.threads },
+      startThread: parts.startThread,
+      threads: parts.threads,
       onChange: (search, error) => {
         this.#publish({ ...this.#view, search, error: error?.serialize() ?? this.#view.error })
       },
@@ -337,7 +338,11 @@ export class Lab {
     this.#recorded = undefined
     this.#links = new KnownLinks()
     this.#publish({
-      ...{ ...nothing, runId: this.#view.runId + 1, search: this.#view.search, run, title: titleOf(text) },
+      ...nothing,
+      runId: this.#view.runId + 1,
+      search: this.#view.search,
+      run,
+      title: titleOf(text),
       previous: isWork ? (replaced.title ?? UNTITLED) : this.#view.previous,
       ...origin,
     })

@@ -61,7 +61,12 @@ export class EngineHistory {
     const bugs = findings
       .filter(({ sameAs }) => sameAs === undefined)
       .map(({ title, rule, operations, expected, actual, crash }) => ({
-        ...{ title, rule, operations, expected, actual, crash },
+        title,
+        rule,
+        operations,
+        expected,
+        actual,
+        crash,
       }))
     const known = this.#engines.find((engine) => engine.location === location)
     const latest = known?.latest ?? { atMs, runs: {} }

@@ -54,8 +54,13 @@ export class OperationsFile {
     }
     const commentAfter = (name: string) => new RegExp(`^# ${name} +(.*)$`, 'm').exec(text)?.[1]?.slice(0, LONGEST_SHOWN)
     this.#view = {
-      ...{ name, foundBy: readFoundBy(text), expected: commentAfter('expected'), actual: commentAfter('got') },
-      ...{ count, beginning: beginning.join('\n'), replay: undefined },
+      name,
+      foundBy: readFoundBy(text),
+      expected: commentAfter('expected'),
+      actual: commentAfter('got'),
+      count,
+      beginning: beginning.join('\n'),
+      replay: undefined,
     }
   }
 

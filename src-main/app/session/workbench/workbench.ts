@@ -164,7 +164,8 @@ export class Workbench {
    */
   async replayFile(operations: string, onStep?: (step: ReplayStep) => void): Promise<RunResult> {
     this.#checkOpen()
-    const [stepping, stop] = [onStep !== undefined, new AbortController()]
+    const stepping = onStep !== undefined
+    const stop = new AbortController()
     this.#replays.get(stepping)?.abort()
     this.#replays.set(stepping, stop)
     return this.#parts.runner.runEngine({
@@ -190,7 +191,8 @@ export class Workbench {
 
   /** Runs the opened operations on an engine that the user has chosen for them. @throws SandboxError INVALID_ARGUMENT, DISK_* */
   async runFile(engineId: string): Promise<void> {
-    const [engine, file] = [this.specOf(engineId), this.#file]
+    const engine = this.specOf(engineId)
+    const file = this.#file
     if (engineId === EXAMPLE) await this.#example.create()
     this.#checkOpen()
     // The user has not chosen an engine for a file that was opened meanwhile.
@@ -235,8 +237,11 @@ export class Workbench {
         isModule: 'module' in engine,
       })),
       {
-        ...{ engineId: EXAMPLE, title: example, kind: 'example' },
-        ...{ location: isInTab ? example : exampleCopy, isModule: true },
+        engineId: EXAMPLE,
+        title: example,
+        kind: 'example',
+        location: isInTab ? example : exampleCopy,
+        isModule: true,
       },
       ...builtIn.map((name): EngineChoice => ({
         engineId: name,

@@ -5,8 +5,11 @@ import type { MemoryUsage } from '../env'
 export function memoryUsage(): MemoryUsage {
   const { used_heap_size: heapUsedBytes, external_memory: externalBytes } = getHeapStatistics()
   return {
-    ...{ totalBytes: totalmem(), freeBytes: freemem() },
-    ...{ heapUsedBytes, externalBytes, residentBytes: residentBytes() },
+    totalBytes: totalmem(),
+    freeBytes: freemem(),
+    heapUsedBytes,
+    externalBytes,
+    residentBytes: residentBytes(),
     peakResidentBytes: process.resourceUsage().maxRSS * 1024,
   }
 }

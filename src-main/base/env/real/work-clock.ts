@@ -27,7 +27,8 @@ export class WorkClock extends RealClock {
   }
 
   override monotonicMs(): number {
-    const [atMs, mainMs] = [super.monotonicMs(), this.#mainThread.monotonicMs()]
+    const atMs = super.monotonicMs()
+    const mainMs = this.#mainThread.monotonicMs()
     const passedMs = atMs - this.#measured.atMs
     let countedMs = mainMs - this.#measured.mainMs
     const { workedMs } = this.#measured

@@ -12,8 +12,12 @@ import { SimulatedNodeClock } from './simulated-node-clock'
 const GIB = 2 ** 30
 /** Constant, so that equal seeds give equal runs. */
 const MEMORY: MemoryUsage = {
-  ...{ totalBytes: 8 * GIB, freeBytes: 4 * GIB },
-  ...{ heapUsedBytes: GIB / 16, externalBytes: GIB / 16, residentBytes: GIB / 4, peakResidentBytes: GIB / 4 },
+  totalBytes: 8 * GIB,
+  freeBytes: 4 * GIB,
+  heapUsedBytes: GIB / 16,
+  externalBytes: GIB / 16,
+  residentBytes: GIB / 4,
+  peakResidentBytes: GIB / 4,
 }
 
 interface ProcessRun {

@@ -38,7 +38,8 @@ export async function sortInSlices<Item>(
   const right = await sortInSlices(items.slice(middle), clock, compare)
   await endOfTurn(clock)
   const merged: Item[] = []
-  let [fromLeft, fromRight] = [0, 0]
+  let fromLeft = 0
+  let fromRight = 0
   const takeSmallest = () => {
     const isLeftNext =
       fromRight === right.length ||

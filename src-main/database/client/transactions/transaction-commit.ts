@@ -185,8 +185,13 @@ export class TransactionCommit {
     if (tryOnePc || useAsyncCommit) this.#mayBeCommitted = true
     const locks = mutations.map(({ key }) => locked.get(bytesToHex(key)))
     return {
-      ...{ mutations: [...mutations], primaryLock: this.#primaryKey, startTs, lockTtl: lockTtl() },
-      ...{ txnSize: BigInt(writes.length), tryOnePc, useAsyncCommit },
+      mutations: [...mutations],
+      primaryLock: this.#primaryKey,
+      startTs,
+      lockTtl: lockTtl(),
+      txnSize: BigInt(writes.length),
+      tryOnePc,
+      useAsyncCommit,
       ...(useAsyncCommit && { secondaries: writes.filter(this.#isSecondary).map(keyOf) }),
       ...(locked.size > 0 && {
         pessimisticChecks: locks.map((lock) =>

@@ -101,7 +101,8 @@ const firstIdOf = ({ range }: VectorPartition): bigint => vectorIdOf(range.start
 export function keyOfVector({ name, partitions }: VectorTable, id: bigint): Uint8Array {
   checkRowId(id)
   const at = partitions.findLastIndex((partition) => firstIdOf(partition) <= id)
-  const [before, own] = [partitions[at - 1], partitions[at]]
+  const before = partitions[at - 1]
+  const own = partitions[at]
   if (own !== undefined && (before === undefined || firstIdOf(before) < firstIdOf(own))) return vectorKeyIn(own, id)
   const unknown = text('tableErrors.unknownPartitioning', { table: name, count: partitions.length })
   throw new SandboxError('INVALID_ARGUMENT', unknown)

@@ -57,7 +57,8 @@ const codeOf = (engine: RawEngineSpec): string =>
 
 export function readRawEngineSpec(data: PlainData): RawEngineSpec {
   if (data.isText) return data.oneOf(rawEngineNames)
-  const [command, settings] = [data.field('command'), data.field('settings')]
+  const command = data.field('command')
+  const settings = data.field('settings')
   const code = command.exists
     ? { command: command.list().map((word) => word.string()) }
     : { module: data.field('module').text() }

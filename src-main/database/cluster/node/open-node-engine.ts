@@ -34,7 +34,9 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<WatchedEng
   if (typeof config.engine === 'object') watchEngine(clock, engine, listener.onFailure)
   if (recording !== undefined) {
     const log = new CallLog({
-      ...{ disk, clock, path: recording.path },
+      disk,
+      clock,
+      path: recording.path,
       text: new CallText({ clock, engine, nodeName: name, hidesValues: recording.hidesValues }),
       onFailure: (thrown) => {
         const reason = SandboxError.from(thrown).words

@@ -24,7 +24,8 @@ export function requireFreeRange(view: MetaView, range: KeyRange | undefined): K
   const checked = requireRange(range)
   const [taken] = regionsInRange(view, checked.start, checked.end, 1)
   if (taken === undefined) return checked
-  const [start, end] = [bytesToHex(checked.start), bytesToHex(checked.end)]
+  const start = bytesToHex(checked.start)
+  const end = bytesToHex(checked.end)
   const refused = text('tableErrors.overlappingRange', { start, end, region: taken.id })
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused, { advice: text('advice.freeRange') })
 }

@@ -84,13 +84,19 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
         const reported = regionsOfIndex(state, index).flatMap(({ id }) => reports.leaderReport(id) ?? [])
         const known = reported.flatMap(({ figures }) => figures ?? [])
         const total = (name: keyof IndexCounts) => reported.reduce((sum, report) => sum + countsOf(report)[name], 0)
-        const [rowsCount, deletedCount] = [total('count'), total('deletedCount')]
+        const rowsCount = total('count')
+        const deletedCount = total('deletedCount')
         const minKey = known.find((figures) => figures.minKey !== undefined)?.minKey
         const maxKey = known.findLast((figures) => figures.maxKey !== undefined)?.maxKey
         const indexMetrics = messageOf(IndexMetricsSchema, {
-          ...{ rowsCount, currentCount: rowsCount + deletedCount, deletedCount, minKey, maxKey },
+          rowsCount,
+          currentCount: rowsCount + deletedCount,
+          deletedCount,
+          minKey,
+          maxKey,
           memoryBytes: total('memoryBytes'),
-          ...{ minId: vectorIdOf(minKey ?? noBytes), maxId: vectorIdOf(maxKey ?? noBytes) },
+          minId: vectorIdOf(minKey ?? noBytes),
+          maxId: vectorIdOf(maxKey ?? noBytes),
           partCount: index.definition.indexPartition?.partitions.length,
           vectorIndexType: index.definition.indexParameter?.vectorIndexParameter?.vectorIndexType,
         })

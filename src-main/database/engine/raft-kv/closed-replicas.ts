@@ -130,9 +130,16 @@ export class ClosedReplicas implements ClosedNodes {
       leaderPeerId: 0,
       readonly: false,
       term: stored.hardState.term,
-      ...{ committedIndex: lastIndex, appliedIndex: lastIndex, applyingIndex: lastIndex, savedIndex: lastIndex },
-      ...{ pendingIndex: 0, pendingQueueSize: 0, firstIndex: mark.index + 1, lastIndex },
-      ...{ stableFollowers: new Map(), unstableFollowers: new Map() },
+      committedIndex: lastIndex,
+      appliedIndex: lastIndex,
+      applyingIndex: lastIndex,
+      savedIndex: lastIndex,
+      pendingIndex: 0,
+      pendingQueueSize: 0,
+      firstIndex: mark.index + 1,
+      lastIndex,
+      stableFollowers: new Map(),
+      unstableFollowers: new Map(),
     }
   }
 

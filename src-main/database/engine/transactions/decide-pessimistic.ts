@@ -21,7 +21,12 @@ export function decidePessimisticLock(
     if (before !== undefined && before.forUpdateTs >= forUpdateTs) continue
     keys.lock(
       create(LockInfoSchema, {
-        ...{ primaryLock, key, lockTs: startTs, forUpdateTs, lockType: Op.Lock, extraData: value },
+        primaryLock,
+        key,
+        lockTs: startTs,
+        forUpdateTs,
+        lockType: Op.Lock,
+        extraData: value,
         lockTtl: before !== undefined && before.lockTtl > lockTtl ? before.lockTtl : lockTtl,
         minCommitTs: before?.minCommitTs ?? 0n,
       }),

@@ -298,8 +298,11 @@ export class RegionLog implements RaftLogStore {
       }
       try {
         return await this.#shared.read(segment, {
-          ...{ low, high: Math.min(high, this.lastIndex + 1), maxBytes },
-          ...{ positions: this.#positions, identity: this.#replica.number },
+          low,
+          high: Math.min(high, this.lastIndex + 1),
+          maxBytes,
+          positions: this.#positions,
+          identity: this.#replica.number,
         })
       } catch (error) {
         // The segment may have been removed or reused during the read.

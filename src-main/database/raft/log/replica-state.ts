@@ -28,8 +28,12 @@ export interface ReplicaState {
 const NO_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 }
 
 export const newReplica = (number: number, regionId: number): ReplicaState => ({
-  ...{ number, regionId, positions: new LogPositions(), hardState: NO_HARD_STATE },
-  ...{ recordedIn: undefined, replacements: 0 },
+  number,
+  regionId,
+  positions: new LogPositions(),
+  hardState: NO_HARD_STATE,
+  recordedIn: undefined,
+  replacements: 0,
 })
 
 const isEntry = (type: number): boolean =>

@@ -173,7 +173,8 @@ export function* messagesOf(
       at,
       at + NUMBERS_PER_BEAT,
     )
-    const [sender, receiver] = [memberIdOf(from, fromIncarnation), memberIdOf(to, toIncarnation)]
+    const sender = memberIdOf(from, fromIncarnation)
+    const receiver = memberIdOf(to, toIncarnation)
     yield messageOf(areAnswers, sender, receiver, regionId, term, commit, leaseTime)
   }
 }

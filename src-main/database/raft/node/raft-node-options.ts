@@ -194,8 +194,19 @@ export function createCore<Result>(options: NodeContext<Result>, storage: RaftSt
     markCovered,
     appliedIndex,
     asyncStorageWrites: true,
-    ...{ readMode, leaseMs, mayOweLease, preVote, checkQuorum, electionTicks, heartbeatTicks, sleepAfterHeartbeats },
-    ...{ maxMessageBytes, maxApplyingBytes, maxUncommittedBytes, maxInflightMessages, maxInflightBytes },
+    readMode,
+    leaseMs,
+    mayOweLease,
+    preVote,
+    checkQuorum,
+    electionTicks,
+    heartbeatTicks,
+    sleepAfterHeartbeats,
+    maxMessageBytes,
+    maxApplyingBytes,
+    maxUncommittedBytes,
+    maxInflightMessages,
+    maxInflightBytes,
   }
   const core = options.createCore?.(config) ?? new RawNode(config)
   return core

@@ -45,7 +45,8 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     this.supports = supports
     this.columnFamilies = visibleFamilies(driver.columnFamilies)
     this.#ingester = new RangeIngester({
-      ...{ limits: supports.limits, atomicBytes },
+      limits: supports.limits,
+      atomicBytes,
       checkFamily: (family) => this.checkFamily(family),
       write: (operations) => this.run(() => driver.write(operations, false)),
       readAll: (family, range) => this.run(() => readAll(driver, family, range)),

@@ -77,7 +77,8 @@ async function readRecord(
   if ((await disk.status(file)) === undefined) return []
   const refuse = (reason: Text, cause?: unknown) =>
     new SandboxError('ENGINE_OPEN_FAILED', text('engines.notOpened', { name: engine, path, reason }), {
-      ...{ details: { path }, cause },
+      details: { path },
+      cause,
     })
   let record: { readonly engine?: unknown; readonly columnFamilies?: unknown }
   try {

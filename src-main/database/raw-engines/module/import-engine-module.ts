@@ -15,7 +15,9 @@ import { quoted } from '../../../base/strings/shell-words'
 export async function importEngineModule(path: string, address: string): Promise<EngineModule> {
   const refuse = (reason: Text, cause?: unknown, advice?: Text) =>
     new SandboxError('ENGINE_NOT_AVAILABLE', text('engines.notLoaded', { path, reason }), {
-      ...{ details: { path }, cause, advice },
+      details: { path },
+      cause,
+      advice,
     })
   let exported: { readonly default?: Partial<EngineModule> }
   try {

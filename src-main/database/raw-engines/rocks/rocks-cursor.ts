@@ -143,7 +143,8 @@ class LargeKeys {
   }
 
   async close(): Promise<void> {
-    const [records, session] = [this.#records, this.#session]
+    const records = this.#records
+    const session = this.#session
     this.#records = undefined
     this.#session = undefined
     this.#page = []

@@ -110,7 +110,8 @@ function readOperation(code: CodeReader, instruction: number, at: number): Typed
   }
   if (instruction === CAST || instruction === CHECKED_CAST) {
     const types = code.uint8()
-    const [from, to] = [code.type(types, at), code.type(types >> 4, at)]
+    const from = code.type(types, at)
+    const to = code.type(types >> 4, at)
     const compute = castOf(from, to, instruction === CHECKED_CAST)
     if (compute === undefined) code.fail(at, `${Schema_Type[from]} cannot become ${Schema_Type[to]}`)
     return { operands: [from], returns: to, compute }

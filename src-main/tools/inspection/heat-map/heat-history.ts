@@ -103,11 +103,15 @@ const lengthOf = (load: ColumnLoad | undefined): number => load?.ranges.length ?
 /** Merges the two neighbours that are narrowest for their age. */
 function mergeNarrowest(columns: RecordedColumn[]): void {
   const nowMs = columns.at(-1)?.toMs ?? 0
-  let [at, least] = [0, Infinity]
+  let at = 0
+  let least = Infinity
   for (let next = 1; next < columns.length; next++) {
     const { toMs } = columns[next] as RecordedColumn
     const width = (toMs - (columns[next - 1] as RecordedColumn).fromMs) / (nowMs - toMs + 1)
-    if (width < least) [at, least] = [next - 1, width]
+    if (width < least) {
+      at = next - 1
+      least = width
+    }
   }
   const [older, newer] = columns.slice(at, at + 2)
   if (older === undefined || newer === undefined) return

@@ -57,7 +57,8 @@ export function layOutRows(
   const parts: AxisPart[] = []
   const rowOfPart: number[] = []
   const add = (members: readonly AxisPart[], height: number, within?: RegionCut) => {
-    const [{ start, region }, { end }] = [members[0], members.at(-1)] as [AxisPart, AxisPart]
+    const { start, region } = members[0] as AxisPart
+    const { end } = members.at(-1) as AxisPart
     for (const member of members) {
       parts.push(member)
       rowOfPart.push(rows.length)
@@ -137,7 +138,9 @@ function bundles(regions: readonly AxisPart[], most: number): AxisPart[][] {
 function groupsOf(parts: readonly AxisPart[], rowOfPart: readonly number[]): HeatGroup[] {
   const groups: Array<{ -readonly [Field in keyof HeatGroup]: HeatGroup[Field] }> = []
   for (const [at, part] of parts.entries()) {
-    const [tableName, row, last] = [tableNameOfPart(part), rowOfPart[at] ?? 0, groups.at(-1)]
+    const tableName = tableNameOfPart(part)
+    const row = rowOfPart[at] ?? 0
+    const last = groups.at(-1)
     const isNewRow = row !== rowOfPart[at - 1]
     if (last === undefined || (isNewRow && tableName !== last.tableName)) {
       groups.push({ tableName, tableCount: 1, firstRow: row, rowCount: 1 })
@@ -152,13 +155,15 @@ export function keysAround(axis: readonly AxisPart[], keys: HeatKeys | undefined
   if (keys === undefined) return { wider: undefined, above: undefined, below: undefined }
   const [first, end] = overlapping(axis, keys)
   const span = (from: number, to: number): HeatKeys | undefined => {
-    const [top, bottom] = [axis[Math.max(0, from)], axis[Math.min(axis.length, to) - 1]]
+    const top = axis[Math.max(0, from)]
+    const bottom = axis[Math.min(axis.length, to) - 1]
     return top && bottom && from < to ? { start: top.start, end: bottom.end } : undefined
   }
   const whole = span(first, end)
   const step = Math.max(1, Math.ceil((end - first) / 2))
   const isCut = whole !== undefined && (whole.start < keys.start || keys.end < whole.end)
-  const [up, down] = [Math.min(step, first), Math.min(step, axis.length - end)]
+  const up = Math.min(step, first)
+  const down = Math.min(step, axis.length - end)
   const isAll = first - step <= 0 && end + step >= axis.length
   return {
     wider: isCut ? whole : isAll ? undefined : span(first - step, end + step),

@@ -34,7 +34,8 @@ export function heatTotals(load: WindowLoad, maps: ClusterMaps): HeatTotals {
   active.sort((left, right) => right.count - left.count)
   const total = active.reduce((sum, { count }) => sum + count, 0)
   const ofStores = new Map([...runningStoreIds(maps.stores)].map((storeId) => [storeId, 0]))
-  let [sum, regionsWithHalf] = [0, 0]
+  let sum = 0
+  let regionsWithHalf = 0
   for (const { part, count } of active) {
     if (sum < total / 2) regionsWithHalf += 1
     sum += count
@@ -78,7 +79,8 @@ function busyRegion(part: AxisPart, count: number, load: WindowLoad, { names }: 
 
 function middleKey({ keys, weights }: KeySample): string | undefined {
   const total = weights.reduce((sum, weight) => sum + weight, 0)
-  let [before, bestSide] = [0, LEAST_SIDE * total]
+  let before = 0
+  let bestSide = LEAST_SIDE * total
   let best: string | undefined
   for (const [at, key] of keys.entries()) {
     const side = Math.min(before, total - before)

@@ -48,7 +48,8 @@ export class HeatView {
     const { source, measures, known } = recording
     const { names } = known.maps
     const measure = measures.includes(window.measure) ? window.measure : measures[0]
-    const [newest, nowMs] = [recording.columns.at(-1), this.#clock.wallTimeMs()]
+    const newest = recording.columns.at(-1)
+    const nowMs = this.#clock.wallTimeMs()
     const untilMs = window.untilMs ?? newest?.toMs ?? nowMs
     const fromMs = untilMs - window.spanMs
     const columns = recording.columns.filter((column) => shareOfColumn(column, fromMs, untilMs) > 0)
@@ -84,7 +85,14 @@ export class HeatView {
     // The newest column may span a pause.
     const widthsMs = recording.columns.slice(-3).map((column) => column.toMs - column.fromMs)
     return {
-      ...{ source, measure, measures, fromMs, untilMs, cells, totals, judged },
+      source,
+      measure,
+      measures,
+      fromMs,
+      untilMs,
+      cells,
+      totals,
+      judged,
       ageMs: newest && Math.max(0, nowMs - newest.toMs),
       intervalMs: newest === undefined ? recording.usualIntervalMs : minOf(widthsMs),
       rows: layout.rows,
@@ -141,7 +149,8 @@ export class HeatView {
     const counts = new Float64Array(parts.length)
     let all = 0
     for (const column of columns) {
-      const [load, share] = [column.loads[measure], shareOfColumn(column, ...times)]
+      const load = column.loads[measure]
+      const share = shareOfColumn(column, ...times)
       if (load === undefined) continue
       await spreader.prepare(load, this.#clock)
       spreader.spread(load, share, counts)
@@ -179,7 +188,8 @@ export class HeatView {
       for (const column of members) spreader.markUnknown(column, unknown)
       const most = new Float64Array(rows.length)
       for (let at = 0; at < parts.length; at++) {
-        const [row, count] = [rowOfPart[at] as number, counts[at] as number]
+        const row = rowOfPart[at] as number
+        const count = counts[at] as number
         if (count > 0) most[row] = Math.max(most[row] as number, count)
         else if (unknown[at] === 1 && most[row] === 0) most[row] = UNKNOWN_HEAT
       }

@@ -32,7 +32,9 @@ async function readAxis(known: FactsOfMaps, clock: Pick<Clock, 'atEndOfTurn'>): 
     const { range, state } = region.entry
     if (isEmptyRange(range) || state.startsWith('REGION_DELET')) return
     // During a split or merge, the map can have two regions with the same keys.
-    const [first, end, lastEnd] = [bytesToHex(range.start), bytesToHex(range.end), parts.at(-1)?.end ?? '']
+    const first = bytesToHex(range.start)
+    const end = bytesToHex(range.end)
+    const lastEnd = parts.at(-1)?.end ?? ''
     if (end > lastEnd) parts.push({ start: first > lastEnd ? first : lastEnd, end, region })
   })
   return parts
@@ -40,7 +42,8 @@ async function readAxis(known: FactsOfMaps, clock: Pick<Clock, 'atEndOfTurn'>): 
 
 /** Binary search: the index of the first item that passes the test, or the length if none does. All later items must pass too. */
 export function firstPassing<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length]
+  let low = 0
+  let high = items.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (passes(items[middle] as Item)) high = middle

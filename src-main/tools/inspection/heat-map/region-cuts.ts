@@ -79,7 +79,8 @@ function hotKeys({ keys, weights }: KeySample, wereHot: readonly string[], most:
 
 /** The common prefix of the sorted keys, in whole bytes. */
 function sharedPrefix(keys: readonly string[]): string {
-  const [first = '', last = ''] = [keys[0], keys.at(-1)]
+  const first = keys[0] ?? ''
+  const last = keys.at(-1) ?? ''
   let length = 0
   while (length < first.length && last.startsWith(first.slice(length, length + 2), length)) length += 2
   return first.slice(0, length)
@@ -124,7 +125,8 @@ function cutsOf(
   }
   const hasTopMargin = hasMargin(range.start) || hot[0] === keys[0]
   cut(range.start, hasTopMargin ? 'margin' : 'keys')
-  let [position, lastRow] = [0, hasTopMargin ? -1 : undefined]
+  let position = 0
+  let lastRow = hasTopMargin ? -1 : undefined
   for (const [at, key] of keys.entries()) {
     const room = rooms[at] ?? 0
     const row = Math.floor((position + room / 2) * count)

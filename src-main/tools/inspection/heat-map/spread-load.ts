@@ -66,7 +66,8 @@ export class LoadSpreader {
   /** Divides the count of the load's range at `position`: by the sample, or else evenly. */
   #divide(load: ColumnLoad, position: number, share: number, counts: Float64Array): void {
     this.isEstimate = true
-    const [range, count] = [load.ranges[position] as HeatKeys, load.counts[position] as number]
+    const range = load.ranges[position] as HeatKeys
+    const count = load.counts[position] as number
     const [from, to] = keysWithin(load.keys, range)
     const weights = load.weights.slice(from, to)
     const total = weights.reduce((sum, weight) => sum + weight, 0)

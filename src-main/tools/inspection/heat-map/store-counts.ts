@@ -39,7 +39,8 @@ export class StoreCounts {
     const fromMs = this.#untilMs
     this.#untilMs = nowMs
     let regions = 0
-    const [writes, reads] = [new LoadSum(), new LoadSum()]
+    const writes = new LoadSum()
+    const reads = new LoadSum()
     const answered = new Set<number>()
     for (const [storeId, loads] of answers) {
       if (loads === undefined) continue
@@ -61,7 +62,8 @@ export class StoreCounts {
   }
 
   #addLoad(sum: LoadSum, { startKey, endKey, count, keys }: RegionLoad, share: number): void {
-    const [start, end] = [bytesToHex(startKey), bytesToHex(endKey)]
+    const start = bytesToHex(startKey)
+    const end = bytesToHex(endKey)
     const name = `${start} ${end}`
     let range = this.#ranges.get(name)
     if (range === undefined) {

@@ -67,7 +67,11 @@ export function rowTable({ tableId, name, rows, definition }: CatalogueTable): R
   if (rows === undefined) return undefined
   const { columns, timeZone } = rows
   return {
-    ...{ tableId, name, columns, schemaVersion: definition.version, timeZone: timeZone.name },
+    tableId,
+    name,
+    columns,
+    schemaVersion: definition.version,
+    timeZone: timeZone.name,
     isSortedAsText: isSortedAsText(rows, codecForNewRows(definition)),
   }
 }

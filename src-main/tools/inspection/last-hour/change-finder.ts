@@ -90,7 +90,8 @@ export class ChangeFinder {
    * being created or dropped.
    */
   #compareRegion(old: MappedRegion, now: RegionFacts, atMs: number, add: Add): void {
-    const [was, is] = [old.entry.range, now.entry.range]
+    const was = old.entry.range
+    const is = now.entry.range
     // A split has only prepared the region, or a merge has emptied it.
     if (isEmptyRange(was) || isEmptyRange(is)) return
     const place = (kind: PlacedChange['kind'], key: Uint8Array, toStoreId?: number) =>

@@ -16,7 +16,11 @@ const MOST_STORES = 3
 const RECONNECT_MS = 20_000
 
 export const found = (kind: FailureKind, more: Partial<FoundFailure> = {}): FoundFailure => ({
-  ...{ kind, key: kind, subject: '', count: 1, weight: 0 },
+  kind,
+  key: kind,
+  subject: '',
+  count: 1,
+  weight: 0,
   ...more,
 })
 

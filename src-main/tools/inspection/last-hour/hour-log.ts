@@ -104,8 +104,17 @@ export class HourLog<Past> {
   #add(finding: HourFinding, afterMs: number | undefined, atMs: number, more: Partial<Entry<Past>> = {}): void {
     this.#lastId += 1
     this.#entries.push({
-      ...{ ...finding, id: this.#lastId, afterMs, fromMs: atMs, lastMs: atMs, toMs: undefined },
-      ...{ isLasting: false, times: 1, hasVaried: false, hasPast: false, ...more },
+      ...finding,
+      id: this.#lastId,
+      afterMs,
+      fromMs: atMs,
+      lastMs: atMs,
+      toMs: undefined,
+      isLasting: false,
+      times: 1,
+      hasVaried: false,
+      hasPast: false,
+      ...more,
     })
   }
 

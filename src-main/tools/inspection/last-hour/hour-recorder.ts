@@ -163,8 +163,13 @@ export class HourRecorder {
     const client = this.#reader.client()
     const { nowMs } = this.#reader
     const recording = this.#recordings.get(client) ?? {
-      ...{ log: new HourLog(nowMs), changes: new ChangeFinder(), stores: new SilentStores() },
-      ...{ growth: new LogGrowth(), reads: 0, dueMs: nowMs + LONGEST_PAUSE_MS, mapsMs: undefined },
+      log: new HourLog(nowMs),
+      changes: new ChangeFinder(),
+      stores: new SilentStores(),
+      growth: new LogGrowth(),
+      reads: 0,
+      dueMs: nowMs + LONGEST_PAUSE_MS,
+      mapsMs: undefined,
     }
     this.#recordings.set(client, recording)
     return recording

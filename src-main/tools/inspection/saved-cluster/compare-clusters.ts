@@ -46,7 +46,8 @@ export async function compareClusters(
   clock: Clock,
 ): Promise<readonly ClusterDifference[]> {
   const hidesKeys = before.hidesKeys || after.hidesKeys
-  const [old, current] = [await read(before, hidesKeys, clock), await read(after, hidesKeys, clock)]
+  const old = await read(before, hidesKeys, clock)
+  const current = await read(after, hidesKeys, clock)
   return (['coordinator', 'store', 'table', 'region'] as const).flatMap((thing) =>
     differences(thing, old[thing], current[thing]),
   )

@@ -31,8 +31,18 @@ function readEvent(event: SavedHourEvent, id: number, untilMs: number): HourEven
   if (kind === undefined) return undefined
   checkOrder([afterMs ?? fromMs, fromMs, lastMs, toMs ?? lastMs, untilMs])
   return {
-    ...{ id, kind, subject: subject.slice(0, LONGEST_SUBJECT), count, afterMs, fromMs, lastMs, toMs },
-    ...{ isLasting: isLasting && toMs === undefined, times, hasVaried, hasPast: false },
+    id,
+    kind,
+    subject: subject.slice(0, LONGEST_SUBJECT),
+    count,
+    afterMs,
+    fromMs,
+    lastMs,
+    toMs,
+    isLasting: isLasting && toMs === undefined,
+    times,
+    hasVaried,
+    hasPast: false,
   }
 }
 

@@ -141,7 +141,9 @@ export async function linkedRun(written: string): Promise<LabLink | undefined> {
   const sight = see === undefined ? undefined : { what: see, atMs: Number(ms), after: Number(after) }
   const regionId = region === undefined ? undefined : Number(region)
   return {
-    ...{ text: run === undefined ? undefined : await unpackLinked(run), fingerprint: long, exampleId: example },
+    text: run === undefined ? undefined : await unpackLinked(run),
+    fingerprint: long,
+    exampleId: example,
     position: event === undefined ? undefined : { branch, event: Number(event), regionId, sight },
   }
 }
@@ -157,8 +159,13 @@ export async function addressOfRun(link: LabLink & { readonly text: string }): P
   const { branch, event, regionId, sight } = position ?? {}
   const values = {
     ...(run === undefined ? { long: fingerprint } : { run }),
-    ...{ branch: branch === MAIN ? undefined : branch, event, region: regionId },
-    ...{ see: sight?.what, ms: sight?.atMs, after: sight?.after || undefined, example: exampleId },
+    branch: branch === MAIN ? undefined : branch,
+    event,
+    region: regionId,
+    see: sight?.what,
+    ms: sight?.atMs,
+    after: sight?.after || undefined,
+    example: exampleId,
   }
   const parameters = new URLSearchParams()
   for (const [name, value] of Object.entries(values)) if (value !== undefined) parameters.set(name, String(value))

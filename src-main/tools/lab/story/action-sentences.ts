@@ -88,8 +88,12 @@ const requests = {
     text('story.request.batchPut', { key, value, other, otherValue }),
   'batch put KEY VALUE if VALUE and KEY VALUE if VALUE': (key, value, old, other, otherValue, otherOld) =>
     text('story.request.batchPutIf', {
-      ...{ key, value, condition: conditionOf(old) },
-      ...{ other, otherValue, otherCondition: conditionOf(otherOld) },
+      key,
+      value,
+      condition: conditionOf(old),
+      other,
+      otherValue,
+      otherCondition: conditionOf(otherOld),
     }),
   'batch insert KEY VALUE and KEY VALUE': (key, value, other, otherValue) =>
     text('story.request.batchInsert', { key, value, other, otherValue }),

@@ -102,7 +102,8 @@ function explainResults(violation: LabViolation, isTwice: boolean, byStore: Repl
     const moments = byStore.get(storeId) ?? []
     const place = moments.findIndex(({ appliedIndex }) => appliedIndex >= index)
     const applied = moments[place]
-    const [from, to] = [(moments[place - 1]?.appliedIndex ?? index - 1) + 1, applied?.appliedIndex ?? index]
+    const from = (moments[place - 1]?.appliedIndex ?? index - 1) + 1
+    const to = applied?.appliedIndex ?? index
     const entries = from < to ? text('lab.story.entries', { from, to }) : text('live.message.entry', { index })
     const names = {
       node: shortNodeName(storeId),

@@ -28,7 +28,8 @@ export async function findDifferentAnswer(
   const { run } = await perform({
     answer: async (input, withPlaces) => {
       const answer = await code.answer(input, withPlaces)
-      const [first = '', second] = [answers[count], answerText(answer)]
+      const first = answers[count] ?? ''
+      const second = answerText(answer)
       count += 1
       if (first === second) return answer
       const from = Math.max(0, first.split('').findIndex((letter, at) => letter !== second[at]) - MOST_CHARACTERS / 2)

@@ -115,14 +115,12 @@ export class LogMoments {
     const { said, isQuiet } = this.#sentence(group, before.show, node.show)
     this.#seen.add(first.node)
     this.moments.push({
-      ...{
-        number: at,
-        line: `line ${String(first.line)}: ${eventLine(first)}`,
-        text: said,
-        node: first.node,
-        isQuiet,
-        nodes: this.#nodes,
-      },
+      number: at,
+      line: `line ${String(first.line)}: ${eventLine(first)}`,
+      text: said,
+      node: first.node,
+      isQuiet,
+      nodes: this.#nodes,
       outputs: [],
       ms: first.ms,
     })
@@ -183,15 +181,13 @@ export class LogMoments {
     const requests = new Map(answers.map(({ known }) => known))
     const step = this.#stepOf(first)
     const taken: TakenStep = {
-      ...{
-        step,
-        outputs: answers.map(({ output }) => output),
-        lost: [],
-        show: after,
-        hasChanged: true,
-        arrived: undefined,
-        isLate: false,
-      },
+      step,
+      outputs: answers.map(({ output }) => output),
+      lost: [],
+      show: after,
+      hasChanged: true,
+      arrived: undefined,
+      isLate: false,
       sent: group.flatMap((event) =>
         event.kind === 'send' ? { ...event.message, sentAt: 0, sentBy: 0, term: 0, arrivedAt: [] } : [],
       ),

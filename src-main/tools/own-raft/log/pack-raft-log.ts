@@ -29,7 +29,8 @@ export function packedRaftLogOf(...run: Parameters<typeof readRaftLog>): PackedR
   } = readRaftLog(...run)
   const moments = whole.map(({ nodes, ...moment }, at) => {
     const place = recording.names.indexOf(moment.node ?? '')
-    const [before, node] = [whole[at - 1]?.nodes[place], nodes[place]]
+    const before = whole[at - 1]?.nodes[place]
+    const node = nodes[place]
     if (node === undefined || node === before) return moment
     const { log: entries } = node.show
     const keptEntries = countKept(before?.show.log ?? [], entries ?? [])

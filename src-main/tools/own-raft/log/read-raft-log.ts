@@ -40,7 +40,13 @@ export function readRaftLog(logText: string, part?: Pick<LoggedRun, 'lineNumbers
   const [violation] = [...watch.violations(slackMs), ...answers.violations].sort((one, other) => one.at - other.at)
   const hasReceives = events.some(({ kind }) => kind === 'receive')
   const recording = {
-    ...{ names, runText: undefined, steps: moments.length - 1, skipped: 0, moments, violation, advice: undefined },
+    names,
+    runText: undefined,
+    steps: moments.length - 1,
+    skipped: 0,
+    moments,
+    violation,
+    advice: undefined,
     messages: messages
       .map((each) => recordedMessage(each, positionOf, hasReceives))
       .sort((one, other) => one.sentAt - other.sentAt),

@@ -110,8 +110,10 @@ export class ProcessNodes implements RaftNodes {
     const [executable = '', ...args] = this.#command
     const child = spawn(executable, args, {
       // Otherwise Python orders sets differently in each process, and a saved run would not repeat.
-      ...{ env: { ...childEnvironment(), PYTHONHASHSEED: '0' }, cwd: this.#options.directory },
-      ...{ detached: hasProcessGroups, windowsHide: true },
+      env: { ...childEnvironment(), PYTHONHASHSEED: '0' },
+      cwd: this.#options.directory,
+      detached: hasProcessGroups,
+      windowsHide: true,
     })
     endWithParent(child)
     closeSoonAfterExit(child)

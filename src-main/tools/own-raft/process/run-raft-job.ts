@@ -126,7 +126,9 @@ function syntaxErrorIn(output: string, module: string): SandboxError | undefined
 
 async function startProcess(args: readonly string[], order: RaftProcessOrder): Promise<RaftJobProcess> {
   const child = spawn(process.execPath, args, {
-    ...{ env: childEnvironment(), detached: hasProcessGroups, windowsHide: true },
+    env: childEnvironment(),
+    detached: hasProcessGroups,
+    windowsHide: true,
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
   })
   closeSoonAfterExit(child)

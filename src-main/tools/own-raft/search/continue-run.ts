@@ -47,7 +47,8 @@ export async function continueRaftRun(
   const timers = raft.names.flatMap((name) => [...raft.node(name).timers.values()])
   const hasTimeouts = timers.some(({ leastMs, mostMs }) => leastMs < mostMs)
   const longestMs = hasTimeouts ? maxOf(timers.map(({ mostMs }) => mostMs)) : LONGEST_MS
-  let [hasHappened, busySteps] = [false, 0]
+  let hasHappened = false
+  let busySteps = 0
   raft.observers.add(({ hasChanged, outputs, sent }) => {
     hasHappened ||= hasChanged || outputs.some(({ type }) => type === 'reply' || type === 'save')
     if (hasChanged || sent.length > 0) busySteps += 1

@@ -63,7 +63,9 @@ export class SceneRun {
   }
 
   async #scene(): Promise<void> {
-    const [random, choices, mix] = [this.#random, this.#choices, this.#mix]
+    const random = this.#random
+    const choices = this.#choices
+    const mix = this.#mix
     const star = choices.someNode(0.2)
     let group = this.#groupOf(star)
     this.#changesLeft = random.chance(mix.breaks) ? random.integer(1, 10) : Infinity
@@ -116,7 +118,8 @@ export class SceneRun {
   }
 
   async #deliver(group: readonly string[]): Promise<void> {
-    const [random, mix] = [this.#random, this.#mix]
+    const random = this.#random
+    const mix = this.#mix
     for (let count = 0; count < MOST_DELIVERIES && this.#changesLeft > 0; count += 1) {
       const ready = this.#inFlight.filter(({ from, to }) => group.includes(from) && group.includes(to))
       const message = ready.length > 0 && random.chance(mix.overtaking) ? random.pick(ready) : ready[0]

@@ -80,7 +80,10 @@ export async function searchRaft(
   )
   const explanationOf = ({ run, violation }: RaftRunEnd) =>
     violation && passedOver?.find((known) => explainsFailure(known, signatureOfRaftRun(run, violation)))
-  let [runs, inputs, inputsAtFirst, shortened] = [0, 0, 0, 0]
+  let runs = 0
+  let inputs = 0
+  let inputsAtFirst = 0
+  let shortened = 0
   let best: FoundRun | undefined
   // Each further attempt might have to wait as long.
   let wasStuck = false
@@ -120,7 +123,10 @@ export async function searchRaft(
       if (different !== undefined) return { ...progress(), finding: best ?? { ...found, ...different } }
     }
     if (violation === undefined || (isRepeated !== true && best !== undefined)) continue
-    if (best === undefined) [best, inputsAtFirst] = [{ ...found, run, violation }, inputs]
+    if (best === undefined) {
+      best = { ...found, run, violation }
+      inputsAtFirst = inputs
+    }
     if (isRepeated !== true) break
     const { symptom } = signatureOfRaftRun(run, violation)
     const accepts =

@@ -160,7 +160,8 @@ function renamed(run: RaftRun, order: readonly string[]): RaftRun {
 
 /** Ids from 1, and values from "a". */
 const renumberRequests: Edit<RaftRun> = (run) => {
-  let [requests, writes] = [0, 0]
+  let requests = 0
+  let writes = 0
   const steps = run.steps.map((step): RaftStep => {
     if (step.kind !== 'request') return step
     const value = step.command.op !== 'get' && writes < 25 && { value: String.fromCharCode(97 + writes++) }

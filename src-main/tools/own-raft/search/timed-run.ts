@@ -75,7 +75,8 @@ export class TimedRun {
   }
 
   #delaysOf({ from, to }: SentMessage): readonly number[] {
-    const [random, { delayMs, stragglers, loss, repeats }] = [this.#random, this.#mix]
+    const random = this.#random
+    const { delayMs, stragglers, loss, repeats } = this.#mix
     if (this.#timeline.nowMs < (this.#cutUntilMs.get(from + to) ?? 0) || random.chance(loss)) return []
     const delay = (lateness: number) => 1 + random.fraction() * (random.chance(lateness) ? 1_000 : delayMs)
     return random.chance(repeats) ? [delay(stragglers), delay(0.3)] : [delay(stragglers)]

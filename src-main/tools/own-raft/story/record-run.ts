@@ -54,15 +54,13 @@ export async function recordRaftRun(
   const { names } = raft
   const canTry = violation !== undefined && violation.isStuck !== true
   return {
-    ...{
-      names,
-      runText: formatRaftRun(run),
-      steps: stepCount(run),
-      skipped,
-      skippedLines,
-      moments,
-      ...recorder.traffic(),
-    },
+    names,
+    runText: formatRaftRun(run),
+    steps: stepCount(run),
+    skipped,
+    skippedLines,
+    moments,
+    ...recorder.traffic(),
     violation: violation && { ...violation, at: moments.length - 1 },
     advice: canTry ? await findAdvice(code, { run, violation, taken, moments }, options) : undefined,
   }
@@ -159,8 +157,11 @@ class Recorder {
     const line = this.#counted(stepLine(step))
     for (const output of kept) this.#counted(output.line)
     this.add({
-      ...{ number: this.#repairedAt === undefined ? this.moments.length : undefined, line, text: said },
-      ...{ node: step.node, isQuiet: isQuiet && step.kind !== 'request' },
+      number: this.#repairedAt === undefined ? this.moments.length : undefined,
+      line,
+      text: said,
+      node: step.node,
+      isQuiet: isQuiet && step.kind !== 'request',
       outputs: kept,
       ...(step.cutAfter !== undefined && { cut: aroundCut(outputs, lost) }),
     })

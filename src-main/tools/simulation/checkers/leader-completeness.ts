@@ -41,7 +41,10 @@ export class LeaderCompleteness implements GroupChecker {
       this.name,
       leader.id,
       text('violations.leadsWithout', {
-        ...{ node: leader.id, leads: term, index, term: committedTerm },
+        node: leader.id,
+        leads: term,
+        index,
+        term: committedTerm,
         held: found === 0 ? text('violations.nothing') : text('violations.ofTerm', { term: found }),
       }),
     )

@@ -60,7 +60,8 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
   const watch = new ClusterWatch(
     trace,
     {
-      ...{ snapshotLogGap: logs.pick([20, 100]), keepLogEntries: logs.pick([0, 5]) },
+      snapshotLogGap: logs.pick([20, 100]),
+      keepLogEntries: logs.pick([0, 5]),
       snapshotLogBytes: logs.pick([2_000, 1_000_000]),
       ...(messageBytes !== undefined && { maxMessageBytes: messageBytes }),
     },
@@ -116,7 +117,10 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
     },
   })
   const runner = new ActionRunner({
-    ...{ cluster, watch, workload, network },
+    cluster,
+    watch,
+    workload,
+    network,
     threw: (thrown) => {
       watch.report('no-exception', SandboxError.from(thrown).words)
     },

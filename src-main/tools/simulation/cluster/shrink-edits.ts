@@ -15,8 +15,13 @@ export const isFinish = ({ form }: Action): boolean => form === 'finish'
 
 /** Actions of one kind stay or go together: a fault with its repair, or all requests of one sort. */
 const kinds: Readonly<Record<string, string>> = {
-  ...{ resume: 'pause', suspend: 'pause', reconnect: 'link', disconnect: 'link', delay: 'link' },
-  ...{ 'read-all': 'read', 'cancel-changes': 'cancel' },
+  resume: 'pause',
+  suspend: 'pause',
+  reconnect: 'link',
+  disconnect: 'link',
+  delay: 'link',
+  'read-all': 'read',
+  'cancel-changes': 'cancel',
 }
 export const kindOf = (of: Action): string => kinds[verbOf(of)] ?? verbOf(of)
 

@@ -247,7 +247,8 @@ class RunShrinker {
     const atMs = Math.max(0, Math.floor(fromMs - TRANSFER_MS))
     const transfers = new Map<number, RunAction>()
     for (const [at, each] of whole.actions.entries()) {
-      const [[key], leader] = [keysNamedBy(each.action), performed[at]?.leader]
+      const [key] = keysNamedBy(each.action)
+      const leader = performed[at]?.leader
       if ((each.atMs ?? 0) < fromMs || key === undefined || leader === undefined || transfers.has(leader.regionId))
         continue
       transfers.set(leader.regionId, { event: 0, atMs, action: action('transfer KEY to NODE', key, leader.store) })
@@ -287,7 +288,8 @@ class RunShrinker {
     for (const { action: later } of this.#shrinker.best.actions.toReversed()) {
       const closeTo = (gapMs: number) => (run: SimulationRun) => {
         const at = run.actions.findIndex((each) => each.action === later)
-        const [fromMs = 0, atMs = 0] = [run.actions[at - 1]?.atMs, run.actions[at]?.atMs]
+        const fromMs = run.actions[at - 1]?.atMs ?? 0
+        const atMs = run.actions[at]?.atMs ?? 0
         const byMs = Math.floor((atMs - fromMs - gapMs) / 100) * 100
         return at < 0 || byMs < gapMs ? undefined : moved(run, atMs, -byMs)
       }

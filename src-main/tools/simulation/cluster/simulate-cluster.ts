@@ -65,7 +65,8 @@ export async function simulateCluster(seed: string, events: number, options: Run
     ...drawSettings(seed, random, weights),
     // An old leader needs leases, several replicas, and an election that ends while clients still wait.
     ...(bug?.needsOldLeader === true && { overrides: undefined }),
-    ...{ bug: options.bug, program: programVersion },
+    bug: options.bug,
+    program: programVersion,
   }
   const replay = await Replay.start(settings, options)
   function* drawnActions(): Iterable<RunAction> {

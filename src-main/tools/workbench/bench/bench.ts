@@ -57,7 +57,8 @@ async function measure(
   const clock = new RealClock()
   const operationsPerSecond: number[] = []
   const latencies: number[] = []
-  let [tookMs, ranMs] = [0, 0]
+  let tookMs = 0
+  let ranMs = 0
   let before: ProcessUsage | undefined
   const isPossible = !sync || engine.supports.syncWrites
   for (let round = isLoad ? 1 : 0; round <= ROUNDS; round += 1) {

@@ -52,7 +52,11 @@ export function speedFigures<Given extends Measurement | undefined>(
       return other === undefined ? [] : [speed / other]
     })
     return {
-      ...{ latencyUs, processorUs, waitedShare, storedPerByte, writtenPerByte },
+      latencyUs,
+      processorUs,
+      waitedShare,
+      storedPerByte,
+      writtenPerByte,
       operationsPerSecond: rounds.length === 0 ? undefined : middleOf(rounds).median,
       ratio: measurement === reference || ratios.length === 0 ? undefined : middleOf(ratios),
     }

@@ -80,7 +80,11 @@ export function parseWorkload(name: string, text: string, { dataBytes, clients }
   const usualRecords = count('recordcount', 1_000)
   const records = dataBytes === undefined ? usualRecords : Math.max(1, Math.round(dataBytes / recordBytes))
   return {
-    ...{ name, records, recordBytes, distribution, isLoad: false },
+    name,
+    records,
+    recordBytes,
+    distribution,
+    isLoad: false,
     operations: Math.ceil(count('operationcount', 1_000) * Math.max(1, records / usualRecords)),
     shares: Object.fromEntries(
       workloadActions.map((action, index) => [action, (parts[index] ?? 0) / sum]),
@@ -104,7 +108,8 @@ export function withLoads(workloads: readonly BenchWorkload[]): readonly BenchWo
       name: index === 0 ? 'load' : `load ${workload.name}`,
       operations: Math.ceil(workload.records / LOADED_AT_ONCE),
       shares: { read: 0, update: 0, insert: 1, scan: 0, readmodifywrite: 0 },
-      ...{ sync: false, isLoad: true },
+      sync: false,
+      isLoad: true,
     }
     return [load, workload]
   })

@@ -15,7 +15,8 @@ export interface FormattedAnswers {
 
 /** Formats two answers. Of long ones, it shows only the part where they differ. */
 export function formatAnswers(expected: Answer, actual: Answer): FormattedAnswers {
-  const [right, given]: readonly [Entries, Entries] = [expected ?? [], actual ?? []]
+  const right: Entries = expected ?? []
+  const given: Entries = actual ?? []
   const isLong = Math.max(right.length, given.length) > MANY_ENTRIES
   const [first, last] = isLong ? differingPart(right, given) : [0, 0]
   const rightPart = right.slice(first, right.length - last)

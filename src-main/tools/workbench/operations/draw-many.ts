@@ -42,7 +42,9 @@ export function drawMany(
 ): OperationList {
   const family = () => (random.chance(0.85) ? 'default' : 'a')
   const operations: EngineOperation[] = []
-  let [written, seeds, snapshots] = [0, 0, 0]
+  let written = 0
+  let seeds = 0
+  let snapshots = 0
   const open: number[] = []
   const bytesOfPart = Math.min(MOST_BYTES_OF_PART, BYTES_PER_KEY * keys)
   const long = longValues.slice(0, keys < MANY_KEYS ? 1 : 2)
@@ -131,7 +133,8 @@ export function drawMany(
     for (let scan = 0; scan < SCANS; scan += 1) {
       const limit = random.pick([1, 10, 300, 3_000])
       const range = random.chance(0.5) ? { start: key(), end: undefined } : { start: undefined, end: key() }
-      const [columnFamily, reverse] = [family(), random.chance(0.5)]
+      const columnFamily = family()
+      const reverse = random.chance(0.5)
       operations.push({ kind: 'scan', at: moment(), columnFamily, range, reverse, limit })
     }
   }

@@ -141,7 +141,8 @@ export function drawOperations(random: Random, { count, limits, mix, syncProbabi
       }
       case 'scan': {
         const limit = random.chance(0.2) ? random.integer(1, 5) : Infinity
-        const [columnFamily, reverse] = [family(), random.chance(0.3)]
+        const columnFamily = family()
+        const reverse = random.chance(0.3)
         return [{ kind, at: moment(), columnFamily, range: random.chance(0.5) ? {} : range(), reverse, limit }]
       }
       case 'snapshot':

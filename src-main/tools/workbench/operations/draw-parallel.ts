@@ -11,7 +11,8 @@ import { formatOperation } from '../../../database/raw-engines/operations/operat
 const columnFamilies = ['default', 'a'] as const
 /** The first ones are used all the time, the other two only for old files. */
 const BUSY_GROUPS = 3
-const [RESTING_GROUP, FILLING_GROUP] = [BUSY_GROUPS, BUSY_GROUPS + 1]
+const RESTING_GROUP = BUSY_GROUPS
+const FILLING_GROUP = BUSY_GROUPS + 1
 const GROUPS = BUSY_GROUPS + 2
 const KEYS = 3
 const FIRST_GROUP = 0x61

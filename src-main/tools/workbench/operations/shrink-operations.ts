@@ -65,7 +65,7 @@ async function simplify(shrinker: Shrinker<Operations>, index: number): Promise<
     const operation = current()
     if (!isMany(operation)) break
     // A binary search, which assumes that more keys make no difference.
-    for (let [few, enough] = [0, keysIn(operation)]; enough - few > 1;) {
+    for (let few = 0, enough = keysIn(operation); enough - few > 1;) {
       const middle = (few + enough) >> 1
       if (await replace([withKeys(operation, middle)])) enough = middle
       else few = middle

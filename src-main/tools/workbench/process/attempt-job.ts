@@ -207,7 +207,8 @@ export async function attemptJob(
  */
 export function observedBy({ observed, end, lastOperation, output }: JobAttempt): TestedEngineView | undefined {
   if (end === undefined || observed !== undefined) return observed
-  const [what, printed] = [endText(end, lastOperation), output.trim()]
+  const what = endText(end, lastOperation)
+  const printed = output.trim()
   const words = printed === '' ? what : text('engines.lastMessages', { what, output: printed })
   const details = { end: end.status ?? null, doing: lastOperation as ErrorDetail, output: printed }
   throw new SandboxError('ENGINE_OPEN_FAILED', words, { details })

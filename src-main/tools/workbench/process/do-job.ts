@@ -106,7 +106,10 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     (spec: RawEngineSpec): OpenObserved =>
     ({ disk: place = disk, columnFamilies = [], ...options }) =>
       openRawEngine(spec === job.engine ? varied.engine : spec, {
-        ...{ disk: place, columnFamilies, observed: job.observed?.observed, ...options },
+        disk: place,
+        columnFamilies,
+        observed: job.observed?.observed,
+        ...options,
         watcher: { onOutput, onBrokenProtocol, stops },
         // A rule of `conformance` can need thousands of calls.
         onAnswer: () => {
@@ -158,7 +161,11 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   }
   if (job.run === 'write-and-die' || job.run === 'observe') {
     const observation = {
-      ...{ engine: job.engine, env, open: openOf(job.engine), loadUserEngine, directory: job.directory },
+      engine: job.engine,
+      env,
+      open: openOf(job.engine),
+      loadUserEngine,
+      directory: job.directory,
       doing: (experiment: Text) => {
         doing(() => experiment)
       },

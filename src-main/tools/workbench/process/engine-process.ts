@@ -26,7 +26,11 @@ async function main(): Promise<void> {
   // A recorded process ends with the group of the one that records it, and a traced one with its parent.
   if (job.recorded === undefined && job.traced === undefined) endWithHost(__filename, job.hostProcessId)
   await doJob(job, {
-    ...{ env: { ...realEnv(), clock: new WorkClock() }, runs, openRawEngine, loadUserEngine, recordEngine },
+    env: { ...realEnv(), clock: new WorkClock() },
+    runs,
+    openRawEngine,
+    loadUserEngine,
+    recordEngine,
     traceEngine,
     answerTracedRequests,
     stopwatch: new ProcessClock(),

@@ -38,7 +38,8 @@ export async function writeTree(disk: Disk, directory: string, tree: FileTree): 
 /** The paths of files that differ. */
 export function differentFiles(left: FileTree, right: FileTree): readonly string[] {
   return [...new Set([...left.keys(), ...right.keys()])].filter((path) => {
-    const [one, other] = [left.get(path), right.get(path)]
+    const one = left.get(path)
+    const other = right.get(path)
     return one === undefined || other === undefined
       ? left.has(path) !== right.has(path) || one !== other
       : Buffer.compare(one, other) !== 0

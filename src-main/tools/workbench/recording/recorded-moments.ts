@@ -76,7 +76,9 @@ export async function recordedMoments(
   let all = 0
   // The first opening is not judged: an engine that holds no data yet can be created again.
   let isOpen = false
-  let [at, resolved, durable] = [-1, history.length, recovered?.durable ?? 0]
+  let at = -1
+  let resolved = history.length
+  let durable = recovered?.durable ?? 0
   const callNames = new Map<number, string>()
   let callName = ''
   const keep = (next?: Mutation) => {

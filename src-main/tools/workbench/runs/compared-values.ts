@@ -10,7 +10,8 @@ export function comparedValues(
 ): { readonly expected: string; readonly actual: string } {
   if (expected instanceof Uint8Array && actual instanceof Uint8Array) return formatAnswers([expected], [actual])
   if (!isList(expected) || !isList(actual)) return { expected: valueText(expected), actual: valueText(actual) }
-  const [right, given] = [expected.map(valueText), actual.map(valueText)]
+  const right = expected.map(valueText)
+  const given = actual.map(valueText)
   const isLong = Math.max(right.length, given.length) > MOST_SHOWN
   const different = right.findIndex((each, index) => each !== given[index])
   const from = isLong ? (different < 0 ? right.length : different) : 0

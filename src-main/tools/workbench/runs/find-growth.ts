@@ -76,8 +76,10 @@ export async function findGrowth(
   const isCompacted = await compacts(meter, session.engine)
   for (const figure of figures) {
     const values = usages.map((usage) => usage[figure])
-    const [before, after] = [values.slice(rounds / 3, (2 * rounds) / 3), values.slice((2 * rounds) / 3)]
-    const [least, now] = [minOf(before), minOf(after)]
+    const before = values.slice(rounds / 3, (2 * rounds) / 3)
+    const after = values.slice((2 * rounds) / 3)
+    const least = minOf(before)
+    const now = minOf(after)
     if (now - least < limits[figure]) continue
     // The compaction of fjall leaves its log, which it replaces only at 64 MiB.
     const mayBeLog = isExecutable && figure === 'usedBytes'

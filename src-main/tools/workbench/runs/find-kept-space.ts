@@ -19,7 +19,8 @@ export async function findKeptSpace(
   { engine }: EngineSession,
   { env: { clock }, engine: { usesDisk }, isExecutable, doing }: RunContext,
 ): Promise<Finding | undefined> {
-  const [keys, valueBytes] = [8, 32 * 1024]
+  const keys = 8
+  const valueBytes = 32 * 1024
   let written = 0
   const overwriteUntil = async (bytes: number) => {
     for (; written < bytes; written += keys * valueBytes) {

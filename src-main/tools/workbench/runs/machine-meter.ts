@@ -29,7 +29,8 @@ export class MachineMeter implements Meter {
   }
 
   async usage() {
-    const [sizes, processes] = [await this.#sizes(), await startedProcesses()]
+    const sizes = await this.#sizes()
+    const processes = await startedProcesses()
     const usedBytes = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0)
     return { files: sizes.size, usedBytes, openFiles: processes?.openFiles ?? 0 }
   }

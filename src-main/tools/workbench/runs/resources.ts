@@ -230,15 +230,17 @@ async function findSlowReads(
   { engine }: EngineSession,
   { stopwatch, doing }: RunContext,
 ): Promise<Finding | undefined> {
-  const [key] = [Uint8Array.of(0x61)]
+  const key = Uint8Array.of(0x61)
   await engine.write(new RawWriteBatch().put(key, key).put(Uint8Array.of(0x63), key))
   await engine.flush()
   const read = { get: () => engine.get(key), scan: () => firstAfter(engine, key) }
   const costOf = async (call: () => Promise<unknown>) => {
-    let [reads, ms] = [Infinity, Infinity]
+    let reads = Infinity
+    let ms = Infinity
     // Other programs can only make a call slower.
     for (let attempt = 0; attempt < 40; attempt += 1) {
-      const [readsBefore, startedMs] = [meter.reads, stopwatch.monotonicMs()]
+      const readsBefore = meter.reads
+      const startedMs = stopwatch.monotonicMs()
       await call()
       reads = Math.min(reads, meter.reads - readsBefore)
       ms = Math.min(ms, stopwatch.monotonicMs() - startedMs)
@@ -260,7 +262,8 @@ async function findSlowReads(
   await engine.flush()
   const isCompacted = await compacts(meter, engine)
   for (const kind of isCompacted ? (['get', 'scan'] as const) : (['get'] as const)) {
-    const [first, last] = [before[kind], await costOf(read[kind])]
+    const first = before[kind]
+    const last = await costOf(read[kind])
     const needsReads = last.reads > first.reads + MOST_READS
     if (!needsReads && (last.ms < first.ms * SLOWER || last.ms < NOTICEABLE_MS)) continue
     const format = ({ reads, ms }: typeof first) =>

@@ -8,6 +8,11 @@ import { volume } from './volume'
 
 /** These runs need only the engine's code and a simulated disk. */
 export const simulatedRuns = {
-  ...{ conformance, differential, volume, 'power-loss': powerLoss },
-  ...{ 'disk-faults': diskFaults, corruption, concurrency },
+  conformance,
+  differential,
+  volume,
+  'power-loss': powerLoss,
+  'disk-faults': diskFaults,
+  corruption,
+  concurrency,
 }

@@ -118,7 +118,9 @@ async function save(): Promise<void> {
   isSaving = true
   const isLatest = saveRequest.ask()
   // Copied, because the form may change before the answer comes.
-  const [asked, changed, hasMessages] = [{ ...form.value }, breakpoint, takesMessages.value]
+  const asked = { ...form.value }
+  const changed = breakpoint
+  const hasMessages = takesMessages.value
   try {
     const draft = draftOfForm(asked, await keysOfForm(asked, prefixesOf))
     const sent = hasMessages ? draft : { ...draft, messageType: undefined }

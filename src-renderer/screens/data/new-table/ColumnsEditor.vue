@@ -30,7 +30,8 @@ function remove(index: number): void {
 
 function move(index: number, by: -1 | 1): void {
   const other = index + by
-  const [row, neighbour] = [columns.value[index], columns.value[other]]
+  const row = columns.value[index]
+  const neighbour = columns.value[other]
   if (row === undefined || neighbour === undefined) return
   columns.value[index] = neighbour
   columns.value[other] = row

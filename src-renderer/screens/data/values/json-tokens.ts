@@ -21,7 +21,8 @@ export function jsonTokens(json: string, isPretty = false): JsonToken[] {
   for (const [at, text] of found.entries()) {
     const isName = text.startsWith('"') && found[at + 1] === ':'
     const isEmpty = /^[{[]$/.test(found[at - 1] ?? '')
-    let [before, after] = ['', '']
+    let before = ''
+    let after = ''
     if (/^[}\]]$/.test(text)) {
       depth -= 1
       if (!isEmpty) before = newLine()

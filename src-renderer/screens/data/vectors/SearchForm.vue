@@ -53,7 +53,10 @@ function follow(): void {
   typedCount.value = count
   wasSent.value = subject !== undefined
   if (subject === undefined) typed.row = typed.numbers = ''
-  else [by.value, typed[subject.by]] = [subject.by, subject.words]
+  else {
+    by.value = subject.by
+    typed[subject.by] = subject.words
+  }
 }
 watch([() => subject, () => count], follow, { immediate: true })
 

@@ -68,7 +68,9 @@ onMounted(() => nameField.value?.focus())
 
 async function send(write: (written: VectorRow) => Promise<void>): Promise<void> {
   wasSent.value = true
-  const [rowId, numbers, cells] = [id.value.value, values.value.value, others.value.value]
+  const rowId = id.value.value
+  const numbers = values.value.value
+  const cells = others.value.value
   if (rowId === undefined || numbers === undefined || cells === undefined || isSaving.value) return
   const hasName = form.name !== '' || opened?.scalars?.[nameKey] === ''
   const scalars = hasName ? { ...cells, [nameKey]: form.name } : cells

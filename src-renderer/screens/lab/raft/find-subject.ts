@@ -21,7 +21,8 @@ export async function findSubject(source: SubjectSource, router: Router): Promis
   const course = useRaftCourseStore()
   const shown = () => shownCourseCode(template, source.step, course.work).code
   return {
-    ...{ title: COURSE_FILE, source },
+    title: COURSE_FILE,
+    source,
     run: typedRaftRunner(() => runnableCourseCode(template, shown()), COURSE_FILE),
     readCode: () => Promise.resolve(shown()),
     openLine: () => void router.push(`/learn/raft?step=${String(source.step)}`),

@@ -36,7 +36,8 @@ export function useRaftHand(playback: Playback) {
       if (isFollowing && playback.isPlaying.value) raft.goTo(Infinity)
       playback.pause()
       if (!isPossible.value) return
-      const [change, from] = [describe(), raft.position]
+      const change = describe()
+      const from = raft.position
       await runAction(textWords(t, change.label), async () => {
         isFollowing = (await raft.change(change)) && change.passesTime === true
         if (!isFollowing) return
@@ -113,7 +114,8 @@ export function useRaftHand(playback: Playback) {
   }
 
   function ask(op: ClientCommand['op']): void {
-    const [key, value] = [raft.draft.key, JSON.stringify(raft.draft.value)]
+    const key = raft.draft.key
+    const value = JSON.stringify(raft.draft.value)
     const words = `${op} ${JSON.stringify(key)}${op === 'get' ? '' : ` ${value}`}`
     const label = text(`ownRaft.command.${op}`, { key, value })
     cause(() => {
@@ -131,7 +133,13 @@ export function useRaftHand(playback: Playback) {
   }
 
   return {
-    ...{ stage, isPossible, cutLinks, nodeOf, power, ask, letItRun },
+    stage,
+    isPossible,
+    cutLinks,
+    nodeOf,
+    power,
+    ask,
+    letItRun,
     repairLinks: () => cause(() => ({ label: text('lab.action.reconnect', {}), cutLinks: [] })),
     /** Adds the last step, after which a write and a read must succeed. */
     finish(): void {

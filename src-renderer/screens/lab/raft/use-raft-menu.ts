@@ -13,7 +13,8 @@ export function useRaftMenu(openText: () => void) {
   const router = useRouter()
   const raft = useRaftRunStore()
   const item = (id: string, label: string, run: () => unknown): MenuItem => ({
-    ...{ id, label },
+    id,
+    label,
     run: () => void runAction(label, run),
   })
 

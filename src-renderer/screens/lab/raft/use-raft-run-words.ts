@@ -19,7 +19,8 @@ export function useRaftRunWords() {
       const skipped = otherLines === 0 ? [] : [t('raftLog.skipped', { count: otherLines })]
       return [t('raftLog.read', { count: events }), ...skipped].join(' · ')
     }
-    const [found, steps = 0] = [raft.opened?.found, raft.branches[0]?.recording.steps]
+    const found = raft.opened?.found
+    const steps = raft.branches[0]?.recording.steps ?? 0
     if (found === undefined) return ''
     const seconds = Math.max(0.1, Number((found.afterMs / 1_000).toFixed(found.afterMs < 1_000 ? 1 : 0)))
     const parts = [t('raftLab.found', { seconds, run: formatCount(found.inRun, locale.value) })]

@@ -33,7 +33,11 @@ export function useRaftTimeBar() {
     const branches = raft.branches.map((each): TimeBarBranch => {
       const { name, parent, from, recording } = each
       return {
-        ...{ name, parent, fromEvent: from, firstEvent: 0, lastEvent: lastPosition(recording) },
+        name,
+        parent,
+        fromEvent: from,
+        firstEvent: 0,
+        lastEvent: lastPosition(recording),
         actions: each === branch ? actionsOf(each) : [],
         violation: recording.violation && { event: recording.violation.at },
       }

@@ -85,7 +85,8 @@ function hover(pointer: MouseEvent): void {
 
 function onKey(key: KeyboardEvent): void {
   if (key.ctrlKey || key.altKey || key.metaKey || key.shiftKey) return
-  const [before, next] = [place.value - Number(current.value?.moment === event), place.value + 1]
+  const before = place.value - Number(current.value?.moment === event)
+  const next = place.value + 1
   const moves = { ArrowLeft: before, ArrowUp: before, ArrowRight: next, ArrowDown: next }
   const to = { ...moves, Home: 0, End: chart.bars.length - 1 }[key.key]
   if (to === undefined) return

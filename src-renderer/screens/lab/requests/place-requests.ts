@@ -58,7 +58,8 @@ export const faultWords = (bands: readonly FaultBand[], translate: Translate): s
  */
 export function placeRequests(chart: RequestChart, axis: TimeAxis, translate: Translate | undefined): PlacedRequests {
   const place = ({ from, to }: RequestBar | FaultBand, least: number): PlacedSpan | undefined => {
-    const [left, right] = [Math.round(axis.x(from)), Math.round(axis.x(to))]
+    const left = Math.round(axis.x(from))
+    const right = Math.round(axis.x(to))
     if (right < 0 || left > axis.width) return undefined
     // Ends that are out of view must not look like ends.
     const start = Math.max(-PADDING, left)
@@ -136,7 +137,8 @@ class Labels {
 
   #labelPlain(placed: PlacedBar): void {
     const { bar } = placed
-    const [inside, after] = [Math.max(0, placed.left), endOf(placed)]
+    const inside = Math.max(0, placed.left)
+    const after = endOf(placed)
     const find = (width: number) =>
       [inside, after].find((left) =>
         this.#isFree(bar.row, left, width, (owner) => owner === (left === after ? undefined : placed)),

@@ -55,7 +55,11 @@ function chartOf(requests: readonly Request[], bands: readonly FaultBand[], last
     const outcome = end?.outcome ?? 'unknown'
     const row = own.indexOf(client ?? -1)
     return {
-      ...{ row: row < 0 ? own.length : row, from: askedAt, to: end?.at ?? last, outcome, mark },
+      row: row < 0 ? own.length : row,
+      from: askedAt,
+      to: end?.at ?? last,
+      outcome,
+      mark,
       moment: end === undefined || outcome === 'unknown' ? askedAt : end.at,
       text() {
         const request = outcome === 'done' ? asked() : text(`requestBars.outcome.${outcome}`, { request: asked() })
@@ -157,7 +161,9 @@ export function simulatedChart(
       const end = outcome === undefined || endedAt > last ? undefined : { at: endedAt, outcome }
       return {
         client: client === EXTRA_CLIENT ? 0 : number === undefined ? undefined : Number(number),
-        ...{ askedAt, end, mark: end && mark },
+        askedAt,
+        end,
+        mark: end && mark,
         text: () => simulatedText({ ...request, outcome: end?.outcome ?? 'unknown' }),
       }
     })
@@ -181,7 +187,9 @@ export function raftChart({ recording, cuts }: Pick<RaftBranch, 'recording' | 'c
       givenUp.set(own[place - 1]?.command.id ?? NaN, { at: askedAt, outcome: 'unknown' })
   }
   const requests = recorded.map(({ client, command: { id, op, key, value = '' }, askedAt, answer }): Request => ({
-    ...{ client, askedAt, mark: marks.get(id) },
+    client,
+    askedAt,
+    mark: marks.get(id),
     end: answer ? { at: answer.at, outcome: answer.isRefusal ? 'refused' : 'done' } : givenUp.get(id),
     text() {
       const request = text(`requestBars.ask.${op}`, { key: shown(key), value: shown(value) })

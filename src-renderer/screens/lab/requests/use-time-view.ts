@@ -70,7 +70,10 @@ export function useTimeView({ run, whole, event, seek, focus, ...source }: TimeV
   })
 
   return reactive({
-    ...{ chart, zoomed, hasRows, showAll },
+    chart,
+    zoomed,
+    hasRows,
+    showAll,
     toggleRows: () => (wantsRows.value = !hasRows.value),
     hasWrong: computed(() => wrong.value !== undefined),
     canZoomIn: computed(() => lengthOf(span.value) > LEAST_SPAN),

@@ -45,7 +45,9 @@ function showCurrent(): void {
 onMounted(() => {
   if (frame.value === null) return
   editor = createCodeEditor(frame.value, {
-    ...{ code, label: t('workbench.code.edit', { name: COURSE_FILE }), syntaxMessage: t('workbench.code.syntax') },
+    code,
+    label: t('workbench.code.edit', { name: COURSE_FILE }),
+    syntaxMessage: t('workbench.code.syntax'),
     onChange: reportChange,
     extensions: courseEditing(own, current, () => (wasRefused.value = true)),
   })

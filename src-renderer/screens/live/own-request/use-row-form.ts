@@ -89,7 +89,8 @@ export function useRowForm(table: () => RegionTable | undefined, kind: () => 'wr
 
   /** The region of the typed key. */
   const target = computedAsync(async () => {
-    const [known, input] = [table(), keyInput.value]
+    const known = table()
+    const input = keyInput.value
     if (known === undefined || input === undefined || (input.kind === 'row' && input.values.includes(null))) return
     // The key may be incomplete. Sending it reports what is wrong.
     const resolved = await keyspace.resolve.query({ key: input }).catch(() => undefined)
@@ -97,7 +98,8 @@ export function useRowForm(table: () => RegionTable | undefined, kind: () => 'wr
   })
 
   async function senderOf({ tableId, columns: all }: RegionTable): Promise<Sender | undefined> {
-    const [wanted, input] = [kind(), keyInput.value]
+    const wanted = kind()
+    const input = keyInput.value
     if (input === undefined) return undefined
     if (wanted !== 'write') {
       const { bytes } = await keyspace.resolve.query({ key: input })

@@ -46,7 +46,9 @@ export function useTransferForm(table: () => RegionTable | undefined) {
     const isReading = ref(false)
     const row = computedAsync(
       async () => {
-        const [known, text, key] = [table(), typed[side], parsed.value.input]
+        const known = table()
+        const text = typed[side]
+        const key = parsed.value.input
         if (known === undefined || key === undefined) return undefined
         // The transfer reads the row again, and reports why it cannot.
         const found = await keyspace.value.query({ key }).catch(() => undefined)
@@ -75,7 +77,8 @@ export function useTransferForm(table: () => RegionTable | undefined) {
     })
     return { parsed, isReading, problem, hint, error: computed(() => (isTried.value ? problem.value : undefined)) }
   }
-  const [from, to] = [useAccount('from'), useAccount('to')]
+  const from = useAccount('from')
+  const to = useAccount('to')
 
   async function rowsWithAmounts({ regions }: RegionTable): Promise<readonly string[]> {
     const pages = await Promise.allSettled(
@@ -112,7 +115,9 @@ export function useTransferForm(table: () => RegionTable | undefined) {
   async function check(): Promise<Sender | undefined> {
     await until(() => from.isReading.value || to.isReading.value).toBe(false, { timeout: CHECK_WITHIN_MS })
     isTried.value = true
-    const [moved, source, target] = [amount.value, from.parsed.value.input, to.parsed.value.input]
+    const moved = amount.value
+    const source = from.parsed.value.input
+    const target = to.parsed.value.input
     if (moved === undefined || source === undefined || target === undefined) return undefined
     if (from.problem.value !== undefined || to.problem.value !== undefined) return undefined
     const [one, other] = await Promise.all([

@@ -66,8 +66,12 @@ export function useHeatVerdictWords() {
       return t(middle ? 'heatAdvice.advice.split' : 'heatAdvice.advice.splitBlind', { region, key: middle?.label })
     }
     return t(`heatAdvice.advice.${given.kind}`, {
-      ...{ region, share: percent(given.share), what: t(`heatAdvice.what.${measure}`) },
-      ...{ from: storeName(given.from), to: storeName(given.to), leader: storeName(leaderId) },
+      region,
+      share: percent(given.share),
+      what: t(`heatAdvice.what.${measure}`),
+      from: storeName(given.from),
+      to: storeName(given.to),
+      leader: storeName(leaderId),
     })
   }
 

@@ -94,7 +94,8 @@ function pointedAt({ x, y }: HeatPoint) {
   const mark = layout.map.marks.find(
     (each) => Math.hypot((layout.x(each.atMs) - x) * width.value, (markY(each) - y) * height.value) <= MARK_PX,
   )
-  const [row, column] = [mark?.row ?? layout.rowAt(y), layout.columnAt(mark?.atMs ?? layout.timeAt(x))]
+  const row = mark?.row ?? layout.rowAt(y)
+  const column = layout.columnAt(mark?.atMs ?? layout.timeAt(x))
   const isShared = mark === undefined && (layout.map.rows[row]?.regionCount ?? 1) > 1
   return { mark, row, isShared, value: layout.value(row, column), spot: spotOfCell(layout.map, row, column) }
 }

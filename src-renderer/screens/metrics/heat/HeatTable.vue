@@ -22,7 +22,8 @@ const inKeyOrder = computed(() => {
   const { map } = layout
   return map.rows.map(({ start }, row) => {
     const values = map.columns.map((_column, column) => layout.value(row, column))
-    let [sum, knownMs] = [0, 0]
+    let sum = 0
+    let knownMs = 0
     for (const [column, { fromMs, toMs }] of map.columns.entries()) {
       if (layout.value(row, column) < 0) continue
       sum += layout.value(row, column) * (toMs - fromMs)

@@ -85,14 +85,16 @@ export class HeatLayout {
   /** The first and last row that have some of the keys. */
   rowsOf({ start, end }: HeatKeys): readonly [number, number] | undefined {
     const rows = this.map.rows.flatMap((row, at) => (row.start < end && start < row.end ? at : []))
-    const [first, last] = [rows[0], rows.at(-1)]
+    const first = rows[0]
+    const last = rows.at(-1)
     return first === undefined || last === undefined ? undefined : [first, last]
   }
 
   /** Undefined if the spot is outside the map. */
   boxOf({ keys, fromMs, toMs }: HeatSpotQuery): HeatBox | undefined {
     const rows = this.rowsOf(keys)
-    const [left, right] = [this.x(fromMs), this.x(toMs)]
+    const left = this.x(fromMs)
+    const right = this.x(toMs)
     return rows && left < right ? { left, right, top: this.y(rows[0]), bottom: this.y(rows[1] + 1) } : undefined
   }
 

@@ -21,7 +21,8 @@ export class HeatMoves {
     const layout = this.#layout
     const count = layout.map.rows.length
     if (count < 2) return undefined
-    let [first, last] = [layout.rowAt(y / 2), layout.rowAt(y / 2 + 0.499)]
+    let first = layout.rowAt(y / 2)
+    let last = layout.rowAt(y / 2 + 0.499)
     if (last - first === count - 1) first = last = layout.rowAt(y)
     return { ...this.#zoom, keys: keysOfRows(layout.map, first, last) }
   }
@@ -57,7 +58,8 @@ export class HeatMoves {
   /** Shows a rectangle. One that reaches the right edge stays live. */
   into({ left, right, top, bottom }: HeatBox): HeatZoom {
     const layout = this.#layout
-    const [first, last] = [layout.rowAt(top), layout.rowAt(bottom)]
+    const first = layout.rowAt(top)
+    const last = layout.rowAt(bottom)
     return {
       keys: last - first === layout.map.rows.length - 1 ? this.#zoom.keys : keysOfRows(layout.map, first, last),
       spanMs: (right - left) * layout.spanMs,

@@ -49,7 +49,8 @@ export const heatZoomFields = ({ keys, spanMs, untilMs }: HeatZoom) => ({
 /** The selected spot; undefined if the word is invalid. */
 export function parseSpotWord(word: unknown): HeatSpotQuery | undefined {
   const [start = '', end = '', from, to] = match(word, KEY, KEY, TIME, TIME) ?? []
-  const [fromMs, toMs] = [Number(from), Number(to)]
+  const fromMs = Number(from)
+  const toMs = Number(to)
   return start < end && fromMs < toMs ? { keys: { start, end }, fromMs, toMs } : undefined
 }
 
@@ -59,13 +60,15 @@ export const spotWord = ({ keys, fromMs, toMs }: HeatSpotQuery): string =>
 
 /** The keys of the rows from `first` to `last`, both included. */
 export function keysOfRows({ rows }: HeatMap, first: number, last: number): HeatKeys | undefined {
-  const [top, bottom] = [rows[first], rows[last]]
+  const top = rows[first]
+  const bottom = rows[last]
   return top && bottom && { start: top.start, end: bottom.end }
 }
 
 /** Undefined if the map has no such cell. */
 export function spotOfCell(map: HeatMap, row: number, column: number): HeatSpotQuery | undefined {
-  const [keys, time] = [keysOfRows(map, row, row), map.columns[column]]
+  const keys = keysOfRows(map, row, row)
+  const time = map.columns[column]
   return keys && time && { keys, fromMs: time.fromMs, toMs: time.toMs }
 }
 

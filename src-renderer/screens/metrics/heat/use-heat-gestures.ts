@@ -60,9 +60,11 @@ export function useHeatGestures(parts: GestureParts) {
   let hasPinched = false
 
   const dragged = computed<HeatBox | undefined>(() => {
-    const [from, to] = [dragStart.value, hovered.value]
+    const from = dragStart.value
+    const to = hovered.value
     if (from === undefined || to === undefined || distance(from, to) < DRAG_PX) return undefined
-    const [left, right] = [Math.min(from.x, to.x), Math.max(from.x, to.x)]
+    const left = Math.min(from.x, to.x)
+    const right = Math.max(from.x, to.x)
     return { left, right, top: Math.min(from.y, to.y), bottom: Math.max(from.y, to.y) }
   })
 
@@ -104,7 +106,8 @@ export function useHeatGestures(parts: GestureParts) {
       else hovered.value = now
     },
     pointerup(event: PointerEvent): void {
-      const [start, end] = [pointers.get(event.pointerId)?.start, pointOf(event)]
+      const start = pointers.get(event.pointerId)?.start
+      const end = pointOf(event)
       if (start !== undefined && !hasPinched) {
         if (dragged.value !== undefined) zoom(moves().into(dragged.value))
         else if (distance(start, end) < DRAG_PX) pick(end)

@@ -22,7 +22,8 @@ export function useHeatMap(periodMs: () => number) {
   const session = useSessionStore()
   const isInView = useInView()
   const change = useQueryChange<HeatField>('metrics')
-  const [mapRequest, spotRequest] = [new LatestRequest(), new LatestRequest()]
+  const mapRequest = new LatestRequest()
+  const spotRequest = new LatestRequest()
   const map = shallowRef<HeatMap>()
   /** The zoom of `map`. It lags behind the address until the response arrives. */
   const shownZoom = shallowRef<HeatZoom>({})

@@ -32,7 +32,9 @@ const isOpen = (kind: 'split' | 'merge' | 'replica') =>
       if (!open) dialog.value = undefined
     },
   })
-const [isSplitOpen, isMergeOpen, isReplicaOpen] = [isOpen('split'), isOpen('merge'), isOpen('replica')]
+const isSplitOpen = isOpen('split')
+const isMergeOpen = isOpen('merge')
+const isReplicaOpen = isOpen('replica')
 
 function merge(isStepped = false): void {
   isMergeOpen.value = false

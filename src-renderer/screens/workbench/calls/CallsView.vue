@@ -112,16 +112,30 @@ type Row = (typeof rows.value)[number]
 
 const columns = computed<ReadonlyArray<GridColumn<Row>>>(() => [
   {
-    ...{ id: 'time', title: t('workbench.calls.time'), width: 92, mono: true, sortable: true },
+    id: 'time',
+    title: t('workbench.calls.time'),
+    width: 92,
+    mono: true,
+    sortable: true,
     text: ({ atMs }) => formatMoment(atMs, locale.value),
   },
   { id: 'call', title: t('workbench.calls.call'), width: 220, grow: true, mono: true, text: ({ words }) => words },
   {
-    ...{ id: 'size', title: t('workbench.calls.size'), width: 80, align: 'end', mono: true, sortable: true },
+    id: 'size',
+    title: t('workbench.calls.size'),
+    width: 80,
+    align: 'end',
+    mono: true,
+    sortable: true,
     text: ({ valueBytes }) => (valueBytes === 0 ? '' : formatBytes(valueBytes, locale.value)),
   },
   {
-    ...{ id: 'took', title: t('workbench.calls.took'), width: 92, align: 'end', mono: true, sortable: true },
+    id: 'took',
+    title: t('workbench.calls.took'),
+    width: 92,
+    align: 'end',
+    mono: true,
+    sortable: true,
     text: ({ tookUs }) => formatDurationMs(tookUs / 1000, locale.value),
   },
 ])

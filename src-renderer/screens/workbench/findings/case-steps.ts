@@ -75,7 +75,8 @@ export function caseSteps(finding: KnownBug, replayed: readonly ShownStep[] | un
     const expected = step?.expected ?? (at === wrongAt && replayed === undefined ? finding.expected : undefined)
     const actual = step === undefined ? finding.actual : step.answer || 'nothing'
     return {
-      ...{ parts, replayed: step },
+      parts,
+      replayed: step,
       isWrong: expected !== undefined,
       difference:
         expected === undefined ? undefined : differenceOf(parts, english(expected), english(actual ?? 'nothing')),
@@ -113,10 +114,12 @@ export const isIn = ({ start, end }: TextRange, key: Uint8Array): boolean =>
 
 function differenceOf(parts: readonly OperationPart[], expected: string, actual: string): AnswerDifference | undefined {
   const asked: readonly TextBytes[] = parts.flatMap((part) => (part.kind === 'get' ? part.keys : []))
-  const [right, given] = [readAnswer(expected, asked), readAnswer(actual, asked)]
+  const right = readAnswer(expected, asked)
+  const given = readAnswer(actual, asked)
   if (right === undefined || given === undefined) return undefined
   const byKey = (entries: readonly TextPair[]) => new Map(entries.map((entry) => [bytesToHex(entry.key.bytes), entry]))
-  const [rightKeys, givenKeys] = [byKey(right), byKey(given)]
+  const rightKeys = byKey(right)
+  const givenKeys = byKey(given)
   return {
     missing: right.filter(({ key }) => !givenKeys.has(bytesToHex(key.bytes))),
     extra: given.filter(({ key }) => !rightKeys.has(bytesToHex(key.bytes))),

@@ -19,7 +19,9 @@ const LINES_BEFORE = 2
 
 const place = computed(() => finding && placeOfFinding(finding, raft.title))
 const source = computed(() => {
-  const [lines = [], { line = 0, step } = {}] = [finding?.code?.split(/\r?\n/), place.value]
+  const lines = finding?.code?.split(/\r?\n/) ?? []
+  const line = place.value?.line ?? 0
+  const step = place.value?.step
   return step === undefined || line < 1 || line > lines.length ? undefined : sourceExcerpt(lines, line, LINES_BEFORE)
 })
 const output = computed(() => (finding ?? raft.tests.state).output)

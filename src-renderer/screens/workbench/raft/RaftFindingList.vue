@@ -32,7 +32,9 @@ const search = computed(() => {
 })
 const rows = computed(() =>
   state.findings.map(({ id, state: now, recording }) => ({
-    ...{ id, look: looks[now], note: t(`raftBench.state.${now}`) },
+    id,
+    look: looks[now],
+    note: t(`raftBench.state.${now}`),
     title: t(`ownRaft.title.${recording.violation.check}`),
   })),
 )

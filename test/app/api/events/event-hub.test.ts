@@ -235,7 +235,8 @@ describe('EventHub stage events', () => {
 
   it('keeps only recent stage events, and reports missed ones to a follower that was away for longer', async () => {
     const { hub, clock } = newHub()
-    const [first, second] = [hub.cursor, (hub.publish(stages('0')), hub.cursor)]
+    const first = hub.cursor
+    const second = (hub.publish(stages('0')), hub.cursor)
     for (let number = 1; number <= 256; number++) hub.publish(stages(String(number)))
     const late = follow(hub, first, ['traceStages'])
     const inTime = follow(hub, second, ['traceStages'])

@@ -24,8 +24,13 @@ describe('the requests of remote nodes', () => {
     const { disk } = simulatedEnv({ seed: 1 }).addNode('host').env
     saved = new SavedConnections({ disk, random: env.random, path: '/connections.json', onDamage: () => undefined })
     const settings: ConnectionSettings = {
-      ...{ name: 'prod', colour: 'red' as const, addressRules: [], sshHost: undefined },
-      ...{ secretFile: undefined, timeoutMs: 2_000, timeZone: undefined },
+      name: 'prod',
+      colour: 'red' as const,
+      addressRules: [],
+      sshHost: undefined,
+      secretFile: undefined,
+      timeoutMs: 2_000,
+      timeZone: undefined,
       coordinators: dingodb.coordinators.map(({ address }) => address),
     }
     remote = await RemoteCluster.connect(parts, await saved.save(settings, 'c1'))

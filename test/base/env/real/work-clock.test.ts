@@ -16,7 +16,8 @@ it.each([
   ['only the main thread if it never rests', { ranMs: 400, waitedMs: 1_500, mainWaitedMs: 750 }, 250],
   ['a twentieth if nothing gets a processor', { ranMs: 0, waitedMs: 1_000, mainWaitedMs: 1_000 }, 50],
 ])('of one second, counts %s', (_, share, countedMs) => {
-  let [nowMs, mainMs] = [5_000, 300]
+  let nowMs = 5_000
+  let mainMs = 300
   vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
   const clock = new WorkClock(() => share, { monotonicMs: () => mainMs })
   const beganMs = clock.monotonicMs()

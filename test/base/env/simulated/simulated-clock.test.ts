@@ -52,7 +52,10 @@ describe('SimulatedClock', () => {
       return 'done'
     })
     expect({ value, timerChanges, times, count }).toEqual({
-      ...{ value: 'done', timerChanges: 0, times: [7, 14, 507], count: 1 },
+      value: 'done',
+      timerChanges: 0,
+      times: [7, 14, 507],
+      count: 1,
     })
     await clock.advance(3)
     expect(count).toBe(2)

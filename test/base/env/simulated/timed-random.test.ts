@@ -9,7 +9,8 @@ describe('TimedRandom', () => {
   it('gives the same numbers at a later time, however many were drawn before', () => {
     let nowMs = 0
     const clock = { monotonicMs: () => nowMs }
-    const [busy, idle] = [new TimedRandom(clock, 'link'), new TimedRandom(clock, 'link')]
+    const busy = new TimedRandom(clock, 'link')
+    const idle = new TimedRandom(clock, 'link')
     draw(busy)
     nowMs = 50
     const numbers = draw(busy)

@@ -109,7 +109,8 @@ export class FakeCluster {
       },
       createRegionId: () => ({ regionIds: [BigInt(this.regions.length + 1)] }),
       createRegion: ({ regionId, range }) => {
-        const [start, end] = [text(range?.startKey) ?? '', text(range?.endKey) ?? '']
+        const start = text(range?.startKey) ?? ''
+        const end = text(range?.endKey) ?? ''
         this.regions.push({ id: Number(regionId), start, end, version: 1, leader: 0 })
         return { regionId }
       },

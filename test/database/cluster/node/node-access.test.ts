@@ -174,7 +174,8 @@ describe('access to a node', () => {
 
   it('keeps the secret of the node that has taken over its address', async () => {
     const file = join(root, 'secret-of-both')
-    const [killed, next] = [env.secrets?.create(), env.secrets?.create()]
+    const killed = env.secrets?.create()
+    const next = env.secrets?.create()
     await killed?.publish('127.0.0.1:1', file)
     await next?.publish('127.0.0.1:1', file)
     await killed?.withdraw()

@@ -92,12 +92,14 @@ afterEach(async () => {
 
 describe('NodeThread', () => {
   it('runs several nodes, each with its own channel', async () => {
-    const [one, other] = [enter(), enter()]
+    const one = enter()
+    const other = enter()
     expect(await one.ask()).toBe(await other.ask())
   })
 
   it('keeps running for the other nodes when one leaves, and ends with the last', async () => {
-    const [one, other] = [enter(), enter()]
+    const one = enter()
+    const other = enter()
     const number = await one.ask()
     await one.end()
     expect(await one.ended).toBe('')
@@ -118,7 +120,8 @@ describe('NodeThread', () => {
   })
 
   it('reports to all of its nodes why it crashed', async () => {
-    const [one, other] = [enter(), enter()]
+    const one = enter()
+    const other = enter()
     one.tell({ kind: 'kill' })
     expect(await one.ended).toBe('it broke')
     expect(await other.ended).toBe('it broke')
@@ -127,7 +130,8 @@ describe('NodeThread', () => {
   })
 
   it('waits until a node has closed everything, as long as other nodes use the thread', async () => {
-    const [one, other] = [enter(), enter()]
+    const one = enter()
+    const other = enter()
     const number = await one.ask()
     let isOver = false
     void one.ended.then(() => {
@@ -143,7 +147,8 @@ describe('NodeThread', () => {
   })
 
   it('ends when all nodes have left, even if they have not closed', async () => {
-    const [one, other] = [enter(), enter()]
+    const one = enter()
+    const other = enter()
     one.leave()
     other.leave()
     await Promise.all([one.ended, other.ended])
@@ -151,7 +156,8 @@ describe('NodeThread', () => {
   })
 
   it('ignores a node that leaves twice', async () => {
-    const [one, other] = [enter(), enter()]
+    const one = enter()
+    const other = enter()
     await one.end()
     one.leave()
     await one.ended

@@ -26,11 +26,21 @@ async function settingsOfGroup(readMode: ReadMode) {
     },
   } as unknown as RoleNodeParts['raftManager']
   const config: NodeConfig = {
-    ...{ ...coordinator, role: 'coordinator', clusterId: 1, directory: '/node', engine: 'memory' },
-    ...{ coordinators: [coordinator], stores: [], settings: { ...DEFAULT_NODE_SETTINGS, readMode } },
+    ...coordinator,
+    role: 'coordinator',
+    clusterId: 1,
+    directory: '/node',
+    engine: 'memory',
+    coordinators: [coordinator],
+    stores: [],
+    settings: { ...DEFAULT_NODE_SETTINGS, readMode },
   }
   const node = createRoleNode({
-    ...{ env, config, raftManager, probe: noProbe, network: { addresses: {} } as RoleNodeParts['network'] },
+    env,
+    config,
+    raftManager,
+    probe: noProbe,
+    network: { addresses: {} } as RoleNodeParts['network'],
     rawEngine: await RawMemEngine.open({ columnFamilies: COLUMN_FAMILIES.coordinator }),
     faults: new KnownFaults(env),
     listener: { ...silentListener, onStoreRequest: () => Promise.reject(unreached) },

@@ -10,17 +10,24 @@ test('a record is encoded as a RaftMeta message', () => {
   const ts = fc.oneof(fc.constant(0n), fc.bigInt({ min: 1n, max: 2n ** 63n - 1n }))
   const last = fc.record({ index: number, term: number })
   const confState = fc.record({
-    ...{ voters: members, votersOutgoing: members, learners: members, learnersNext: members },
+    voters: members,
+    votersOutgoing: members,
+    learners: members,
+    learnersNext: members,
     autoLeave: fc.boolean(),
   })
   fc.assert(
     fc.property(number, last, confState, ts, ts, ts, (id, { index, term }, state, applied, ending, safePoint) => {
       const record = {
         applied: { last: { index, term }, confState: state },
-        ...{ maxAppliedTs: applied, maxEndingTs: ending, safePoint },
+        maxAppliedTs: applied,
+        maxEndingTs: ending,
+        safePoint,
       }
       const message = create(RaftMetaSchema, {
-        ...{ regionId: BigInt(id), term: BigInt(term), appliedIndex: BigInt(index) },
+        regionId: BigInt(id),
+        term: BigInt(term),
+        appliedIndex: BigInt(index),
         membership: {
           voters: state.voters.map(BigInt),
           votersOutgoing: state.votersOutgoing.map(BigInt),
@@ -28,7 +35,9 @@ test('a record is encoded as a RaftMeta message', () => {
           learnersNext: state.learnersNext.map(BigInt),
           autoLeave: state.autoLeave,
         },
-        ...{ maxAppliedTs: applied, maxEndingTs: ending, safePoint },
+        maxAppliedTs: applied,
+        maxEndingTs: ending,
+        safePoint,
       })
       expect(encodeRaftRecord(id, record)).toEqual(toBinary(RaftMetaSchema, message))
     }),

@@ -99,7 +99,8 @@ export function describeReads(test: ConformanceTest): void {
       await scan.close()
       expect(await reader.kvBatchGet(keys)).toEqual(keys.map((_, position) => Uint8Array.of(position)))
       for (const [position, key] of keys.entries()) expect(await reader.kvGet(key)).toEqual(Uint8Array.of(position))
-      const [startKey, endKey] = [Uint8Array.of(0x62, ...ff(8)), Uint8Array.of(0x62, ...ff(16))]
+      const startKey = Uint8Array.of(0x62, ...ff(8))
+      const endKey = Uint8Array.of(0x62, ...ff(16))
       await context.write(region, { kind: 'delete-range', ranges: [{ start: startKey, end: endKey }] })
       const left = await (await context.reader(region)).measure(region.range)
       expect(left).toMatchObject({ keyCount: keys.length - 2, minKey: keys[0], maxKey: endKey })

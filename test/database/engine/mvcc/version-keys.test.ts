@@ -38,7 +38,8 @@ describe('encoded keys', () => {
   it('keeps the order of plain keys, and never encodes one as the prefix of another', () => {
     fc.assert(
       fc.property(anyKey, anyKey, (left, right) => {
-        const [a, b] = [encodeKey(left), encodeKey(right)]
+        const a = encodeKey(left)
+        const b = encodeKey(right)
         expect(sign(compareBytes(a, b))).toBe(sign(compareBytes(left, right)))
         if (compareBytes(left, right) !== 0) expect(compareBytes(a, b.subarray(0, a.length))).not.toBe(0)
       }),

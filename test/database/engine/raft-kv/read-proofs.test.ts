@@ -56,7 +56,8 @@ describe('reads with leases', () => {
   it('asks a quorum for a read after a disconnected leader has lost its lease', async () => {
     const fixture = await ledGroup('lease')
     fixture.cutOff(LEADER)
-    const [onLease, byQuorum] = [ask(fixture), ask(fixture, 'read-index')]
+    const onLease = ask(fixture)
+    const byQuorum = ask(fixture, 'read-index')
     await fixture.advance(50)
     expect([onLease.by, byQuorum.by]).toEqual(['lease', undefined])
     await fixture.advance(750)

@@ -44,12 +44,23 @@ const request = fc
       ? TxnPrewriteRequest_PessimisticCheck.DO_PESSIMISTIC_CHECK
       : TxnPrewriteRequest_PessimisticCheck.SKIP_PESSIMISTIC_CHECK
     const value = {
-      ...{ startTs, keys, tryOnePc, primaryLock: bytes('a'), lockTtl: 100n, forUpdateTs: startTs + later },
+      startTs,
+      keys,
+      tryOnePc,
+      primaryLock: bytes('a'),
+      lockTtl: 100n,
+      forUpdateTs: startTs + later,
       mutations: keys.map((key) => ({ key, op: kind === 'prewrite' ? op : Op.Lock, value: bytes('v') })),
       ...(kind === 'prewrite' && { pessimisticChecks: keys.map(() => check) }),
       commitTs: kind === 'resolveLock' && flag ? 0n : startTs + later + 1n,
-      ...{ returnValues: flag, primaryKey: bytes('a'), lockTs: startTs, callerStartTs: 20n, currentTs: 20n },
-      ...{ rollbackIfNotExist: flag, startKey: bytes('a'), endKey: bytes('b') },
+      returnValues: flag,
+      primaryKey: bytes('a'),
+      lockTs: startTs,
+      callerStartTs: 20n,
+      currentTs: 20n,
+      rollbackIfNotExist: flag,
+      startKey: bytes('a'),
+      endKey: bytes('b'),
     }
     const init = { request: { case: kind, value } } as MessageInitShape<typeof TransactionRequestSchema>
     return create(TransactionRequestSchema, init).request as TransactionRequest
@@ -58,7 +69,8 @@ const request = fc
 it('decides the same whether or not it reads the commits of keys that the transaction has locked', async () => {
   const batches = fc.array(fc.array(request, { minLength: 1, maxLength: 4 }), { maxLength: 12 })
   const property = fc.asyncProperty(batches, async (all) => {
-    const [one, other] = [await openEngine(), await openEngine()]
+    const one = await openEngine()
+    const other = await openEngine()
     for (const requests of all) {
       expect(await applyBatch(one, requests, false)).toEqual(await applyBatch(other, requests, true))
     }

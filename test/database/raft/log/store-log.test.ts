@@ -33,7 +33,9 @@ for (const [title, options] of [
   let disk = newDisk()
   const open = async (): Promise<RaftLogStore> => {
     const store = await openStore(disk, options)
-    const [before, log, after] = [await store.openRegion(1), await store.openRegion(2), await store.openRegion(3)]
+    const before = await store.openRegion(1)
+    const log = await store.openRegion(2)
+    const after = await store.openRegion(3)
     const append = log.append.bind(log)
     log.append = (update) => {
       for (const other of [before, after])
@@ -69,7 +71,8 @@ describe('the log of a store', () => {
   test('removes old files once more than half of the log is obsolete, and keeps needed entries', async () => {
     const disk = newDisk()
     const store = await openStore(disk, { segmentBytes: 2_000, cacheBytes: 0 })
-    const [busy, idle] = [await store.openRegion(1), await store.openRegion(2)]
+    const busy = await store.openRegion(1)
+    const idle = await store.openRegion(2)
     await put(idle, 3)
     idle.append({ hardState: { term: 7, vote: 3, commit: 2 } })
     for (let round = 0; round < 20; round += 1) {
@@ -81,7 +84,8 @@ describe('the log of a store', () => {
     expect(files.length).toBeLessThan(5)
     expect(files).not.toContain('log_0000000000000001')
     const again = await openStore(disk)
-    const [busyAgain, idleAgain] = [await again.openRegion(1), await again.openRegion(2)]
+    const busyAgain = await again.openRegion(1)
+    const idleAgain = await again.openRegion(2)
     expect([busyAgain.mark.index, busyAgain.lastIndex]).toEqual([398, 400])
     expect(idleAgain.hardState).toEqual({ term: 7, vote: 3, commit: 2 })
     expect((await idleAgain.readEntries(1, 4, Infinity)).map(({ data }) => data[0])).toEqual([1, 2, 3])
@@ -115,7 +119,8 @@ describe('the log of a store', () => {
   test('reads old entries while it begins a new file', async () => {
     for (let turns = 0; turns < 40; turns += 1) {
       const store = await openStore(newDisk(), { segmentBytes: 3_000, cacheBytes: 0 })
-      const [log, other] = [await store.openRegion(1), await store.openRegion(2)]
+      const log = await store.openRegion(1)
+      const other = await store.openRegion(2)
       await put(log, 5)
       let isDone = false
       const writing = put(other, 60).then(() => (isDone = true))
@@ -179,7 +184,8 @@ describe('the log of a store', () => {
     ] as const) {
       const disk = new SimulatedDisk({ random: new SeededRandom(1), capacityBytes })
       const store = await openStore(disk, { segmentBytes: 4_000, spaceAheadBytes: 0, ...options })
-      const [busy, idle] = [await store.openRegion(1), await store.openRegion(2)]
+      const busy = await store.openRegion(1)
+      const idle = await store.openRegion(2)
       await put(idle, 1, 6_000)
       for (let round = 0; round < 6; round += 1) {
         await put(busy, 20, 100)
@@ -210,7 +216,8 @@ describe('the log of a store', () => {
     const disk = newDisk()
     const failures: string[] = []
     const store = await openStore(disk, { onFailure: ({ code }) => failures.push(code) })
-    const [first, second] = [await store.openRegion(1), await store.openRegion(2)]
+    const first = await store.openRegion(1)
+    const second = await store.openRegion(2)
     await put(first)
     await put(second)
     disk.faults.add({ operations: ['sync'], fault: { kind: 'fail' }, count: 1 })

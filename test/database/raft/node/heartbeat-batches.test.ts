@@ -26,8 +26,11 @@ async function idleGroups() {
   const managers = STORES.map(
     (id) =>
       new RaftNodeManager({
-        ...{ env: simulation.addNode(String(id)).env, transport: network.join(id), directory: '/store' },
-        ...{ timing: TIMING, settings: { readMode: 'lease', sleepAfterHeartbeats: Infinity } },
+        env: simulation.addNode(String(id)).env,
+        transport: network.join(id),
+        directory: '/store',
+        timing: TIMING,
+        settings: { readMode: 'lease', sleepAfterHeartbeats: Infinity },
         onFailure: (_regionId, error) => expect.unreachable(error.message),
         onWarning: (_regionId, error) => expect.unreachable(error.message),
       }),

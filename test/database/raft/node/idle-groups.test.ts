@@ -29,8 +29,11 @@ async function sleepingGroups() {
   const start = async (id: number) => {
     const env = simulation.node(String(id)).start()
     const manager = new RaftNodeManager({
-      ...{ env, transport: network.join(id), directory: '/store' },
-      ...{ timing: TIMING, settings: { readMode: 'lease', keepLogEntries: 0 } },
+      env,
+      transport: network.join(id),
+      directory: '/store',
+      timing: TIMING,
+      settings: { readMode: 'lease', keepLogEntries: 0 },
       onFailure: (_regionId, error) => expect.unreachable(error.message),
       onWarning: (_regionId, error) => expect.unreachable(error.message),
     })

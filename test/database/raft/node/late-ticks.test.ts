@@ -16,7 +16,8 @@ const TIMING = { tickMs: 100, electionTimeoutMs: 1_000, heartbeatMs: 500 }
 const LEASE_MS = leaseLengthMs(10, 100)
 /** The longest lease promise of a voter with an election timeout of ten ticks. */
 const PROMISE_MS = 1_000
-const [MEMBER, LEADER] = [2, 1]
+const MEMBER = 2
+const LEADER = 1
 
 const machines: SimulatedNode[] = []
 afterEach(() => {
@@ -42,7 +43,11 @@ function newMember() {
     machine.kill()
     const startedMs = clock.monotonicMs()
     const manager = new RaftNodeManager({
-      ...{ env: machine.start(), transport, directory: '/store', timing: TIMING, probe },
+      env: machine.start(),
+      transport,
+      directory: '/store',
+      timing: TIMING,
+      probe,
       settings: { readMode: 'lease' },
       onFailure: (_regionId, error) => expect.unreachable(error.message),
       onWarning: () => undefined,

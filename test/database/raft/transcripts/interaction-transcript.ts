@@ -154,7 +154,8 @@ export class InteractionSession {
 
   #printLog(id: NodeId): void {
     const { storage } = this.#environment.node(id)
-    const [first, last] = [storage.firstIndex(), storage.lastIndex()]
+    const first = storage.firstIndex()
+    const last = storage.lastIndex()
     if (last < first) {
       this.#output.write(`log is empty: first index=${first}, last index=${last}`)
       return

@@ -186,7 +186,10 @@ describe('StreamRaftTransport', () => {
     const clock = new SimulatedClock()
     const silent: ByteStream = { peer: '', listen: () => undefined, write: () => true, close: () => undefined }
     const transport = new StreamRaftTransport({
-      ...{ nodeId: 1, clusterId: 7, links: new NodeLinks(clock), addressOf: () => '10.0.0.2:20001' },
+      nodeId: 1,
+      clusterId: 7,
+      links: new NodeLinks(clock),
+      addressOf: () => '10.0.0.2:20001',
       env: { ...env, clock },
       onWarning: () => undefined,
       openStream: () => silent,
@@ -271,7 +274,12 @@ describe('StreamRaftTransport', () => {
     const most = Number.MAX_SAFE_INTEGER
     const message = {
       ...draftMessage('MsgApp', most),
-      ...{ from: most, term: most, logTerm: most, index: most, commit: most, context: new Uint8Array(64) },
+      from: most,
+      term: most,
+      logTerm: most,
+      index: most,
+      commit: most,
+      context: new Uint8Array(64),
       entries: [{ term: most, index: most, type: 'EntryNormal' as const, data }],
     }
     one.transport.send(2, { kind: 'raft', regionId: most, message })

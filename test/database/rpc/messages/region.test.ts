@@ -40,8 +40,13 @@ const definition = create(RegionDefinitionSchema, {
 describe('records and messages', () => {
   it('have no field that is lost on the way there and back', () => {
     const entry = create(RegionSchema, {
-      ...{ id: 80_001n, epoch: 11n, regionType: 1, state: 13, definition },
-      ...{ createTimestamp: 12n, deletedTimestamp: 13n },
+      id: 80_001n,
+      epoch: 11n,
+      regionType: 1,
+      state: 13,
+      definition,
+      createTimestamp: 12n,
+      deletedTimestamp: 13n,
     })
     const back = fromBinary(
       RegionSchema,
@@ -49,8 +54,18 @@ describe('records and messages', () => {
     )
     expect(back).toEqual(entry)
     const store = create(StoreSchema, {
-      ...{ id: 1n, epoch: 2n, state: 2, inState: 1, storeType: 1, serverLocation: at(3), raftLocation: at(4) },
-      ...{ resourceTag: 'ssd', keyring: 'key', createTimestamp: 5n, lastSeenTimestamp: 6n, leaderNumWeight: 7 },
+      id: 1n,
+      epoch: 2n,
+      state: 2,
+      inState: 1,
+      storeType: 1,
+      serverLocation: at(3),
+      raftLocation: at(4),
+      resourceTag: 'ssd',
+      keyring: 'key',
+      createTimestamp: 5n,
+      lastSeenTimestamp: 6n,
+      leaderNumWeight: 7,
     })
     expect(equals(StoreSchema, storeMessage(storeOf(store)), store)).toBe(true)
   })

@@ -77,7 +77,9 @@ const arithmetic: readonly Example[] = [
   ['the absolute LONG, with range check', 'LONG', `${long(-3n)} b4 02`, 3n],
 ]
 
-const [AND, OR, NOT] = ['52', '53', '51']
+const AND = '52'
+const OR = '53'
+const NOT = '51'
 const truths = [
   [true, bool(true)],
   [false, bool(false)],

@@ -75,7 +75,8 @@ describe('stored vectors', () => {
     const outside = vectors.call(vectorBatchQuery, { vectorIds: [30n] }, { id: 2 })
     await expect(outside).rejects.toMatchObject({ details: { name: 'EKEY_OUT_OF_RANGE' } })
 
-    const [source, target] = [await vectors.routeOf(1), await vectors.routeOf(30)]
+    const source = await vectors.routeOf(1)
+    const target = await vectors.routeOf(30)
     await cluster.run(regions.merge(source.id, target.id, { wait: true }))
     expect(await get(2)).toMatchObject([pointAt(2)])
     await cluster.run(cluster.host.restartNode(joined))

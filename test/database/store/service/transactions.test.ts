@@ -106,7 +106,8 @@ it('does not resolve locks of keys that leave the region meanwhile', async () =>
 })
 
 it('commits the named keys, although the request also lists other transactions', async () => {
-  const [context, key] = [contextOf(), bytes('xc')]
+  const context = contextOf()
+  const key = bytes('xc')
   const lock = { primaryLock: key, startTs: 5n, lockTtl: 1n, txnSize: 1n }
   await store.call(txnPrewrite, { context, mutations: [{ op: Op.Put, key, value: bytes('v') }], ...lock })
   const txnInfos = [{ startTs: 7n, commitTs: 0n }]
@@ -131,10 +132,8 @@ it.each([
 ])('refuses a lock whose primary key %s: clients could not find its transaction', async (_name, primaryLock, error) => {
   const lock = { primaryLock, startTs: 1n, forUpdateTs: 1n, lockTtl: 1n, txnSize: 1n }
   const key = bytes('xc')
-  const [put, lockOnly] = [
-    { op: Op.Put, key, value: key },
-    { op: Op.Lock, key },
-  ]
+  const put = { op: Op.Put, key, value: key }
+  const lockOnly = { op: Op.Lock, key }
   const answers = [
     await store.call(txnPrewrite, { context: contextOf(), mutations: [put], ...lock }),
     await store.call(txnPrewrite, {

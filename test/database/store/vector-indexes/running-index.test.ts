@@ -18,7 +18,8 @@ const places: ReadonlyArray<readonly [string, OpenIndex]> = [
 
 describe('a running index', () => {
   it.each(places)('answers calls in their order, and none after it is closed (%s)', async (_, open) => {
-    const [index, other] = [open(SMALL_HNSW, 1), open(SMALL_HNSW, 1)]
+    const index = open(SMALL_HNSW, 1)
+    const other = open(SMALL_HNSW, 1)
     onTestFinished(() => [index, other].forEach((each) => each.close()))
     const filter = { ids: new Set([3n]), isNegated: true }
     const [counts, before, , after] = await Promise.all([

@@ -105,7 +105,8 @@ export const branchClaims = inLab({
   },
   // Its truth is that of the branch which it names, at the time of the difference.
   'lab.onlyIn': (_said, truth) => {
-    const [own, others] = [happeningsOf(truth), happeningsOf(truth.other!)]
+    const own = happeningsOf(truth)
+    const others = happeningsOf(truth.other!)
     const times = (all: readonly Happening[], { kind, storeId, detail }: Happening) =>
       all.filter((each) => each.kind === kind && each.storeId === storeId && each.detail === detail).length
     const isTelling = ({ kind }: Happening) => /^(action|answer|violation|ended|restarted|lost|elected)$/.test(kind)

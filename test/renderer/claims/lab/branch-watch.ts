@@ -35,8 +35,14 @@ export class BranchWatch extends RunWatch {
     const { replay, run } = this.#source!
     this.#noteTables()
     return structuredClone({
-      ...{ ...place, run, timesMs: this.#timesMs, lastEvent: replay.event, statements: this.#statements },
-      ...{ heard: this.#heard, tables: this.#tables, violation: replay.violation },
+      ...place,
+      run,
+      timesMs: this.#timesMs,
+      lastEvent: replay.event,
+      statements: this.#statements,
+      heard: this.#heard,
+      tables: this.#tables,
+      violation: replay.violation,
       requests: replay.workload.log.requests,
     })
   }
@@ -67,7 +73,8 @@ export class BranchWatch extends RunWatch {
 
   #attach(replay: Replay): void {
     this.#source = { replay, run: this.follow(replay) }
-    const [act, finish] = [replay.act.bind(replay), replay.finish.bind(replay)]
+    const act = replay.act.bind(replay)
+    const finish = replay.finish.bind(replay)
     replay.act = (statement) => {
       this.began(statement)
       act(statement)

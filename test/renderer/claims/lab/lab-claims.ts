@@ -10,7 +10,13 @@ import { voteClaims } from './vote-claims'
 
 /** Of all texts on the Lab's screen. Marks without words, such as `voteChip.yes`, have made-up ids. */
 export const labClaims: Claims = {
-  ...{ ...cardClaims, ...messageClaims, ...headlineClaims, ...voteClaims },
-  ...{ ...actionClaims, ...ruleClaims, ...branchClaims, ...noteClaims },
+  ...cardClaims,
+  ...messageClaims,
+  ...headlineClaims,
+  ...voteClaims,
+  ...actionClaims,
+  ...ruleClaims,
+  ...branchClaims,
+  ...noteClaims,
   'arrow.answer': ({ card }, truth) => truth.node(card)?.state !== 'killed',
 }

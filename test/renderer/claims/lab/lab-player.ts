@@ -57,8 +57,15 @@ export class LabPlayer {
   /** @param change of the state that the program sends to the page. With a `runId`, the run stays open */
   async open(run: SimulatedRun, change: Partial<LabView> = {}): Promise<void> {
     const view = {
-      ...{ runId: (this.lab.view?.runId ?? 0) + 1, run: run.view, exampleId: run.plan.exampleId, isFinding: false },
-      ...{ title: undefined, previous: undefined, search: undefined, error: undefined, ...change },
+      runId: (this.lab.view?.runId ?? 0) + 1,
+      run: run.view,
+      exampleId: run.plan.exampleId,
+      isFinding: false,
+      title: undefined,
+      previous: undefined,
+      search: undefined,
+      error: undefined,
+      ...change,
     }
     const branches = [...run.branches.values()].map(({ truth }) => truth)
     this.#open = { run, scene: { view, branches, runText: run.plan.text } }

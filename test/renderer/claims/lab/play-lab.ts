@@ -116,7 +116,8 @@ async function checkBranches(player: LabPlayer): Promise<void> {
   const rows = [...(await player.openTab('branches')).querySelectorAll('li')]
   const names = new Map<string, string>()
   for (const [place, branch] of branches.entries()) {
-    const [row, end] = [rows[place]!, player.truth.at(branch.lastEvent, branch)]
+    const row = rows[place]!
+    const end = player.truth.at(branch.lastEvent, branch)
     player.check(row, end)
     names.set(branch.name, player.sentences.english(row.querySelector('strong')!.textContent))
     if (!branches.some(({ parent }) => parent === branch.name) || place === 0) continue

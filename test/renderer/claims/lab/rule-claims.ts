@@ -46,7 +46,8 @@ const lacksCommitted = (end: LabTruth) =>
   leadersOf(end).some((old) =>
     leadersOf(end).some(({ at, storeId, term, last }) => {
       if (term <= old.term || at < old.at) return false
-      const [had, has] = [end.at(old.at).entry(old.storeId, old.committed), end.at(at).entry(storeId, old.committed)]
+      const had = end.at(old.at).entry(old.storeId, old.committed)
+      const has = end.at(at).entry(storeId, old.committed)
       return last < old.committed || (had !== undefined && has !== undefined && had.term !== has.term)
     }),
   )
@@ -121,7 +122,8 @@ function namesEntry({ node, index, entry: name }: Said, truth: LabTruth): boolea
 /** The rule is broken while it applies the entry, and the run ends before the store counts the entry as applied. */
 function applies(said: Said, truth: LabTruth): boolean {
   const index = Number(said['index'])
-  const [before, now] = [truth.at(truth.event - 1).replica(said['node']), truth.replica(said['node'])]
+  const before = truth.at(truth.event - 1).replica(said['node'])
+  const now = truth.replica(said['node'])
   const isLast = truth.event === truth.branch.lastEvent
   const isNew = (before?.applied ?? 0) < index || before?.life !== now?.life
   return namesEntry(said, truth) && (isLast || (isNew && (now?.applied ?? 0) >= index))
@@ -171,7 +173,9 @@ export const ruleClaims = inLab({
   'lab.story.applied': applies,
   'lab.story.appliedTwice': (said, truth) => truth.scene.runText.includes('bug double-writes') && applies(said, truth),
   'lab.story.committed': (said, truth) => {
-    const [index, before, now] = [Number(said['index']), truth.at(truth.event - 1), truth.replica(said['node'])]
+    const index = Number(said['index'])
+    const before = truth.at(truth.event - 1)
+    const now = truth.replica(said['node'])
     const isNew = (before.replica(said['node'])?.committed ?? 0) < index
     return now?.role === 'StateLeader' && now.committed >= index && isNew && namesEntry(said, truth)
   },

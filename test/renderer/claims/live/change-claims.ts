@@ -12,7 +12,8 @@ type RecordTest = (after: TrueRegion | undefined, before: TrueRegion | undefined
 
 /** Whether a store changes its record of some region like this between two moments. */
 function changesRecord(from: LiveTruth, to: LiveTruth, store: unknown, test: RecordTest): boolean {
-  const [before, after] = [from.regions(store), to.regions(store)]
+  const before = from.regions(store)
+  const after = to.regions(store)
   return Object.keys({ ...before, ...after }).some((id) => test(after[Number(id)], before[Number(id)]))
 }
 

@@ -204,7 +204,8 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
     'Ask {other} for the row': ({ other }, truth) => truth.isCutOff(other),
     'Ask {other}': ({ other }, truth) => truth.isCutOff(other),
     '{other} refused to answer': ({ leader, other }, truth) => {
-      const [first, last] = [truth.calls[0], truth.calls.at(-1)]
+      const first = truth.calls[0]
+      const last = truth.calls.at(-1)
       return (
         first?.storeId === idOf(other) &&
         first.end?.refusal !== undefined &&

@@ -202,7 +202,9 @@ export class LivePage {
     const next = moments.find(({ id, news }) => id > (shown?.id ?? 0) && isReported(news))
     const { messages = [], ownIndex } = (this.#screen.propsOf(LiveStage) ?? {}) as StageProps
     this.screens.push({
-      ...{ since: this.#event, until: this.#event, regionId },
+      since: this.#event,
+      until: this.#event,
+      regionId,
       past: isNow || shown === undefined ? undefined : [shown.atMs, next?.atMs ?? Infinity],
       sentences: readScreen(this.#screen.light.root, this.#sentences, messages, { ...this.context, ownIndex }),
     })

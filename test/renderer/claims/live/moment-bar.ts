@@ -16,7 +16,8 @@ export function readMomentBar(bar: Element | null, sentences: Sentences): readon
   return [...(bar?.children ?? [])].flatMap((group) => {
     const ids = [...group.querySelectorAll('i')].map((mark) => Number(mark.getAttribute('data-moment')))
     const [label, age] = sentences.in(group.querySelector('small')?.textContent ?? '')
-    const [firstId = 0, lastId = 0] = [ids[0], ids.at(-1)]
+    const firstId = ids[0] ?? 0
+    const lastId = ids.at(-1) ?? 0
     if (label === undefined || age === undefined) return []
     const english = sentences.english(group.querySelector('b')?.textContent ?? '')
     const id = label.id.replace(/^live\./, 'momentBar.')

@@ -100,9 +100,13 @@ export class ProgramWatch {
   hooks(nodeId: number, isCurrent: () => boolean): NodeHooks {
     const { clock, random } = this.#simulation
     const control = {
-      ...{ clock, nodeClock: this.#cluster().machine(nodeId).clock, random: random.fork('claims') },
+      clock,
+      nodeClock: this.#cluster().machine(nodeId).clock,
+      random: random.fork('claims'),
       faults: () => ({ delay: [0, 0] as const, loss: 0, duplicate: 0, reorder: 0 }),
-      ...{ planned: () => undefined, applyDelayMs: () => 0, readDelayMs: () => 0 },
+      planned: () => undefined,
+      applyDelayMs: () => 0,
+      readDelayMs: () => 0,
       durableNames: (directory: string) => this.#cluster().machine(nodeId).disk.durableNames(directory),
     }
     return this.#nodes.hooks(nodeId, isCurrent, control, (node) => {
@@ -126,7 +130,10 @@ export class ProgramWatch {
         .host.nodes()
         .find(({ serverAddress }) => serverAddress === channel.address)
       const call: TrueCall = {
-        ...{ at: this.#now, traceId, method: method.name, storeId: store?.nodeId ?? 0 },
+        at: this.#now,
+        traceId,
+        method: method.name,
+        storeId: store?.nodeId ?? 0,
         client,
         version: Number((request as StoreMessage).context?.regionEpoch?.version ?? 0),
         rows: rowsOf(request as StoreMessage),
@@ -188,7 +195,8 @@ export class ProgramWatch {
       note()
       return started
     }
-    const [run, runWork] = [controller.run.bind(controller), controller.runWork.bind(controller)]
+    const run = controller.run.bind(controller)
+    const runWork = controller.runWork.bind(controller)
     controller.run = (...given) => noteLast(run(...given))
     controller.runWork = (...given) => noteLast(runWork(...given))
     controller.onState(note)

@@ -99,7 +99,12 @@ export class SimulatedProgram {
     if (type === 'subscription') this.#subscriptions.set(id, ending)
     try {
       const data: unknown = await callTRPCProcedure({
-        ...{ router: apiRouter, ctx: this.#context, path, type, signal: ending.signal, batchIndex: 0 },
+        router: apiRouter,
+        ctx: this.#context,
+        path,
+        type,
+        signal: ending.signal,
+        batchIndex: 0,
         getRawInput: () => Promise.resolve(input),
       })
       if (type !== 'subscription') this.#answers.push({ id, data })
@@ -117,7 +122,10 @@ export class SimulatedProgram {
 function machineOf(cluster: SimulatedCluster, watch: ProgramWatch): Machine {
   const versions = { electron: null, chromium: null, node: '20.0.0', v8: '11.0' }
   return {
-    ...{ host: 'headless', processId: 1, env: cluster.env, freeThreads: 1 },
+    host: 'headless',
+    processId: 1,
+    env: cluster.env,
+    freeThreads: 1,
     runtime: { versions, operatingSystem: 'linux', architecture: 'x64' },
     rpc: {
       createChannels: () => watch.channels(cluster.createChannels()),

@@ -281,7 +281,8 @@ describe('new SQL table', () => {
 
   it('does not overwrite a newer event with the answer of a creation', async () => {
     await open('/data/1')
-    const [draft, jobs] = [useTableDraftStore(api.pinia), useTableJobsStore(api.pinia)]
+    const draft = useTableDraftStore(api.pinia)
+    const jobs = useTableJobsStore(api.pinia)
     api.answers.set('tables.create', () => {
       jobs.receive(job({ state: 'done', ready: 3 }))
       return job({})

@@ -24,8 +24,15 @@ export const detail = (tableId: number): TableDetail => ({
   schemaId: 2,
   columns: [
     {
-      ...{ name: 'key', sqlType: 'VARCHAR', elementType: undefined, precision: undefined, scale: undefined },
-      ...{ nullable: false, keyPosition: 0, isHidden: false, defaultValue: undefined },
+      name: 'key',
+      sqlType: 'VARCHAR',
+      elementType: undefined,
+      precision: undefined,
+      scale: undefined,
+      nullable: false,
+      keyPosition: 0,
+      isHidden: false,
+      defaultValue: undefined,
     },
   ],
   strategy: 'range',

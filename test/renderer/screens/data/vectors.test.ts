@@ -263,7 +263,9 @@ describe('a new table', () => {
       kind: 'create',
       table: 'texts',
       state: 'running',
-      ...{ elapsedMs: 0, ready: 0, total: 1 },
+      elapsedMs: 0,
+      ready: 0,
+      total: 1,
       regions: [],
     })
     await open('/data/new')

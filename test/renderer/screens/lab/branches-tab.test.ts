@@ -9,8 +9,16 @@ import { useLabStore } from '../../../../src-renderer/services/stores/lab-store'
 import { FakeApi } from '../../support/fake-api'
 
 const branch = (name: string, parent?: string): LabBranch => ({
-  ...{ name, parent, fromEvent: 0, state: 'running', firstEvent: 1, lastEvent: 40, lastMs: 9 },
-  ...{ actions: [], violation: undefined, cause: undefined },
+  name,
+  parent,
+  fromEvent: 0,
+  state: 'running',
+  firstEvent: 1,
+  lastEvent: 40,
+  lastMs: 9,
+  actions: [],
+  violation: undefined,
+  cause: undefined,
 })
 
 async function open(branches: readonly LabBranch[], language: Language = 'en') {
@@ -18,8 +26,14 @@ async function open(branches: readonly LabBranch[], language: Language = 'en') {
   const props = { shown: 'main', compared: undefined, differences: [], atMs: 0 }
   const tab = mount(BranchesTab, { props, global: { plugins: [api.plugin(language)] } })
   useLabStore(api.pinia).receive({
-    ...{ runId: 1, exampleId: undefined, title: undefined, previous: undefined, isFinding: false },
-    ...{ search: undefined, error: undefined, run: { coordinators: 1, stores: 3, bug: undefined, branches } },
+    runId: 1,
+    exampleId: undefined,
+    title: undefined,
+    previous: undefined,
+    isFinding: false,
+    search: undefined,
+    error: undefined,
+    run: { coordinators: 1, stores: 3, bug: undefined, branches },
   } satisfies LabView)
   await flushPromises()
   return { api, tab }

@@ -24,7 +24,13 @@ let api: FakeApi
 let view: LabView
 
 const main: LabBranch = {
-  ...{ name: 'main', parent: undefined, fromEvent: 0, state: 'done', firstEvent: 10, lastEvent: 40, lastMs: 30 },
+  name: 'main',
+  parent: undefined,
+  fromEvent: 0,
+  state: 'done',
+  firstEvent: 10,
+  lastEvent: 40,
+  lastMs: 30,
   actions: [
     {
       event: 20,
@@ -35,7 +41,10 @@ const main: LabBranch = {
     { event: 30, atMs: 20, text: 'power-loss store-1 keeps none', answer: undefined },
   ],
   violation: {
-    ...{ event: 40, check: 'leader-completeness', nodeId: 20_002, regionId: 1001 },
+    event: 40,
+    check: 'leader-completeness',
+    nodeId: 20_002,
+    regionId: 1001,
     isWriteLost: true,
     message: '',
     text: text('violations.secondLeader', { node: 20_002, term: 3, peer: 20_001 }),
@@ -52,31 +61,37 @@ beforeEach(() => {
   ;(window as unknown as HappyWindow).happyDOM.setViewport({ width: 1440 })
   api = new FakeApi()
   view = {
-    ...{
-      runId: 1,
-      exampleId: 'power-cut',
-      title,
-      previous: undefined,
-      isFinding: false,
-      search: undefined,
-      error: undefined,
-    },
+    runId: 1,
+    exampleId: 'power-cut',
+    title,
+    previous: undefined,
+    isFinding: false,
+    search: undefined,
+    error: undefined,
     run: { coordinators: 1, stores: 3, bug: 'early-answers', branches: [main] },
   }
   const clusters = [10, 30].map((at) => ({
-    ...{ at, cutLinks: [], delayedLinks: [], slowDisks: at === 30 ? [{ nodeId: 20_003, delayMs: 500 }] : [] },
+    at,
+    cutLinks: [],
+    delayedLinks: [],
+    slowDisks: at === 30 ? [{ nodeId: 20_003, delayMs: 500 }] : [],
     brokenDisks: at === 30 ? [{ nodeId: 20_002, fault: 'hang' as const }] : [],
     nodes: stores.map((nodeId, place) => ({
-      ...{ nodeId, name: `store-${String(place + 1)}` },
+      nodeId,
+      name: `store-${String(place + 1)}`,
       state: at === 30 && place === 0 ? ('killed' as const) : ('running' as const),
     })),
   }))
   api.answers.set('lab.get', () => view)
   api.answers.set('lab.examples', () => [{ exampleId: 'power-cut', title }])
   api.answers.set('lab.recording', () => ({
-    ...{ firstEvent: 10, timesMs: Float64Array.from({ length: 31 }, (_, at) => at), clusters, epochMs: 0 },
+    firstEvent: 10,
+    timesMs: Float64Array.from({ length: 31 }, (_, at) => at),
+    clusters,
+    epochMs: 0,
     requests: [],
-    ...{ coordinators: ['c:1'], regions: [{ regionId: 1001, tableName: 'people' }] },
+    coordinators: ['c:1'],
+    regions: [{ regionId: 1001, tableName: 'people' }],
   }))
   api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas, messages: [] }))
   api.answers.set('lab.act', () => 'kill store-2')
@@ -376,7 +391,14 @@ describe('lab screen', () => {
 
   it('removes messages of one event from the stage once they have arrived', async () => {
     const sent = (sentAt: number, arrivedAt: number, kind = 'entries') => ({
-      ...{ kind, from: 20_001, to: 20_002, index: 2, term: 2, isRefusal: false, sentAt, arrivedAt },
+      kind,
+      from: 20_001,
+      to: 20_002,
+      index: 2,
+      term: 2,
+      isRefusal: false,
+      sentAt,
+      arrivedAt,
     })
     const messages = [sent(18, 25, 'ask'), sent(20, 25), sent(20, 30), sent(25, 30)]
     api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas, messages }))
@@ -612,25 +634,22 @@ describe('lab screen', () => {
     api.answers.set('lessons.list', () => [])
     const progress: LessonProgress = {
       step: 1,
-      ...{
-        lessonId: 'x',
-        number: 13,
-        title: text,
-        lab: '1-power-cut',
-        picture: 'lab',
-        part: 'see',
-        say: text,
-        position,
-      },
-      ...{
-        question: undefined,
-        action: undefined,
-        regionId: undefined,
-        search: undefined,
-        message: undefined,
-        traceId: undefined,
-      },
-      ...{ state: 'waiting', error: undefined },
+      lessonId: 'x',
+      number: 13,
+      title: text,
+      lab: '1-power-cut',
+      picture: 'lab',
+      part: 'see',
+      say: text,
+      position,
+      question: undefined,
+      action: undefined,
+      regionId: undefined,
+      search: undefined,
+      message: undefined,
+      traceId: undefined,
+      state: 'waiting',
+      error: undefined,
     }
     const screen = await open()
     useLessonStore(api.pinia).receive(progress)

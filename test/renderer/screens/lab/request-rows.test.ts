@@ -12,12 +12,22 @@ import { timeAxis } from '../../../../src-renderer/screens/lab/time-axis'
 import { FakeApi } from '../../support/fake-api'
 
 const request = (client: number, askedAt: number, more: Partial<LoggedRequest> = {}): LoggedRequest => ({
-  ...{ client: `client ${client}`, kind: 'get', key: 'ada', value: 'London', askedAt, endedAt: askedAt + 3 },
-  ...{ outcome: 'done', ...more },
+  client: `client ${client}`,
+  kind: 'get',
+  key: 'ada',
+  value: 'London',
+  askedAt,
+  endedAt: askedAt + 3,
+  outcome: 'done',
+  ...more,
 })
 const cluster = (at: number, state: RecordedCluster['nodes'][number]['state']): RecordedCluster => ({
-  ...{ at, nodes: [{ nodeId: 20_001, name: 'store-1', state }] },
-  ...{ cutLinks: [], delayedLinks: [], slowDisks: [], brokenDisks: [] },
+  at,
+  nodes: [{ nodeId: 20_001, name: 'store-1', state }],
+  cutLinks: [],
+  delayedLinks: [],
+  slowDisks: [],
+  brokenDisks: [],
 })
 const clusters = [cluster(0, 'starting'), cluster(5, 'running'), cluster(40, 'paused'), cluster(60, 'running')]
 const few = [
@@ -62,10 +72,14 @@ it('labels the wrong answer and its write among thousands of requests, without c
 })
 
 it('zooms to the wrong answer, follows the cursor, and shows all of the next run', async () => {
-  const [event, run] = [ref(20_000), ref(1)]
+  const event = ref(20_000)
+  const run = ref(1)
   const view = useTimeView({
-    ...{ run: () => run.value, whole: () => ({ from: 0, to: 20_000 }), event: () => event.value },
-    ...{ chart: () => simulatedChart(thousands, [], 20_000), seek: (to: number) => (event.value = to) },
+    run: () => run.value,
+    whole: () => ({ from: 0, to: 20_000 }),
+    event: () => event.value,
+    chart: () => simulatedChart(thousands, [], 20_000),
+    seek: (to: number) => (event.value = to),
   })
   view.showWrong()
   await nextTick()

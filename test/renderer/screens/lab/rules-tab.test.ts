@@ -8,8 +8,16 @@ it('ticks only the rules that were checked, and offers the final check', async (
   const api = new FakeApi()
   api.answers.set('lab.act', () => 'finish')
   const branch: LabBranch = {
-    ...{ name: 'main', parent: undefined, fromEvent: 0, state: 'done', firstEvent: 1, lastEvent: 40, lastMs: 9 },
-    ...{ actions: [], violation: undefined, cause: undefined },
+    name: 'main',
+    parent: undefined,
+    fromEvent: 0,
+    state: 'done',
+    firstEvent: 1,
+    lastEvent: 40,
+    lastMs: 9,
+    actions: [],
+    violation: undefined,
+    cause: undefined,
   }
   const props = { branch, bug: undefined }
   const tab = mount(RulesTab, { props, global: { plugins: [api.plugin('en')] } })

@@ -5,7 +5,14 @@ import { lastAt, newsOf, RegionTimeline, trackOf } from '../../../../src-rendere
 import { replica } from './recorded-replica'
 
 const message = (sentAt: number, arrivedAt: number | undefined): RecordedMessage => ({
-  ...{ kind: 'entries', from: 20_001, to: 20_002, index: 3, term: 2, isRefusal: false, sentAt, arrivedAt },
+  kind: 'entries',
+  from: 20_001,
+  to: 20_002,
+  index: 3,
+  term: 2,
+  isRefusal: false,
+  sentAt,
+  arrivedAt,
 })
 
 const cluster = (at: number, state: 'running' | 'killed'): RecordedCluster => ({

@@ -5,11 +5,13 @@ import { findSight, sightAt } from '../../../../src-renderer/screens/lab/sight'
 import { replica } from './recorded-replica'
 
 const saved = (event: number, storeId: number, savedIndex: number): RunNews => ({
-  ...{ event, kind: 'saved' },
+  event,
+  kind: 'saved',
   replica: replica(event, { storeId, savedIndex }),
 })
 const shown = (news: readonly RunNews[], msPerEvent = 1) => ({
-  ...{ branch: { violation: undefined } as LabBranch, news },
+  branch: { violation: undefined } as LabBranch,
+  news,
   timeAt: (event: number) => event * msPerEvent,
 })
 const sight = sightAt(shown([saved(90, 1, 6), saved(100, 1, 7)]), 105)!

@@ -6,9 +6,16 @@ import { FakeApi } from '../../support/fake-api'
 
 it('keeps the names of actions below the stores of any region', async () => {
   const shown: LabBranch = {
-    ...{ name: 'main', parent: undefined, fromEvent: 0, state: 'done', firstEvent: 1, lastEvent: 40, lastMs: 9 },
+    name: 'main',
+    parent: undefined,
+    fromEvent: 0,
+    state: 'done',
+    firstEvent: 1,
+    lastEvent: 40,
+    lastMs: 9,
     actions: [{ event: 10, atMs: 1, text: 'kill store-1', answer: undefined }],
-    ...{ violation: undefined, cause: undefined },
+    violation: undefined,
+    cause: undefined,
   }
   const tracksOf = (count: number) => Array.from({ length: count }, (_, at) => ({ storeId: 20_001 + at, parts: [] }))
   const props = { branches: [shown], shown, tracks: tracksOf(3), event: 5 }

@@ -103,7 +103,10 @@ function showRequest(summary: object, step?: string, stages: readonly object[] =
   const request = {
     summary: { traceId: 'a1', operation: 'KvPut', key: 'people/ada', ...summary },
     step: step && { number: 10, phase: 'answer', kind: step, nodeId: 0 },
-    ...{ stages, messages: [], pausedIds: [], replicas: { leaderId: 20_001, followerIds: [] } },
+    stages,
+    messages: [],
+    pausedIds: [],
+    replicas: { leaderId: 20_001, followerIds: [] },
   }
   useLiveStore().receiveRequest(request as unknown as RequestMoment, false)
   return flushPromises()

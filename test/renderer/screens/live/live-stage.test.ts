@@ -75,7 +75,8 @@ it.each(['killed', 'starting'] as const)(
   'does not crown a store that is %s, but says which term it led',
   async (state) => {
     const stage = mountStage()
-    const [first, second] = [store(1), store(2)]
+    const first = store(1)
+    const second = store(2)
     const replica = { role: 'leader', term: 3, entries: [], votes: [] } as unknown as ReplicaMoment
     await stage.setProps({ stores: [{ ...first, card: { ...first.card, state, replica } }, second] })
     expect(stage.find('.crown').exists()).toBe(false)

@@ -9,11 +9,18 @@ import type { RequestMoment } from '../../../../src-renderer/services/live/reque
 import { FakeApi } from '../../support/fake-api'
 
 const row = (index: number, key: string, value: string | undefined, kind: ShortEntry['kind'] = 'put') => ({
-  ...{ index, term: 2, key, value },
+  index,
+  term: 2,
+  key,
+  value,
   kind: value === undefined ? 'delete' : kind,
 })
 const internal = (index: number, kind: ShortEntry['kind'], key?: string): ShortEntry => ({
-  ...{ index, term: 2, kind, key, value: undefined },
+  index,
+  term: 2,
+  kind,
+  key,
+  value: undefined,
 })
 
 function replicaOf(entries: readonly ShortEntry[], ends: Partial<ReplicaMoment> = {}): ReplicaMoment {

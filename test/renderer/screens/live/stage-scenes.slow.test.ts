@@ -41,14 +41,14 @@ function mountStage(regionId: number, storeIds: readonly number[]) {
     parts = { view, transaction: useTransaction(region) }
     return () =>
       h(LiveStage, {
-        ...{ stores: view.stores.value, replicas: view.replicas.value, request: view.request.value },
-        ...{
-          heartbeats: view.heartbeats.value,
-          links: [],
-          messages: [],
-          isSplitting: false,
-          ownIndex: view.ownIndex.value,
-        },
+        stores: view.stores.value,
+        replicas: view.replicas.value,
+        request: view.request.value,
+        heartbeats: view.heartbeats.value,
+        links: [],
+        messages: [],
+        isSplitting: false,
+        ownIndex: view.ownIndex.value,
       })
   }
   const stage = mount({ setup }, { global: { plugins: [api.plugin()] } })
@@ -143,7 +143,10 @@ it('keeps the refusal on the row, after the program has begun again', async () =
 })
 
 describe('after a fault', () => {
-  const [first, second, third, regionId] = [20_001, 20_002, 20_003, 80_001]
+  const first = 20_001
+  const second = 20_002
+  const third = 20_003
+  const regionId = 80_001
   let page: ReturnType<typeof mountStage>
   beforeEach(() => {
     vi.useFakeTimers()
@@ -208,7 +211,9 @@ it('draws the store to which a lesson will move a replica', async () => {
 
 it('draws a heartbeat only when one arrives, and keeps no animation running', async () => {
   vi.useFakeTimers()
-  const [leaderId, followerId, regionId] = [20_001, 20_002, 80_001]
+  const leaderId = 20_001
+  const followerId = 20_002
+  const regionId = 80_001
   const { stage, textsOf } = mountStage(regionId, [leaderId, followerId])
   const live = useLiveStore()
   async function report(storeId: number, more: Partial<ReplicaMoment>, thenMs = 750) {

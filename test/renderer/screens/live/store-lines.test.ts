@@ -7,11 +7,20 @@ import { useOverviewStore } from '../../../../src-renderer/services/stores/overv
 import { someOverview, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
 
-const [S1, S2, S3] = [20_001, 20_002, 20_003]
+const S1 = 20_001
+const S2 = 20_002
+const S3 = 20_003
 const replica = (storeId: number, lastIndex: number, given: Partial<ReplicaMoment> = {}) =>
   ({
-    ...{ storeId, lastIndex, savedIndex: lastIndex, committedIndex: lastIndex, appliedIndex: lastIndex },
-    ...{ role: 'follower', term: 3, votes: [], entries: [] },
+    storeId,
+    lastIndex,
+    savedIndex: lastIndex,
+    committedIndex: lastIndex,
+    appliedIndex: lastIndex,
+    role: 'follower',
+    term: 3,
+    votes: [],
+    entries: [],
     ...given,
   }) as unknown as ReplicaMoment
 

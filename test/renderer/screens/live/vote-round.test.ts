@@ -3,13 +3,22 @@ import type { ReplicaEvent, ReplicaMoment } from '../../../../src-main/tools/ins
 import type { Moment } from '../../../../src-renderer/services/live/moment'
 import { voteRoundAt } from '../../../../src-renderer/parts/stage/vote-round'
 
-const [S2, S3, S4] = [20_002, 20_003, 20_004]
+const S2 = 20_002
+const S3 = 20_003
+const S4 = 20_004
 const asks = (term: number, isPreVote = false): ReplicaEvent => ({ kind: 'votes-requested', term, isPreVote })
 const grants = (candidate: number, isPreVote = false): ReplicaEvent => ({
-  ...{ kind: 'vote-granted', candidate, term: 3, isPreVote },
+  kind: 'vote-granted',
+  candidate,
+  term: 3,
+  isPreVote,
 })
 const refuses = (candidate: number): ReplicaEvent => ({
-  ...{ kind: 'vote-refused', candidate, term: 3, isPreVote: false, reason: 'log-behind' },
+  kind: 'vote-refused',
+  candidate,
+  term: 3,
+  isPreVote: false,
+  reason: 'log-behind',
 })
 
 /** @param events with the store and the end of its log */

@@ -15,13 +15,23 @@ import { useSessionStore } from '../../../../src-renderer/services/stores/sessio
 const hex = (number: number) => number.toString(16).padStart(4, '0')
 const rowsOf = (count: number) =>
   Array.from({ length: count }, (_none, row) => ({
-    ...{ start: hex(row), end: hex(row + 1), label: row === 0 ? '' : `k${row}` },
-    ...{ height: 1, isHotKey: false, regionId: 80_001 + row, regionCount: 1 },
+    start: hex(row),
+    end: hex(row + 1),
+    label: row === 0 ? '' : `k${row}`,
+    height: 1,
+    isHotKey: false,
+    regionId: 80_001 + row,
+    regionCount: 1,
   }))
 const totals = someHeatTotals([], { regionCount: 4 })
 const someMap = (changes: Partial<HeatMap> = {}): HeatMap => ({
-  ...{ source: 'own', measure: 'writes', measures: ['writes', 'reads'] },
-  ...{ fromMs: 40_000, untilMs: 100_000, ageMs: 0, intervalMs: 30_000 },
+  source: 'own',
+  measure: 'writes',
+  measures: ['writes', 'reads'],
+  fromMs: 40_000,
+  untilMs: 100_000,
+  ageMs: 0,
+  intervalMs: 30_000,
   rows: rowsOf(4),
   endLabel: '',
   groups: [{ tableName: 'people', tableCount: 1, firstRow: 0, rowCount: 4 }],
@@ -39,8 +49,13 @@ const someMap = (changes: Partial<HeatMap> = {}): HeatMap => ({
 })
 const spot: HeatSpot = {
   figures: [{ measure: 'writes', count: 2400, perSecond: 80, share: 0.9, busiest: undefined }],
-  ...{ isEstimate: false, isIncomplete: false, regionId: 80_003, regionCount: 1 },
-  ...{ tableName: 'people', startLabel: 'k2', endLabel: 'k3' },
+  isEstimate: false,
+  isIncomplete: false,
+  regionId: 80_003,
+  regionCount: 1,
+  tableName: 'people',
+  startLabel: 'k2',
+  endLabel: 'k3',
 }
 
 let door: FakeApi

@@ -52,7 +52,9 @@ describe('the metrics of a remote cluster', () => {
 
 describe('the requests of a remote cluster', () => {
   const answered = (nodeId: number, perSecond: number): NodeRequests => ({
-    ...{ nodeId, role: 'store', failure: undefined },
+    nodeId,
+    role: 'store',
+    failure: undefined,
     methods: [
       { method: 'StoreService.KvGet', perSecond, errorsPerSecond: 1, averageMs: 0.5, p50Ms: undefined, p99Ms: 4 },
       { method: 'braft_raft_service', perSecond, errorsPerSecond: 0, averageMs: 9, p50Ms: undefined, p99Ms: 9 },

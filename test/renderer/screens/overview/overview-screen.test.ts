@@ -324,7 +324,8 @@ describe('screen Overview', () => {
     )
     const store = useOverviewStore(api.pinia)
     const voters = store.overview!.stores.map(({ storeId, raftAddress }, at) => ({
-      ...{ storeId, raftAddress },
+      storeId,
+      raftAddress,
       answers: at !== 2,
     }))
     store.receive({

@@ -17,10 +17,19 @@ import { text } from '../../../../src-main/words/text'
 import { remoteSession } from '../../support/remote-session'
 
 const step = (kind: RegionChangeStep['kind'], state: RegionChangeStep['state']): RegionChangeStep => ({
-  ...{ kind, state, regionId: 80_001, otherRegionId: 80_002, storeIds: [20_004] },
+  kind,
+  state,
+  regionId: 80_001,
+  otherRegionId: 80_002,
+  storeIds: [20_004],
 })
 const someChange = (given: Partial<RegionJob>): RegionJob => ({
-  ...{ jobId: 7, regionId: 80_001, isFinished: false, hasFailed: false, error: undefined, steps: [] },
+  jobId: 7,
+  regionId: 80_001,
+  isFinished: false,
+  hasFailed: false,
+  error: undefined,
+  steps: [],
   ...given,
 })
 

@@ -207,9 +207,18 @@ describe('the tabs of a region', () => {
 
   it('shows where each replica is in its log', async () => {
     const raft = {
-      ...{ state: 'STATE_FOLLOWER', leaderStoreId: 20002, term: 4, pendingIndex: 0, pendingQueueSize: 0 },
-      ...{ firstIndex: 11, appliedIndex: 12, committedIndex: 13, savedIndex: 14, lastIndex: 15 },
-      ...{ readonly: false, followers: [] },
+      state: 'STATE_FOLLOWER',
+      leaderStoreId: 20002,
+      term: 4,
+      pendingIndex: 0,
+      pendingQueueSize: 0,
+      firstIndex: 11,
+      appliedIndex: 12,
+      committedIndex: 13,
+      savedIndex: 14,
+      lastIndex: 15,
+      readonly: false,
+      followers: [],
     }
     const [replica] = detail.replicas
     detail = { ...detail, replicas: replica === undefined ? [] : [{ ...replica, raft }] }

@@ -10,14 +10,28 @@ import { FakeApi } from '../../support/fake-api'
 import { someDetail, someFields } from './some-detail'
 
 const balance: DecisionView = {
-  ...{ jobId: 9, atMs: 1_795_385_000_000, scheduler: 'balance-regions', reason: 'unequal-regions', change: 'move' },
-  ...{ regionId: 80_001, targetRegionId: 0, fromStoreId: 20_001, toStoreId: 20_003, splitKey: '', error: '' },
-  ...{ figures: { from: 5, to: 2 }, rejections: [] },
+  jobId: 9,
+  atMs: 1_795_385_000_000,
+  scheduler: 'balance-regions',
+  reason: 'unequal-regions',
+  change: 'move',
+  regionId: 80_001,
+  targetRegionId: 0,
+  fromStoreId: 20_001,
+  toStoreId: 20_003,
+  splitKey: '',
+  error: '',
+  figures: { from: 5, to: 2 },
+  rejections: [],
 }
 const some: SchedulingView = {
-  ...{ mode: 'on', limits: 'sandbox', settings: {}, isResting: false },
+  mode: 'on',
+  limits: 'sandbox',
+  settings: {},
+  isResting: false,
   stores: [20_001, 20_002, 20_003].map((storeId) => ({ storeId, replicas: 2, isLeaving: false })),
-  ...{ latest: [], decisions: [] },
+  latest: [],
+  decisions: [],
 }
 
 let api: FakeApi
@@ -78,7 +92,11 @@ it('carries out a suggestion', async () => {
 it('offers another store if a drained one cannot get rid of its replicas', async () => {
   const rejections = [{ regionId: 80_001, reason: 'no-other-store' }]
   const drain: DecisionView = {
-    ...{ ...balance, jobId: 0, scheduler: 'drain', reason: 'no-region-ready', change: undefined },
+    ...balance,
+    jobId: 0,
+    scheduler: 'drain',
+    reason: 'no-region-ready',
+    change: undefined,
     rejections,
   }
   const stores = [{ storeId: 20_001, replicas: 2, isLeaving: true }]
@@ -86,7 +104,8 @@ it('offers another store if a drained one cannot get rid of its replicas', async
   expect(screen.get('.leaving').text()).toMatch(/S1 is being drained: 2 replicas left\..*Add a store/s)
   expect(screen.text()).not.toContain('Now')
   expect(await click('Keep S1')).toEqual({
-    ...{ procedure: 'scheduling.setLeaving', input: { storeId: 20_001, isLeaving: false } },
+    procedure: 'scheduling.setLeaving',
+    input: { storeId: 20_001, isLeaving: false },
   })
 })
 
@@ -94,6 +113,7 @@ it('removes a store that has been drained', async () => {
   api.answers.set('nodes.removeStore', () => undefined)
   const { click } = await open({ stores: [{ storeId: 20_001, replicas: 0, isLeaving: true }] })
   expect(await click('Remove S1')).toEqual({
-    ...{ procedure: 'nodes.removeStore', input: { nodeId: 20_001, force: false } },
+    procedure: 'nodes.removeStore',
+    input: { nodeId: 20_001, force: false },
   })
 })

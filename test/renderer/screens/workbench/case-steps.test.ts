@@ -18,8 +18,13 @@ it('adds a final scan only until the replay shows which operation fails', () => 
   }
   expect(caseSteps(finding, undefined)).toHaveLength(2)
   const replayed = {
-    ...{ operation: "delete default 'a'", answer: 'not supported', expected: 'no error' },
-    ...{ files: [], contents: [], rows: undefined, source: undefined },
+    operation: "delete default 'a'",
+    answer: 'not supported',
+    expected: 'no error',
+    files: [],
+    contents: [],
+    rows: undefined,
+    source: undefined,
   }
   expect(caseSteps(finding, [replayed]).map(({ isWrong }) => isWrong)).toEqual([true])
 })

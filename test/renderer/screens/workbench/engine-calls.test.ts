@@ -22,21 +22,25 @@ const own = {
   isModule: true,
 } as const
 const workbench: WorkbenchView = {
-  ...{
-    engines: [own],
-    engine: own,
-    observed: undefined,
-    needed: {},
-    before: undefined,
-    error: undefined,
-    speed: undefined,
-    fileSystem: 'ext4',
-    file: undefined,
-  },
+  engines: [own],
+  engine: own,
+  observed: undefined,
+  needed: {},
+  before: undefined,
+  error: undefined,
+  speed: undefined,
+  fileSystem: 'ext4',
+  file: undefined,
   runs: [{ run: 'conformance', state: 'waiting', progress: undefined, result: undefined, isOutdated: false }],
 }
 const put = (key: string, tookUs = 100): EngineCallView => ({
-  ...{ atMs: 1_795_385_000_000, tookUs, kind: 'write', keyCount: 2, valueBytes: 12, answer: '', hasFailed: false },
+  atMs: 1_795_385_000_000,
+  tookUs,
+  kind: 'write',
+  keyCount: 2,
+  valueBytes: 12,
+  answer: '',
+  hasFailed: false,
   traceIds: [],
   keys: [
     { kind: 'put', columnFamily: 'default', key, end: undefined, valueBytes: 10 },

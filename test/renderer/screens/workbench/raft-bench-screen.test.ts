@@ -42,7 +42,9 @@ beforeEach(() => {
   // The right column is visible.
   ;(window as unknown as HappyWindow).happyDOM.setViewport({ width: 1440 })
   api = new FakeApi()
-  ;[view, jobs, isSearchEndless] = [{ rafts: [raft], raft, revision: 1 }, [], false]
+  view = { rafts: [raft], raft, revision: 1 }
+  jobs = []
+  isSearchEndless = false
   api.answers.set('raftBench.get', () => view)
   api.answers.set('raftBench.code', () => ({ name: raft.title, text: code }))
   api.answers.set('raftBench.startJob', ({ job }: { job: RaftJob }) => jobs.push(job))
@@ -56,7 +58,8 @@ async function open(first: string) {
   const screen = mount(RaftBenchScreen, { global: { plugins: [api.plugin()] } })
   await flushPromises()
   const save = async (next: string) => {
-    ;[code, view] = [next, { ...view, revision: view.revision + 1 }]
+    code = next
+    view = { ...view, revision: view.revision + 1 }
     useRaftBenchStore(api.pinia).receive(view)
     await flushPromises()
   }

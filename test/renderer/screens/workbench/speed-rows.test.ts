@@ -5,7 +5,10 @@ const figure = (operationsPerSecond: number, ratio?: number) => ({
   operationsPerSecond,
   ratio: ratio === undefined ? undefined : { median: ratio, spread: 0.1 },
   latencyUs: { p50: 1e6 / operationsPerSecond, p99: 2_000, p999: 5_000 },
-  ...{ processorUs: 10, waitedShare: 0, storedPerByte: 1.5, writtenPerByte: operationsPerSecond / 100 },
+  processorUs: 10,
+  waitedShare: 0,
+  storedPerByte: 1.5,
+  writtenPerByte: operationsPerSecond / 100,
 })
 const workloads = [{ name: 'A', figures: [figure(400, 4), figure(100)] }]
 

@@ -34,17 +34,19 @@ const own = {
 const empty: WorkbenchView = {
   fileSystem: 'ext4',
   engines: [own, { engineId: 'level', title: 'level', kind: 'built-in', location: undefined, isModule: false }],
-  ...{
-    engine: undefined,
-    observed: undefined,
-    needed: {},
-    before: undefined,
-    error: undefined,
-    speed: undefined,
-    file: undefined,
-  },
+  engine: undefined,
+  observed: undefined,
+  needed: {},
+  before: undefined,
+  error: undefined,
+  speed: undefined,
+  file: undefined,
   runs: (['differential', 'conformance'] as const).map((run) => ({
-    ...{ run, state: 'waiting', progress: undefined, result: undefined, isOutdated: false },
+    run,
+    state: 'waiting',
+    progress: undefined,
+    result: undefined,
+    isOutdated: false,
   })),
 }
 const lostRow: Finding = {
@@ -67,10 +69,15 @@ beforeEach(() => {
   ;(window as unknown as HappyWindow).happyDOM.setViewport({ width: 1440 })
   api = new FakeApi()
   const step = (operation: string, answer = '', expected?: string, hex = ''): ShownStep => ({
-    ...{ operation, answer, expected, files: [] },
+    operation,
+    answer,
+    expected,
+    files: [],
     source: operation === 'reopen' ? { line: 7, first: 7, lines: ['open() {', '}'] } : undefined,
     rows: {
-      ...{ isReadable: true, more: 40, isMoreEqual: true },
+      isReadable: true,
+      more: 40,
+      isMoreEqual: true,
       shown: [
         { family: 'default', key: "'ab'", actual: operation.startsWith('put') ? "'xy'" : undefined, expected: "'xy'" },
       ],
@@ -256,7 +263,8 @@ describe('workbench screen', () => {
   it('explains a defect that only a power loss shows, with the rows of all column families', async () => {
     steps = steps.map((step) => ({ ...step, expected: undefined }))
     const title = text('engines.diskErrorAnswer', { operation: 'scan default' })
-    const [expected, actual] = ["default: 'a'='x'; meta: 'b'='y'", 'default: nothing; meta: nothing']
+    const expected = "default: 'a'='x'; meta: 'b'='y'"
+    const actual = 'default: nothing; meta: nothing'
     const screen = await open(withFindings({ ...lostRow, title, expected, actual }))
     expect(screen.get('h2').text()).toBe('After a disk error, a wrong answer to: scan all keys')
     expect(screen.findAll('.answers p').map((each) => each.text())).toEqual([
@@ -324,15 +332,23 @@ describe('workbench screen', () => {
 
   it('compares the speed of two engines as figures, and measures again with more clients', async () => {
     const figure = {
-      ...{ operationsPerSecond: 2_000, ratio: { median: 2, spread: 0.1 }, latencyUs: { p50: 8, p99: 90, p999: 700 } },
-      ...{ processorUs: 5, waitedShare: 0.5, storedPerByte: 1, writtenPerByte: 3 },
+      operationsPerSecond: 2_000,
+      ratio: { median: 2, spread: 0.1 },
+      latencyUs: { p50: 8, p99: 90, p999: 700 },
+      processorUs: 5,
+      waitedShare: 0.5,
+      storedPerByte: 1,
+      writtenPerByte: 3,
     }
     const reference = { ...figure, operationsPerSecond: 1_000, ratio: undefined }
     const screen = await open({
       ...withFindings(),
       speed: {
-        ...{ choice: { dataBytes: 1e7, clients: 1 }, engines: ['mine.mjs', 'level'], isRunning: false },
-        ...{ workloads: [{ name: 'A', figures: [figure, reference] }], finding: undefined },
+        choice: { dataBytes: 1e7, clients: 1 },
+        engines: ['mine.mjs', 'level'],
+        isRunning: false,
+        workloads: [{ name: 'A', figures: [figure, reference] }],
+        finding: undefined,
       },
     })
     await api.router.push('/workbench?view=speed')

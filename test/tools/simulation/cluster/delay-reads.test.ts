@@ -13,12 +13,10 @@ it.each([0, 10])(
     const clock = new SimulatedClock()
     const engine = await openMemory()
     delayReads(engine, {
-      ...{
-        clock,
-        nodeClock: new SimulatedNodeClock(clock),
-        random: new SeededRandom(1),
-        readDelayMs: () => readDelayMs,
-      },
+      clock,
+      nodeClock: new SimulatedNodeClock(clock),
+      random: new SeededRandom(1),
+      readDelayMs: () => readDelayMs,
     })
     const events: string[] = []
     const iterated = engine.iterate().next()

@@ -22,7 +22,10 @@ test('a delayed message arrives even if its sender ends before', async () => {
       close: () => Promise.resolve(),
     }
     const transport = new DisturbedTransport(inner, {
-      ...{ clock, nodeClock, receivers, random: new SeededRandom(1) },
+      clock,
+      nodeClock,
+      receivers,
+      random: new SeededRandom(1),
       faults: () => ({ ...defaultNetwork, reorder: 1 }),
       planned: () => undefined,
       onSent: () => undefined,

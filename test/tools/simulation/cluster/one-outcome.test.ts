@@ -7,7 +7,8 @@ import { LockInfoSchema, Op } from '../../../../src-main/database/rpc/generated/
 import { OneOutcome } from '../../../../src-main/tools/simulation/cluster/promises/one-outcome'
 
 const START_TS = 5n
-const [primary, secondary] = [Uint8Array.of(1), Uint8Array.of(2)]
+const primary = Uint8Array.of(1)
+const secondary = Uint8Array.of(2)
 const lockOf = (key: Uint8Array, useAsyncCommit = false) =>
   create(LockInfoSchema, { key, primaryLock: primary, lockTs: START_TS, lockType: Op.Delete, useAsyncCommit })
 

@@ -37,7 +37,9 @@ async function shrink(
       const actions = candidate.actions.map(({ atMs = 0 }) => ({ atMs, leader: { regionId: 1001, store: 'store-2' } }))
       const violation = { event: 1, atMs: actions.at(-1)?.atMs ?? 0, check: 'liveness', message: 'No leader' }
       return await Promise.resolve({
-        ...{ actions, actionsBeforeCause: undefined, events: (events * actions.length) / run.actions.length + 1_000 },
+        actions,
+        actionsBeforeCause: undefined,
+        events: (events * actions.length) / run.actions.length + 1_000,
         violation: isFailing(candidate) ? violation : undefined,
       })
     },
@@ -129,7 +131,8 @@ describe('shrinkRun', () => {
       { events: 100 },
     )
     expect(result.settings).toMatchObject({
-      ...{ coordinators: 3, stores: 3 },
+      coordinators: 3,
+      stores: 3,
       network: { delay: [1, 1], loss: 0.1, duplicate: 0, reorder: 0 },
       disk: { sync: [0.1, 0.1] },
     })

@@ -174,7 +174,9 @@ export class SimulatedMember {
   losePowerAt(point: PowerLoss, crashed: () => void): void {
     const { mutation, moment, options = {} } = point
     this.machine.disk.crashAt({
-      ...{ mutation, moment, options },
+      mutation,
+      moment,
+      options,
       onCrash: () => {
         this.kill()
         crashed()

@@ -48,8 +48,10 @@ const keyValue = (keys: readonly string[]): Subject<string | null, KeyValueInput
       fc.record({ kind: fc.constant('put' as const), key, value: text }),
       fc.record({ kind: fc.constant('delete' as const), key }),
       fc.record({
-        ...{ kind: fc.constant('compare-and-set' as const), key },
-        ...{ expected: nullableText, replacement: nullableText },
+        kind: fc.constant('compare-and-set' as const),
+        key,
+        expected: nullableText,
+        replacement: nullableText,
       }),
     ),
     outputs: [null, 'a', 'b', true, false],

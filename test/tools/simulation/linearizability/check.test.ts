@@ -19,20 +19,34 @@ import type { ClientOperation } from '../../../../src-main/tools/simulation/line
 type RegisterOperation = ClientOperation<RegisterInput, RegisterOutput>
 
 const read = (calledAt: number, returnedAt: number, output: number | null): RegisterOperation => ({
-  ...{ outcome: 'known', client: 'reader', input: { kind: 'read' } },
-  ...{ calledAt, returnedAt, output },
+  outcome: 'known',
+  client: 'reader',
+  input: { kind: 'read' },
+  calledAt,
+  returnedAt,
+  output,
 })
 const write = (calledAt: number, returnedAt: number, value: number): RegisterOperation => ({
-  ...{ outcome: 'known', client: 'writer', input: { kind: 'write', value } },
-  ...{ calledAt, returnedAt, output: true },
+  outcome: 'known',
+  client: 'writer',
+  input: { kind: 'write', value },
+  calledAt,
+  returnedAt,
+  output: true,
 })
 const compareAndSet = (at: [number, number], expected: number, replacement: number, output: boolean) =>
   ({
-    ...{ outcome: 'known', client: 'comparer', input: { kind: 'compare-and-set', expected, replacement } },
-    ...{ calledAt: at[0], returnedAt: at[1], output },
+    outcome: 'known',
+    client: 'comparer',
+    input: { kind: 'compare-and-set', expected, replacement },
+    calledAt: at[0],
+    returnedAt: at[1],
+    output,
   }) satisfies RegisterOperation
 const openWrite = (calledAt: number, value: number): RegisterOperation => ({
-  ...{ outcome: 'unknown', client: 'lost', input: { kind: 'write', value } },
+  outcome: 'unknown',
+  client: 'lost',
+  input: { kind: 'write', value },
   calledAt,
 })
 
@@ -103,7 +117,9 @@ describe('unknown outcomes', () => {
 
   test('lets an operation with an unknown outcome enable another one', () => {
     const openSwap: RegisterOperation = {
-      ...{ outcome: 'unknown', client: 'lost', calledAt: 1 },
+      outcome: 'unknown',
+      client: 'lost',
+      calledAt: 1,
       input: { kind: 'compare-and-set', expected: 5, replacement: 6 },
     }
     expect(verdictOf(openSwap, openWrite(2, 5), read(3, 4, 6))).toBe('linearizable')
@@ -115,7 +131,8 @@ describe('unknown outcomes', () => {
     const rest = [read(1000, 1001, 7), write(1002, 1003, -1), read(1004, 1005, 7)]
     const monotonicMs = () => 0
     expect(checkHistory(registerModel, [...open, ...rest], { time: { limitMs: 1, monotonicMs } })).toMatchObject({
-      ...{ verdict: 'not-linearizable', partitions: [{ blocked: rest[2] }] },
+      verdict: 'not-linearizable',
+      partitions: [{ blocked: rest[2] }],
     })
   })
 })
@@ -123,7 +140,11 @@ describe('unknown outcomes', () => {
 test('follows the order of concurrent appends that a later read shows', () => {
   const letters = 'abcdefghijklmnopqrst'
   const appends = [...letters].map((value): ClientOperation<AppendMapInput, AppendMapOutput> => ({
-    ...{ outcome: 'known', client: value, calledAt: 0, returnedAt: 10, output: true },
+    outcome: 'known',
+    client: value,
+    calledAt: 0,
+    returnedAt: 10,
+    output: true,
     input: { kind: 'append', key: 'k', value },
   }))
   const output = [...letters].reverse().join('')
@@ -191,14 +212,19 @@ describe('limits', () => {
 
   test('finishes the search without limits', () => {
     expect(checkHistory(registerModel, hard(8))).toMatchObject({
-      ...{ verdict: 'not-linearizable', partitions: [{ blocked: { input: { kind: 'read' } } }] },
+      verdict: 'not-linearizable',
+      partitions: [{ blocked: { input: { kind: 'read' } } }],
     })
   })
 
   test('leaves enough time for other partitions when one takes too long', () => {
     const keyed = (key: string, output: string): Array<ClientOperation<KeyValueInput, KeyValueOutput>> => [
       ...Array.from({ length: 16 }, (_, index): ClientOperation<KeyValueInput, KeyValueOutput> => ({
-        ...{ outcome: 'known', client: key, calledAt: index, returnedAt: 100, output: true },
+        outcome: 'known',
+        client: key,
+        calledAt: index,
+        returnedAt: 100,
+        output: true,
         input: { kind: 'put', key, value: String(index) },
       })),
       { outcome: 'known', client: key, input: { kind: 'get', key }, calledAt: 110, returnedAt: 111, output },

@@ -4,8 +4,12 @@ import { EventList, NO_EVENT } from '../../../../src-main/tools/simulation/linea
 import type { ClientOperation } from '../../../../src-main/tools/simulation/linearizability/operation'
 
 const completed = (calledAt: number, returnedAt: number): ClientOperation<string, string> => ({
-  ...{ outcome: 'known', client: 'a', input: '', output: '' },
-  ...{ calledAt, returnedAt },
+  outcome: 'known',
+  client: 'a',
+  input: '',
+  output: '',
+  calledAt,
+  returnedAt,
 })
 const open = (calledAt: number): ClientOperation<string, string> => ({
   outcome: 'unknown',

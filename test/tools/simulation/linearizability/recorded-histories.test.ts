@@ -69,7 +69,11 @@ describe('parseJepsenLog', () => {
     expect(parseJepsenLog(log)).toEqual([
       { outcome: 'known', client: '0', input: { kind: 'write', value: 3 }, calledAt: 1, output: true, returnedAt: 3 },
       {
-        ...{ outcome: 'known', client: '12', calledAt: 2, output: false, returnedAt: 4 },
+        outcome: 'known',
+        client: '12',
+        calledAt: 2,
+        output: false,
+        returnedAt: 4,
         input: { kind: 'compare-and-set', expected: 3, replacement: 4 },
       },
       { outcome: 'unknown', client: '0', input: { kind: 'write', value: 5 }, calledAt: 5 },

@@ -70,7 +70,8 @@ export function idleMeter(processors: typeof cpus = cpus): ProcessorMeter {
   }
   let before = measure()
   return (passedMs) => {
-    const [last, now] = [before, measure()]
+    const last = before
+    const now = measure()
     before = now
     // Some containers report no times at all.
     const waitedMs = now.busyMs === last.busyMs ? 0 : Math.max(0, passedMs - (now.idleMs - last.idleMs))

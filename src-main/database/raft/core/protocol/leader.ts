@@ -93,7 +93,8 @@ function progressOf(raft: RaftState, id: NodeId): Progress | undefined {
  *     follower's       1 1 1 1 2 2           6 down to 2 have higher terms here, so probe at 1
  */
 function handleRejection(raft: RaftState, message: Message, progress: Progress): void {
-  const [self, from] = [describeId(raft.id), describeId(message.from)]
+  const self = describeId(raft.id)
+  const from = describeId(message.from)
   raft.logger.debug(
     `${self} received MsgAppResp(rejected, hint: (index ${message.rejectHint}, term ${message.logTerm})) ` +
       `from ${from} for index ${message.index}`,

@@ -49,7 +49,8 @@ function maybeSendSnapshot(raft: RaftState, to: NodeId, progress: Progress): boo
     return false
   }
   const snapshot = raft.log.snapshot()
-  const [from, target] = [describeId(raft.id), describeId(to)]
+  const from = describeId(raft.id)
+  const target = describeId(to)
   if (snapshot === undefined) {
     logger.debug(`${from} failed to send snapshot to ${target} because snapshot is temporarily unavailable`)
     return false

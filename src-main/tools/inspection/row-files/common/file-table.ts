@@ -31,8 +31,15 @@ export interface FileTable {
 }
 
 const pairColumn = (name: string, keyPosition?: number): RowColumn => ({
-  ...{ name, sqlType: 'VARCHAR', elementType: undefined, precision: undefined, scale: undefined },
-  ...{ nullable: false, keyPosition, isHidden: false, defaultValue: undefined },
+  name,
+  sqlType: 'VARCHAR',
+  elementType: undefined,
+  precision: undefined,
+  scale: undefined,
+  nullable: false,
+  keyPosition,
+  isHidden: false,
+  defaultValue: undefined,
 })
 
 /** Describes a table without columns as one with the columns `key` and `value`. */

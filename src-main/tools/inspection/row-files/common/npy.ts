@@ -25,7 +25,9 @@ const TYPES: ReadonlyMap<string, ReadNumber> = new Map<string, ReadNumber>([
 ])
 
 function halfFloat(bits: number): number {
-  const [sign, exponent, fraction] = [bits >> 15 ? -1 : 1, (bits >> 10) & 0x1f, bits & 0x3ff]
+  const sign = bits >> 15 ? -1 : 1
+  const exponent = (bits >> 10) & 0x1f
+  const fraction = bits & 0x3ff
   if (exponent === 0x1f) return NaN
   return sign * (exponent === 0 ? fraction * 2 ** -24 : (1_024 + fraction) * 2 ** (exponent - 25))
 }

@@ -66,7 +66,8 @@ export function shownCourseCode(
   { bodies, done }: CourseWork,
 ): { readonly code: string; readonly own: readonly PartPlace[] } {
   const own: PartPlace[] = []
-  let [code, copied] = ['', 0]
+  let code = ''
+  let copied = 0
   for (const { part, from, to } of parts.map((each) => placeIn(template, each)).sort((a, b) => a.from - b.from)) {
     const last = maxOf(stepsOf(part))
     const isCurrent = courseSteps[step - 1]?.part === part

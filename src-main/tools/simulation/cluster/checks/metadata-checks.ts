@@ -120,7 +120,9 @@ export class MetadataChecks {
         if (replica.state !== 'NORMAL') return text('violations.inState', { ...place, state: replica.state })
         if (describe(replica) !== describe(region)) {
           return text('violations.otherDefinition', {
-            ...{ ...place, definition: describe(replica), known: describe(region) },
+            ...place,
+            definition: describe(replica),
+            known: describe(region),
           })
         }
       }

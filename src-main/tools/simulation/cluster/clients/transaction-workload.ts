@@ -92,7 +92,9 @@ export class TransactionWorkload {
       shape === undefined ? this.#nextShape() : transactionShapes[shape]
     const isPessimistic = options.isPessimistic === true
     return this.#run(client, keys, {
-      ...{ value: beginning, isRolledBack, mayDie },
+      value: beginning,
+      isRolledBack,
+      mayDie,
       options: { ...(mayDie && { lockLifeMs: SHORT_TTL_MS }), ...options, timeoutMs },
       run: async (transaction, lists) => {
         for (const { path, key } of keys) {
@@ -118,10 +120,8 @@ export class TransactionWorkload {
         if (againMs === undefined) return
         await client.clock.sleep(againMs)
         for (const { path, key } of keys) {
-          const [before = '', after] = [
-            lists.get(path)?.join(SEPARATOR),
-            listOf(await transaction.get(key)).join(SEPARATOR),
-          ]
+          const before = lists.get(path)?.join(SEPARATOR) ?? ''
+          const after = listOf(await transaction.get(key)).join(SEPARATOR)
           if (after === before) continue
           const said = { start: String(transaction.startTs), key: path, before, after }
           this.#options.report('snapshot-isolation', text('violations.changedRead', said))

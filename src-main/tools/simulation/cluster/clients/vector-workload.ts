@@ -97,7 +97,8 @@ export class VectorWorkload {
     const write = history.write(points)
     try {
       const rows = [...points].map(([id, value = 0]) => ({
-        ...{ id: BigInt(id), values: Float32Array.of(value) },
+        id: BigInt(id),
+        values: Float32Array.of(value),
         scalars: { isOdd: value % 2 === 1 },
       }))
       await (point === undefined ? vectors.delete(table, ids.map(BigInt)) : vectors.put(table, rows))

@@ -82,19 +82,28 @@ export class Workload {
     }))
     const { clients, log } = this
     this.keyValues = new KeyValueWorkload({
-      ...{ clients, log, clock, safePoint, events },
+      clients,
+      log,
+      clock,
+      safePoint,
+      events,
       report: (check, said, table, key) => {
         report({ check, text: said, nodeId: 0, regionId: this.regionIdOf(`${table.name}/${key}`) })
       },
     })
     this.transactions = new TransactionWorkload({
-      ...{ clients, log, clock, safePoint },
+      clients,
+      log,
+      clock,
+      safePoint,
       report: (check, said) => {
         report({ check, text: said, nodeId: 0, regionId: undefined })
       },
     })
     this.vectors = new VectorWorkload({
-      ...{ clients, log, replicas: options.replicas },
+      clients,
+      log,
+      replicas: options.replicas,
       report: (check, said, path) => {
         report({ check, text: said, nodeId: 0, regionId: path === undefined ? undefined : this.regionIdOf(path) })
       },
@@ -386,7 +395,8 @@ export class Workload {
 
   /** Undefined if there is no such table, or if the paths are of different ones. */
   #locateRange(start: string, end: string): readonly [UsedTable | undefined, readonly [string, string]] {
-    const [[name, first], [last, beyond]] = [splitPath(start), splitPath(end)]
+    const [name, first] = splitPath(start)
+    const [last, beyond] = splitPath(end)
     return [name === last ? this.#tables.get(name) : undefined, [first, beyond]]
   }
 

@@ -19,23 +19,38 @@ const USUAL_STORES = [1, 3, 3, 4, 4, 5, 6]
 const focusOf = {
   transactions: {
     faults: ['kill', 'pause', 'partition', 'transfer', 'split', 'slow-apply', 'slow-reads', 'clocks'],
-    ...{ loadInterval: 3, transactionInterval: 0.4, isDurable: false, stores: USUAL_STORES },
+    loadInterval: 3,
+    transactionInterval: 0.4,
+    isDurable: false,
+    stores: USUAL_STORES,
   },
   moves: {
     faults: ['split', 'merge', 'move', 'table', 'lose-disk', 'snapshot', 'transfer'],
-    ...{ loadInterval: 1.5, transactionInterval: 1.5, isDurable: false, stores: [4, 5, 6] },
+    loadInterval: 1.5,
+    transactionInterval: 1.5,
+    isDurable: false,
+    stores: [4, 5, 6],
   },
   reads: {
     faults: ['pause', 'one-way-cut', 'slow-link', 'partition', 'transfer', 'slow-apply', 'slow-reads', 'clocks'],
-    ...{ loadInterval: 0.6, transactionInterval: 3, isDurable: false, stores: USUAL_STORES },
+    loadInterval: 0.6,
+    transactionInterval: 3,
+    isDurable: false,
+    stores: USUAL_STORES,
   },
   disk: {
     faults: ['kill', 'power-loss', 'blackout', 'slow-disk', 'failing-disk', 'snapshot'],
-    ...{ loadInterval: 1, transactionInterval: 1, isDurable: true, stores: USUAL_STORES },
+    loadInterval: 1,
+    transactionInterval: 1,
+    isDurable: true,
+    stores: USUAL_STORES,
   },
   vectors: {
     faults: ['split', 'merge', 'move', 'kill', 'power-loss', 'pause', 'snapshot', 'transfer', 'slow-reads'],
-    ...{ loadInterval: 6, transactionInterval: 6, isDurable: false, stores: USUAL_STORES },
+    loadInterval: 6,
+    transactionInterval: 6,
+    isDurable: false,
+    stores: USUAL_STORES,
   },
 } as const satisfies Readonly<Record<string, RunFocus>>
 

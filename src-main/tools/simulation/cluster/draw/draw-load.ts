@@ -169,7 +169,8 @@ export class LoadSource {
     const choice = random.integer(1, 4)
     if (first === second || choice === 1) return action('batch delete KEY and KEY', first, second)
     const before = [first, second].map((path) => this.#values.get(path) ?? '')
-    const [one, other] = [this.value(first), this.value(second)]
+    const one = this.value(first)
+    const other = this.value(second)
     if (choice === 2) return action('batch insert KEY VALUE and KEY VALUE', first, one, second, other)
     if (choice === 3) return action('batch put KEY VALUE and KEY VALUE', first, one, second, other)
     const [expected = '', otherExpected = ''] = before

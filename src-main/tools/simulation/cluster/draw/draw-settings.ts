@@ -26,7 +26,9 @@ export function drawSettings(seed: string, random: Random, { isDurable, stores }
     stores: size.chance(ANY_SIZE_CHANCE) ? size.integer(1, TOPOLOGY_LIMITS.stores) : random.pick(stores),
     network: {
       delay: [least, (10 * least * random.pick([1, 3, 10])) / 10],
-      ...{ loss: 0, duplicate: 0, reorder: random.fork('reorder').pick([0, 0.01, 0.1, 0.1]) },
+      loss: 0,
+      duplicate: 0,
+      reorder: random.fork('reorder').pick([0, 0.01, 0.1, 0.1]),
     },
     disk: {
       sync: random.pick([

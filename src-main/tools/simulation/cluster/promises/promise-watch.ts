@@ -61,7 +61,12 @@ export class PromiseWatch {
         cuts.watchEngine(rawEngine)
         if (!(store instanceof StoreNode)) return
         const parts = {
-          ...{ nodeId, store, report, coordinators, outcomes: this.#outcomes, committedIndex: this.#committedIndex },
+          nodeId,
+          store,
+          report,
+          coordinators,
+          outcomes: this.#outcomes,
+          committedIndex: this.#committedIndex,
           machineOf: (regionId: number) => machines.get(regionId),
         }
         watchWrites(rawEngine, parts)

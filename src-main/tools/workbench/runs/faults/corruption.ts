@@ -197,7 +197,8 @@ async function flipDuringUse(
   const history = before.first(before.length)
   const put = { kind: 'put', columnFamily: 'default', key: laterKey, value: laterKey } as const
   history.write([put])
-  const [without, written] = [history.content(history.length - 1), history.content()]
+  const without = history.content(history.length - 1)
+  const written = history.content()
   let isWritten = false
   const steps: ReadonlyArray<() => Promise<Harm | undefined>> = [
     () => readAll(without),

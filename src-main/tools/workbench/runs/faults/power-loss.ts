@@ -107,7 +107,9 @@ class PowerLossTest {
 
   /** Runs the operations once, and keeps the disk of each moment. */
   async #record(): Promise<Failure | undefined> {
-    let [at, resolved, durable] = [-1, 0, 0]
+    let at = -1
+    let resolved = 0
+    let durable = 0
     const keep = (next?: DiskEvent) => {
       const begun = this.#history.length
       this.#moments.push({ disk: this.#fork(disk), next, at, begun, resolved, durable })

@@ -184,7 +184,8 @@ class RecordedPowerLossTest {
     describe: (loss: Loss) => readonly TextValue[],
   ): Promise<CaseAttempt & { readonly openings: number; readonly recovered: readonly Recovered[] }> {
     this.#possible += all * (plainLosses.length + drawnLosses.length)
-    let [openings, checks] = [0, 0]
+    let openings = 0
+    let checks = 0
     const recovered: Recovered[] = []
     for await (const { tree, losses } of this.#remainsOf(moments, random)) {
       if (openings === mostOpenings) break
@@ -257,7 +258,8 @@ class RecordedPowerLossTest {
    * from the start.
    */
   async *#remainsOf(moments: readonly PowerLossMoment[], random: Random): AsyncGenerator<Remains> {
-    const [plain, torn] = [new Map<string, Remains>(), new Map<string, Remains>()]
+    const plain = new Map<string, Remains>()
+    const torn = new Map<string, Remains>()
     for (const [some, remains] of [[plainLosses, plain] as const, [drawnLosses, torn] as const]) {
       for (const moment of moments) {
         this.#context.doing(() => text('engines.simulateLosses'))
@@ -276,7 +278,8 @@ class RecordedPowerLossTest {
     }
     const sorted = (remains: ReadonlyMap<string, Remains>) =>
       [...shuffled([...remains.values()], random)].sort((left, right) => right.losses.length - left.losses.length)
-    const [first, second] = [sorted(plain), sorted(torn)]
+    const first = sorted(plain)
+    const second = sorted(torn)
     while (first.length + second.length > 0) {
       yield* first.splice(0, PLAIN_OF_THREE)
       yield* second.splice(0, 1)

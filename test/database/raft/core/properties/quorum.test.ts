@@ -89,7 +89,8 @@ describe('vote results', () => {
           const all = new Map(ids.map((id) => [id, given.get(id) ?? missing]))
           return majorityVoteResult(ids, all)
         }
-        const [best, worst] = [complete(true), complete(false)]
+        const best = complete(true)
+        const worst = complete(false)
         expect(majorityVoteResult(ids, given)).toBe(best === worst ? best : 'VotePending')
       }),
       { numRuns: 2000 },

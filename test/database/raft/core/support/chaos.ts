@@ -345,7 +345,8 @@ export class Chaos {
 function checkMatching(left: ReadonlyMap<number, Entry>, right: ReadonlyMap<number, Entry>): void {
   let agreed = false
   for (const index of [...left.keys()].sort((one, other) => other - one)) {
-    const [ours, theirs] = [left.get(index), right.get(index)]
+    const ours = left.get(index)
+    const theirs = right.get(index)
     if (ours === undefined || theirs === undefined) continue
     agreed ||= ours.term === theirs.term
     if (!agreed) continue

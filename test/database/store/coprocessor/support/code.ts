@@ -28,4 +28,9 @@ export const text = (value: string): string => {
   return `17 ${varint(BigInt(bytes.length))} ${bytesToHex(bytes)}`
 }
 
-export const [noInt, noLong, noBool, noFloat, noDouble, noText] = ['01', '02', '03', '04', '05', '07']
+export const noInt = '01'
+export const noLong = '02'
+export const noBool = '03'
+export const noFloat = '04'
+export const noDouble = '05'
+export const noText = '07'

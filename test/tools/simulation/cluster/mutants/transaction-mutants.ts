@@ -29,7 +29,8 @@ interface Load {
 function load({ regions, gapMs, diesOneIn = Infinity, diskMs = 0 }: Load): string {
   const lists = ['lists/a', 'lists/b', 'lists/z']
   const lines = Array.from({ length: 60 }, (_, number) => {
-    const [first = '', second = ''] = [lists[number % 3], lists[(number + 1) % 3]]
+    const first = lists[number % 3] ?? ''
+    const second = lists[(number + 1) % 3] ?? ''
     const when = `@0/${String(4_000 + number * gapMs)}ms`
     if (number % 2 === 1) return `${when} read ${first} and ${second}`
     const dies = (number / 2) % diesOneIn === 1 ? ` for ${String(1 + (number % 17))} calls` : ''

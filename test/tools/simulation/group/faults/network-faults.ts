@@ -47,7 +47,8 @@ function cut({ network }: FaultParts, directions: readonly Direction[]): () => v
 
 /** Messages arrive when the group has long moved on. */
 const slowLink: Fault = ({ members, network, mix, random }) => {
-  const [from, to] = [random.pick(members).id, random.pick(members).id]
+  const from = random.pick(members).id
+  const to = random.pick(members).id
   const electionMs = mix.tickMs * (mix.settings.electionTicks ?? 10)
   network.setLink(from, to, { maxDelayMs: electionMs * random.integer(2, MAX_ELECTIONS_LATE) })
   return () => {
