@@ -58,6 +58,24 @@ describe('no list is spread into a function that takes any number of arguments',
   testScript(USES_ENV, 'export const add = (all: number[][]) => all.push([...all.keys()])')
 })
 
+describe('code is not folded to save lines', () => {
+  for (const path of [USES_ENV, 'src-renderer/shell/*.ts', 'test/*.ts']) {
+    testScript(path, 'export const all = { a: 1, ...{ b: 2, c: 3 } }', 'no-folded-code')
+    testScript(path, 'export const [a, b] = [1, 2]', 'no-folded-code')
+  }
+  testScript(USES_ENV, 'export const [a, b] = [1, 2] as const', 'no-folded-code')
+  testScript(USES_ENV, 'export function set(p: number[]) { [p[0], p[1]] = [1, 2] }', 'no-folded-code')
+  testScript(USES_ENV, 'export function swap(p: number[]) { [p[0], p[1]] = [p[1], p[0]] }')
+  testScript(USES_ENV, 'export const some = (has: boolean) => ({ a: 1, ...(has ? { b: 2 } : {}) })')
+  testScript(USES_ENV, 'export const [a, b] = [1, 2].map(String)')
+  testScript(USES_ENV, "export const [first] = [...'ab', ...'cd']")
+
+  test.each(['String({ ...{ a: 1 } })', 'const [a, b] = [1, 2]\nString(a + b)'])('a component: %s', async (script) => {
+    const component = `<script setup lang="ts">\n${script}\n</script>\n`
+    expect(await rulesAgainst('src-renderer/any.vue', component)).toEqual(['local/no-folded-code'])
+  })
+})
+
 describe('time, randomness, disk and network come in through Env', () => {
   testScript(USES_ENV, 'export const now = Date.now()', 'no-restricted-globals')
   testScript(USES_ENV, 'export const made = new Date()', 'no-restricted-globals')
