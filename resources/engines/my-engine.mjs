@@ -3,7 +3,8 @@
 
 /** The position of the first pair whose key is not smaller. */
 function position(pairs, key) {
-  let [low, high] = [0, pairs.length]
+  let low = 0
+  let high = pairs.length
   while (low < high) {
     const middle = (low + high) >> 1
     if (Buffer.compare(pairs[middle].key, key) < 0) low = middle + 1
@@ -26,7 +27,9 @@ function deserialize(bytes) {
   const state = new Map()
   for (let at = 0; at < bytes.length;) {
     const next = () => bytes.subarray(at + 4, (at += 4 + bytes.readUInt32LE(at)))
-    const [name, key, value] = [next().toString(), next(), next()]
+    const name = next().toString()
+    const key = next()
+    const value = next()
     if (!state.has(name)) state.set(name, [])
     state.get(name).push({ key, value })
   }
@@ -35,7 +38,8 @@ function deserialize(bytes) {
 
 /** FNV-1a with 32 bits. */
 function checksum(bytes) {
-  let [hash, at] = [0x811c9dc5, 0]
+  let hash = 0x811c9dc5
+  let at = 0
   while (at < bytes.length) hash = Math.imul(hash ^ bytes[at++], 0x01000193)
   return Buffer.of(hash, hash >> 8, hash >> 16, hash >> 24)
 }
