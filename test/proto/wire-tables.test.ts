@@ -18,6 +18,7 @@ import { file_dingodb_store } from '../../src-main/database/rpc/generated/dingod
 import { file_dingodb_stream } from '../../src-main/database/rpc/generated/dingodb/stream_pb'
 import { file_dingodb_version } from '../../src-main/database/rpc/generated/dingodb/version_pb'
 import { projectDirectory } from '../support/capabilities'
+import { leaveOutWithout } from '../support/left-out'
 import { laterTables } from './later-tables'
 import { vectorTables } from './vector-tables'
 import { readWireTables } from './wire-tables'
@@ -74,7 +75,7 @@ const COMPARED_ELSEWHERE: ReadonlySet<string> = new Set([
   'DropIndexRequest',
 ])
 
-const isThere = references.every(existsSync)
+const isThere = existsSync(directory)
 const [general = '', transactions = '', vectors] = isThere ? references.map((path) => readFileSync(path, 'utf8')) : []
 const packages = readWireTables(
   [general, transactions, vectors === undefined ? '' : vectorTables(vectors), laterTables].join('\n'),
@@ -82,11 +83,7 @@ const packages = readWireTables(
 
 describe('the protocol is what the tables of the reference say', () => {
   if (!isThere) {
-    test('every message, enum and method', ({ skip }) => {
-      const reason = `the tables of the reference are not in ${directory}`
-      if (process.env['CI'] === 'true') throw new Error(`This test cannot run: ${reason}.`)
-      skip(reason)
-    })
+    test('every message, enum and method', (context) => leaveOutWithout(context, directory))
     return
   }
   test('the tables are read', () => {

@@ -6,11 +6,12 @@ import { beforeEach } from 'vitest'
 import type { TestContext } from 'vitest'
 import { findElectron, hasDisplay } from '../../src-main/app/launcher/electron.mjs'
 import { findCarriedElectron } from '../carried-electron/carried-electron.mjs'
+import { LEFT_OUT } from './left-out'
 
 /** Not available on every machine. */
 export type Capability = 'electron' | 'chromium' | 'display' | 'rocksdb' | Compiler
 
-/** Tests of examples, and of DingoDB's Python SDK, may be skipped even with CI=true. */
+/** Tests of examples, and of DingoDB's Python SDK, may be left out even with CI=true. */
 type Compiler = 'python' | 'go' | 'c++' | 'rust' | 'dingosdk'
 
 /** The Python in which tests look for the package `dingosdk`. */
@@ -73,8 +74,8 @@ const compilers: ReadonlySet<Capability> = new Set<Compiler>(['python', 'go', 'c
 export async function requireCapability(context: TestContext, capability: Capability): Promise<string> {
   const found = await finders[capability]()
   if (found !== undefined) return found
-  if (process.env['CI'] === 'true' && !compilers.has(capability))
-    throw new Error(`This test cannot run: ${missing[capability]}.`)
+  if (compilers.has(capability)) return context.skip(LEFT_OUT + missing[capability])
+  if (process.env['CI'] === 'true') throw new Error(`This test cannot run: ${missing[capability]}.`)
   return context.skip(missing[capability])
 }
 

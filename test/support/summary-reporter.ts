@@ -1,16 +1,18 @@
 import type { Reporter, TestModule, TestRunEndReason } from 'vitest/node'
+import { LEFT_OUT } from './left-out'
 
 const countOf = (title: string, entries: ReadonlyMap<string, number>) =>
   entries.size === 0 ? [] : ['', title, ...[...entries].map(([reason, count]) => `  ${String(count)} × ${reason}`)]
 
 /**
  * Prints why tests were skipped, and the totals. With CI=true, skipped tests fail the run, because they hide a missing
- * installation.
+ * installation. Tests that are left out are only listed.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[], reason: TestRunEndReason): void {
     const skipIsFailure = process.env.CI === 'true'
     const skips = new Map<string, number>()
+    const leftOut = new Map<string, number>()
     let passed = 0
     // Includes files that do not load, and errors outside of tests.
     let failed = unhandledErrors.length
@@ -21,7 +23,10 @@ export default class SummaryReporter implements Reporter {
         const result = test.result()
         if (result.state === 'passed') passed += 1
         else if (result.state === 'failed') failed += 1
-        else {
+        else if (result.state === 'skipped' && result.note?.startsWith(LEFT_OUT)) {
+          const why = result.note.slice(LEFT_OUT.length)
+          leftOut.set(why, (leftOut.get(why) ?? 0) + 1)
+        } else {
           skipped += 1
           const why = (result.state === 'skipped' ? result.note : undefined) ?? `no reason given (${test.fullName})`
           skips.set(why, (skips.get(why) ?? 0) + 1)
@@ -29,7 +34,10 @@ export default class SummaryReporter implements Reporter {
       }
     }
     if (reason === 'interrupted') failed += 1
-    const lines = countOf(skipIsFailure ? 'Skipped, which counts as failed where CI=true:' : 'Skipped:', skips)
+    const lines = [
+      ...countOf('Left out:', leftOut),
+      ...countOf(skipIsFailure ? 'Skipped, which counts as failed where CI=true:' : 'Skipped:', skips),
+    ]
     if (skipIsFailure) failed += skipped
     if (failed > 0) process.exitCode = 1
     const skippedPart = skipped > 0 && !skipIsFailure ? `, ${String(skipped)} skipped` : ''

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { leaveOutWithout } from '../../../support/left-out'
 import { DEFAULT_DIRECTORY } from './cli'
 import { listTranscripts, replayFile } from './replay'
 
@@ -8,7 +9,7 @@ const paths = listTranscripts(directory)
 
 describe('recorded Raft transcripts', () => {
   if (paths === undefined) {
-    it('replays the recorded Raft transcripts', ({ skip }) => skip(`there are no recorded transcripts in ${directory}`))
+    it('replays the recorded Raft transcripts', (context) => leaveOutWithout(context, DEFAULT_DIRECTORY))
   }
   for (const path of paths ?? []) {
     it(`matches the recorded transcript ${path.slice(directory.length + 1)}`, () => {

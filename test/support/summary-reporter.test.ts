@@ -1,0 +1,36 @@
+import { afterEach, expect, it, vi } from 'vitest'
+import type { TestContext } from 'vitest'
+import type { TestModule } from 'vitest/node'
+import { leaveOutWithout } from './left-out'
+import SummaryReporter from './summary-reporter'
+
+const { exitCode } = process
+afterEach(() => {
+  process.exitCode = exitCode
+  vi.unstubAllEnvs()
+  vi.restoreAllMocks()
+})
+
+/** Returns the summary of a run in CI, in which one test passes and the other ends as `skipOther` decides. */
+function summaryInCi(skipOther: (context: TestContext) => void): string {
+  const results: object[] = [{ state: 'passed' }]
+  skipOther({ skip: (note: string) => results.push({ state: 'skipped', note }) } as unknown as TestContext)
+  const tests = results.map((result) => ({ result: () => result }))
+  const module = { state: () => 'passed', children: { allTests: () => tests } } as unknown as TestModule
+  vi.stubEnv('CI', 'true')
+  const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
+  new SummaryReporter().onTestRunEnd([module], [], 'passed')
+  return log.mock.calls.join('\n')
+}
+
+it('lists a test that is left out, and does not fail CI', () => {
+  const summary = summaryInCi((context) => leaveOutWithout(context, '../shared/reference'))
+  expect(summary).toMatch(/Left out:\n {2}1 × \.\.\/shared\/reference is missing.*\n\n1 passed, 0 failed$/)
+  expect(process.exitCode).toBe(exitCode)
+})
+
+it('fails CI if a test is skipped', () => {
+  const summary = summaryInCi((context) => context.skip('there is no Chromium'))
+  expect(summary).toMatch(/1 × there is no Chromium\n\n1 passed, 1 failed$/)
+  expect(process.exitCode).toBe(1)
+})
