@@ -1,5 +1,12 @@
-// Malkov and Yashunin, "Efficient and robust approximate nearest neighbor search using Hierarchical Navigable Small World
-// graphs", 2016.
+// A graph in levels links each vector to some near ones. Level 0 has all vectors, and each higher level has about one
+// in `nlinks` of those below it, so its links reach further. A search walks towards the query on the highest level, and
+// continues from the nearest vector that it found on the next lower one. On level 0 it keeps the `ef` nearest. An
+// insert searches in the same way, and links the new vector to some of those that it found, in both directions. A
+// deleted vector is only marked, because its links still lead the way.
+//
+// See Malkov and Yashunin, "Efficient and robust approximate nearest neighbor search using Hierarchical Navigable Small
+// World graphs", 2016.
+
 import { assert } from '../../base/errors/assert'
 import { compareAll, nearestFirst } from './compare-all'
 import type { IndexedValues } from './distance'

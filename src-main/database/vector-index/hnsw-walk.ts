@@ -1,3 +1,9 @@
+// The search of one level keeps two heaps: the candidates whose links it has not followed yet, nearest first, and the
+// `ef` nearest results so far, farthest first. It takes the nearest candidate and measures its unvisited neighbours. A
+// neighbour becomes a candidate if there are fewer than `ef` results, or if it is nearer than the farthest one. The
+// search ends when there are no candidates left, or when it has `ef` results and the nearest candidate is farther than
+// all of them.
+
 import type { HnswGraph } from './hnsw-graph'
 import { SlotHeap } from './slot-heap'
 import type { StepReporter } from './step-reporter'

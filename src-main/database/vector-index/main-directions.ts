@@ -1,3 +1,7 @@
+// To draw vectors with many dimensions, we project them onto the plane in which they differ most (principal component
+// analysis). We subtract their mean, find the direction of the greatest spread by power iteration, remove that
+// direction from all vectors, and find the second direction in what remains.
+
 /** The picture only needs directions that separate well, not exact ones. */
 const MOST_ROUNDS = 20
 const FEWEST_ROUNDS = 2

@@ -1,3 +1,8 @@
+// A simulated file has two contents: `visible`, which readers see, and `durable`, which is on the device. Each write or
+// truncation changes the first at once, and joins a list of unsynced changes. A sync applies the changes that it covers
+// to `durable`. A crash draws which of the remaining changes survive, whole or torn at the boundaries of sectors,
+// applies those, and then makes `durable` the visible content.
+
 import { pushAll } from '../../collections'
 import type { FileSystem } from '../common/file-systems'
 import type { Random } from '../random'

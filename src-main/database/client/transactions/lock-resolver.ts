@@ -1,3 +1,9 @@
+// A client that meets the lock of another transaction cannot know whether that transaction's client is still alive.
+// Each lock names the primary key of its transaction, and that key decides: we ask its store whether the transaction
+// has committed, was rolled back, or has outlived its lock. If it has ended, we commit or roll back the lock that we
+// met in the same way. With asynchronous commit, the primary key alone cannot decide, so we also check the other keys:
+// the transaction has committed if one of them is committed or all are locked.
+
 import { create } from '@bufbuild/protobuf'
 import type { LockInfo, TxnCheckTxnStatusResponse } from '../../rpc/generated/dingodb/store_pb'
 import { Action, Op, StoreService, TxnCheckTxnStatusResponseSchema } from '../../rpc/generated/dingodb/store_pb'

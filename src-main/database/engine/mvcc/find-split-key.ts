@@ -1,3 +1,8 @@
+// Finds the key at which to split a region: after a number of bytes or keys, or in the middle. The middle of a large
+// range comes from the raw engine's estimates. Otherwise we read the range once. Its size is known only at the end, so
+// we note candidate keys on the way, each with the bytes before it. When there are too many, we drop every second one
+// and space later ones further apart. The middle is the first candidate with at least half of the bytes before it.
+
 import type { KeyRange } from '../../model/key-range'
 import type { SplitPosition } from '../engine-reader'
 import type { RawEngine } from '../../raw-engines/raw-engine'

@@ -1,3 +1,8 @@
+// Counts the keys of a range and their bytes without reading more than about `maxBytes`. It walks over the versions in
+// key order, and counts a key if its newest version is visible. Values that are stored in other column families are
+// read alongside, with one iterator for each family. If the limit ends the walk early, the result says where, and a
+// short walk backwards from the end of the range looks for the greatest key.
+
 import type { KeyValue } from '../../../base/bytes/bytes'
 import { compareBytes } from '../../../base/bytes/bytes'
 import type { KeyRange } from '../../model/key-range'

@@ -1,3 +1,8 @@
+// The versions of a key are stored next to each other, newest first. A safe point divides them into three groups: those
+// above it, which must stay; the base, which is the newest one at or below it; and the older ones, which the base hides
+// from every read that is still allowed. The walk reads only stored keys, one slice at a time, and reports these groups
+// for each key. `RegionCollector` decides what to remove.
+
 import type { KeyRange } from '../../model/key-range'
 import { keyAfter } from '../../../base/bytes/bytes'
 import { isSameKey, versionKeyAt, versionTimestamp } from './version-codec'
@@ -89,7 +94,10 @@ export class VersionWalk {
     this.#longestRun = longestRun
   }
 
-  /** Undefined at the end. @throws SandboxError ENGINE_* */
+  /**
+   * Reads the next slice. Returns undefined at the end.
+   * @throws SandboxError ENGINE_*
+   */
   async next(): Promise<VersionSlice | undefined> {
     if (this.#start === undefined) return undefined
     const start = this.#key?.newest ?? this.#start

@@ -1,3 +1,13 @@
+// Recovery must distinguish a write that a crash interrupted, which was never acknowledged and can be dropped, from
+// damage to durable data, which must stop the log from opening. See docs/raft-log.md for the format.
+//
+// 1. Take the last run of segments with consecutive numbers. Older ones were being removed.
+// 2. Replay their records in order. Each must match its checksum and continue the chain of checksums.
+// 3. Accept invalid bytes only at the end of the last segment, and only if an interrupted write can explain them.
+// 4. Unless the log was closed normally, move those bytes to a file of their own, and write again what no record
+//    proves to be durable.
+// 5. Check that no segment is missing that the replayed records need.
+
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/text'
 import type { DirectoryEntry, Disk } from '../../../base/env'

@@ -1,3 +1,8 @@
+// An ingest reads its stream twice. The first pass checks all of it and changes nothing. The second pass writes: a
+// small stream replaces the range in one batch. A large one needs several batches, so the first of them empties the
+// range and stores a note in the system family, and the last removes the note. A note that is left after a crash marks
+// a range with only part of its data.
+
 import type { KeyValue } from '../../../base/bytes/bytes'
 import { prefixRange, rangeCovers, rangesOverlap } from '../../model/key-range'
 import type { KeyBounds } from '../../model/key-range'
@@ -13,7 +18,7 @@ import { encodeHeaderPayload } from './format'
 import type { RangeStreamHeader, RangeStreamTotals } from './format'
 import { decodeHeaderPayload, decodeRangeStream } from './range-decoder'
 
-/** Includes access to the system family. */
+/** The engine that an ingest writes to, with access to its system family. */
 export interface IngestTarget {
   readonly limits: RawEngineLimits
   /** The most bytes that are ingested atomically; more are written in steps. Default {@link atomicIngestBytes}. */

@@ -1,3 +1,8 @@
+// Each node numbers its own stages, but the clocks of nodes differ, so times alone cannot order a trace. We first find
+// the stages on other nodes that each stage must have waited for, such as the send before a receive. Then we merge the
+// lists of the nodes, and always take the earliest stage whose causes are already placed. The critical path follows
+// causes backwards from the client's result.
+
 import { groupBy } from '../../../base/collections'
 import type { Text } from '../../../words/text'
 
