@@ -29,7 +29,7 @@ export interface ApiOptions {
   readonly openCode?: OpenCode
   /** The folder of the repository, if the program runs from there. */
   readonly checkout?: string | undefined
-  /** Set with a development server. */
+  /** Replaces the usual policy when a development server serves the page. */
   readonly contentSecurityPolicy?: string
 }
 

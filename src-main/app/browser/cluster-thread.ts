@@ -41,7 +41,10 @@ export async function serveCluster(): Promise<(request: CarriedRequest) => void>
   return (request) => void answer(api.handle, request)
 }
 
-/** Never touches the browser's storage. @returns a handler for an embedded page's messages */
+/**
+ * Serves a temporary cluster, which never touches the browser's storage.
+ * @returns a handler for an embedded page's messages
+ */
 export async function serveTemporary(): Promise<(message: CarriedRequest | RestMessage) => void> {
   const clock = new FreezableClock(new RealClock())
   // Only simulated faults are random.

@@ -9,7 +9,7 @@ import { startFrameWorker } from './start-frame-worker'
 
 export interface EngineRunnerParts {
   readonly clock: Clock
-  /** Has the code of engines. */
+  /** The disk from which the code of engines is read. */
   readonly disk: Pick<Disk, 'readFile'>
   /** The port to the frame that starts workers. */
   readonly frame: Pick<MessagePort, 'postMessage'>

@@ -31,7 +31,7 @@ export interface ResponseHead {
 export interface EngineStart {
   /** Connects to a new worker. Gets one {@link EngineWorkMessage}, and then null to end each pause. */
   readonly worker: MessagePort
-  /** Any message ends the worker. */
+  /** Any message through this port ends the worker. */
   readonly end: MessagePort
 }
 

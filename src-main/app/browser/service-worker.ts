@@ -6,7 +6,7 @@ declare const BUILD: {
   readonly version: string
   /** The script that `index.html` loads. Its name changes with that of any other script. */
   readonly entry: string
-  /** Relative to this file. */
+  /** The paths of the build's files, relative to this file. */
   readonly files: readonly string[]
 }
 

@@ -172,7 +172,7 @@ function unknownOption(given: string, names: readonly string[], takesWords: bool
 const either = (choices: readonly string[]): string =>
   choices.length < 2 ? choices.join('') : `${choices.slice(0, -1).join(', ')} or ${choices.at(-1) ?? ''}`
 
-/** Undefined if no name is similar. */
+/** Returns the name that is most similar to the typed one, or undefined if none is similar. */
 export function nearestName(typed: string, names: readonly string[]): string | undefined {
   let nearest: string | undefined
   let nearestDistance = Math.max(1, Math.floor(typed.length / 2)) + 1

@@ -42,7 +42,7 @@ export class ClusterHeat {
     return (await this.#view()).map({ ...recording, changes }, window)
   }
 
-  /** Undefined if there is no map. */
+  /** Returns the figures of a cell of the heat map, or undefined if there is no map. */
   async spot(query: HeatSpotQuery): Promise<HeatSpot | undefined> {
     const recording = await this.#recording()
     return recording && (await this.#view()).spot(recording, query)

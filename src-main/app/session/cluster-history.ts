@@ -36,7 +36,7 @@ export type HistoryEventKind =
 
 /** An action of the user, or an event in the cluster. */
 export interface HistoryEvent {
-  /** Increasing. When more regions or links join an event, it is reported again with the same id. */
+  /** Later events have greater ids. When more regions or links join an event, it is reported again with the same id. */
   readonly id: number
   /** Wall time. */
   readonly atMs: number

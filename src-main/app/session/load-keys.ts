@@ -33,7 +33,7 @@ export class LoadKeys {
     return [...this.#used.values()]
   }
 
-  /** 20 keys after `start`, in turn. */
+  /** Chooses 20 keys after `start` in turn. */
   atStart(start: Uint8Array): KeyOfWrite {
     this.#use(loadKey(start, 1), loadKey(start, KEYS_PER_STEM))
     return (number) => loadKey(start, 1 + (number % KEYS_PER_STEM))

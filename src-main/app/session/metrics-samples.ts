@@ -43,7 +43,7 @@ export class MetricsSamples {
     this.#lastThinned = first
   }
 
-  /** Oldest first, without gaps and overlaps. */
+  /** The samples, oldest first, without gaps and overlaps. */
   get all(): readonly MetricsSample[] {
     const recentMs = this.#recent[0]?.endMs ?? 0
     const older = this.#thinned.filter(({ endMs }) => endMs < recentMs)

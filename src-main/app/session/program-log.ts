@@ -27,7 +27,7 @@ const FILE_BYTES = 1024 * 1024
 const KEPT_BYTES = 4 * FILE_BYTES
 /** Limits the number of files too, because each short run leaves a small one. */
 const MOST_KEPT_FILES = 50
-/** Further entries are dropped and counted. */
+/** When this many entries are waiting, further ones are dropped and counted. */
 const MOST_WAITING = 5000
 const MOST_LINE_LENGTH = 32 * 1024
 

@@ -49,7 +49,10 @@ export class RecentWorkspaces {
     return this.#change((kept) => without(kept, directory))
   }
 
-  /** Most recent first. @throws SandboxError DISK_IO */
+  /**
+   * Returns the workspaces, the most recent first.
+   * @throws SandboxError DISK_IO
+   */
   async list(openDirectory: string | undefined): Promise<readonly RecentWorkspace[]> {
     const kept = await this.#read()
     return Promise.all(kept.map((workspace) => this.#inspect(workspace, openDirectory)))

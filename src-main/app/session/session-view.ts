@@ -77,7 +77,7 @@ export interface SessionView {
   readonly slowDisks: readonly SlowDisk[]
   /** Whether `nodes.repairAll` has anything to do. */
   readonly needsRepair: boolean
-  /** Changes every second while it runs. */
+  /** The state of the write load, which changes every second while the load runs. */
   readonly writeLoad: WriteLoadView | undefined
   /** The last 100 warnings at most, the newest last. */
   readonly warnings: readonly SessionWarning[]

@@ -2,7 +2,9 @@ import { SandboxError } from '../errors/sandbox-error'
 
 /** Two slashes begin the name of another machine: `//server/share`. */
 const ROOT = /^(?:[A-Za-z]:|\/(?=\/[^/]))?\//
-/** Most paths. Matched fast, because each disk operation checks its path. */
+/**
+ * Matches most paths that are already normalized. This shortcut matters because each disk operation checks its path.
+ */
 const NORMAL = /^(?:\/[\w-][\w.-]*)+$/
 
 /**

@@ -21,7 +21,7 @@ export function threeFigures(value: number, locale: string): string {
 
 const BYTE_UNITS = ['KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const
 
-/** `812 B`, `1.25 KiB`, `64.0 MiB`. */
+/** Formats a size: `812 B`, `1.25 KiB`, `64.0 MiB`. */
 export function formatBytes(bytes: number, locale: string): string {
   if (Math.abs(bytes) < 1024) return `${decimal(bytes, locale, 0)} B`
   let value = bytes / 1024
@@ -33,12 +33,12 @@ export function formatBytes(bytes: number, locale: string): string {
   return `${threeFigures(value, locale)} ${BYTE_UNITS[unit] ?? ''}`
 }
 
-/** `100,000`. */
+/** Formats a whole number: `100,000`. */
 export function formatCount(count: number, locale: string): string {
   return decimal(count, locale, 0)
 }
 
-/** `0.005`, `0.25`, `12.5`, `1,240`. Only 0 looks like 0. */
+/** Formats a figure: `0.005`, `0.25`, `12.5`, `1,240`. Only 0 looks like 0. */
 export function formatFigure(value: number, locale: string): string {
   if (value === 0) return '0'
   let digits = 2
@@ -46,7 +46,10 @@ export function formatFigure(value: number, locale: string): string {
   return digits > 2 ? decimal(value, locale, digits) : threeFigures(value, locale)
 }
 
-/** `12.5 %`. @param share 0 to 1 */
+/**
+ * Formats a share as a percentage: `12.5 %`.
+ * @param share 0 to 1
+ */
 export function formatShare(share: number, locale: string): string {
   return `${threeFigures(share * 100, locale)} %`
 }

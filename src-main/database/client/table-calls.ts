@@ -114,7 +114,7 @@ export async function listInSchemas<Item>(
   return lists.flat().filter((item) => item !== undefined)
 }
 
-/** Undefined instead of this error. */
+/** Runs `find`, and returns undefined if it fails with this errno. */
 export async function absentAs<Found>(
   errno: Errno,
   find: () => Promise<Found | undefined>,

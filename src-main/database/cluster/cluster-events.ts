@@ -79,7 +79,7 @@ export interface ClusterAddresses {
 
 /** The times of a cluster's start, in ms since the start began. */
 export interface ClusterStartReport {
-  /** All nodes have started or failed. */
+  /** The time until all nodes have started or failed. */
   readonly nodesMs: number
   /** The time until the coordinators had a leader. */
   readonly leaderMs: number

@@ -6,11 +6,11 @@ import type { RawEngineSpec, UserEngine } from './engines/user-engine'
 import type { ClusterTopology } from './cluster-topology'
 import type { IndexSeed } from '../model/index-seed'
 
-/** Absolute, in the system's notation. */
+/** The files that nodes start with, as absolute paths in the system's notation. */
 export interface NodeEntries {
-  /** `node-worker.cjs` */
+  /** The path of `node-worker.cjs`. */
   readonly worker: string
-  /** `node-process.cjs` */
+  /** The path of `node-process.cjs`. */
   readonly process: string
 }
 

@@ -7,7 +7,7 @@ export interface ClusterParts {
   /** @param place index of the node, from 0; it selects the thread */
   createHandle(kind: NodeIsolation, place: number, listener: NodeHandleListener): NodeHandle
   createChannels(): RpcChannels
-  /** Has the folder of the node. */
+  /** Returns the disk that has the folder of a node. */
   nodeDisk(name: string): Disk
   /** Ends node processes that a killed host left behind, and waits for their end. */
   clearAway(nodeDirectories: readonly string[]): Promise<void>

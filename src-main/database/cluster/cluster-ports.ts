@@ -32,7 +32,6 @@ const GREATEST_PORT = 65_535
 /** Raft ports must be valid, too. */
 export const GREATEST_BASE_PORT = GREATEST_PORT - 201 - RAFT_PORT_OFFSET - 9
 
-/** Any free port. */
 const ANY_PORT = 0
 
 /** @param basePort see {@link ClusterOptions.basePort} */

@@ -9,7 +9,6 @@ export interface TraceableNodesListener {
   report(nodeId: number, report: AgentReport): void
 }
 
-/** Nodes that can be traced. */
 export interface TraceableNodes {
   nodes(): ReadonlyArray<Pick<ClusterNodeInfo, 'nodeId' | 'serverAddress'>>
   /** Attaches all current and future nodes. @returns detaches them and resumes paused requests */

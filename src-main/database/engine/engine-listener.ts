@@ -7,7 +7,7 @@ export interface EngineListener {
   /** This replica has applied all earlier entries and accepts writes. */
   readonly leaderStarted?: (regionId: number, term: number) => void
   readonly leaderStopped?: (regionId: number) => void
-  /** 0 if unknown. */
+  /** Called when a region's leader changes. `leaderStoreId` is 0 if the leader is unknown. */
   readonly leaderChanged?: (regionId: number, leaderStoreId: number) => void
   /** From now on, reads may show the next commands. `written` follows, without operations if the write fails, unless the replica fails. */
   readonly writing?: (regionId: number) => void

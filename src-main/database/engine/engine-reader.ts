@@ -6,7 +6,7 @@ import type { VectorRegion } from './vectors/vector-records'
 export interface StoredVersion extends KeyValue {
   readonly ts: bigint
   readonly kind: 'put' | 'put-with-ttl' | 'delete'
-  /** Wall time; undefined without TTL. */
+  /** When the value expires, in wall time; undefined without a TTL. */
   readonly expiresAtMs?: number | undefined
 }
 

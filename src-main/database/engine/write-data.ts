@@ -6,7 +6,7 @@ import type { EncodedVector } from './vectors/vector-records'
 export interface PutDatum {
   readonly kind: 'put'
   readonly entries: readonly KeyValue[]
-  /** Wall time; undefined for never. */
+  /** When the values expire, in wall time; undefined for never. */
   readonly expiresAtMs?: number | undefined
 }
 

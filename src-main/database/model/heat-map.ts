@@ -111,7 +111,7 @@ export interface BusyKey {
   readonly label: string
   readonly tableName: string
   readonly regionId: number
-  /** An estimate. */
+  /** This count is an estimate. */
   readonly count: number
 }
 

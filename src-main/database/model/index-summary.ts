@@ -69,7 +69,7 @@ type FormatCount = (count: number) => string
 
 const inEnglish: FormatCount = (count) => count.toLocaleString('en')
 
-/** `139 vectors` */
+/** Counts vectors in words: `139 vectors`. */
 export function vectorCountText(count: number, format = inEnglish): Text {
   const { id, parameters } = text('indexState.vectors', { number: format(count) })
   // It chooses the plural.

@@ -5,7 +5,7 @@ import { MOST_SIMILAR, nameKeyOf } from './vector-row'
 
 /** The limits of a watched search. */
 export const WATCH_LIMITS = {
-  /** Results. */
+  /** The most results of a watched search. */
   count: MOST_SIMILAR,
   efSearch: 1_024,
   /** Vectors in the picture. */
@@ -18,7 +18,7 @@ export const WATCH_LIMITS = {
   copied: 10_000,
   /** The limit for the numbers of all copied vectors together, so fewer vectors are copied if they are very long. */
   copiedNumbers: 16_000_000,
-  /** Characters. */
+  /** The most characters of a name. */
   name: 80,
 } as const
 

@@ -15,8 +15,7 @@ export function isColumnFamilyName(name: string): boolean {
 }
 
 /**
- * Includes `default` and the system family.
- *
+ * Returns the column families to open, including `default` and the system family.
  * @throws SandboxError INVALID_ARGUMENT for an invalid name or too many families
  */
 export function familiesToOpen(declared: readonly string[]): string[] {

@@ -108,7 +108,7 @@ function openError(
   return new SandboxError('ENGINE_OPEN_FAILED', notOpened, { details, cause, advice })
 }
 
-/** Most errors do not mean damage. */
+/** Returns advice for an engine that fails to open. Most errors do not mean damage. */
 function openAdvice(reason: string): Sentences {
   const shortage = shortageIn(reason)
   if (shortage === 'DISK_FULL') return text('engines.freeSpace')

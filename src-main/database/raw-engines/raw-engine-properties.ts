@@ -25,7 +25,7 @@ export interface RawEngineProperties {
 }
 
 export interface SstFile {
-  /** 12 for `000012.sst`. */
+  /** The number in the file's name: 12 for `000012.sst`. */
   readonly number: number
   readonly level: number
   readonly bytes: number

@@ -71,7 +71,10 @@ export interface CloseOptions {
  * end, when `for await` is left, and when its snapshot or engine closes.
  */
 export interface RawIterator extends AsyncIterable<KeyValue> {
-  /** Undefined at the end. @throws SandboxError ENGINE_HANDLE_CLOSED, ENGINE_CLOSED, ENGINE_CORRUPTION, ENGINE_IO */
+  /**
+   * Returns the next entry, or undefined at the end.
+   * @throws SandboxError ENGINE_HANDLE_CLOSED, ENGINE_CLOSED, ENGINE_CORRUPTION, ENGINE_IO
+   */
   next(): Promise<KeyValue | undefined>
   /**
    * The fastest way to read long ranges. Empty at the end. All but the last entry have at most 4 MiB in total.

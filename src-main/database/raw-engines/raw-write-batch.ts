@@ -25,8 +25,8 @@ export interface DeleteRangeOperation {
 export type RawWriteOperation = PutOperation | DeleteOperation | DeleteRangeOperation
 
 /**
- * Applied atomically and in order. Does not copy arrays: do not change them until the write resolves. Can be written
- * more than once.
+ * A list of writes that are applied atomically and in order. Does not copy arrays: do not change them until the write
+ * resolves. Can be written more than once.
  */
 export class RawWriteBatch {
   readonly #operations: RawWriteOperation[] = []

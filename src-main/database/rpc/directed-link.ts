@@ -8,7 +8,7 @@ export interface LinkFaults {
   readonly delayMs: number
 }
 
-/** Changes take effect at once. */
+/** One direction of a link, which can be cut or delayed. Changes take effect at once. */
 export class DirectedLink implements LinkFaults {
   #isCut = false
   #delayMs = 0

@@ -5,7 +5,7 @@ import { nodeNameOf, parseNodeName } from '../model/node-number'
 /** The facts that a condition can compare; undefined where one does not apply. */
 export interface StageFacts {
   readonly stage: string
-  /** `store-2`. */
+  /** The name of the node, such as `store-2`. */
   readonly node: string
   readonly region: number | undefined
   readonly operation: string | undefined
@@ -13,7 +13,7 @@ export interface StageFacts {
   readonly key: string | undefined
   readonly index: number | undefined
   readonly term: number | undefined
-  /** `MsgApp`. */
+  /** The type of the Raft message, such as `MsgApp`. */
   readonly message: string | undefined
   /** The other end of a message. */
   readonly peer: string | undefined

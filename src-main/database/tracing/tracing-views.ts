@@ -66,7 +66,7 @@ export interface TraceView {
   readonly stages: readonly StageEvent[]
   /** Stages that the response waited for, in order. */
   readonly criticalPath: readonly string[]
-  /** Predicted stages. */
+  /** The stages that are predicted to follow. */
   readonly ahead: ReadonlyArray<{ readonly stage: StageName; readonly nodeId: number }>
   readonly replicas: StepReplicas
 }

@@ -39,7 +39,7 @@ export class VectorSlots {
     this.#values = new VectorValues(metric, preparedLength(metric, dimension), openFastMemory)
   }
 
-  /** Includes deleted vectors. */
+  /** The number of slots, including those of deleted vectors. */
   get length(): number {
     return this.#ids.rows
   }

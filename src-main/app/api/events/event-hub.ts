@@ -20,7 +20,7 @@ export interface Following {
   readonly signal: AbortSignal
 }
 
-/** `cursor` continues after this batch. */
+/** A batch with the cursor from which a page can continue after it. */
 export interface CursoredBatch extends EventBatch {
   readonly cursor: string
 }
@@ -244,7 +244,7 @@ export class EventRing<T> {
     if (sequence >= this.oldest && sequence <= this.#last) this.#slots[(sequence - 1) % this.#capacity] = undefined
   }
 
-  /** Undefined for a forgotten item. */
+  /** Returns the item with this sequence number, or undefined if it was forgotten. */
   at(sequence: number): T | undefined {
     assert(sequence >= this.oldest && sequence <= this.#last, 'the item is kept', { sequence })
     return this.#slots[(sequence - 1) % this.#capacity]

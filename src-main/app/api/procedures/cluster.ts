@@ -91,7 +91,7 @@ export const nodesRouter = router({
   reconnectLink: procedure
     .input(link)
     .mutation(({ ctx, input }) => host(ctx).faults.reconnectLink(input.from, input.to, input.direction)),
-  /** 0 ms ends the delay. */
+  /** Delays a link. A delay of 0 ms ends the delay. */
   delayLink: procedure
     .input(link.extend({ delayMs: z.number().min(0).max(MAX_LINK_DELAY_MS) }))
     .mutation(({ ctx, input }) => host(ctx).faults.delayLink(input.from, input.to, input.delayMs, input.direction)),

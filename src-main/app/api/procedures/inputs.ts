@@ -45,7 +45,7 @@ const MOST_COLUMNS = 512
 /** Values of columns. */
 export const rowValues: z.ZodType<readonly RowValue[], readonly RowValue[]> = z.array(cell).max(MOST_COLUMNS)
 
-/** Undefined for unchanged columns. */
+/** Accepts the new values of a row; undefined leaves a column unchanged. */
 export const changedValues: z.ZodType<ReadonlyArray<RowValue | undefined>, ReadonlyArray<RowValue | undefined>> = z
   .array(z.union([z.undefined(), cell]))
   .max(MOST_COLUMNS)

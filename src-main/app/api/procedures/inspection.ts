@@ -89,7 +89,7 @@ export const inspectionRouter = router({
   watchRegion: procedure
     .input(z.strictObject({ regionId: id }))
     .query(({ ctx, input }) => ctx.liveRegions.watch(input.regionId)),
-  /** Oldest first. The topic `history` sends later events. */
+  /** Returns the events, oldest first. The topic `history` sends later events. */
   history: procedure
     .input(z.strictObject({ regionId: z.int().min(0).optional(), sinceMs: z.number().optional() }))
     .query(({ ctx, input }) => ctx.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),

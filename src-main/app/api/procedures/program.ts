@@ -66,7 +66,7 @@ export const systemRouter = router({
     if (ctx.checkout === undefined) throw new SandboxError('INVALID_ARGUMENT', text('engines.noSources'))
     return openCodeFile(ctx, `${ctx.checkout}/${input.file}`, input.line)
   }),
-  /** Undefined if the user cancels. */
+  /** Shows a dialog for choosing a folder. Returns undefined if the user cancels. */
   chooseDirectory: procedure.mutation(({ ctx: { chooseDirectory } }) => {
     if (chooseDirectory !== undefined) return chooseDirectory()
     throw new SandboxError('NOT_SUPPORTED_IN_BROWSER', text('clusterErrors.noFolderDialog'))

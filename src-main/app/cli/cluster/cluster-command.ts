@@ -212,7 +212,10 @@ async function runCluster(
   return exitStatus.ok
 }
 
-/** Never resolves. @throws SandboxError CLUSTER_NOT_READY as soon as all nodes have ended or failed, unless on request */
+/**
+ * Returns a promise that rejects when no node is left. It never resolves.
+ * @throws SandboxError CLUSTER_NOT_READY as soon as all nodes have ended or failed, unless on request
+ */
 function failWithoutNodes(host: ClusterHost, stopping: AbortSignal): Promise<never> {
   return new Promise((_resolve, reject) => {
     const check = () => {

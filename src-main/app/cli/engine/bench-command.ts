@@ -200,7 +200,7 @@ function cellsOf({ operationsPerSecond, ratio, latencyUs, processorUs }: SpeedFi
   ] as const
 }
 
-/** `8.2 µs`, `120 µs`, `1.20 ms`. */
+/** Formats a duration: `8.2 µs`, `120 µs`, `1.20 ms`. */
 function timeText(us: number | undefined): string {
   if (us === undefined) return ''
   const [value, unit] = us < 1000 ? [us, 'µs'] : us < 1e6 ? [us / 1000, 'ms'] : [us / 1e6, 's']

@@ -165,7 +165,10 @@ function remainsLines({ calls, savedIn }: PowerLossRemains): readonly string[] {
   return lines
 }
 
-/** Long answers begin where they differ. Errors can have several lines. */
+/**
+ * Formats the expected and the actual answer. Long answers are shown from where they differ. Errors can have several
+ * lines.
+ */
 function comparison(expected: string, actual = 'nothing'): readonly string[] {
   if (actual.includes('\n')) return [`expected ${expected}`, `got      ${actual}`]
   let same = 0

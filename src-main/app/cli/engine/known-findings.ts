@@ -12,7 +12,7 @@ export interface ComparedRun {
   /** The result of the run, with only the new findings. */
   readonly result: TestResult<SavedFinding>
   readonly known: readonly Finding[]
-  /** Titles. */
+  /** The titles of the known findings that no longer occur. */
   readonly gone: readonly string[]
 }
 

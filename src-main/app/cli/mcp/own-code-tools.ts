@@ -29,7 +29,7 @@ const SEARCH_SHARE = 0.4
 /** The limit on a Raft's output, in characters. */
 const MOST_PRINTED = 1_000
 
-/** `engine test`, without saving files. */
+/** The tool that runs `engine test`, without saving files. */
 export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: AssistantSettings) =>
   assistantTool({
     name: 'test_engine',
@@ -120,7 +120,7 @@ function runStatus(result: TestResult<Finding> | undefined): string {
     : `skipped, ${english(result.skipped)}`
 }
 
-/** `raft test`, without saving files. */
+/** The tool that runs `raft test`, without saving files. */
 export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
   assistantTool({
     name: 'test_raft',

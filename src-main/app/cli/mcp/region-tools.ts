@@ -32,7 +32,7 @@ import { findingLine, findingLines } from './doctor-tool'
 /** The maximum length of each list in an overview. */
 const MOST_LISTED = 20
 const id = z.int().min(1)
-/** `S1`, `store-1` or an id. */
+/** Accepts a store as `S1`, `store-1` or an id. */
 const storeInput = z.union([id, z.string().max(20)])
 const storeIdOf = (given: number | string | undefined) => (typeof given === 'string' ? parseStore(given) : given)
 const region = id.describe('The id of the region, from overview or doctor')
@@ -183,7 +183,7 @@ async function readDetail(reader: ClusterReader, regionId: number): Promise<Regi
   throw refused(`The coordinators have no region ${String(regionId)}`, 'The overview tool lists the ids')
 }
 
-/** `store`, `index node` or `document node`. */
+/** Returns the word for a region's nodes: `store`, `index node` or `document node`. */
 async function nodeNounOf(reader: ClusterReader, regionId: number): Promise<string> {
   const { regions, stores } = await reader.maps()
   const found = regions.find(({ entry }) => entry.id === regionId)

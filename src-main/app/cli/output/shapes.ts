@@ -57,7 +57,7 @@ export const regionJson = ({ entry, leaderStoreId, concerns, figures, index }: R
   ...(index && { index }),
 })
 
-/** `NORMAL` for REGION_NORMAL. */
+/** Returns a state without its prefix: `NORMAL` for REGION_NORMAL. */
 export const stateName = (state: RegionStateName): string => state.replace('REGION_', '')
 
 /** Removes leaders whose stores are down: coordinators keep the last leader of a region. */
@@ -87,7 +87,7 @@ function keyText(key: Uint8Array, names: TableNames): string {
   return `${keyViewOf(shown, names).text}${shown.length < key.length ? '…' : ''}`
 }
 
-/** Right-aligns numbers. */
+/** Formats rows as a table with headings. Numbers are aligned to the right. */
 export function textTable(headings: readonly string[], texts: ReadonlyArray<readonly string[]>): string {
   // Before they are measured.
   const rows = texts.map((row) => row.map(printableLine))

@@ -140,7 +140,7 @@ function stuckReason(decision: Decision): string | undefined {
   return `regions without a Raft group cannot move: ${regions.join(', ')}. To drop one with its data: dingo-sandbox region drop ID`
 }
 
-/** Undefined while replicas move. */
+/** Returns why the scheduler is waiting, or undefined while replicas move. */
 async function waitingReason(
   scheduling: SchedulingClient,
   { change, regionId, rejections }: Decision,

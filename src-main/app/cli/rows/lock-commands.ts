@@ -163,7 +163,7 @@ function failureLines(
   })
 }
 
-/** `42s`, `5m`, `18h`, `3d`. */
+/** Formats an age: `42s`, `5m`, `18h`, `3d`. */
 function ageText(ageMs: number): string {
   const seconds = Math.max(0, Math.floor(ageMs / 1_000))
   if (seconds < 60) return `${String(seconds)}s`

@@ -115,7 +115,7 @@ In a vector table, START and END are ids.`,
   },
 }
 
-/** One per partition of a table. */
+/** Returns the ranges to scan, one for each partition of a table. */
 function scanRanges(options: ParsedOptions, { keys, table }: KeyWords, output: Output): readonly KeyRange[] {
   const [startWord, endWord, surplus] = options.words
   if (surplus !== undefined) throw refused(`"${surplus}" is one argument too many: the command takes START and END`)

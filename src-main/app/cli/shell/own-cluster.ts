@@ -4,7 +4,7 @@ import type { ShellWorld } from './shell-world'
 
 /** A cluster that runs as long as the shell. */
 export interface ShellCluster {
-  /** `HOST:PORT,...` */
+  /** The addresses of the coordinators, as `HOST:PORT,...`. */
   readonly coordinators: string
   /** @returns the exit status of `cluster` */
   stop(): Promise<number>

@@ -4,7 +4,7 @@ import type { ParsedOptions } from '../options'
 import { clusterOptions, refused } from '../options'
 import { parseCommand } from '../run'
 
-/** Each of them names a cluster. */
+/** Each of these options names a cluster. */
 export const clusterChoices = ['coordinators', 'connection', 'saved']
 const routeOptions = [...clusterChoices, 'ssh', 'address']
 const takeKeys = /^(?:put|get|delete|scan|txn|trace \w+|lock resolve|region split)$/

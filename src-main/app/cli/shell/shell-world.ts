@@ -20,7 +20,7 @@ export type LineCompleter = (line: string) => Promise<[candidates: string[], rep
 export interface ShellTerminal {
   /** Undefined after Ctrl+D, or if the signal aborts. Ctrl+C discards the line, unless `onInterrupt` is set. */
   readLine(prompt: string, signal: AbortSignal, completer?: LineCompleter): Promise<string | undefined>
-  /** Undefined if the signal aborts. */
+  /** Reads one key press. Returns undefined if the signal aborts. */
   readKey(signal: AbortSignal): Promise<string | undefined>
   /** Set while a command is running. Called for Ctrl+C. */
   onInterrupt: (() => void) | undefined

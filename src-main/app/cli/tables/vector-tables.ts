@@ -40,7 +40,10 @@ const SCALAR_TYPES: ReadonlyMap<string, ScalarColumn['type']> = new Map([
   ['BOOLEAN', 'BOOL'],
 ] as const)
 
-/** Undefined without `--vector`. @param columns become the scalar schema @throws SandboxError INVALID_ARGUMENT */
+/**
+ * Reads the description of a vector table from the options. Returns undefined without `--vector`.
+ * @param columns become the scalar schema @throws SandboxError INVALID_ARGUMENT
+ */
 export function readVectorTable(
   name: string,
   columns: readonly ColumnDescription[],

@@ -63,7 +63,7 @@ async function takeStep(
   }
 }
 
-/** Undefined when the operation has ended. */
+/** Waits for the next pause of a traced operation. Returns undefined when the operation has ended. */
 function nextPause(
   tracing: TracingControl,
   traceId: string,

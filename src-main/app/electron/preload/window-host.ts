@@ -1,4 +1,4 @@
-/** `window.sandboxWindow`. Undefined in a browser. */
+/** The type of `window.sandboxWindow`, which is undefined in a browser. */
 export interface WindowHost {
   readonly kind: 'electron'
   /** Calls back with the id of a menu command, such as `go.palette`. @returns unsubscribes */

@@ -3,9 +3,9 @@ import type { CallOptions, RpcChannels } from '../../../database/rpc/rpc-channel
 import { SandboxError } from '../../../base/errors/sandbox-error'
 
 export interface CalledNode {
-  /** `host:port`, at which it is reached. */
+  /** The address at which the node is reached, as `host:port`. */
   readonly address: string
-  /** `host:port`, as it announces itself. */
+  /** The address that the node announces, as `host:port`. */
   readonly announced: string
 }
 

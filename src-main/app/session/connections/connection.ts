@@ -37,15 +37,15 @@ export interface ConnectionTestStep {
   /** `question`: continues without the answer, but the node in question stays unreachable. */
   readonly state: 'running' | 'done' | 'question' | 'failed'
   readonly tookMs: number | undefined
-  /** `coordinator`: the address that answers. */
+  /** In the step `coordinator`, the address that answers. */
   readonly address: string | undefined
   /** `version`: such as `DingoDB 4.0.0` or `DingoDB Store Sandbox 0.1.0`. */
   readonly version: string | undefined
-  /** `version`: number of coordinators. `stores`: number of stores. `regions`: number of regions. */
+  /** The number of coordinators in the step `version`, of stores in `stores`, and of regions in `regions`. */
   readonly count: number | undefined
   /** `stores`: set if index or document nodes are among them. */
   readonly hasOtherRoles?: boolean
-  /** `stores`: how many of them answer. */
+  /** In the step `stores`, how many of them answer. */
   readonly answering: number | undefined
   /** `stores`: those that do not answer, or are not what the coordinators say. */
   readonly problems: readonly NodeProblem[]
@@ -100,7 +100,10 @@ export interface ShownCluster {
   /** @param name the cluster's, typed by the user @throws SandboxError INVALID_ARGUMENT, CLIENT_READ_ONLY */
   allowWriting(name: string): void
   readOnly(): void
-  /** Undefined if there are no nodes. @param storeId only this store @throws SandboxError if the coordinators do not answer */
+  /**
+   * Reads the requests of the nodes. The method is undefined if the cluster has no nodes.
+   * @param storeId only this store @throws SandboxError if the coordinators do not answer
+   */
   readonly requests?: (storeId: number | undefined) => Promise<readonly NodeRequests[]>
   /** Changes the setting in the view only; `Connections` saves it. */
   readonly readRequests?: (isOn: boolean) => void

@@ -132,7 +132,10 @@ export class RemoteCluster implements ShownCluster {
     return this.#answersInspection
   }
 
-  /** Lasts until {@link readOnly} or the end. @param name of the connection @throws SandboxError INVALID_ARGUMENT */
+  /**
+   * Allows changes until {@link readOnly} is called or the cluster closes.
+   * @param name of the connection @throws SandboxError INVALID_ARGUMENT
+   */
   allowWriting(name: string): void {
     if (name !== this.#settings.name) {
       throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.otherName', { name }), {
@@ -282,7 +285,10 @@ export class RemoteCluster implements ShownCluster {
     }
   }
 
-  /** Never rejects. DingoDB's own nodes do not have this service, and others may refuse it. */
+  /**
+   * Finds out whether the stores answer InspectionService. DingoDB's own nodes do not have it, and others may refuse
+   * it. Never rejects.
+   */
   async #probeInspection(stores: readonly Store[]): Promise<void> {
     const probes = stores
       .slice(0, MOST_PROBES)

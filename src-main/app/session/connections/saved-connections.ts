@@ -116,7 +116,7 @@ export class SavedConnections {
     })
   }
 
-  /** Undefined if the file is damaged. */
+  /** Reads the saved connections. Returns undefined if the file is damaged. */
   async #read(): Promise<readonly KnownConnection[] | undefined> {
     const { disk, path, onDamage } = this.#parts
     try {

@@ -9,7 +9,7 @@ import type { Session } from '../session'
 import type { EngineReplay } from './operations-file'
 import type { Workbench } from './workbench'
 
-/** `engine replay` reads no longer files. */
+/** A recording stays within this size, because `engine replay` refuses longer files. */
 const MOST_CHARACTERS = 60 * 1024 * 1024
 
 /** The calls of a node's raw engine as a file. */

@@ -3,7 +3,7 @@ import { sourceExcerpt } from '../../../tools/user-code/common/source-excerpt'
 
 /** The source file of an engine or a Raft. */
 export interface EngineCode {
-  /** `my-engine.mjs` */
+  /** The name of the file, such as `my-engine.mjs`. */
   readonly name: string
   readonly text: string
 }

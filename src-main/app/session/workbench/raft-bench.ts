@@ -18,7 +18,7 @@ import { RaftJobs } from './raft-jobs'
 
 export interface RaftChoice {
   readonly raftId: string
-  /** `my-raft.mjs` */
+  /** The name that is shown, such as `my-raft.mjs`. */
   readonly title: string
   /** The language of an example, such as `Go`. Undefined for a file of the user. */
   readonly language: string | undefined

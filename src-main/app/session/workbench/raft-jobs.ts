@@ -21,7 +21,7 @@ interface StartedJob {
   news: RaftJobNews
 }
 
-/** Each has a process. Pages that were closed leave theirs behind. */
+/** The number of jobs is limited, because each has a process, and pages that were closed leave theirs behind. */
 const MOST_JOBS = 8
 const MOST_OUTPUT_CHARACTERS = 20_000
 const NEWS_EVERY_MS = 200

@@ -9,7 +9,7 @@ import type { OperationsFileView } from './operations-file'
 
 export interface EngineChoice {
   readonly engineId: string
-  /** `rocksdb`, `my-engine.mjs` */
+  /** The name that is shown, such as `rocksdb` or `my-engine.mjs`. */
   readonly title: string
   readonly kind: 'built-in' | 'example' | 'own'
   /** The path or command; in a browser tab, only the name of the file; undefined for a built-in engine. */

@@ -99,7 +99,7 @@ async function isOnThisMachine(address: string): Promise<boolean> {
 /** Some systems do not allow colons and brackets in file names. */
 const fileOf = (directory: string, address: string): string => joinPath(directory, encodeURIComponent(address))
 
-/** `timingSafeEqual` needs inputs of equal length. */
+/** Secrets are compared by their hashes, because `timingSafeEqual` needs inputs of equal length. */
 const hash = (text: string): Buffer => createHash('sha256').update(text).digest()
 
 const ignore = (name: string) => (error: unknown) => {

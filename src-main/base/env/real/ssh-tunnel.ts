@@ -183,7 +183,7 @@ const argumentsOf = (port: number, sshHost: string): readonly string[] => [
   ...['--', sshHost],
 ]
 
-/** `ssh` cannot choose one itself. If another program takes it first, `ssh` ends. */
+/** Finds a free port, because `ssh` cannot choose one itself. If another program takes it first, `ssh` ends. */
 async function freePort(): Promise<number> {
   const server = createServer()
   await listenHere(server)

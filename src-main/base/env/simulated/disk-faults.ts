@@ -15,7 +15,7 @@ export type DiskFault =
   /** Flips bits in the result of a read, not in the stored data. `bits` is 1 by default. */
   | { readonly kind: 'flip-bits'; readonly bits?: number }
 
-/** All conditions must match. */
+/** A rule that injects a fault into the operations that meet all its conditions. */
 export interface DiskFaultRule {
   readonly fault: DiskFault
   /** Default: all operations. */

@@ -33,7 +33,7 @@ export class DiskMount implements Disk {
     this.#clock = clock
   }
 
-  /** Later operations fail with DISK_CLOSED. Written data remains. */
+  /** Ends the process's access to the disk: later operations fail with DISK_CLOSED. Written data remains. */
   end(): void {
     if (this.#ended) return
     this.#ended = true

@@ -5,7 +5,7 @@ import type { BoundPort, Network } from '../network'
 
 const FIRST_FREE_PORT = 49_152
 
-/** All simulated machines share its ports. */
+/** A network whose ports all simulated machines share. */
 export class SimulatedNetwork implements Network {
   readonly #bound = new Set<number>()
 

@@ -9,7 +9,7 @@ import { toMicroseconds } from './simulated-clock'
 export interface NodeClockOptions {
   /** Added to the wall time. Default 0. */
   readonly wallOffsetMs?: number
-  /** Relative to the simulation, above 0. Default 1. */
+  /** The speed of this clock relative to the simulation, above 0. Default 1. */
   readonly rate?: number
 }
 

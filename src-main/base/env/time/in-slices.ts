@@ -1,7 +1,7 @@
 import type { Clock } from './clock'
 import { endOfTurn } from './end-of-turn'
 
-/** 1,000 regions take about 10 ms. */
+/** The number of items in one slice. 1,000 regions take about 10 ms. */
 const SLICE = 1_000
 /** Either takes a few ms. */
 const SORTED_AT_ONCE = 4_000

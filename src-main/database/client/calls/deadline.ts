@@ -7,7 +7,7 @@ import type { CallObserver } from './call-observer'
 import type { Stopwatch } from './stopwatch'
 
 export interface OperationOptions {
-  /** Includes retries. Default: the client's. */
+  /** The time limit, including retries. Default: that of the client. */
   readonly timeoutMs?: number | undefined
   /** Cancels the operation: CANCELLED. */
   readonly signal?: AbortSignal | undefined

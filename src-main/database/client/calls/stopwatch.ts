@@ -130,7 +130,7 @@ function commitWaitsOf(path: readonly Span[]): readonly CommitWait[] {
 
 const ENGINE_FIGURES = ['ms', 'ioMs', 'missedBlocks', 'skippedVersions', 'skippedKeys', 'tombstones'] as const
 
-/** Added up by name. */
+/** Returns the engine steps of a path, added up by name. */
 function engineStepsIn(path: readonly Span[]): readonly EngineStep[] {
   const steps = new Map<string, EngineStep>()
   for (const step of path.flatMap(({ engineSteps }) => engineSteps ?? [])) {

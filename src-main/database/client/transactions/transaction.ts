@@ -311,7 +311,10 @@ export class Transaction {
     return this.#finished
   }
 
-  /** Nothing that it wrote takes effect. @returns false if rows may stay locked until its locks end by themselves */
+  /**
+   * Ends the transaction so that nothing that it wrote takes effect.
+   * @returns false if rows may stay locked until its locks end by themselves
+   */
   async rollback(): Promise<boolean> {
     if (this.#state !== 'open') return true
     this.#state = 'rolled back'

@@ -37,7 +37,7 @@ export const userEngineFrom = (text: string): UserEngine =>
 export const wordsOfCommand = (command: string): readonly string[] =>
   wordsOfLine(command, { keepsBackslashes: sep === '\\' })
 
-/** Absolute paths. The files of a command are its words with a slash or dot. */
+/** Returns the absolute paths of an engine's code. The files of a command are its words with a slash or dot. */
 export const codeFilesOf = (engine: UserEngine): readonly string[] =>
   'module' in engine
     ? [engine.module]

@@ -25,7 +25,7 @@ export interface NodeMember {
   readonly raft: NodeEndpoint
 }
 
-/** Plain data, also sent as JSON. */
+/** All that a node needs to start. It is plain data, because it is also sent as JSON. */
 export interface NodeConfig {
   /** Identifies the cluster; above 0. */
   readonly clusterId: number

@@ -48,7 +48,10 @@ export const DEFAULT_NODE_SETTINGS: NodeSettings = {
 const ONE_HOUR_MS = 60 * 60 * 1000
 const ONE_GIBIBYTE = 1024 * 1024 * 1024
 
-/** Missing settings get their defaults. @throws SandboxError with the code of `data` */
+/**
+ * Reads the settings; missing ones get their defaults.
+ * @throws SandboxError with the code of `data`
+ */
 export function readNodeSettings(data: PlainData): NodeSettings {
   if (!data.exists) return DEFAULT_NODE_SETTINGS
   const milliseconds = (from: PlainData, otherwise: number) =>

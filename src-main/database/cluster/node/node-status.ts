@@ -5,7 +5,7 @@ import type { NodeRole } from './node-config'
 export interface NodeStatus {
   readonly nodeId: NodeId
   readonly role: NodeRole
-  /** `failed`: serves inspection only. */
+  /** A node in the state `failed` serves only inspection. */
   readonly state: 'running' | 'stopping' | 'failed'
   readonly uptimeMs: number
   /** The regions with a replica here, except those whose Raft group has failed. */
@@ -31,7 +31,7 @@ export interface NodeMemory {
   readonly processResidentBytes: number
 }
 
-/** Ms since the start began. */
+/** When each phase of a node's start ended, in ms since the start began. */
 export interface NodeStartPhases {
   /** The raw engine is open. */
   readonly engineMs: number

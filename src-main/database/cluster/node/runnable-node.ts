@@ -6,7 +6,7 @@ import type { NodeConfig } from './node-config'
 import type { NodeStartPhases, NodeStatus } from './node-status'
 import type { OnStoreRequest } from './store-request'
 
-/** Must not throw. */
+/** Receives the events of a running node. Its callbacks must not throw. */
 export interface NodeListener {
   readonly onFailure: (error: SandboxError) => void
   readonly onWarning: (error: SandboxError) => void

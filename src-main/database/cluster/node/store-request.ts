@@ -13,7 +13,7 @@ export interface AddedStoreNode {
   readonly serverAddress: string
 }
 
-/** Undefined after a removal. */
+/** The store that was added; undefined after a removal. */
 export type StoreAnswer = AddedStoreNode | undefined
 
 export type OnStoreRequest = (request: StoreRequest) => Promise<StoreAnswer>

@@ -80,7 +80,7 @@ export const stores = table<Store>('STORE__', storeCodec, byId, IdEpochType.EPOC
 export const schemas = table<Schema>('SCHEMA_', schemaCodec, byId, IdEpochType.EPOCH_SCHEMA)
 export const tables = table<TableEntry>('TABLE__', tableCodec, byId, IdEpochType.EPOCH_TABLE)
 export const deletedTables = table<TableEntry>('DTABLE_', tableCodec, byId)
-/** Vector tables. */
+/** The table of vector tables, which DingoDB calls indexes. */
 export const indexes = table<IndexEntry>('INDEX__', indexCodec, byId, IdEpochType.EPOCH_INDEX)
 export const regions = table<RegionEntry>('REGION_', regionCodec, byId, IdEpochType.EPOCH_REGION)
 /** Regions that a majority of their stores has deleted. A store that still reports one gets another deletion command. */
@@ -93,7 +93,7 @@ export const archivedJobs = table<Job>('DJOB_', jobCodec, byId)
 export const autoIncrements = table<MetaCounter>('AUTOINC', counterCodec, byId)
 /** One row, key 0: the physical part below which timestamps may have been allocated. DingoDB has a separate Raft group for it. */
 export const timestampBounds = table<number>('TSOSAVE', timestampBoundCodec, singleRow)
-/** One row, key 0. */
+/** The flags of the cluster, in a single row with the key 0. */
 export const clusterFlags = table<ClusterFlags>('CLUSTER', messageCodec(ClusterFlagsSchema), singleRow)
 
 /** The newest decisions for which schedulers have changed regions, by the id of the job. */

@@ -13,7 +13,7 @@ import { markCovered } from '../../../base/coverage-points'
 import type { Job, JobOperation } from '../../model/job'
 import type { CommandError, RegionCommand } from '../../model/region-command'
 
-/** Most errors stored with an operation. The oldest go first. */
+/** The most errors that are stored with an operation. The oldest are dropped first. */
 const KEPT_ERRORS = 5
 
 /**

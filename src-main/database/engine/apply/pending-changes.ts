@@ -74,7 +74,7 @@ export class PendingChanges {
     return new PendingChanges(newest, names, bounds)
   }
 
-  /** Includes changes since {@link open}. */
+  /** Returns the value of a key, including the changes since {@link open}. */
   valueOf(plainKey: Uint8Array, nowMs: number): Uint8Array | undefined {
     const name = this.#names.get(plainKey) ?? nameOfKey(encodeKey(plainKey))
     const stored = this.#stagedNewest.has(name) ? this.#stagedNewest.get(name) : this.#newest.get(name)

@@ -49,7 +49,7 @@ export function recordKey(regionId: number): Uint8Array {
   return new TextEncoder().encode(`META_RAFT_${String(regionId)}`)
 }
 
-/** {@link EMPTY_RECORD} if there is none. */
+/** Reads a region's Raft record. Returns {@link EMPTY_RECORD} if there is none. */
 export async function readRecord(reader: RawReader, regionId: number): Promise<RaftRecord> {
   const bytes = await reader.get(recordKey(regionId), { columnFamily: META_FAMILY })
   return bytes === undefined ? EMPTY_RECORD : decodeRecord(bytes)

@@ -39,7 +39,7 @@ interface RequestBody {
   readonly entries: KeyValue[]
   /** Plain in a `delete-batch`, as stored in `delete-versions`. */
   readonly keys: Uint8Array[]
-  /** Encoded bounds. */
+  /** The ranges, with encoded bounds. */
   readonly ranges: KeyRange[]
   readonly expectedValues: Uint8Array[]
   isAtomic: boolean

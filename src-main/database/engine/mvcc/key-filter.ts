@@ -7,7 +7,7 @@ import { rangeContains } from '../../model/key-range'
 import { isTransactional, transactionFamilies } from '../transactions/transaction-records'
 import { encodeKey, encodeRange, TIMESTAMP_BYTES } from './version-codec'
 
-/** 4 MiB. With a million keys, 1 in 1,600 new keys seems to exist; with five million, 1 in 20. */
+/** The filter takes 4 MiB. With a million keys, 1 in 1,600 new keys seems to exist; with five million, 1 in 20. */
 const BITS = 2 ** 25
 const BITS_PER_KEY = 3
 

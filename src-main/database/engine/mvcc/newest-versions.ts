@@ -38,7 +38,7 @@ export class NewestVersions {
     this.#ts = ts
   }
 
-  /** Empty at the end. Pass each version to {@link isNewest} in order. */
+  /** Returns the next page, which is empty at the end. Pass each version to {@link isNewest} in order. */
   nextPage(): Promise<readonly KeyValue[]> {
     const last = this.#last
     if (last !== undefined && (this.#versions >= SEEK_VERSIONS || this.#bytes >= LARGE_VALUE_BYTES)) {

@@ -123,7 +123,7 @@ function notEncoded(key: Uint8Array): SandboxError {
   })
 }
 
-/** Shared: never change it. */
+/** The stored value of a deletion. The array is shared, so never change it. */
 export const TOMBSTONE = Uint8Array.of(DELETE)
 
 export interface VersionValue {

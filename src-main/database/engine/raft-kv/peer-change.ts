@@ -117,7 +117,7 @@ export class PeerChange {
     return { type, nodeId }
   }
 
-  /** One stage, however long it takes. */
+  /** Pauses once while members catch up. A trace shows all these pauses as one stage. */
   async #catchUp(ids: readonly NodeId[]): Promise<true> {
     this.#catchingUp ??= this.#options.trace?.enter('raft.catchUp', () => {
       const { members, log } = this.#replica.node.coreStatus()

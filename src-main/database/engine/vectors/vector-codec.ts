@@ -45,10 +45,10 @@ export const onlyKnownFields = { readUnknownFields: false }
 
 export const storedValuesOf = ({ vector }: EncodedVector): Vector => fromBinary(VectorSchema, vector)
 
-/** Empty if it was not read. */
+/** Decodes the scalar data of a vector. The result is empty if the data was not read. */
 export const storedScalarsOf = ({ scalarData }: EncodedVector): VectorScalardata =>
   fromBinary(VectorScalardataSchema, scalarData, onlyKnownFields)
 
-/** Empty if it was not read. */
+/** Decodes the table data of a vector. The result is empty if the data was not read. */
 export const storedTableDataOf = ({ tableData }: EncodedVector): VectorTableData =>
   fromBinary(VectorTableDataSchema, tableData, onlyKnownFields)

@@ -26,7 +26,7 @@ export interface VectorParts {
 export interface VectorScanOptions extends VectorParts {
   /** The lowest id, from 0. Default: that of the region. */
   readonly start?: bigint | undefined
-  /** Excluded. Default: the end of the region. */
+  /** The scan ends before this id. Default: the end of the region. */
   readonly end?: bigint | undefined
   /** Scans from the highest id to the lowest. */
   readonly reverse?: boolean | undefined

@@ -34,13 +34,13 @@ export type VectorRegion = Pick<Region, 'range' | 'partitionId' | 'vectorIndex'>
 /** A VectorWithId whose parts are encoded messages, as they are logged and stored. */
 export interface EncodedVector {
   readonly id: bigint
-  /** A Vector. */
+  /** An encoded Vector message. */
   readonly vector: Uint8Array
-  /** A VectorScalardata. */
+  /** An encoded VectorScalardata message. */
   readonly scalarData: Uint8Array
-  /** A VectorTableData. */
+  /** An encoded VectorTableData message. */
   readonly tableData: Uint8Array
-  /** Wall time. Only reads set it; a write has one time for all its vectors. */
+  /** When the vector expires, in wall time. Only reads set it; a write has one time for all its vectors. */
   readonly expiresAtMs?: number | undefined
 }
 

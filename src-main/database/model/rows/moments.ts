@@ -9,7 +9,7 @@ const GREGORIAN_START_DAY = -141_427
 /** The limit of JavaScript's dates, before and after 1970. */
 const MAX_MS = 8.64e15
 
-/** `2024-08-15`; undefined for impossible days. */
+/** Formats a date as `2024-08-15`. Returns undefined for impossible days. */
 export function dateText(ms: number): string | undefined {
   return Math.abs(ms) > MAX_MS ? undefined : dayText(Math.floor(ms / DAY_MS), 'gregorian')
 }

@@ -11,7 +11,7 @@ export type StoredValue = ScalarValue
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const encoder = new TextEncoder()
 
-/** Undefined if it is not UTF-8. */
+/** Decodes bytes as text. Returns undefined if they are not UTF-8. */
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
   try {
     return decoder.decode(bytes)
@@ -93,7 +93,7 @@ const booleans: ReadonlyMap<string, boolean> = new Map([
 /** Rows can have them, though SQL cannot write them. */
 const notFinite: ReadonlySet<string> = new Set(['NaN', 'Infinity', '-Infinity'])
 
-/** No longer number has 64 bits. */
+/** A number with more digits does not fit into 64 bits. */
 const MOST_DIGITS = 19
 
 function wholeNumber(value: ScalarValue, bits: number): bigint | undefined {

@@ -26,7 +26,7 @@ export interface ReadState {
  * advance(). Immutable, and remains valid after the next Ready.
  */
 export interface Ready {
-  /** Set if leader or role changed. */
+  /** The new leader and role, if one of them has changed. */
   readonly softState: SoftState | undefined
   /** Set if term, vote or commit index changed. */
   readonly hardState: HardState | undefined

@@ -24,12 +24,12 @@ export interface MemberStatus {
 export interface LogStatus {
   readonly firstIndex: number
   readonly lastIndex: number
-  /** Passed to the storage. */
+  /** The last index that was passed to the storage. */
   readonly writtenIndex: number
   /** The last index that is on this node's disk. */
   readonly savedIndex: number
   readonly committedIndex: number
-  /** Passed to the state machine. */
+  /** The last index that was passed to the state machine. */
   readonly applyingIndex: number
   readonly appliedIndex: number
 }

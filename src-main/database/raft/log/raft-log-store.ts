@@ -59,7 +59,11 @@ export interface RaftLogStore {
    */
   readEntries(low: number, high: number, maxBytes: number): Promise<readonly Entry[]>
 
-  /** Undefined for a log without files. Readable up to {@link savedIndex}. @throws as {@link term} */
+  /**
+   * Returns where an entry is on disk, or undefined for a log without files. Entries can be read there up to
+   * {@link savedIndex}.
+   * @throws as {@link term}
+   */
   place(index: number): EntryPlace | undefined
 
   /** The files that contain entries, oldest first; none for a log in memory. */

@@ -10,7 +10,7 @@ export interface Segment {
   readonly reusedBytes: number
   /** The length of all encoded records, whether they are written or not. */
   encodedBytes: number
-  /** Passed to the operating system. */
+  /** The number of bytes that were passed to the operating system. */
   writtenBytes: number
   durableBytes: number
   /** End of the preallocated zeros; see SpaceAhead. Unused if lower than `writtenBytes`. */

@@ -214,7 +214,10 @@ export class GroupSnapshots {
     }
   }
 
-  /** Never rejects. Returns the newest snapshot's last entry; undefined if there is nothing to save, or it failed. */
+  /**
+   * Saves a snapshot, and returns its last entry; undefined if there is nothing to save, or saving failed. Never
+   * rejects.
+   */
   save(trace?: Tracer): Promise<EntryId | undefined> {
     this.#saving ??= this.#saveAsStage(trace).finally(() => {
       this.#saving = undefined

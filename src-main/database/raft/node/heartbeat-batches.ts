@@ -23,7 +23,7 @@ export interface HeartbeatReceiver {
 
 export interface HeartbeatBatchesOptions {
   readonly transport: Pick<RaftTransport, 'send'>
-  /** Differs between runs of this node. */
+  /** A number that differs between runs of this node. */
   readonly run: number
   readonly electionTicks: number
   readonly ticks: Pick<TickSchedule, 'countedTicks' | 'isHeartbeatDue'>

@@ -304,7 +304,10 @@ export class RaftNodeManager {
     for (const regionId of found) if (!regionIds.has(regionId)) await this.removeFiles(regionId)
   }
 
-  /** Includes regions without a node. @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_* */
+  /**
+   * Returns the replicas in the log, including those of regions without a node.
+   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
+   */
   async storedReplicas(): Promise<readonly StoredReplica[]> {
     return [...(await this.#files.openLog()).replicas]
   }

@@ -7,7 +7,7 @@ import type { RawNode } from '../core/raw-node'
 export interface CommitMoment {
   readonly firstIndex: number
   readonly lastIndex: number
-  /** Monotonic. */
+  /** The time of the commit, on the monotonic clock. */
   readonly atMs: number
   /** The member whose acknowledgement came last of those that were needed. */
   readonly completedBy: NodeId

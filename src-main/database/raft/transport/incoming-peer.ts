@@ -94,7 +94,7 @@ export class IncomingPeer {
   }
 }
 
-/** Undefined if the hello is valid. */
+/** Returns why a hello is refused, or undefined if it is valid. */
 function refusalOf(hello: PeerHello | undefined, clusterId: number, nodeId: number): string | undefined {
   if (hello === undefined) return 'The first frame has no hello.'
   if (hello.clusterId !== clusterId) {

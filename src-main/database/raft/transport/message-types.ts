@@ -42,8 +42,8 @@ const byNumber = <Name extends string>(numbers: Readonly<Record<Name, number>>):
   return names
 }
 
-/** Undefined for numbers of later versions. */
+/** The message type of each number; undefined for numbers of later versions. */
 export const messageTypesByNumber = byNumber(messageTypeNumbers)
 
-/** Undefined for numbers of later versions. */
+/** The entry type of each number; undefined for numbers of later versions. */
 export const entryTypesByNumber = byNumber(entryTypeNumbers)

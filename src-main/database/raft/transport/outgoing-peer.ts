@@ -25,7 +25,7 @@ export interface OutgoingPeerOptions {
   readonly maxQueueBytes: number
   readonly maxFrameBytes: number
   readonly maxMessageBytes: number
-  /** Undefined if the address is unknown. */
+  /** Opens a stream to the peer. Returns undefined if its address is unknown. */
   open(): ByteStream | undefined
   onWarning(error: SandboxError): void
 }

@@ -58,7 +58,7 @@ export interface HeartbeatsMessage {
   readonly areAnswers: boolean
   /** The message belongs to no single region. */
   readonly regionId: 0
-  /** Differs between runs of the sender. */
+  /** A number that differs between runs of the sender. */
   readonly run: number
   /**
    * {@link NUMBERS_PER_BEAT} per group: region id, term, commit index (0 in answers), lease time, the incarnations of
@@ -71,5 +71,5 @@ export interface HeartbeatsMessage {
 /** Do not change messages after sending. */
 export type PeerMessage = RaftPeerMessage | SnapshotChunkMessage | SnapshotProgressMessage | HeartbeatsMessage
 
-/** Must not throw. */
+/** Handles a message from a peer. It must not throw. */
 export type PeerMessageHandler = (from: NodeId, message: PeerMessage) => void

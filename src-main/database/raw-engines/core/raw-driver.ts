@@ -18,7 +18,10 @@ export interface CursorRequest<TSnapshot> {
 }
 
 export interface RawCursor {
-  /** Empty at the end. All but the last have at most 4 MiB in total. Never called during another call. */
+  /**
+   * Reads the next page, which is empty at the end. All entries but the last have at most 4 MiB in total. It is never
+   * called during another call.
+   */
   readPage(): Promise<readonly KeyValue[]>
   /** See `RawIterator.seek`. */
   seek(key: Uint8Array): void

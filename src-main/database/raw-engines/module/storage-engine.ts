@@ -91,7 +91,7 @@ export interface EngineCapabilities {
   readonly persistent: boolean
   /** Resolved writes survive the death of the process. */
   readonly survivesProcessDeath: boolean
-  /** `sync` is obeyed. */
+  /** Whether the engine obeys `sync`. */
   readonly syncWrites: boolean
   /** Refuses to open a directory twice. */
   readonly locksDirectory: boolean

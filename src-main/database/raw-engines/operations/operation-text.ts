@@ -90,7 +90,7 @@ function formatChange(change: RawWriteOperation): string {
   return words('delete-range', columnFamily, formatRange(change.range))
 }
 
-/** `'a'..'f'`; a missing bound is open. */
+/** Formats a range as `'a'..'f'`; a missing bound is open. */
 const formatRange = ({ start, end }: KeyBounds): string =>
   start === undefined && end === undefined
     ? ''

@@ -138,7 +138,7 @@ function damaged(how: string): SandboxError {
   return new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: how }))
 }
 
-/** Never reads past the end. */
+/** Reads the fields of a payload, and never reads past its end. */
 class PayloadReader {
   readonly #payload: Buffer
   #position = 0

@@ -170,7 +170,7 @@ export async function nativeProperties(session: RocksDB): Promise<Array<[name: s
 // of wrong data.
 
 const levelHeading = /^--- level (\d+) ---/
-/** `15:293762[7681 .. 10240]['6B3330' seq:7681, type:1 .. '6B3339' seq:10084, type:1](0)` */
+/** Matches a line such as `15:293762[7681 .. 10240]['6B3330' seq:7681, type:1 .. '6B3339' seq:10084, type:1](0)`. */
 const fileLine =
   /^\s*(\d+):(\d+)\[(\d+) \.\. (\d+)\]\['([0-9A-F]*)' seq:\d+, type:\d+ \.\. '([0-9A-F]*)' seq:\d+, type:\d+\]/
 

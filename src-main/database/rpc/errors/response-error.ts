@@ -7,7 +7,7 @@ export interface FallibleResponse {
   readonly error?: ErrorMessage | undefined
 }
 
-/** Undefined if the call succeeded. */
+/** Returns the error in a response, or undefined if the call succeeded. */
 export function responseError({ error }: FallibleResponse): SandboxError | undefined {
   return error === undefined || error.errcode === Errno.OK ? undefined : fromErrorMessage(error)
 }

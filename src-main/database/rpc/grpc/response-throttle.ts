@@ -10,7 +10,7 @@ export class ResponseThrottle {
     this.#portions = new TurnThrottle(clock, () => this.#inFlight / 2)
   }
 
-  /** Call {@link leave} once for it. */
+  /** Counts a request as in flight. Call {@link leave} once for it. */
   enter(): void {
     this.#inFlight += 1
   }

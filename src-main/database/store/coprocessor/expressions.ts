@@ -102,7 +102,7 @@ function combine(instruction: number, left: Expression, right: Expression): Expr
   return { type: BOOL, evaluate, chain: { instruction, terms } }
 }
 
-/** Undefined for an operand. */
+/** Reads the operation of an instruction. Returns undefined if the instruction is an operand. */
 function readOperation(code: CodeReader, instruction: number, at: number): TypedFunction | undefined {
   if (isTypedOperator(instruction)) {
     const type = code.type(code.uint8(), at)

@@ -43,7 +43,7 @@ export function searchFilteringOf(
   }
 }
 
-/** Undefined if all vectors pass. */
+/** Returns the filter of a scan, or undefined if all vectors pass. */
 export function scanFilterOf({
   useScalarFilter,
   scalarForFilter,

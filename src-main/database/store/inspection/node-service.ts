@@ -77,8 +77,8 @@ export function createNodeService({
 }
 
 /**
- * All if no id is given. Each only once, so that a short request cannot ask for a huge answer.
- *
+ * Returns the regions with these ids, or all if there are no ids. Each comes only once, so that a short request cannot
+ * ask for a huge answer.
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND
  */
 export function selectRegions(regions: StoreReplicas, regionIds: readonly bigint[]): readonly Replica[] {

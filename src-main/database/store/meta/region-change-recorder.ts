@@ -93,7 +93,7 @@ export class RegionChangeRecorder {
     })
   }
 
-  /** Oldest first. Default: all regions. */
+  /** Returns the records of one region, or by default of all, oldest first. */
   list(regionId?: number): readonly RegionChangeRecord[] {
     const records = [...this.#records.values()]
     return regionId === undefined ? records : records.filter((record) => record.regionId === BigInt(regionId))

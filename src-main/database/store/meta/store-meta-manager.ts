@@ -127,6 +127,6 @@ export class StoreServerMeta {
   }
 }
 
-/** Undefined without a host or port. */
+/** Returns the location only if it has a host and a port. */
 export const reachable = (location: NodeLocation | undefined): NodeLocation | undefined =>
   location !== undefined && location.host !== '' && location.port > 0 ? location : undefined

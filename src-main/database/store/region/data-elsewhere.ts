@@ -12,7 +12,7 @@ import { text } from '../../../words/text'
 import { reachable } from '../meta/store-meta-manager'
 import type { StoreNodeOptions } from '../store-node-options'
 
-/** Other nodes may be starting, too. */
+/** The wait is this long because other nodes may be starting, too. */
 const MOST_WAIT_MS = 20_000
 const PAUSE_MS = 1_000
 const CALL_TIMEOUT_MS = 3_000

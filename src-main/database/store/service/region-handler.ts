@@ -61,7 +61,7 @@ export interface RegionRequestContext extends StorageContext {
   readonly signal: Pick<CallContext, 'aborted' | 'signal' | 'expiresAtMs' | 'isCppSdk'>
   /** Undefined if not traced. */
   readonly serviceTrace: ServiceTrace | undefined
-  /** Monotonic; undefined for reads. */
+  /** When the write began, on the monotonic clock; undefined for reads. */
   writeStartedMs: number | undefined
   readonly times: EngineTimes
 }

@@ -152,9 +152,8 @@ export function requireRequestRegion(regions: StoreReplicas, context: Context | 
 }
 
 /**
- * Ignores conf_version. A store of DingoDB compares it, but never raises it: clients do not expect that a moved replica
- * ends their requests, and the SQL layer then returns rows twice.
- *
+ * Checks the version of a request's epoch, and ignores conf_version. A store of DingoDB compares it, but never raises
+ * it: clients do not expect that a moved replica ends their requests, and the SQL layer then returns rows twice.
  * @throws SandboxError DINGODB_ERROR EREGION_VERSION with the current region
  */
 export function checkEpoch(region: Replica, asked: WireEpoch | undefined, locations: StoreLocations): void {

@@ -41,8 +41,7 @@ export class RequestsInFlight {
   }
 
   /**
-   * Call {@link leave} when the request is answered.
-   *
+   * Counts a request as in flight. Call {@link leave} when it is answered.
    * @throws SandboxError DINGODB_ERROR EREQUEST_FULL
    */
   enter(regionId: number, kind: RequestKind, limit: number): void {

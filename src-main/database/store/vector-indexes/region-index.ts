@@ -80,7 +80,7 @@ export class RegionIndex {
   /** The number of failures in a row. */
   #failures = 0
   #failure: SandboxError | undefined
-  /** Includes builds that were cancelled. Never rejects. */
+  /** Ends when the builds have stopped reading, including builds that were cancelled. Never rejects. */
   #reading: Promise<unknown> = Promise.resolve()
   readonly #waiting = new Set<() => void>()
   #isEnded = false

@@ -11,7 +11,7 @@ export interface VectorChange {
   readonly id: bigint
   /** An encoded `Vector` of common.proto; undefined if it is deleted. */
   readonly vector: Uint8Array | undefined
-  /** Wall time; undefined for never. */
+  /** When the vector expires, in wall time; undefined for never. */
   readonly expiresAtMs: number | undefined
 }
 

@@ -31,7 +31,7 @@ export class SlicedIndex implements RunningIndex {
   readonly #clock: SliceClock
   readonly #openFastMemory: OpenFastMemory | undefined
   #index: VectorIndex | undefined
-  /** Wall time, by id. */
+  /** When each vector expires, in wall time, by id. */
   readonly #expiries = new Map<bigint, number>()
   /** No vector expires before this. */
   #nextExpiryMs = Infinity

@@ -18,7 +18,7 @@ export async function advanceTableJob(
   traceId: string,
   regionId: number | undefined,
 ): Promise<void> {
-  /** Nodes report it later. */
+  /** The stages that were resumed here. Nodes report that only later. */
   const released = new Set<string>()
   const pauses = () => control.state.pauses.filter((pause) => pause.traceId === traceId)
   const waiting = () => {

@@ -43,7 +43,7 @@ export const isColourTable = (table: NamedIndex): boolean =>
 export const isLessonColourTable = (table: NamedIndex): boolean =>
   table.name.startsWith(LESSON_COLOUR_TABLE) && isColourTable(table)
 
-/** IEC 61966-2-1. */
+/** The matrix that converts linear sRGB to XYZ (IEC 61966-2-1). */
 const XYZ_OF_RGB: Matrix = [
   [0.4124564, 0.3575761, 0.1804375],
   [0.2126729, 0.7151522, 0.072175],

@@ -1,7 +1,7 @@
 import type { MessageToNode, MessageFromNode } from './node-messages'
 import type { NodeIsolation, NodeCapabilities } from './node-handle'
 
-/** Must not throw. */
+/** Receives the events of a container. Its callbacks must not throw. */
 export interface NodeContainerListener {
   readonly onMessage: (message: MessageFromNode) => void
   /** Called once, when the container has ended. @param words the reason, as part of a sentence; empty after a normal end */

@@ -19,7 +19,7 @@ export interface NodeCapabilities {
   readonly operatingSystemKill: boolean
 }
 
-/** Must not throw. */
+/** Receives the events of a node. Its callbacks must not throw. */
 export interface NodeHandleListener {
   /** The node has ended, and its directory and ports are free. Called once, unless the start failed. */
   readonly onExit: (exit: NodeExit) => void

@@ -107,7 +107,7 @@ function fileMessage(file: SstFile): MessageInitShape<typeof TableFileSchema> {
   }
 }
 
-/** Some engines report fractions. */
+/** Rounds a figure, because some engines report fractions. */
 const rounded = (value: number | undefined): number | undefined => (value === undefined ? undefined : Math.round(value))
 
 type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> }

@@ -159,7 +159,7 @@ async function engineFigures(rawEngine: RawEngine): Promise<EngineFigures> {
   }
 }
 
-/** Undefined if no value is known. */
+/** Adds up the known values. Returns undefined if none is known. */
 function sum(values: ReadonlyArray<number | undefined>): number | undefined {
   const known = values.filter((value) => value !== undefined)
   return known.length === 0 ? undefined : Math.round(known.reduce((total, value) => total + value, 0))
