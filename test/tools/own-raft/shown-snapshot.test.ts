@@ -140,7 +140,7 @@ it('says that a node has forgotten entries only if neither its log nor its snaps
 })
 
 /** A log that was saved without its snapshot is taken to begin with entry 1. */
-const movedToFront = (show: ShownState): ShownState => ({ ...show, snapshot: undefined })
+const movedToFront = (show: ShownState): ShownState => ({ ...show, snapshot: { index: 0, term: 0 } })
 
 it.each([
   ['its snapshot up to entry 3 and entry 4', holds([3, 2], [2]), holds([1, 1], [])],
