@@ -5,7 +5,7 @@ const files = new Map(
   Object.entries(
     import.meta.glob<string>(
       // The last two lessons need RocksDB.
-      ['../../resources/{lessons,lab}/*', '!../../resources/lessons/{memory-and-disk,inside-the-engine}.lesson'],
+      ['../../../resources/{lessons,lab}/*', '!../../../resources/lessons/{memory-and-disk,inside-the-engine}.lesson'],
       { query: '?raw', import: 'default', eager: true },
     ),
   ).map(([path, content]) => [path.replace('../../../resources', ''), content]),

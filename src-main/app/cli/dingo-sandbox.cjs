@@ -21,7 +21,7 @@ async function openScreens() {
 
 /** Builds the program only if there is no build at all: a command must not change while a script uses it. */
 async function runCommand() {
-  const program = '../../out/main/dingo-sandbox.cjs'
+  const program = '../../../out/main/dingo-sandbox.cjs'
   // A build writes the page last.
   if (![program, '../../../out/renderer/index.html'].every((path) => existsSync(join(__dirname, path)))) {
     // Tab must not start a build.

@@ -144,7 +144,7 @@ describe('completion', () => {
 
   it('does not build the program', () => {
     const folder = temporaryFolder()
-    for (const path of ['app/cli/dingo-sandbox.cjs', 'app/launcher/require-node.cjs']) {
+    for (const path of ['cli/dingo-sandbox.cjs', 'launcher/require-node.cjs']) {
       mkdirSync(dirname(join(folder, 'src-main/app', path)), { recursive: true })
       copyFileSync(join(dirname(BIN), '..', path), join(folder, 'src-main/app', path))
     }

@@ -5,7 +5,7 @@ import os
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../resources/engines"))
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../resources/engines"))
 import protocol
 
 
