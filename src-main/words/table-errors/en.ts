@@ -58,6 +58,8 @@ export const en = {
   columnCannotBe: 'The column {column} cannot have the value {value}.',
   valueCount: 'This row has {count} value instead of {expected}. | This row has {count} values instead of {expected}.',
   wrongQuotes: 'The quotes in this row do not match.',
+  wrongQuotesInLines:
+    'The quotes do not match, so lines {first} to {last} were read as one row, and none of them is imported.',
   nameTwice: 'This row has two values for {name}. Remove one of them.',
   besideRow: 'This line has {name} beside "row". Move it into the row, or remove it.',
   longRow: 'This row has {bytes} bytes, but a row can have at most {most}. Shorten its values.',

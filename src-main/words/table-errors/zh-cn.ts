@@ -55,6 +55,7 @@ export const zhCN: Texts<typeof en> = {
   columnCannotBe: '列 {column} 的值不能是 {value}。',
   valueCount: '这一行有 {count} 个值，应为 {expected} 个。',
   wrongQuotes: '这一行的引号不匹配。',
+  wrongQuotesInLines: '引号不匹配，因此第 {first} 至 {last} 行被读成了一行，这些行都不会导入。',
   nameTwice: '这一行的 {name} 有两个值。请删除其中一个。',
   besideRow: '这一行在“row”之外还有 {name}。请把它移入 row，或删除它。',
   longRow: '这一行有 {bytes} 字节，但一行最多只能有 {most} 字节。请缩短它的值。',

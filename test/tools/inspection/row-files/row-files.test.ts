@@ -185,6 +185,14 @@ describe('a file from another program', () => {
     ])
   })
 
+  it('names all lines that an unclosed quote takes with it', async () => {
+    expect(problems(await read('csv', 'id,name\n1,"a\n2,b\n3,"c"\n4,d\n5,"e\n6,f\n'))).toEqual([
+      [2, 'The quotes do not match, so lines 2 to 4 were read as one row, and none of them is imported.'],
+      [5, undefined],
+      [6, 'The quotes do not match, so lines 6 to 7 were read as one row, and none of them is imported.'],
+    ])
+  })
+
   it('returns invalid rows with their line and the reason, and all other rows', async () => {
     expect(problems(await read('csv', 'id,name\n1\n2,b\n3,"c"d\n4,"e\n'))).toEqual([
       [2, 'This row has 1 value instead of 2.'],

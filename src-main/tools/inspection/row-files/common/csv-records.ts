@@ -1,5 +1,7 @@
 import type { ParseResult } from 'papaparse'
 import Papa from 'papaparse'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/text'
 import { checkRowLength, fileLines } from './file-lines'
 
 /** A record of a CSV file (RFC 4180). */
@@ -10,8 +12,8 @@ export interface CsvRecord {
   readonly fields: ReadonlyArray<string | null>
   /** The positions of the fields that have quotes. */
   readonly quoted: readonly number[]
-  /** Whether the file ends within quotes, or something follows a closing quote. Such a record has no fields. */
-  readonly isBroken: boolean
+  /** What to report if the file ends within quotes, or something follows a closing quote. Such a record has no fields. */
+  readonly wrongQuotes?: Text
 }
 
 /** `Papa.parse` would remove a byte order mark from each text, and takes longer to start than to parse a line. */
@@ -38,7 +40,7 @@ export async function* csvRecords(file: AsyncIterable<Uint8Array>): AsyncGenerat
       const fields = withoutReturn(words)
         .split(',')
         .map((field) => (field === '' ? null : field))
-      yield { line, fields, quoted: [], isBroken: false }
+      yield { line, fields, quoted: [] }
       continue
     }
     if (open === undefined) {
@@ -58,7 +60,7 @@ export async function* csvRecords(file: AsyncIterable<Uint8Array>): AsyncGenerat
 }
 
 function recordOf(line: number, words: string, { data, errors }: ParseResult<string[]>): CsvRecord {
-  if (errors.length > 0) return { line, fields: [], quoted: [], isBroken: true }
+  if (errors.length > 0) return { line, fields: [], quoted: [], wrongQuotes: wrongQuotesText(line, words) }
   const quoted: number[] = []
   // The parser does not say which fields had quotes, but their lengths show where each one begins.
   let start = 0
@@ -69,7 +71,12 @@ function recordOf(line: number, words: string, { data, errors }: ParseResult<str
     start = words.indexOf(',', start + length) + 1
     return field === '' && !isQuoted ? null : field
   })
-  return { line, fields, quoted, isBroken: false }
+  return { line, fields, quoted }
+}
+
+function wrongQuotesText(first: number, words: string): Text {
+  const last = first + words.split('\n').length - 1
+  return last === first ? text('tableErrors.wrongQuotes') : text('tableErrors.wrongQuotesInLines', { first, last })
 }
 
 /** Whether the record is an empty line, with which many programs end a file. */

@@ -37,8 +37,8 @@ async function* csvRows(file: AsyncIterable<Uint8Array>, table: FileTable, name:
 }
 
 /** The column of each field. */
-function placesOf({ fields, isBroken }: CsvRecord, { rows }: FileTable, table: string): readonly number[] {
-  if (isBroken) throw refused(text('tableErrors.wrongQuotes'), text('advice.fixFirstLine'))
+function placesOf({ fields, wrongQuotes }: CsvRecord, { rows }: FileTable, table: string): readonly number[] {
+  if (wrongQuotes !== undefined) throw refused(wrongQuotes, text('advice.fixFirstLine'))
   const places = fields.map((field) => {
     const place = columnNamed(rows.columns, field ?? '')
     if (place >= 0) return place
@@ -51,8 +51,12 @@ function placesOf({ fields, isBroken }: CsvRecord, { rows }: FileTable, table: s
   throw refused(text('tableErrors.columnTwice', { column: rows.columns[twice]?.name ?? '' }))
 }
 
-function rowOfRecord({ line, fields, isBroken }: CsvRecord, places: readonly number[], { rows }: FileTable): FileRow {
-  if (isBroken) return { line, error: refused(text('tableErrors.wrongQuotes')) }
+function rowOfRecord(
+  { line, fields, wrongQuotes }: CsvRecord,
+  places: readonly number[],
+  { rows }: FileTable,
+): FileRow {
+  if (wrongQuotes !== undefined) return { line, error: refused(wrongQuotes) }
   if (fields.length !== places.length) {
     const counts = { count: fields.length, expected: places.length }
     return { line, error: refused(text('tableErrors.valueCount', counts)) }

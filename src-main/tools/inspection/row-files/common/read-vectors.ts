@@ -129,11 +129,11 @@ async function layoutOf(file: AsyncIterable<Uint8Array>, index: VectorIndexDefin
   let undecided: CsvHeader['scalars'] = []
   const chosen = new Map<string, ColumnTypeChoice>()
   for await (const record of csvRecords(file)) {
-    const { fields, quoted, isBroken } = record
+    const { fields, quoted, wrongQuotes } = record
     if (isEmptyRecord(record)) continue
     if (names === undefined) {
-      if (isBroken)
-        throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongQuotes'), {
+      if (wrongQuotes !== undefined)
+        throw new SandboxError('INVALID_ARGUMENT', wrongQuotes, {
           advice: text('advice.fixFirstLine'),
         })
       if (!numbersIn(fields).some(Number.isNaN) && !isNumbering(fields)) return undefined
@@ -212,10 +212,10 @@ function headerOf(fields: CsvRecord['fields'], firstRow: CsvRecord['fields']): C
 function vectorOfRecord(
   index: VectorIndexDefinition,
   layout: CsvLayout | undefined,
-  { fields, isBroken }: CsvRecord,
+  { fields, wrongQuotes }: CsvRecord,
   defaultId: bigint,
 ): VectorRow {
-  if (isBroken) throw invalid(text('tableErrors.wrongQuotes'))
+  if (wrongQuotes !== undefined) throw invalid(wrongQuotes)
   if (layout === undefined) return { id: defaultId, values: vectorValuesOf(index, numbersIn(fields)) }
   const { id, vector, scalars } = layout.header
   const { length } = layout.names.fields
