@@ -109,26 +109,5 @@ export const routes: RouteRecordRaw[] = [
   { path: '/system', name: 'system', component: () => import('../screens/welcome/WelcomeScreen.vue') },
   // `?connection=` edits a saved one.
   { path: '/connect', name: 'connect', component: () => import('../screens/connect/ConnectScreen.vue') },
-  // Addresses of earlier versions.
-  { path: '/start', redirect: '/learn' },
-  { path: '/cluster', redirect: '/live' },
-  { path: '/:data(data)?/tables', redirect: '/data' },
-  { path: '/:data(data)?/tables/new', redirect: '/data/new' },
-  {
-    path: '/:data(data)?/tables/:table(\\d+)',
-    redirect: ({ params }) => ({ path: `/data/${String(params['table'])}`, query: { view: 'structure' } }),
-  },
-  {
-    path: '/keyspace',
-    redirect: ({ query: { table, ...query } }) => ({
-      path: typeof table === 'string' ? `/data/${table}` : '/data',
-      query,
-    }),
-  },
-  { path: '/engine', redirect: '/storage' },
-  {
-    path: '/:debugger(flow|trace)',
-    redirect: ({ query }) => ({ path: '/live', query: { ...query, view: 'stages' } }),
-  },
   { path: '/:rest(.*)*', redirect: '/learn' },
 ]

@@ -46,7 +46,7 @@ export async function main(args: readonly string[]): Promise<number> {
     coordinators: wholeNumber('coordinators', values.coordinators),
     stores: wholeNumber('stores', values.stores),
     engine: oneOf('engine', values.engine, ['rocksdb', 'level']),
-    isolation: oneOf('mount', values.isolation, nodeIsolations),
+    isolation: oneOf('isolation', values.isolation, nodeIsolations),
     writeMs: wholeNumber('write-ms', values['write-ms']),
     steadyMs: Number(values['steady-minutes']) * 60_000,
     valueBytes: wholeNumber('value-bytes', values['value-bytes']),

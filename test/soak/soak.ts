@@ -151,7 +151,7 @@ const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
 function argumentsOf({ directory, coordinators, stores, engine, isolation, keepVersions }: SoakOptions): string[] {
   const counts = ['--coordinators', String(coordinators), '--stores', String(stores)]
-  const nodes = [...counts, '--engine', engine, '--mount', isolation, '--keep-versions', keepVersions]
+  const nodes = [...counts, '--engine', engine, '--isolation', isolation, '--keep-versions', keepVersions]
   return [...nodes, '--data-dir', directory, '--base-port', '0']
 }
 

@@ -6,8 +6,6 @@ export interface Option extends OptionHelp {
   /** The values that Tab offers, if the placeholder does not list them as `on|off` does. */
   readonly choices?: readonly string[]
   readonly repeatable?: boolean
-  /** Still accepted, for scripts. */
-  readonly formerName?: string
 }
 
 export const helpOption: Option = { name: 'help', help: 'print this' }
@@ -61,11 +59,7 @@ export class ParsedOptions {
 
   /** @param takesWords whether an argument may look like an option @throws SandboxError INVALID_ARGUMENT */
   static parse(args: readonly string[], options: readonly Option[], takesWords: boolean): ParsedOptions {
-    const known = new Map<string, Option>()
-    for (const option of options) {
-      known.set(option.name, option)
-      if (option.formerName !== undefined) known.set(option.formerName, option)
-    }
+    const known = new Map(options.map((option) => [option.name, option]))
     const { tokens } = parseArgs({
       args: [...args],
       options: Object.fromEntries(

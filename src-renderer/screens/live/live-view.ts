@@ -12,11 +12,7 @@ export function useLiveView() {
   const go = useQueryChange<'view' | 'store' | 'side'>('live')
 
   const view = computed<LiveViewName>({
-    get: () => {
-      const asked = route.query['view']
-      // Links from earlier versions call Stages the debugger.
-      return asked === 'debugger' ? 'stages' : (liveViews.find((name) => name === asked) ?? 'cluster')
-    },
+    get: () => liveViews.find((name) => name === route.query['view']) ?? 'cluster',
     set: (next) => void go({ view: next === 'cluster' ? undefined : next, side: undefined }, 'replace'),
   })
   /** Undefined until the user chooses a store. */

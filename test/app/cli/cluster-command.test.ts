@@ -11,7 +11,18 @@ beforeEach(async () => {
 })
 afterEach(() => rm(directory, { recursive: true, force: true }))
 
-const SMALL = ['--coordinators', '1', '--stores', '1', '--engine', 'memory', '--mount', 'inline', '--base-port', '0']
+const SMALL = [
+  '--coordinators',
+  '1',
+  '--stores',
+  '1',
+  '--engine',
+  'memory',
+  '--isolation',
+  'inline',
+  '--base-port',
+  '0',
+]
 
 describe('command cluster', () => {
   it('exits with 130 and prints no address when it is interrupted before the cluster is ready', async () => {
@@ -56,7 +67,7 @@ describe('command cluster', () => {
     const line = new CommandLine()
     line.interrupt.abort()
     await line.run('cluster', ...SMALL, '--data-dir', directory)
-    const refused = await line.run('cluster', '--stores', '2', '--mount', 'inline', '--data-dir', directory)
+    const refused = await line.run('cluster', '--stores', '2', '--isolation', 'inline', '--data-dir', directory)
     expect(refused).toMatchObject({ status: 1, stdout: '' })
     expect(refused.stderr).toMatch(/^WORKSPACE_MISMATCH: .* it has 1 store, not 2.* --data-dir DIR\.$/)
   })

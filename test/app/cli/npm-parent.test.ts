@@ -43,7 +43,7 @@ describe('watchNpm', () => {
   })
 
   it.skipIf(process.platform === 'win32')('stops a cluster gracefully when npm has ended', async () => {
-    const small = '--coordinators 1 --stores 1 --engine memory --mount inline --base-port 0 --ephemeral'
+    const small = '--coordinators 1 --stores 1 --engine memory --isolation inline --base-port 0 --ephemeral'
     // Like npm: a shell that stays the parent, and does not forward signals.
     const shell = spawn('sh', ['-c', `"${process.execPath}" "${BIN}" cluster ${small}; exit $?`], {
       stdio: ['ignore', 'pipe', 'pipe'],

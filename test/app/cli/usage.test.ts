@@ -164,7 +164,6 @@ describe('invalid command lines', () => {
     [['cluster', '--ephemeral', '--data-dir', 'd'], '--ephemeral cannot be combined with --data-dir'],
     [['cluster', '--base-port', '65300'], '--base-port is a whole number from 0 to 65225'],
     [['cluster', '--isolation', 'thread'], '--isolation is inline, worker or process'],
-    [['cluster', '--mount', 'thread'], '--isolation is inline, worker or process'],
     [['store'], '--config is missing'],
   ])('exits with 2 and a suggestion for %j', async (args, sentence) => {
     const { status, stdout, stderr } = await new CommandLine().run(...args)

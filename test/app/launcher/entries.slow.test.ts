@@ -1,15 +1,12 @@
-import { execFileSync } from 'node:child_process'
-import { readFileSync, symlinkSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Linter } from 'eslint'
 import { expect, it } from 'vitest'
 import { projectDirectory } from '../../support/capabilities'
-import { temporaryDirectory } from './support/fake-project'
 
 // Ubuntu 22.04 has it. A syntax error would come before the message that asks for a newer one.
 it.each([
   'src-main/app/cli/dingo-sandbox.cjs',
-  'src-main/app/cli/dingo-sandbox.mjs',
   'src-main/app/launcher/require-node.cjs',
   'src-main/app/launcher/start.mjs',
   'src-main/app/launcher/website.mjs',
@@ -20,12 +17,3 @@ it.each([
   const config = { languageOptions: { ecmaVersion: 2019 }, linterOptions: { noInlineConfig: true } } as const
   expect(new Linter().verify(source, config).filter(({ fatal }) => fatal)).toEqual([])
 })
-
-it.skipIf(process.platform === 'win32')(
-  'runs from the link that npx has made for the former name of the command',
-  () => {
-    const link = join(temporaryDirectory(), 'dingo-sandbox')
-    symlinkSync(join(projectDirectory, 'src-main/app/cli/dingo-sandbox.mjs'), link)
-    expect(execFileSync(link, ['--version'], { encoding: 'utf8' })).toMatch(/\d+\.\d+\.\d+/)
-  },
-)

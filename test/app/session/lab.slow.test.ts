@@ -126,9 +126,6 @@ it('says that a run from a link is different in this version', async () => {
     await reached(lab, isSimulated)
     return lab.view.run?.branches[0]?.isDifferent
   }
-  const event = lab.view.run?.branches[0]?.violation?.event ?? 0
-  const earlier = await lab.open(await linkFrom(lab, { branch: 'main', event }))
-  expect(earlier?.position.sight?.what).toBe('violation.writes')
   expect(await isDifferent(linked?.text)).toBe(false)
   expect(await isDifferent(linked?.text?.replace(/trace-hash .*/, 'trace-hash 0123456789abcdef'))).toBe(true)
   expect(await isDifferent(linked?.text?.replace('leader-completeness', 'liveness'))).toBe(true)

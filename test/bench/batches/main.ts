@@ -43,7 +43,7 @@ export async function main(args: readonly string[]): Promise<number> {
   })
   const rows = Number(values.rows)
   const directory = await mkdtemp(join(tmpdir(), 'bench-batches-'))
-  const dingo = await startDingo(join(directory, 'dingo'), ['--mount', values.isolation, '--base-port', '0'])
+  const dingo = await startDingo(join(directory, 'dingo'), ['--isolation', values.isolation, '--base-port', '0'])
   try {
     const rawRate = await rawEngineRate(join(directory, 'raw'), rows, values.random)
     const table: Record<string, object> = { 'raw engine': { 'rows a second': Math.round(rawRate) } }

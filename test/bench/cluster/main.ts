@@ -74,7 +74,7 @@ export async function main(args: readonly string[]): Promise<number> {
       measureMs: Number(values['measure-ms']),
       idleMs: Number(values['idle-ms']),
       leaders: Number(values.leaders),
-      args: ['--mount', values.isolation, ...(values.threads === undefined ? [] : ['--threads', values.threads])],
+      args: ['--isolation', values.isolation, ...(values.threads === undefined ? [] : ['--threads', values.threads])],
     })
     if (values.json) console.log(JSON.stringify(report, null, 2))
     else show(report)

@@ -16,7 +16,7 @@ const CREATION_TIMEOUT_MS = 3_600_000
 const PROGRESS_MS = 10_000
 
 /**
- * Options: --regions (default 5000), --settle-ms (duration of puts afterwards; default 30000), --mount and --threads of
+ * Options: --regions (default 5000), --settle-ms (duration of puts afterwards; default 30000), --isolation and --threads of
  * `dingo-sandbox cluster`, or --coordinators HOST:PORT,... for a running cluster, for example under a profiler.
  */
 export const createRegionsPart: DefectPart = {
@@ -39,7 +39,7 @@ export const createRegionsPart: DefectPart = {
       return measure(client, course).finally(() => client.close())
     }
     const threads = values.threads === undefined ? [] : ['--threads', values.threads]
-    return onNewCluster(['--mount', values.isolation, ...threads], ({ client }) => measure(client, course))
+    return onNewCluster(['--isolation', values.isolation, ...threads], ({ client }) => measure(client, course))
   },
 }
 

@@ -19,7 +19,7 @@ afterEach(async () => {
 })
 
 const start = async () => {
-  const args = ['--coordinators', '1', '--stores', '1', '--mount', 'process', '--data-dir', join(root, 'cluster')]
+  const args = ['--coordinators', '1', '--stores', '1', '--isolation', 'process', '--data-dir', join(root, 'cluster')]
   return (cluster = await startCluster([...args, '--base-port', '0']))
 }
 

@@ -94,7 +94,6 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     },
     {
       name: 'isolation',
-      formerName: 'mount',
       placeholder: nodeIsolations.join('|'),
       help: 'run the nodes in worker threads, in one process each, or inline in the main thread (default: worker)',
     },
@@ -244,8 +243,7 @@ function readyEvent(host: ClusterHost, report: ClusterStartReport) {
       role,
       name,
       state,
-      // As scripts know it.
-      mount: isolation,
+      isolation,
       server: serverAddress,
       raft: raftAddress,
       error: lastError ?? null,

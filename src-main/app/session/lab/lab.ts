@@ -14,7 +14,7 @@ import type { Session } from '../session'
 import { CurrentSearch } from './current-search'
 import { clusterAtPosition } from './lab-cluster'
 import type { LabExample, LabTarget, LabView, RunTitle } from './lab-state'
-import { runFingerprintOf, KnownLinks, withoutActionHashes, withRecordedViolation } from './run-links'
+import { runFingerprintOf, KnownLinks, withoutActionHashes } from './run-links'
 import type { StartLabThread } from '../../../tools/lab/lab-thread'
 import { labClosed, LabThread } from '../../../tools/lab/lab-thread'
 
@@ -147,7 +147,7 @@ export class Lab {
       const link = written === undefined ? await linkedRun(text) : undefined
       await (link === undefined ? this.#open(written ?? text, {}, isFile) : this.#follow(link))
       const { runId, run } = this.#view
-      return link?.position && run && { runId, position: withRecordedViolation(link.position, link.text ?? '', run) }
+      return link?.position && run && { runId, position: link.position }
     })
   }
 

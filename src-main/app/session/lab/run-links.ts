@@ -1,7 +1,5 @@
 import type { LabRunView } from '../../../tools/lab/lab-view'
 import { bytesToHex } from '../../../base/bytes/hex'
-import { ruleOf } from '../../../tools/lab/common/lab-rules'
-import type { LinkedPosition } from '../../../tools/lab/common/links'
 import { md5 } from '../../../base/bytes/md5'
 
 /**
@@ -32,13 +30,4 @@ export class KnownLinks {
     const isThere = (name: string) => run?.branches.some((branch) => branch.name === name) === true
     return run !== undefined && this.#branches.get(fingerprint)?.every(isThere) === true
   }
-}
-
-/** Links of earlier versions have only an event. Their text still says whether a rule was broken there. */
-export function withRecordedViolation(position: LinkedPosition, text: string, run: LabRunView): LinkedPosition {
-  const place = run.branches.findIndex(({ name }) => name === position.branch)
-  const pattern = new RegExp(`^@${String(position.event)}(?:/\\S+)? +violation (\\S+)`, 'm')
-  const [, check] = pattern.exec(text.split(/^branch /m)[place] ?? '') ?? []
-  if (position.sight !== undefined || check === undefined) return position
-  return { ...position, sight: { what: `violation.${ruleOf({ check })}`, atMs: 0, after: 0 } }
 }

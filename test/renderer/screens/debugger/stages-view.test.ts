@@ -146,13 +146,6 @@ describe('Stages', () => {
     expect(door.router.currentRoute.value.fullPath).toBe('/metrics')
   })
 
-  it('opens for links to the debugger', async () => {
-    const screen = await open('', someTracing())
-    await door.router.push('/live?view=debugger')
-    await flushPromises()
-    expect(screen.find('.stages').exists()).toBe(true)
-  })
-
   it('indents each stage below its cause, and folds what the answer did not wait for', async () => {
     const screen = await openAnswered()
     expect(rowsOf(screen)).toEqual([
