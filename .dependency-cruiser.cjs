@@ -138,7 +138,6 @@ const entryPoints = [
   '^src-main/app/electron/preload/preload\\.ts$',
   '^src-main/database/cluster/node/(index|containers/process|containers/worker)-entry\\.ts$',
   '^src-main/tools/lab/lab-worker\\.ts$',
-  '^src-main/app/cli/mcp/sdk-shims\\.ts$',
   '^src-main/app/browser/(worker|engine-worker|raft-worker|service-worker|emit-service-worker|collect-stage-code|first-download|link-preview|node/[^/]+)\\.ts$',
   '^src-main/tools/workbench/process/engine-process\\.ts$',
   '^src-main/tools/own-raft/process/raft-process\\.ts$',

@@ -94,7 +94,6 @@ export default defineConfig({
         },
       },
     },
-    resolve: { alias: { '@modelcontextprotocol/server/_shims': at('src-main/app/cli/mcp/sdk-shims.ts') } },
     plugins: [requirePackages],
   },
   preload: {
