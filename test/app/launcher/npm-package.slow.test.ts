@@ -120,6 +120,7 @@ describe('the npm package', () => {
     }
     expect(Object.keys(dependencies).length).toBeLessThanOrEqual(6)
     const known = [...Object.keys(dependencies), 'electron']
+    const isKnown = (name: string) => known.some((each) => name === each || name.startsWith(`${each}/`))
     // gRPC would only load it for users who pass the path of a `.proto` file.
     const neverLoaded = ['@grpc/proto-loader']
     const files = readdirSync(installed, { recursive: true, encoding: 'utf8' })
@@ -128,7 +129,7 @@ describe('the npm package', () => {
     const imports = files.flatMap((file) => importsOf(file).map((name) => ({ file, name })))
     expect(imports.length).toBeGreaterThan(100)
     const foreign = imports.filter(({ file, name }) =>
-      name.startsWith('.') ? !existsSync(resolve(dirname(file), name)) : !isBuiltin(name) && !known.includes(name),
+      name.startsWith('.') ? !existsSync(resolve(dirname(file), name)) : !isBuiltin(name) && !isKnown(name),
     )
     expect([...new Set(foreign.map(({ name }) => name))].sort()).toEqual(neverLoaded)
   })
