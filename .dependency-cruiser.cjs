@@ -1,6 +1,6 @@
 // The import table of docs/architecture.md, which `npm run lint` enforces.
 
-/** Each group imports only from itself and from the groups before it. */
+/** Each group imports only from itself and from the groups before it. Its texts are in `words/`, under the same name. */
 const groups = ['base', 'database', 'tools', 'app']
 
 /** Code that needs no Node, so that the page can import it, too. Every folder may import it. */
@@ -149,7 +149,15 @@ const entryPoints = [
 module.exports = {
   forbidden: [
     ...tableRules,
-    ...orderRules('src-main', groups),
+    // These keep base/ and database/ complete without the rest. They count imports of types and of texts, too.
+    ...orderRules('src-main(?:/words|)', [...groups, 'page']),
+    {
+      name: 'the-top-of-words-imports-no-group',
+      severity: 'error',
+      comment: 'Every group imports these files, so a node would load their imports, too',
+      from: { path: '^src-main/words/[^/]+$' },
+      to: { path: '^src-main/', pathNot: '^src-main/words/[^/]+$' },
+    },
     ...orderRules('src-renderer', ['ui', 'services', 'parts', 'screens', 'shell']),
     {
       name: 'screens-do-not-import-each-other',

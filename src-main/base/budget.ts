@@ -1,6 +1,6 @@
 import { SandboxError } from './errors/sandbox-error'
-import { text } from '../words/text'
-import type { en } from '../words/request-errors/en'
+import { text } from '../words/base/text'
+import type { en } from '../words/base/input-errors/en'
 
 /** The program reads no more regions of a cluster. */
 export const MOST_REGIONS = 200_000
@@ -36,7 +36,7 @@ export class Budget {
     if (this.#entries > this.#mostEntries) return tooManyEntries(this.#what, this.#mostEntries)
     if (this.#bytes <= this.#mostBytes) return undefined
     const size = (this.#mostBytes / MEBIBYTE).toLocaleString('en')
-    return tooLarge(text('requestErrors.tooManyBytes', { what: nameOf(this.#what), size }))
+    return tooLarge(text('inputErrors.tooManyBytes', { what: nameOf(this.#what), size }))
   }
 
   /** @throws SandboxError CLIENT_TOO_LARGE beyond a limit, and from then on */
@@ -55,8 +55,8 @@ export class Budget {
 
 /** The error CLIENT_TOO_LARGE for more than `most` entries. */
 export const tooManyEntries = (what: Collected, most: number): SandboxError =>
-  tooLarge(text('requestErrors.tooManyEntries', { what: nameOf(what), most: most.toLocaleString('en') }))
+  tooLarge(text('inputErrors.tooManyEntries', { what: nameOf(what), most: most.toLocaleString('en') }))
 
-const nameOf = (what: Collected) => text(`requestErrors.collected.${what}`)
+const nameOf = (what: Collected) => text(`inputErrors.collected.${what}`)
 
 const tooLarge = (said: ReturnType<typeof text>) => new SandboxError('CLIENT_TOO_LARGE', said)

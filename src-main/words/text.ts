@@ -1,4 +1,9 @@
-import { programTexts } from './program-texts'
+// A text is plain data: an id and the values of its parameters. So it can cross processes, and the page can translate it.
+// The words are in five groups: base/, database/, tools/, app/ and page/. Code imports `text` from the text.ts of its own
+// group, which loads the English words of that group and of those below it. This file knows no words itself.
+
+/** The type of a translation. A missing or misspelt key does not compile. */
+export type Texts<T> = { readonly [Key in keyof T]: T[Key] extends string ? string : Texts<T[Key]> }
 
 /** Such as `region` and `job` of `Region {region} is being changed by job {job}.` */
 type ParametersIn<Words extends string> = string extends Words
@@ -7,20 +12,25 @@ type ParametersIn<Words extends string> = string extends Words
     ? Name | ParametersIn<Rest>
     : never
 
-type IdsIn<Texts> = {
-  [Key in keyof Texts & string]: Texts[Key] extends string ? Key : `${Key}.${IdsIn<Texts[Key]>}`
-}[keyof Texts & string]
+/** The ids of all texts in a catalogue. */
+export type IdsIn<Catalogue> = {
+  [Key in keyof Catalogue & string]: Catalogue[Key] extends string ? Key : `${Key}.${IdsIn<Catalogue[Key]>}`
+}[keyof Catalogue & string]
 
-type WordsAt<Texts, Id extends string> = Id extends keyof Texts
-  ? Texts[Id]
+type WordsAt<Catalogue, Id extends string> = Id extends keyof Catalogue
+  ? Catalogue[Id]
   : Id extends `${infer Key}.${infer Rest}`
-    ? Key extends keyof Texts
-      ? WordsAt<Texts[Key], Rest>
+    ? Key extends keyof Catalogue
+      ? WordsAt<Catalogue[Key], Rest>
       : never
     : never
 
+/** The text.ts of each group adds its ids here. So the database compiles without the groups above it. */
+// oxlint-disable-next-line typescript/no-empty-object-type
+export interface TextIdsByGroup {}
+
 /** The place of a text in the catalogue, such as `regionChange.beingChanged`. */
-export type TextId = IdsIn<typeof programTexts>
+export type TextId = TextIdsByGroup[keyof TextIdsByGroup]
 
 /** A string is the words of another program. Several sentences follow each other. */
 export type TextValue = string | number | Sentences
@@ -32,14 +42,20 @@ export interface Text {
   readonly parameters: Readonly<Record<string, TextValue>>
 }
 
-type Values<Id extends TextId> = Readonly<Record<ParametersIn<WordsAt<typeof programTexts, Id> & string>, TextValue>>
+type Values<Catalogue, Id extends string> = Readonly<Record<ParametersIn<WordsAt<Catalogue, Id> & string>, TextValue>>
 
-/** The compiler checks the id and the names of the parameters. */
-export function text<const Id extends TextId>(
+type TextFunction<Catalogue> = <const Id extends IdsIn<Catalogue>>(
   id: Id,
-  ...[parameters]: keyof Values<Id> extends never ? [] : [Values<Id>]
-): Text {
-  return { id, parameters: parameters ?? {} }
+  ...parameters: keyof Values<Catalogue, Id> extends never ? [] : [Values<Catalogue, Id>]
+) => Text
+
+/** The English words of the groups that this thread has imported. */
+const loadedTexts = {}
+
+/** Makes a catalogue known to {@link english} and {@link readSentences}, and returns the function that names its texts. */
+export function loadTexts<Catalogue extends object>(catalogue: Catalogue): TextFunction<Catalogue> {
+  Object.assign(loadedTexts, catalogue)
+  return (id: string, parameters: Text['parameters'] = {}) => ({ id: id as TextId, parameters })
 }
 
 /** In English, for the command line, files and logs. `{count}` chooses between singular and plural, which ` | ` separates. */
@@ -85,7 +101,7 @@ function wordsAt(id: string): string | undefined {
     .split('.')
     .reduce<unknown>(
       (texts, key) => (isObject(texts) && Object.hasOwn(texts, key) ? texts[key] : undefined),
-      programTexts,
+      loadedTexts,
     )
   return typeof words === 'string' ? words : undefined
 }

@@ -107,6 +107,20 @@ test.each([
   )
 })
 
+test.each([
+  ['database/model/user', 'tools/lab/common/target', 'database-imports-nothing-above-it'],
+  ['database/store/user', 'words/tools/target', 'database-imports-nothing-above-it'],
+  ['words/database/user', 'words/page/target', 'database-imports-nothing-above-it'],
+  ['words/database/user', 'tools/lab/common/target', 'database-imports-nothing-above-it'],
+  ['base/user', 'words/app/target', 'base-imports-nothing-above-it'],
+  ['words/user', 'words/tools/target', 'the-top-of-words-imports-no-group'],
+])('to keep the database complete, %s must import neither code nor types of %s', async (user, imported, rule) => {
+  const path = '../'.repeat(user.split('/').length - 1) + imported
+  for (const code of [importing(path), importingType(path)]) {
+    expect(await violationsOf({ [`src-main/${imported}.ts`]: target, [`src-main/${user}.ts`]: code })).toEqual([rule])
+  }
+})
+
 test('the page may import types of src-main and of the Raft log', async () => {
   const page = {
     'src-main/app/api/target.ts': target,

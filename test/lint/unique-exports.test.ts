@@ -35,7 +35,7 @@ it('accepts re-exports, overloads, both languages, generated code and stand-ins 
   const { status, stderr } = check({
     'src-main/a.ts': 'export function run(): void\nexport function run() {}',
     'src-main/index.ts': "export { run } from './a'",
-    'src-main/words/en.ts': 'export const run = 1',
+    'src-main/words/page/en.ts': 'export const run = 1',
     'src-main/database/rpc/generated/a_pb.ts': 'export const run = 1',
     'src-main/app/browser/node/os.ts': 'export const run = 1',
     'src-renderer/b.ts': "import {\n  run,\n} from '../src-main/a'\nexport { run }",

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { DecisionView } from '../../src-main/words/decisions'
-import { decisionSentence } from '../../src-main/words/decisions'
+import type { DecisionView } from '../../src-main/database/model/decision-view'
+import { decisionSentence } from '../../src-main/words/tools/decisions'
 
 const split: DecisionView = {
   jobId: 7,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { nameNodes } from '../../src-main/words/name-nodes'
-import { english, text } from '../../src-main/words/text'
+import { english, text } from '../../src-main/words/page/text'
 
 it('names the nodes in the cause of a stage, but not its regions', () => {
   const cause = text('causes.coordinator.push', { command: 'CMD_CREATE', regionId: 80_001, storeId: 20_002 })

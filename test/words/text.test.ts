@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { SandboxError } from '../../src-main/base/errors/sandbox-error'
 import type { Text } from '../../src-main/words/text'
-import { english, text } from '../../src-main/words/text'
+import { english, text } from '../../src-main/words/page/text'
 
 describe('english', () => {
   it('fills in parameters, also with other texts', () => {

@@ -2,14 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, it } from 'vitest'
 import { stageNames } from '../../src-main/database/tracing/common/stages'
-import { en } from '../../src-main/words/en'
+import { en } from '../../src-main/words/page/en'
 
 const root = resolve(import.meta.dirname, '../..')
 const sources = ['src-main', 'src-renderer']
   .flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(root, folder, path)),
   )
-  .filter((path) => /\.(ts|vue)$/.test(path) && !/[\\/](generated|words[\\/][\w-]+)[\\/]/.test(path))
+  .filter((path) => /\.(ts|vue)$/.test(path) && !/[\\/](generated|words[\\/]\w+[\\/][\w-]+)[\\/]/.test(path))
   .map((path) => readFileSync(path, 'utf8'))
   .join('\n')
 

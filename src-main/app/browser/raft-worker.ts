@@ -7,7 +7,7 @@ import { serveRaftJob } from '../../tools/own-raft/serve-raft-job'
 import type { RaftJobProcess } from '../../tools/own-raft/supervise-raft-job'
 import { superviseRaftJob } from '../../tools/own-raft/supervise-raft-job'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/app/text'
 import type { RaftWorkerRole, TypedRaft, TypedRaftEvent, TypedRaftJob } from './raft-messages'
 import { startFrameWorker } from './start-frame-worker'
 

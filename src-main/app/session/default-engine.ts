@@ -3,7 +3,7 @@ import { toDiskPath } from '../../database/cluster/workspace/disk-path'
 import { readClusterRecord } from '../../database/cluster/cluster-record'
 import type { RawEngineName, RawEngineRegistry } from '../../database/cluster/engines/raw-engine-registry'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/app/text'
 
 interface Surroundings {
   readonly disk: Disk
@@ -28,7 +28,7 @@ export async function defaultEngine(
   const other = others.find((engine) => engine.package !== null && engine.error === null)
   if (other === undefined) return undefined
   const { words } = SandboxError.deserialize(usual.error)
-  const replaced = text('error.engineNotAvailable.replaced', { engine: usual.name, other: other.name })
+  const replaced = text('sessionErrors.engineReplaced', { engine: usual.name, other: other.name })
   warn(new SandboxError('ENGINE_NOT_AVAILABLE', [replaced, words]))
   return other.name
 }

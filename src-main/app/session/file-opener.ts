@@ -9,7 +9,7 @@ import { exactTextOfFile, fileKind, textOfFile } from './common/file-kind'
 import { isLink, linkedAddress, linkedRun, RAFT_RUN_PATH } from '../../tools/lab/common/links'
 import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/app/text'
 import type { Lab } from './lab/lab'
 import type { SavedClusters } from './saved-clusters'
 import type { Session } from './session'
@@ -168,4 +168,5 @@ export class FileOpener {
 }
 
 const unknown = (name: string) => new SandboxError('FILE_UNKNOWN', text('sessionErrors.unknownFile', { name }))
-const tooLong = () => new SandboxError('RUN_FILE_INVALID', text('labErrors.tooLong', { characters: MOST_TEXT_BYTES }))
+const tooLong = () =>
+  new SandboxError('RUN_FILE_INVALID', text('syntaxErrors.tooLong', { characters: MOST_TEXT_BYTES }))

@@ -5,7 +5,7 @@ import { rawEngineTitle } from '../../database/cluster/engines/user-engine'
 import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import type { TextId } from '../../words/text'
-import { text } from '../../words/text'
+import { text } from '../../words/app/text'
 import type { ShownCluster } from './connections/connection'
 import type { SessionView, SessionWarning, WorkspaceReference, WriteLoadView } from './session-view'
 

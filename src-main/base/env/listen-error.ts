@@ -1,6 +1,6 @@
 import { formatHostPort } from '../strings/host-port'
 import { SandboxError } from '../errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/base/text'
 
 /**
  * Explains why a server cannot listen.
@@ -35,7 +35,7 @@ export function listenError(endpoint: { readonly host: string; readonly port: nu
     case 'ENOBUFS':
     case 'ENOMEM': {
       return new SandboxError('DISK_OPEN_FILE_LIMIT', text('diskErrors.nothingLeft', { address, code: name }), {
-        advice: text('sessionErrors.reach.own-limit'),
+        advice: text('advice.closePrograms'),
         details,
         cause,
       })

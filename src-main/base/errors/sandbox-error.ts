@@ -2,7 +2,7 @@ import type { ErrorCode } from './error-codes'
 import { errorCodes } from './error-codes'
 import { withoutRepeatedAdvice } from './repeated-advice'
 import type { Sentences } from '../../words/text'
-import { english, readSentences } from '../../words/text'
+import { english, readSentences } from '../../words/base/text'
 
 /** Plain data, which survives serialization. */
 export type ErrorDetail =

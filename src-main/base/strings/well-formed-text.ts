@@ -1,5 +1,5 @@
 import { SandboxError } from '../errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/base/text'
 
 /** Whether UTF-8 can represent the text. `TextEncoder` would silently write U+FFFD for half of a surrogate pair. */
 export const isWellFormed = (words: string): boolean =>
@@ -10,7 +10,7 @@ export const isWellFormed = (words: string): boolean =>
 /** Returns the text if UTF-8 can represent it. @throws SandboxError INVALID_ARGUMENT */
 export function expectWellFormed(words: string): string {
   if (isWellFormed(words)) return words
-  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.notWellFormed'))
+  throw new SandboxError('INVALID_ARGUMENT', text('inputErrors.notWellFormed'))
 }
 
 const encoder = new TextEncoder()

@@ -2,7 +2,7 @@ import type { DescMessage, DescMethodUnary, DescService, MessageInitShape, Messa
 import { parseVia } from '../../base/strings/host-port'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 import type { AddressMap } from '../rpc/address-map'
 import type { ClusterRole } from '../rpc/generated/dingodb/common_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'

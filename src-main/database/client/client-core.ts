@@ -19,7 +19,7 @@ import { throttled } from './calls/throttled-channels'
 import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
 import { compareBytes } from '../../base/bytes/bytes'
 import { storeKeyText } from '../model/keys/store-key'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 export const DEFAULT_TIMEOUT_MS = 10_000
 /** The time limit for reading all regions of a cluster, which can be a large answer over a slow line. */

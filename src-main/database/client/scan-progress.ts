@@ -4,7 +4,7 @@ import { MOST_REGIONS, tooManyEntries } from '../../base/budget'
 import { compareBytes, keyAfter } from '../../base/bytes/bytes'
 import type { KeyRange } from '../model/key-range'
 import { storeKeyText } from '../model/keys/store-key'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 import type { RegionRoute } from './regions/region-route'
 
 const MOST_IDLE_ANSWERS = 1_000

@@ -1,5 +1,5 @@
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { readSentences, text } from '../../words/text'
+import { readSentences, text } from '../../words/database/text'
 import type { Sentences } from '../../words/text'
 import type { ErrorCode } from '../../base/errors/error-codes'
 

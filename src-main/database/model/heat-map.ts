@@ -1,4 +1,4 @@
-import type { DecisionView } from '../../words/decisions'
+import type { DecisionView } from './decision-view'
 
 /** Own clusters count keys that were written or read. Remote ones report only how many entries their Raft logs got. */
 export const heatMeasures = ['writes', 'reads', 'entries'] as const

@@ -1,7 +1,7 @@
 import type { RegionIndexState } from './index-state'
 import type { IndexConcern } from './region-choices'
 import type { Text } from '../../words/text'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 /**
  * The state of a replica's vector index. In the first three states, searches work. `rebuilding`: the index from before
@@ -60,7 +60,7 @@ export function indexProblemOf({ state }: IndexSummary): IndexConcern | undefine
 
 /** Names the vectors that keep DingoDB from building a whole index. */
 export function invalidVectorsText(ids: readonly string[]): Text {
-  const { id, parameters } = text('indexState.invalidVectors', { ids: ids.join(', ') })
+  const { id, parameters } = text('indexSummary.invalidVectors', { ids: ids.join(', ') })
   // It chooses the plural.
   return { id, parameters: { ...parameters, count: ids.length } }
 }
@@ -71,7 +71,7 @@ const inEnglish: FormatCount = (count) => count.toLocaleString('en')
 
 /** Counts vectors in words: `139 vectors`. */
 export function vectorCountText(count: number, format = inEnglish): Text {
-  const { id, parameters } = text('indexState.vectors', { number: format(count) })
+  const { id, parameters } = text('indexSummary.vectors', { number: format(count) })
   // It chooses the plural.
   return { id, parameters: { ...parameters, count } }
 }
@@ -79,10 +79,10 @@ export function vectorCountText(count: number, format = inEnglish): Text {
 /** Describes an index, as in `ready, 139 vectors` or `not ready: searches fail`. */
 export function indexSummaryText({ state, count, stored, build }: IndexSummary, format = inEnglish): Text {
   if (state === 'incomplete') {
-    if (stored === undefined) return text('indexState.state.incomplete')
-    return text('indexState.state.incompleteWith', { indexed: format(count ?? 0), stored: format(stored) })
+    if (stored === undefined) return text('indexSummary.state.incomplete')
+    return text('indexSummary.state.incompleteWith', { indexed: format(count ?? 0), stored: format(stored) })
   }
-  if (count !== undefined) return text('indexState.state.readyWith', { vectors: vectorCountText(count, format) })
-  if (build?.total === undefined) return text(`indexState.state.${state}`)
-  return text('indexState.state.buildingWith', { done: format(build.done), total: format(build.total) })
+  if (count !== undefined) return text('indexSummary.state.readyWith', { vectors: vectorCountText(count, format) })
+  if (build?.total === undefined) return text(`indexSummary.state.${state}`)
+  return text('indexSummary.state.buildingWith', { done: format(build.done), total: format(build.total) })
 }

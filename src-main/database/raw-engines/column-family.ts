@@ -1,6 +1,6 @@
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { rawEngineLimits } from './limits'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 export const defaultColumnFamily = 'default'
 
@@ -21,14 +21,14 @@ export function isColumnFamilyName(name: string): boolean {
 export function familiesToOpen(declared: readonly string[]): string[] {
   for (const name of declared) {
     if (isColumnFamilyName(name)) continue
-    throw new SandboxError('INVALID_ARGUMENT', text('engines.wrongFamily', { family: name }), {
+    throw new SandboxError('INVALID_ARGUMENT', text('engineErrors.wrongFamily', { family: name }), {
       details: { columnFamily: name },
     })
   }
   const families = [...new Set([defaultColumnFamily, systemColumnFamily, ...declared])]
   const { maxColumnFamilies: limit } = rawEngineLimits
   if (families.length - 1 > limit) {
-    const tooMany = text('engines.manyFamilies', { limit, count: families.length - 1 })
+    const tooMany = text('engineErrors.manyFamilies', { limit, count: families.length - 1 })
     throw new SandboxError('INVALID_ARGUMENT', tooMany, { details: { maxColumnFamilies: limit } })
   }
   return families

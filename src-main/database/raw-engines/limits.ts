@@ -2,7 +2,7 @@ import type { KeyBounds } from '../model/key-range'
 import { shortHex } from '../../base/bytes/hex'
 import { compareBytes, copyBytes } from '../../base/bytes/bytes'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 /** The limits of all raw engines. An engine with lower limits declares them in `RawEngineSupport.limits`. */
 export const rawEngineLimits = {
@@ -39,9 +39,9 @@ export function checkKey(
 ): void {
   if (!(key instanceof Uint8Array)) throw notBytes(what, key)
   if (key.length > 0 && key.length <= maxKeyBytes) return
-  const name = text(`engines.${what}`)
-  if (key.length === 0) throw new SandboxError('ENGINE_INVALID_KEY', text('engines.emptyKey', { what: name }))
-  const tooLong = text('engines.longKey', { what: name, count: key.length, limit: maxKeyBytes })
+  const name = text(`engineErrors.${what}`)
+  if (key.length === 0) throw new SandboxError('ENGINE_INVALID_KEY', text('engineErrors.emptyKey', { what: name }))
+  const tooLong = text('engineErrors.longKey', { what: name, count: key.length, limit: maxKeyBytes })
   throw new SandboxError('ENGINE_INVALID_KEY', tooLong, { details: { bytes: key.length, maxKeyBytes } })
 }
 
@@ -49,7 +49,7 @@ export function checkKey(
 export function checkValue(value: Uint8Array, { maxValueBytes }: RawEngineLimits = rawEngineLimits): void {
   if (!(value instanceof Uint8Array)) throw notBytes('value', value)
   if (value.length <= maxValueBytes) return
-  const tooLong = text('engines.longValue', { count: value.length, limit: maxValueBytes })
+  const tooLong = text('engineErrors.longValue', { count: value.length, limit: maxValueBytes })
   throw new SandboxError('ENGINE_INVALID_VALUE', tooLong, { details: { bytes: value.length, maxValueBytes } })
 }
 
@@ -59,13 +59,13 @@ export function checkRange(range: KeyBounds, limits: RawEngineLimits = rawEngine
   if (range.end !== undefined) checkKey(range.end, 'rangeEnd', limits)
   if (range.start === undefined || range.end === undefined || compareBytes(range.start, range.end) <= 0) return
   const details = { start: shortHex(range.start), end: shortHex(range.end) }
-  throw new SandboxError('ENGINE_INVALID_RANGE', text('engines.wrongRange', details), { details })
+  throw new SandboxError('ENGINE_INVALID_RANGE', text('engineErrors.wrongRange', details), { details })
 }
 
 /** @throws SandboxError INVALID_ARGUMENT unless it is a whole number from 0, or Infinity */
 export function checkLimit(limit: number): void {
   if (limit === Infinity || (Number.isSafeInteger(limit) && limit >= 0)) return
-  throw new SandboxError('INVALID_ARGUMENT', text('engines.wrongLimit', { limit }))
+  throw new SandboxError('INVALID_ARGUMENT', text('engineErrors.wrongLimit', { limit }))
 }
 
 export function copyRange(range: KeyBounds): KeyBounds {
@@ -74,5 +74,8 @@ export function copyRange(range: KeyBounds): KeyBounds {
 
 function notBytes(what: Checked, given: unknown): SandboxError {
   const type = given === null ? 'null' : typeof given
-  return new SandboxError('INVALID_ARGUMENT', text('engines.notBytes', { what: text(`engines.${what}`), given: type }))
+  return new SandboxError(
+    'INVALID_ARGUMENT',
+    text('engineErrors.notBytes', { what: text(`engineErrors.${what}`), given: type }),
+  )
 }

@@ -1,6 +1,6 @@
 import { SandboxError } from '../../base/errors/sandbox-error'
 import type { Text } from '../../words/text'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 /** The Debian package that provides each library that may be missing. */
 const debianPackages: Readonly<Record<string, string>> = { 'libatomic.so.1': 'libatomic1' }
@@ -24,16 +24,16 @@ function explain(name: string, words: string): { readonly why: Text; readonly ad
   const library = /(lib[\w.+-]+\.so[\d.]*): cannot open shared object file/.exec(words)?.[1]
   if (library !== undefined) {
     const debianPackage = debianPackages[library]
-    const why = text('error.engineNotAvailable.missingLibrary', { library, package: name })
-    if (debianPackage === undefined) return { why, advice: text('error.engineNotAvailable.installLibrary') }
-    return { why, advice: text('error.engineNotAvailable.installDebianPackage', { debianPackage }) }
+    const why = text('engineErrors.notAvailable.missingLibrary', { library, package: name })
+    if (debianPackage === undefined) return { why, advice: text('engineErrors.notAvailable.installLibrary') }
+    return { why, advice: text('engineErrors.notAvailable.installDebianPackage', { debianPackage }) }
   }
-  const advice = text('error.engineNotAvailable.installPackages')
+  const advice = text('engineErrors.notAvailable.installPackages')
   if (/Cannot find (?:addon|module|package)|No native build was found/.test(words)) {
     const platform = `${process.platform}-${process.arch}`
-    return { why: text('error.engineNotAvailable.notInstalled', { package: name, platform }), advice }
+    return { why: text('engineErrors.notAvailable.notInstalled', { package: name, platform }), advice }
   }
-  return { why: text('error.engineNotAvailable.other', { package: name, words }), advice }
+  return { why: text('engineErrors.notAvailable.other', { package: name, words }), advice }
 }
 
 /** The messages of an error and its causes, because loaders wrap the linker's error. */

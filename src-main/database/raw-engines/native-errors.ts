@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../base/errors/error-codes'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 import type { Sentences, Text } from '../../words/text'
 
 // Storage libraries report most errors only as text.
@@ -62,7 +62,7 @@ export function fromEngineOpen(name: string, thrown: unknown, directory: string)
   // abstract-level wraps the error of the database.
   const cause = codeOf(thrown) === 'LEVEL_DATABASE_NOT_OPEN' ? ((thrown as Error).cause ?? thrown) : thrown
   const isLocked = ['ENGINE_LOCKED', 'LEVEL_LOCKED'].includes(codeOf(cause))
-  return openError(name, cause, messageWithPlace(cause), isLocked, directory, text('engines.correct'))
+  return openError(name, cause, messageWithPlace(cause), isLocked, directory, text('engineErrors.correct'))
 }
 
 /** Adds the line of the user's module, such as `(my-engine.mjs:63:21)`. */
@@ -87,7 +87,7 @@ function operationError(
 ): SandboxError {
   if (cause instanceof SandboxError) return cause
   const place = { name: library, path: directory }
-  const failed = text('engines.failed', { ...place, doing: text(`engines.${doing}`), reason: quoted(reason) })
+  const failed = text('engineErrors.failed', { ...place, doing: text(`engineErrors.${doing}`), reason: quoted(reason) })
   return new SandboxError(shortageIn(reason) ?? code, failed, { details: { directory, doing }, cause })
 }
 
@@ -102,8 +102,8 @@ function openError(
   if (cause instanceof SandboxError) return cause
   const options = { details: { directory }, cause }
   const place = { name: library, path: directory }
-  if (isLocked) return new SandboxError('ENGINE_LOCKED', text('engines.isOpenElsewhere', place), options)
-  const notOpened = text('engines.notOpened', { ...place, reason: quoted(reason) })
+  if (isLocked) return new SandboxError('ENGINE_LOCKED', text('engineErrors.isOpenElsewhere', place), options)
+  const notOpened = text('engineErrors.notOpened', { ...place, reason: quoted(reason) })
   const details = { directory, ...(showsDamage(reason, directory) && { isDamaged: true }) }
   return new SandboxError('ENGINE_OPEN_FAILED', notOpened, { details, cause, advice })
 }
@@ -111,10 +111,10 @@ function openError(
 /** Returns advice for an engine that fails to open. Most errors do not mean damage. */
 function openAdvice(reason: string): Sentences {
   const shortage = shortageIn(reason)
-  if (shortage === 'DISK_FULL') return text('engines.freeSpace')
-  if (shortage === 'DISK_OPEN_FILE_LIMIT') return text('engines.openFileLimit')
-  if (/permission denied|read-only file system/i.test(reason)) return text('engines.readOnly')
-  return [text('engines.seeLog'), text('advice.rebuild')]
+  if (shortage === 'DISK_FULL') return text('engineErrors.freeSpace')
+  if (shortage === 'DISK_OPEN_FILE_LIMIT') return text('engineErrors.openFileLimit')
+  if (/permission denied|read-only file system/i.test(reason)) return text('engineErrors.readOnly')
+  return [text('engineErrors.seeLog'), text('advice.rebuild')]
 }
 
 function shortageIn(reason: string): ShortageCode | undefined {
@@ -136,5 +136,5 @@ function codeOf(thrown: unknown): string {
 }
 
 function quoted(reason: string): Text {
-  return text('engines.quoted', { text: reason.replace(/[^.]$/, '$&.') })
+  return text('engineErrors.quoted', { text: reason.replace(/[^.]$/, '$&.') })
 }

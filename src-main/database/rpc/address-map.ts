@@ -2,7 +2,7 @@ import type { Tunnel } from '../../base/env'
 import { isHostPort, isLinkLocal, leadsToSelf, parseHostPort } from '../../base/strings/host-port'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import type { Text } from '../../words/text'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 /**
  * Where to reach a node that announces an address which leads nowhere from here. `from` and `to` are `host:port`, only a
@@ -101,7 +101,7 @@ function invalidAddress(address: string): SandboxError {
   const shown = address.length > MOST_SHOWN ? `${address.slice(0, MOST_SHOWN)}…` : address
   return new SandboxError(
     'RPC_UNAVAILABLE',
-    text('sessionErrors.announcesInvalid', { address: JSON.stringify(shown) }),
+    text('addressErrors.announcesInvalid', { address: JSON.stringify(shown) }),
     {
       advice: canBeMapped(address) ? adviceToMap(address) : text('advice.configureNode'),
       details: { address: shown, sent: false },
@@ -117,7 +117,7 @@ export const hostForRule = (address: string): string => address.replace(/:\d+$/,
 const adviceToMap = (address: string): Text => text('advice.mapAddress', { host: hostForRule(address) })
 
 function localAddress(address: string): SandboxError {
-  return new SandboxError('RPC_UNAVAILABLE', text('sessionErrors.announcesLocal', { address }), {
+  return new SandboxError('RPC_UNAVAILABLE', text('addressErrors.announcesLocal', { address }), {
     advice: adviceToMap(address),
     details: { address, sent: false, failure: 'local-address' },
   })
@@ -145,16 +145,16 @@ const isHere = (address: string): boolean => leadsToSelf(parseHostPort(address).
 function parseRule({ from, to }: AddressRule): PlaceRule {
   const places = { from: parsePlace(from), to: hasZone(to) ? undefined : parsePlace(to) }
   const invalid = (reason: Text, advice?: Text) =>
-    new SandboxError('INVALID_ARGUMENT', text('sessionErrors.wrongRule', { from, to, reason }), {
+    new SandboxError('INVALID_ARGUMENT', text('addressErrors.wrongRule', { from, to, reason }), {
       advice,
       details: { from, to },
     })
   if (places.from === undefined || places.to === undefined) {
     const wrong = places.from === undefined ? from : to
-    throw invalid(text('sessionErrors.notAnAddress', { address: wrong }), text('advice.enterRule'))
+    throw invalid(text('addressErrors.notAnAddress', { address: wrong }), text('advice.enterRule'))
   }
   if (places.from.count !== places.to.count) {
-    throw invalid(text('sessionErrors.ruleSides'))
+    throw invalid(text('addressErrors.ruleSides'))
   }
   return { from: places.from, to: places.to }
 }

@@ -1,4 +1,4 @@
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 import type { Clock } from '../../base/env'
 import { callCancelled, methodName, nodeUnavailable } from './errors/call-errors'
 import type { LinkFaults } from './directed-link'

@@ -14,7 +14,7 @@ import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { Region } from '../model/region'
 import type { Replica } from '../model/replica'
 import { classOfEngine } from '../tracing/common/request-engine'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 const engineKinds: Readonly<Partial<Record<Region['storeEngine'], EngineKind>>> = {
   STORE_ENG_RAFT_STORE: 'raft-kv',

@@ -1,6 +1,6 @@
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 import type { EngineListener } from '../engine/engine-listener'
 import type { RawEngine } from '../raw-engines/raw-engine'
 import { isPlaceholder, rangeContains } from '../model/key-range'

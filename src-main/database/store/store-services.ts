@@ -20,7 +20,7 @@ import type { StoreServerMeta } from './meta/store-meta-manager'
 import type { StoreServiceContext } from './service/region-handler'
 import { createSplitKeyService } from './service/split-key-service'
 import { createStoreService } from './service/store-service'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 
 export interface StorePorts {
   readonly server: ServiceRegistry

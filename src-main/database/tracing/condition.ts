@@ -1,5 +1,5 @@
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 import { nodeNameOf, parseNodeName } from '../model/node-number'
 
 /** The facts that a condition can compare; undefined where one does not apply. */
@@ -205,7 +205,7 @@ export function conditionProblem(source: string): ConditionProblem | undefined {
 }
 
 function conditionError(source: string, { at }: Pick<Token, 'at'>, expected: ExpectedInCondition): SandboxError {
-  const problem = text(`tracing.breakpoint.expected.${expected}`, { column: at + 1 })
+  const problem = text(`traceErrors.expected.${expected}`, { column: at + 1 })
   return new SandboxError(
     'BREAKPOINT_CONDITION_INVALID',
     text('traceErrors.condition', { condition: source, problem }),

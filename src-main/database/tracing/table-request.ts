@@ -1,7 +1,7 @@
 import { SandboxError } from '../../base/errors/sandbox-error'
 import type { AskedTable, TableStageData } from './common/table-stages'
 import { MOST_SHOWN_REGIONS } from './common/table-stages'
-import { text } from '../../words/text'
+import { text } from '../../words/database/text'
 import type { Text } from '../../words/text'
 import { stage } from './stage'
 import { jsonDatum } from './stage-data'

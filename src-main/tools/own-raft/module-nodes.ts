@@ -1,6 +1,6 @@
 import { SeededRandom } from '../../base/env/seeded-random'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { english, text } from '../../words/text'
+import { english, text } from '../../words/tools/text'
 import type { TextValue } from '../../words/text'
 import type { NodeAnswer, NodeFailure, NodeInput, NodeOutput, RaftNodes } from './node-interface'
 import { readOutput, readShown } from './node-interface'

@@ -1,6 +1,6 @@
 import type { DefectSignature } from '../user-code/common/defect-signature'
 import type { KnownRaftRun } from './common/known-raft-run'
-import { text } from '../../words/text'
+import { text } from '../../words/tools/text'
 import type { PassingTime } from './search/continue-run'
 import { continueRaftRun } from './search/continue-run'
 import { recordKnownRun } from './known-runs'

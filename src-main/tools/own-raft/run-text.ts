@@ -1,6 +1,6 @@
 import { maxOf } from '../../base/collections'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/tools/text'
 import type { ClientCommand } from './node-interface'
 import { encodeRaftMessage, quotedValue } from './node-interface'
 import type { RaftRun, RaftStep } from './raft-run'

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/env'
 import { SilenceWatchdog } from '../../base/env/time/silence'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
 import type { NodeFailure } from './node-interface'
 import type { RaftJob, RaftJobResult } from './raft-job'
@@ -92,7 +92,7 @@ export async function superviseRaftJob(
 
 /** @param output the last of what its process has printed */
 export const raftNotStarted = (what: Text, output: string): SandboxError =>
-  new SandboxError('INVALID_ARGUMENT', output === '' ? what : text('engines.lastMessages', { what, output }))
+  new SandboxError('INVALID_ARGUMENT', output === '' ? what : text('engineErrors.lastMessages', { what, output }))
 
 export const raftInterrupted = (): SandboxError => new SandboxError('CANCELLED', text('ownRaft.interrupted'))
 

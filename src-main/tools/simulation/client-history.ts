@@ -4,7 +4,7 @@ import type { ClientOperation } from './linearizability/operation'
 import { unknownOutput } from './linearizability/model'
 import type { KeyValueInput, KeyValueOutput } from './linearizability/models/key-value'
 import { keyValueModel } from './linearizability/models/key-value'
-import { text } from '../../words/text'
+import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
 
 /** The memory limit for checking one key. It is enough for every history of a simulation. */

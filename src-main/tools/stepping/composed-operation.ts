@@ -9,7 +9,7 @@ import { bytesDatum, jsonDatum } from '../../database/tracing/stage-data'
 import { epochText } from '../../database/model/epoch'
 import { Stopwatch } from '../../database/client/calls/stopwatch'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { text } from '../../words/text'
+import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
 
 /** A request for rows that a user has composed. */

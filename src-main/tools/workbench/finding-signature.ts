@@ -1,7 +1,7 @@
 import type { EngineOperation, OperationList } from '../../database/raw-engines/operations/operation'
 import type { DefectSignature } from '../user-code/common/defect-signature'
 import { withoutParticulars } from '../user-code/common/defect-signature'
-import { english } from '../../words/text'
+import { english } from '../../words/tools/text'
 import type { TextValue } from '../../words/text'
 import { conformanceRuleOf } from './finding-file'
 import type { Failure, Finding, RunName } from './run-events'

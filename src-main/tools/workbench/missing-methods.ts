@@ -1,5 +1,5 @@
 import type { Finding, TestedEngineView } from './run-events'
-import { english, text } from '../../words/text'
+import { english, text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
 
 /** The replacement for each method that an engine lacks. The texts complete "the program …". */

@@ -10,7 +10,7 @@ import { observeEngine, probe, probeBatch } from './observe-engine'
 import { reasonOf } from './operations/engine-error'
 import type { TestedEngineView } from './run-events'
 import { compareBytes } from '../../base/bytes/bytes'
-import { text } from '../../words/text'
+import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
 
 export interface ObservationOptions {

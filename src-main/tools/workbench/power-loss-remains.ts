@@ -1,7 +1,7 @@
 import type { ChangeFate, Fate } from '../../base/env/simulated'
 import { toBase64 } from '../stepping/common/composed-request'
 import { compress, expand } from '../../base/bytes/compression'
-import { english, text } from '../../words/text'
+import { english, text } from '../../words/tools/text'
 import type { FileTree } from './recording/file-tree'
 
 /** A system call that was not yet synced when the power was lost. */

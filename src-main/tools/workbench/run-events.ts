@@ -5,7 +5,7 @@ import type { PowerLossRemains } from './power-loss-remains'
 import type { FindingStep } from './common/finding-steps'
 import type { FileSystem } from '../../base/env/common/file-systems'
 import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
-import { english } from '../../words/text'
+import { english } from '../../words/tools/text'
 import type { Text, TextValue } from '../../words/text'
 import type { EngineOutput } from './common/engine-output'
 

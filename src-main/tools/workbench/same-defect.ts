@@ -1,5 +1,5 @@
 import { withoutParticulars } from '../user-code/common/defect-signature'
-import { english } from '../../words/text'
+import { english } from '../../words/tools/text'
 import type { TextValue } from '../../words/text'
 import { NO_ERROR_TEXT } from './clearest-findings'
 import { signatureOfFinding } from './finding-signature'

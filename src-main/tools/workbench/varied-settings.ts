@@ -1,7 +1,7 @@
 import { SeededRandom } from '../../base/env/seeded-random'
 import type { RawEngineSpec } from '../../database/cluster/engines/user-engine'
 import type { EngineCapabilities } from '../../database/raw-engines/module/storage-engine'
-import { text } from '../../words/text'
+import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
 import { readSettings, withSettingsLine } from './finding-file'
 import type { EngineJob } from './process/engine-job'

@@ -1,5 +1,5 @@
 import { shallowRef, watch } from 'vue'
-import type { DecisionView } from '../../../src-main/words/decisions'
+import type { DecisionView } from '../../../src-main/database/model/decision-view'
 import { useApiClient } from '../../services/connection/api-client'
 import { useSessionStore } from '../../services/stores/session-store'
 

@@ -18,7 +18,7 @@ import {
   keyColumnsOf,
   MAX_PARTITIONS,
 } from '../../../src-main/database/model/rows/table-description'
-import type { Messages } from '../../../src-main/words/messages'
+import type { Messages } from '../../../src-main/words/page/messages'
 import { partitionBoundary } from '../../../src-main/database/model/rows/table-rows'
 import type { TablePreview } from '../../../src-main/tools/inspection/tables/table-answers'
 import type { TableJob } from '../../../src-main/tools/inspection/tables/tables'
@@ -170,7 +170,7 @@ export function plannedKeysOf(form: TableForm): ReadonlyArray<NonNullable<Region
 
 /** A problem of one field of the form. */
 export interface FormProblem extends Omit<TableProblem, 'code'> {
-  readonly code: keyof Messages['newTable']['problem']
+  readonly code: keyof Messages['tableErrors']['problem']
 }
 
 const impossibleKeys = { keyValue: 'keyImpossible', sql: 'boundaryImpossible', vectors: 'idImpossible' } as const

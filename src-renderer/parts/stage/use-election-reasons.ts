@@ -1,5 +1,5 @@
 import type { News } from '../../services/live/moment'
-import type { DecisionView } from '../../../src-main/words/decisions'
+import type { DecisionView } from '../../../src-main/database/model/decision-view'
 import { useLiveStore } from '../../services/live/live-store'
 import { useRegionDecisions } from '../regions/use-region-decisions'
 

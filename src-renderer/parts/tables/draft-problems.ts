@@ -1,5 +1,5 @@
 import type { ComposerTranslation } from 'vue-i18n'
-import type { Messages } from '../../../src-main/words/messages'
+import type { Messages } from '../../../src-main/words/page/messages'
 import type { FormProblem } from '../requests/table-draft-store'
 
 type Translate = ComposerTranslation<{ en: Messages }>
@@ -11,7 +11,7 @@ export type ProblemOf = (path: string) => string | undefined
 export function problemsByPath(t: Translate, problems: readonly FormProblem[]): ProblemOf {
   const sentences = new Map<string, string[]>()
   for (const { path, code, parameters } of problems) {
-    const sentence = t(`newTable.problem.${code}`, parameters)
+    const sentence = t(`tableErrors.problem.${code}`, parameters)
     sentences.set(path, [...(sentences.get(path) ?? []), sentence])
   }
   return (path) => sentences.get(path)?.join(' ')
@@ -25,5 +25,5 @@ export function otherProblems(
 ): string[] {
   return problems
     .filter(({ path }) => !shown(path))
-    .map(({ code, parameters }) => t(`newTable.problem.${code}`, parameters))
+    .map(({ code, parameters }) => t(`tableErrors.problem.${code}`, parameters))
 }

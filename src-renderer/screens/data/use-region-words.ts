@@ -26,7 +26,7 @@ export function useRegionWords(regions: () => Regions) {
     const hasRows = region.rows.length > 0
     if (store !== undefined) {
       if (session.isSaved) return overview.names.inText(t('data.storeWasSilent', { store }))
-      return overview.names.inText(t(hasRows ? 'data.storeSilentRows' : 'data.storeSilent', { store }))
+      return overview.names.inText(t(hasRows ? 'data.storeSilentRows' : 'regionErrors.storeSilent', { store }))
     }
     const segment = segmentOf(region)
     if (segment === undefined || leaderOf(region) === undefined)
@@ -42,7 +42,9 @@ export function useRegionWords(regions: () => Regions) {
 
   function whyNotRead(region: RegionRows, why: string): string {
     const store = silentStoreOf(region)
-    return overview.names.inText(store === undefined ? t('data.notRead', { why }) : t('data.storeSilent', { store }))
+    return overview.names.inText(
+      store === undefined ? t('data.notRead', { why }) : t('regionErrors.storeSilent', { store }),
+    )
   }
 
   function countText(region: RegionRows): string {

@@ -1,6 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { keepingOf } from '../../../src-main/database/tracing/common/request-engine'
-import type { Messages } from '../../../src-main/words/messages'
+import type { Messages } from '../../../src-main/words/page/messages'
 import type { TextId } from '../../../src-main/words/text'
 import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
 import { nodeLabel } from '../../services/words/node-label'

@@ -1,7 +1,7 @@
 import type { ComposerTranslation } from 'vue-i18n'
-import type { Messages } from '../../../src-main/words/messages'
+import type { Messages } from '../../../src-main/words/page/messages'
 import type { FigureLine } from './metrics-figures'
-import { en } from '../../../src-main/words/metrics/en'
+import { en } from '../../../src-main/words/page/metrics/en'
 
 type Translate = ComposerTranslation<{ en: Messages }>
 type MeasureId = keyof typeof en.line

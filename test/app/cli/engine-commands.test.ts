@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { CommandWorld } from '../../../src-main/app/cli/command'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
-import { text } from '../../../src-main/words/text'
+import { text } from '../../../src-main/words/app/text'
 import type { Finding, ProcessEvent } from '../../../src-main/tools/workbench/run-events'
 import { CommandLine } from './support'
 
@@ -189,7 +189,7 @@ describe('engine test', () => {
     const notOpened = { ...lostWrite, title: 'The engine cannot open after a power loss' }
     const failed = (message: string) => ({
       expected: text('engines.noError'),
-      actual: text('engines.quoted', { text: message }),
+      actual: text('engineErrors.quoted', { text: message }),
     })
     const crash = (doing: 'openAfterPowerLoss' | 'itsStart') => ({
       title: 'It has crashed',

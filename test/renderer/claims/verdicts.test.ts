@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { checkNames } from '../../../src-main/tools/lab/common/lab-rules'
 import { riskOf, verdictNameOf } from '../../../src-main/tools/lab/common/lab-verdicts'
-import { verdictsEn } from '../../../src-main/words/lab/verdicts-en'
-import { verdictsZhCN } from '../../../src-main/words/lab/verdicts-zh-cn'
-import { english } from '../../../src-main/words/text'
+import { verdictsEn } from '../../../src-main/words/tools/lab/verdicts-en'
+import { verdictsZhCN } from '../../../src-main/words/tools/lab/verdicts-zh-cn'
+import { english } from '../../../src-main/words/page/text'
 import { unsupportedWords } from './lab/verdict-facts'
 
 it.each([verdictsEn, verdictsZhCN])('no two checks share a verdict (language %#)', ({ broken }) => {

@@ -6,7 +6,7 @@ import { errorCodes } from '../../../src-main/base/errors/error-codes'
 import type { ErrorCode } from '../../../src-main/base/errors/error-codes'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import type { Text } from '../../../src-main/words/text'
-import { text } from '../../../src-main/words/text'
+import { text } from '../../../src-main/words/page/text'
 
 // The types of a page's `t` and a translator's differ.
 const t = createTranslator('en').global.t as unknown as Parameters<typeof errorWords>[0]

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { ComparedRegion, ReplicaFields } from '../../../src-main/tools/inspection/regions/common/region-metadata'
 import { regionMetadata } from '../../../src-main/tools/inspection/regions/common/region-metadata'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
-import { english } from '../../../src-main/words/text'
+import { english } from '../../../src-main/words/tools/text'
 
 type Report = ComparedRegion['replicas'][number]
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { readRaftLog } from '../../../src-main/tools/own-raft/log/read-raft-log'
-import { english } from '../../../src-main/words/text'
+import { english } from '../../../src-main/words/tools/text'
 
 const line = (ms: number, node: string | number, event: string, fields = {}) =>
   JSON.stringify({ ms, node, event, ...fields })

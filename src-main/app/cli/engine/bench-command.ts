@@ -21,7 +21,7 @@ import { engineCommand, engineWords, namedEngine, setOption } from './engine-com
 import { findingText } from './findings'
 import { maxOf } from '../../../base/collections'
 import { formatFigure } from '../../../base/strings/number-format'
-import { english } from '../../../words/text'
+import { english } from '../../../words/app/text'
 
 const MOST_CLIENTS = 1_000
 

@@ -15,7 +15,7 @@ import type { SavedFinding } from './findings'
 import { resultText, saveFinding } from './findings'
 import { rawEngineFrom, refuseUnusedSettings } from '../cluster/engine-option'
 import { pushAll } from '../../../base/collections'
-import { english } from '../../../words/text'
+import { english } from '../../../words/app/text'
 import { quoted } from '../../../base/strings/shell-words'
 import { resultInEnglish } from '../../../tools/workbench/run-events'
 

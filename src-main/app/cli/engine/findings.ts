@@ -14,7 +14,7 @@ import type { CommandWorld } from '../command'
 import { linkToPage } from '../output/link-to-page'
 import { shortenedLine } from '../user-code/own-code'
 import { outputHeading, outputLines } from './printed-output'
-import { english, text } from '../../../words/text'
+import { english, text } from '../../../words/app/text'
 
 /** Findings are saved to this folder in the working directory. */
 export const ENGINE_FAILURES = 'engine-failures'

@@ -18,7 +18,7 @@ import { attachCommands, DEBUG_HINT, locateFailure } from './debugger'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
 import { findingText, findingStepLine } from './findings'
 import { LiveOutput } from './printed-output'
-import { english } from '../../../words/text'
+import { english } from '../../../words/app/text'
 import { quoted } from '../../../base/strings/shell-words'
 import { resultInEnglish } from '../../../tools/workbench/run-events'
 

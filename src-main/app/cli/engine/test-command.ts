@@ -34,7 +34,7 @@ import type { SavedFinding } from './findings'
 import { ENGINE_FAILURES, findingText, linkToFinding, resultText, saveFinding } from './findings'
 import type { ComparedRun } from './known-findings'
 import { compareEngineRun, comparedRunJson, isKnownFinding } from './known-findings'
-import { english } from '../../../words/text'
+import { english } from '../../../words/app/text'
 
 const summaries: Readonly<Record<RunName, string>> = {
   conformance: 'the rules of each method',

@@ -2,7 +2,7 @@ import type { ClusterMaps, ClusterReader } from '../../../tools/inspection/clust
 import type { RegionFacts } from '../../../tools/inspection/regions/region-facts'
 import { factsOfMaps } from '../../../tools/inspection/regions/region-facts'
 import { lacksKeys } from '../../../tools/inspection/regions/region-map'
-import { problemWords } from '../../../words/problems'
+import { problemWords } from '../../../words/tools/problems'
 import { counted } from '../../../base/strings/counted'
 import type { Output } from '../command'
 

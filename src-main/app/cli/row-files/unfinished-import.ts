@@ -2,7 +2,7 @@ import { counted } from '../../../base/strings/counted'
 import type { FeedResult } from '../../../tools/inspection/row-files/common/feed-batches'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { quotedLine } from '../../../base/strings/shell-words'
-import { english, text } from '../../../words/text'
+import { english, text } from '../../../words/app/text'
 import type { CommandWorld } from '../command'
 import type { Option, ParsedOptions } from '../options'
 

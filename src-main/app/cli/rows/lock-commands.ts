@@ -7,7 +7,7 @@ import { lacksKeys, readRegionMap } from '../../../tools/inspection/regions/regi
 import { groupBy } from '../../../base/collections'
 import { counted } from '../../../base/strings/counted'
 import { fill } from '../common/fill-text'
-import { lockWords } from '../../../words/locks'
+import { lockWords } from '../../../words/tools/locks'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { wallTimeText } from '../../../database/model/keys/timestamp'
 import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'

@@ -10,7 +10,7 @@ import {
   vectorValuesJson,
 } from '../../../tools/inspection/row-files/common/vector-json'
 import { printableLine } from '../../../base/strings/visible-text'
-import { english, text } from '../../../words/text'
+import { english, text } from '../../../words/app/text'
 import type { ClusterClient, VectorTable } from '../../../database/client/cluster-client'
 import type { CommandWorld } from '../command'
 import { exitStatus, jsonLine, WRITE_CHARACTERS } from '../command'

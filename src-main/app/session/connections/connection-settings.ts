@@ -4,7 +4,7 @@ import { isAbsolute } from 'node:path'
 import { isHostPort } from '../../../base/strings/host-port'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/app/text'
 import type { ConnectionSettings } from './connection'
 
 export const MOST_TIMEOUT_MS = 600_000
@@ -20,13 +20,13 @@ export function checkSettings(settings: ConnectionSettings): void {
     refuse('coordinators', text('sessionErrors.noCoordinator'), text('advice.enterAddress'))
   for (const address of coordinators) {
     if (!isHostPort(address)) {
-      refuse('coordinators', text('sessionErrors.notAnAddress', { address }), text('advice.enterAddress'))
+      refuse('coordinators', text('addressErrors.notAnAddress', { address }), text('advice.enterAddress'))
     }
   }
   // Throws if a rule is invalid.
   new AddressMap(addressRules)
   if (sshHost !== undefined && !isSshHost(sshHost)) {
-    refuse('sshHost', text('sessionErrors.notAnSshHost', { host: sshHost }), text('advice.enterSshHost'))
+    refuse('sshHost', text('addressErrors.notAnSshHost', { host: sshHost }), text('advice.enterSshHost'))
   }
   if (secretFile !== undefined && !isAbsolute(secretFile)) {
     refuse('secretFile', text('sessionErrors.relativeSecretFile', { path: secretFile }), text('advice.enterWholePath'))

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import * as fs from 'node:fs/promises'
 import { SandboxError } from '../../errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/base/text'
 import type { DiskLock } from '../disk'
 import { LOCK_FILE_NAME } from '../disk'
 import { diskError } from '../disk-error'

@@ -7,7 +7,7 @@ import type { AddressInfo, Server, Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatVia, isHostPort, parseHostPort } from '../../strings/host-port'
 import { SandboxError } from '../../errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/base/text'
 import { listenError } from '../listen-error'
 import type { Tunnel } from '../remote-access'
 import { isSshHost } from '../remote-access'
@@ -37,7 +37,7 @@ export class SshTunnel implements Tunnel {
   /** @throws SandboxError INVALID_ARGUMENT */
   constructor(sshHost: string) {
     if (!isSshHost(sshHost)) {
-      throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.notAnSshHost', { host: sshHost }), {
+      throw new SandboxError('INVALID_ARGUMENT', text('addressErrors.notAnSshHost', { host: sshHost }), {
         details: { sshHost },
       })
     }
@@ -59,7 +59,7 @@ export class SshTunnel implements Tunnel {
   async entranceTo(address: string): Promise<string> {
     if (this.#isClosed) throw this.#failed('it was closed')
     if (!isHostPort(address)) {
-      throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.notAnAddress', { address }), {
+      throw new SandboxError('INVALID_ARGUMENT', text('addressErrors.notAnAddress', { address }), {
         advice: text('advice.enterAddress'),
       })
     }
@@ -163,8 +163,8 @@ export class SshTunnel implements Tunnel {
   #failed(cause: string): SandboxError {
     const reason = cause.trim().replace(/\.$/, '')
     const details = { sshHost: this.#sshHost, reason }
-    return new SandboxError('SSH_FAILED', text('sessionErrors.sshFailed', details), {
-      advice: text('error.known.SSH_FAILED.next'),
+    return new SandboxError('SSH_FAILED', text('addressErrors.sshFailed', details), {
+      advice: text('advice.trySshInTerminal'),
       details,
     })
   }

@@ -1,7 +1,7 @@
 import type { Budget } from '../../../base/budget'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Clock, Timer } from '../../../base/env'
 import type { CallObserver } from './call-observer'
 import type { Stopwatch } from './stopwatch'

@@ -4,7 +4,7 @@ import { outageWords } from './coordinator-outage'
 import type { NodeFaultKind } from '../../model/node-fault'
 import type { SwitchName } from '../../model/switches'
 import type { Sentences, Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 /** A store that makes the cluster read-only. */
 export interface Shortage {

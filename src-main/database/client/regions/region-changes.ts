@@ -1,7 +1,7 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { dingoError, fromErrorMessage } from '../../rpc/errors/dingo-error'
 import type { TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Job } from '../../model/job'
 import { commandsOf } from '../../model/job'
 import type { CommandType } from '../../model/region-command'

@@ -6,7 +6,7 @@ import { bytesToHex } from '../../../base/bytes/hex'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { storeKeyText } from '../../model/keys/store-key'
 import type { StorageEngineName } from '../../model/rows/table-description'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { dingoError, errnoOf } from '../../rpc/errors/dingo-error'
 import type { Job } from '../../model/job'
 import { commandsOf } from '../../model/job'
@@ -377,7 +377,7 @@ export async function requireServedEngine(
   options: OperationOptions,
 ): Promise<void> {
   if (await new InspectionClient(core).servesEngine(engine, options)) return
-  throw new SandboxError('INVALID_ARGUMENT', text('newTable.problem.engineRefused'))
+  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.problem.engineRefused'))
 }
 
 export async function defaultReplicas(

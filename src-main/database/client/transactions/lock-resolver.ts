@@ -10,7 +10,7 @@ import { Action, Op, StoreService, TxnCheckTxnStatusResponseSchema } from '../..
 import { keyAfter } from '../../../base/bytes/bytes'
 import { pushAll } from '../../../base/collections'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { ClientCore } from '../client-core'
 import type { Deadline } from '../calls/deadline'
 import type { CallForItems } from '../kv-client'

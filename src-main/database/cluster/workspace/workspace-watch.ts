@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Clock, Disk } from '../../../base/env'
 import { CLUSTER_RECORD_NAME } from '../cluster-record'
 import { joinDiskPath, toDiskPath } from './disk-path'
@@ -48,7 +48,7 @@ export function watchWorkspace(
 function goneError(directory: string): SandboxError {
   const gone = [text('clusterErrors.folderGone', { directory }), text('clusterErrors.closedForFolder')]
   return new SandboxError('WORKSPACE_GONE', gone, {
-    advice: text('error.known.WORKSPACE_GONE.next'),
+    advice: text('advice.openMovedFolder'),
     details: { directory },
   })
 }

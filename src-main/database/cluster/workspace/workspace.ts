@@ -1,7 +1,7 @@
 import { isAbsolute, join, resolve } from 'node:path'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { makeDurableDirectory } from '../../../base/env'
 import type { Disk } from '../../../base/env'
 import { toDiskPath } from './disk-path'

@@ -5,7 +5,7 @@ import type { SandboxError } from '../../../base/errors/sandbox-error'
 import { partitionIdOf, USER_KEY_AT } from '../../model/keys/store-key'
 import { isVectorBorder, vectorIdOf } from '../../model/keys/vector-key'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { dingoError } from '../../rpc/errors/dingo-error'
 import type { CreateHnswParam, IndexParameter, ScalarSchemaItem } from '../../rpc/generated/dingodb/common_pb'
 import {

@@ -1,7 +1,7 @@
 import type { RegionEntry } from '../../model/region'
 import type { CommandType, RegionCommand } from '../../model/region-command'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { dingoError } from '../../rpc/errors/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlContext, ReplicaReports } from '../coordinator-node-options'

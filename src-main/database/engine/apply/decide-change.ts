@@ -12,7 +12,7 @@ import type { ReplicaRecords, ReplicaChange } from '../replica-records'
 import { regionRefusalOf, wrongEpoch } from './apply-commands'
 import type { Replica, VersionBounds } from '../../model/replica'
 import { shortHex } from '../../../base/bytes/hex'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { markCovered } from '../../../base/coverage-points'
 
 export interface DecidedChange {

@@ -1,5 +1,5 @@
 import { maxOf } from '../../../base/collections'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Clock } from '../../../base/env'
 import type { ConfChangeSingle, ConfChangeType } from '../../raft/core/model/conf-change'
 import type { NodeId } from '../../raft/core/model/node-id'

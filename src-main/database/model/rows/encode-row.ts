@@ -2,7 +2,7 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import { encodeKey } from '../keys/memcomparable'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { HIGHEST_BIT } from './byte-reader'
 import type { Cell, ScalarValue } from './cells'
 import { isUnreadable } from './cells'
@@ -109,7 +109,7 @@ function bytesInKey(
   const { precision = 0, scale = 0 } = column
   const bytes = precision === 0 ? undefined : bytesOfDecimal(String(value), precision, scale)
   if (bytes !== undefined) return bytes
-  throw refused(index, column, text('data.form.needs.decimal'))
+  throw refused(index, column, text('tableErrors.needs.decimal'))
 }
 
 function writeInOrder(writer: ByteWriter, format: RowFormat, index: number, cells: readonly Cell[]): void {
@@ -158,7 +158,7 @@ export function storedCell(
   if (type === undefined) throw refused(index, column, unknownType(column))
   if (cell === null) {
     if (column.nullable) return null
-    throw refused(index, column, text('data.form.needs.value'))
+    throw refused(index, column, text('tableErrors.needs.value'))
   }
   if (isUnreadable(cell)) throw refused(index, column, needs(type))
   const isList = typeof cell === 'object' && !(cell instanceof Uint8Array)
@@ -168,11 +168,11 @@ export function storedCell(
 
 type ColumnType = NonNullable<RowFormat['types'][number]>
 
-const needs = ({ isList, kind }: ColumnType): Text => text(`data.form.needs.${isList ? 'list' : kind}`)
+const needs = ({ isList, kind }: ColumnType): Text => text(`tableErrors.needs.${isList ? 'list' : kind}`)
 
 function storedScalar(format: RowFormat, index: number, type: ColumnType, value: ScalarValue): StoredValue {
   const column = format.columns[index] as RowColumn
-  if (typeof value === 'string' && !isWellFormed(value)) throw refused(index, column, text('tableErrors.notWellFormed'))
+  if (typeof value === 'string' && !isWellFormed(value)) throw refused(index, column, text('inputErrors.notWellFormed'))
   const stored = storedValue(value, type.kind, format)
   if (stored !== undefined) return format.hasStoredValues ? stored : uniform(stored, index, column, type.kind)
   const problem = type.kind === 'timestamp' ? localTimeProblem(String(value).trim(), format.timeZone) : undefined
@@ -182,7 +182,7 @@ function storedScalar(format: RowFormat, index: number, type: ColumnType, value:
 function uniform(value: StoredValue, index: number, column: RowColumn, kind: ValueKind): StoredValue {
   if (kind === 'decimal') {
     const digits = decimalText(String(value), column.precision, column.scale)
-    if (digits === undefined) throw refused(index, column, text('data.form.needs.decimal'))
+    if (digits === undefined) throw refused(index, column, text('tableErrors.needs.decimal'))
     return digits
   }
   // In SQL, blanks at the end of a CHAR do not count.
@@ -199,10 +199,10 @@ function withoutBlanks(text: Uint8Array): Uint8Array {
 
 const BLANK = 0x20
 
-const unknownType = ({ sqlType }: RowColumn): Text => text('data.form.needs.unknown', { type: sqlType })
+const unknownType = ({ sqlType }: RowColumn): Text => text('tableErrors.needs.unknown', { type: sqlType })
 
 const otherTime = ({ kind, choices: [first = '', second = ''] }: LocalTimeProblem): Text =>
-  kind === 'skipped' ? text('data.form.needs.skippedTime') : text('data.form.needs.repeatedTime', { first, second })
+  kind === 'skipped' ? text('tableErrors.needs.skippedTime') : text('tableErrors.needs.repeatedTime', { first, second })
 
 const refused = (index: number, { name }: RowColumn, advice: Text): SandboxError =>
   new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongValue', { column: name }), {

@@ -3,8 +3,8 @@ import { bytesToHex } from '../../../base/bytes/hex'
 import { typeProblem } from './column-types'
 import { MOST_DIGITS } from './row-columns'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import type { Messages } from '../../../words/messages'
-import { text } from '../../../words/text'
+import type { en } from '../../../words/database/table-errors/en'
+import { text } from '../../../words/database/text'
 
 /** The engines of regions: RaftKvEngine, RocksEngine and MemEngine. DingoDB's stores refuse `memory`. */
 export const storageEngineNames = ['raft', 'rocks', 'memory'] as const
@@ -69,8 +69,8 @@ const NOT_IN_A_NAME = /[\s\p{C}/\\.'"`]/u
 export interface TableProblem {
   /** The field: `name`, `columns.0.name`, `partitions.boundaries.1`. */
   readonly path: string
-  /** The problem's id. Its text is in `newTable.problem`. */
-  readonly code: Exclude<keyof Messages['newTable']['problem'], `${string}Impossible`>
+  /** The problem's id. Its text is in `tableErrors.problem`. */
+  readonly code: Exclude<keyof typeof en.problem, `${string}Impossible`>
   /** The parameters of the text, such as `{ stores: 3 }`. */
   readonly parameters: Readonly<Record<string, string | number>>
 }
@@ -86,7 +86,7 @@ export function tableProblem(
 /** INVALID_ARGUMENT with the problems in its details. */
 export function invalidTable(name: string, problems: readonly TableProblem[]): SandboxError {
   return new SandboxError('INVALID_ARGUMENT', text('tableErrors.notCreated', { table: name }), {
-    advice: problems.map(({ code, parameters }) => ({ id: `newTable.problem.${code}`, parameters }) as const),
+    advice: problems.map(({ code, parameters }) => ({ id: `tableErrors.problem.${code}`, parameters }) as const),
     details: { problems: problems.map(({ path, code, parameters }) => ({ path, code, parameters })) },
   })
 }

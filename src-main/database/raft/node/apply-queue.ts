@@ -9,7 +9,7 @@ import type { RawNode } from '../core/raw-node'
 import type { GroupRequests } from './group-requests'
 import type { NodeContext } from './raft-node-options'
 import { entryData } from './replication-tracer'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { AppliedState, StateMachineSnapshot } from './state-machine'
 
 /** Commands, or one membership change. */

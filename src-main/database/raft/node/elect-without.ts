@@ -1,7 +1,7 @@
 import { maxOf } from '../../../base/collections'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Clock } from '../../../base/env'
 import type { NodeId } from '../core/model/node-id'
 import { quorumSize } from '../core/quorum'

@@ -6,7 +6,7 @@ import type { LogUpdate } from '../log/raft-log-store'
 import type { NodeContext } from './raft-node-options'
 import type { EntriesTrace } from './replication-tracer'
 import { entryData } from './replication-tracer'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 type WriterContext = Pick<NodeContext<never>, 'log' | 'inbox' | 'tracer' | 'observer' | 'fail'>
 

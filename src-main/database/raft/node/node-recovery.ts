@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { ConfState } from '../core/model/conf-state'
 import { NO_MEMBERS } from '../core/model/conf-state'
 import type { EntryId } from '../core/model/entry'

@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { RaftError } from '../core/errors'
 import type { ConfChange } from '../core/model/conf-change'
 import type { ConfState } from '../core/model/conf-state'

@@ -12,7 +12,7 @@ import type { EntryPlace, LogReader } from '../log/raft-log-store'
 import { nodeOfMember } from '../../model/member-id'
 import type { TracedEntryMark, RaftPeerMessage } from '../transport/peer-message'
 import type { Clock } from '../../../base/env'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 /** Reads a log record; undefined if it no longer exists. */
 export type ReadRecord = (place: EntryPlace) => Promise<Uint8Array | undefined>

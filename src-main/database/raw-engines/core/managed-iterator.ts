@@ -3,7 +3,7 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { RawIterator } from '../raw-engine'
 import type { RawCursor } from './raw-driver'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 const noEntries: readonly KeyValue[] = []
 /** A page exceeds this size only if it has a single entry. */
@@ -88,10 +88,10 @@ export class ManagedIterator implements RawIterator {
   #assertUsable(): void {
     // A closed engine is the more useful error.
     this.#owner.assertUsable()
-    if (this.#closed) throw new SandboxError('ENGINE_HANDLE_CLOSED', text('engines.closedIterator'))
+    if (this.#closed) throw new SandboxError('ENGINE_HANDLE_CLOSED', text('engineErrors.closedIterator'))
     if (this.#failure !== undefined) throw this.#failure
     if (this.#reading === undefined) return
-    throw new SandboxError('INVALID_ARGUMENT', text('engines.busyIterator'))
+    throw new SandboxError('INVALID_ARGUMENT', text('engineErrors.busyIterator'))
   }
 
   async #read(): Promise<readonly KeyValue[]> {

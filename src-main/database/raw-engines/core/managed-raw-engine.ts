@@ -23,7 +23,7 @@ import { encodeRangeStream } from '../range-stream/format'
 import type { RangeStreamHeader } from '../range-stream/format'
 import { ManagedReader, ManagedSnapshot } from './managed-reader'
 import type { RawDriver } from './raw-driver'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 /**
  * Turns a driver into a raw engine. Contains what engines share: input checks, refusing calls after close, waiting for
@@ -99,7 +99,7 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     for (const family of columnFamilies) this.checkFamily(family)
     const given = selection.snapshot
     if (given !== undefined && !(given instanceof ManagedSnapshot && given.engine === this)) {
-      throw new SandboxError('INVALID_ARGUMENT', text('engines.foreignSnapshot'))
+      throw new SandboxError('INVALID_ARGUMENT', text('engineErrors.foreignSnapshot'))
     }
     return this.#export({ range, columnFamilies }, given)
   }
@@ -167,8 +167,8 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     if (this.#closing === undefined) return
     const { name } = this
     const { directory } = this.driver
-    if (directory === undefined) throw new SandboxError('ENGINE_CLOSED', text('engines.closed', { name }))
-    throw new SandboxError('ENGINE_CLOSED', text('engines.closedIn', { name, path: directory }), {
+    if (directory === undefined) throw new SandboxError('ENGINE_CLOSED', text('engineErrors.closed', { name }))
+    throw new SandboxError('ENGINE_CLOSED', text('engineErrors.closedIn', { name, path: directory }), {
       details: { directory },
     })
   }
@@ -199,8 +199,8 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     what: 'syncWrites' | 'inspection',
     instead: 'flushInstead' | 'propertiesInstead' | 'readInstead',
   ): SandboxError {
-    const parts = { what: text(`engines.${what}`), instead: text(`engines.${instead}`) }
-    return new SandboxError('ENGINE_NOT_SUPPORTED', text('engines.notSupported', { name: this.name, ...parts }))
+    const parts = { what: text(`engineErrors.${what}`), instead: text(`engineErrors.${instead}`) }
+    return new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.notSupported', { name: this.name, ...parts }))
   }
 
   /** Runs all steps even after an error, so that the directory is unlocked. */

@@ -6,7 +6,7 @@ import type { RawEngineLimits } from '../limits'
 import { ManagedIterator } from './managed-iterator'
 import type { Handle, HandleOwner } from './managed-iterator'
 import type { RawCursor, RawDriver } from './raw-driver'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 const noKeys: ReadonlyArray<Uint8Array | undefined> = []
 const emptyCursor: RawCursor = { readPage: async () => [], seek: () => undefined, close: async () => undefined }
@@ -65,7 +65,7 @@ export abstract class ManagedReader<TSnapshot> implements RawReader, HandleOwner
     const known = visibleFamilies(columnFamilies)
     throw new SandboxError(
       'ENGINE_UNKNOWN_COLUMN_FAMILY',
-      text('engines.unknownFamily', { family: name, known: known.join(', ') }),
+      text('engineErrors.unknownFamily', { family: name, known: known.join(', ') }),
       { details: { columnFamily: name, known } },
     )
   }
@@ -117,7 +117,7 @@ export class ManagedSnapshot<TSnapshot> extends ManagedReader<TSnapshot> impleme
   assertUsable(): void {
     this.engine.assertUsable()
     if (this.#closing === undefined) return
-    throw new SandboxError('ENGINE_HANDLE_CLOSED', text('engines.closedSnapshot'))
+    throw new SandboxError('ENGINE_HANDLE_CLOSED', text('engineErrors.closedSnapshot'))
   }
 
   reportError(error: SandboxError): void {

@@ -1,7 +1,7 @@
 import type { ClassicLevel } from 'classic-level'
 import { maxOf } from '../../../base/collections'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 // LevelDB has no column families, so the first byte of each key is the number of its family, 1 to 254. Byte 0 is used for
 // the catalog, 255 never.
@@ -38,7 +38,7 @@ export async function openCatalog(database: ByteLevel, wanted: readonly string[]
     return { type: 'put' as const, key: catalogKey(`family/${name}`), value: new Uint8Array([number]) }
   })
   if (number > lastFamilyNumber) {
-    const tooMany = text('engines.manyFamilies', { limit: lastFamilyNumber, count: number })
+    const tooMany = text('engineErrors.manyFamilies', { limit: lastFamilyNumber, count: number })
     throw new SandboxError('ENGINE_OPEN_FAILED', tooMany, { details: { directory: database.location } })
   }
   if (puts.length > 0) await database.batch(puts, { sync: true })
@@ -58,8 +58,8 @@ async function checkVersion(database: ByteLevel): Promise<void> {
   }
   const [foreignKey] = await database.keys({ limit: 1 }).all()
   if (foreignKey !== undefined) {
-    const notOpened = { name: 'LevelDB', path: directory, reason: text('engines.foreignData') }
-    throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.notOpened', notOpened), { details: { directory } })
+    const notOpened = { name: 'LevelDB', path: directory, reason: text('engineErrors.foreignData') }
+    throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.notOpened', notOpened), { details: { directory } })
   }
   await writeVersion(database)
 }

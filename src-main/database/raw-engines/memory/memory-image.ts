@@ -7,7 +7,7 @@ import { decodeRangeStream } from '../range-stream/range-decoder'
 import { encodeRangeStream } from '../range-stream/format'
 import { SortedTree, entriesOf } from './sorted-tree'
 import type { FrozenTree } from './sorted-tree'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 const imageName = 'image'
 /** Frames may be longer by one entry. */
@@ -36,10 +36,14 @@ export class MemoryImage {
       return new MemoryImage(disk, directory, await disk.lock(directory), omittedIfEmpty)
     } catch (thrown) {
       if (!SandboxError.is(thrown, 'DISK_LOCKED')) throw thrown
-      throw new SandboxError('ENGINE_LOCKED', text('engines.isOpenElsewhere', { name: 'memory', path: directory }), {
-        details: { directory },
-        cause: thrown,
-      })
+      throw new SandboxError(
+        'ENGINE_LOCKED',
+        text('engineErrors.isOpenElsewhere', { name: 'memory', path: directory }),
+        {
+          details: { directory },
+          cause: thrown,
+        },
+      )
     }
   }
 
@@ -61,7 +65,7 @@ export class MemoryImage {
       return trees
     } catch (thrown) {
       const reason = SandboxError.from(thrown).words
-      throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.notOpened', { name: 'memory', path, reason }), {
+      throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.notOpened', { name: 'memory', path, reason }), {
         details: { path },
         cause: thrown,
       })

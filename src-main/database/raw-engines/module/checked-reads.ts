@@ -5,7 +5,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { plainBytes } from '../core/raw-driver'
 import { bytesLiteral } from '../operations/operation-text'
 import type { EngineSnapshot, ScanRequest } from './storage-engine'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Text } from '../../../words/text'
 
 export type EngineReads = Pick<EngineSnapshot, 'get' | 'getMany' | 'scan'>
@@ -23,20 +23,24 @@ const shown = (key: Uint8Array): string => bytesLiteral(key.subarray(0, SHOWN_KE
 export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: number): EngineReads {
   const wrongAnswer = (method: string, expected: Text, answer: unknown): SandboxError => {
     const isArray = Array.isArray(answer)
-    const given = isArray ? text('engines.arrayOf', { what: answer.length }) : answer === null ? 'null' : typeof answer
-    return new SandboxError('ENGINE_IO', text('engines.wrongType', { method, name, given, expected }))
+    const given = isArray
+      ? text('engineErrors.arrayOf', { what: answer.length })
+      : answer === null
+        ? 'null'
+        : typeof answer
+    return new SandboxError('ENGINE_IO', text('engineErrors.wrongType', { method, name, given, expected }))
   }
   const valueFrom = (method: string, value: unknown): Uint8Array | undefined => {
     if (value === undefined || value === null) return undefined
-    if (!(value instanceof Uint8Array)) throw wrongAnswer(method, text('engines.bytesOrUndefined'), value)
+    if (!(value instanceof Uint8Array)) throw wrongAnswer(method, text('engineErrors.bytesOrUndefined'), value)
     return Buffer.isBuffer(value) ? plainBytes(value) : value
   }
   const pageFrom = ({ start, end }: ScanRequest, page: readonly KeyValue[]): readonly KeyValue[] => {
-    if (!Array.isArray(page)) throw wrongAnswer('scan', text('engines.arrayOf', { what: '{ key, value }' }), page)
+    if (!Array.isArray(page)) throw wrongAnswer('scan', text('engineErrors.arrayOf', { what: '{ key, value }' }), page)
     for (const entry of page as ReadonlyArray<Partial<KeyValue> | undefined>) {
       const { key, value } = entry ?? {}
       if (!(key instanceof Uint8Array && value instanceof Uint8Array)) {
-        throw wrongAnswer('scan', text('engines.entriesOf', { what: '{ key, value }' }), entry)
+        throw wrongAnswer('scan', text('engineErrors.entriesOf', { what: '{ key, value }' }), entry)
       }
       if (Buffer.isBuffer(key)) plainBytes(key)
       if (Buffer.isBuffer(value)) plainBytes(value)
@@ -46,9 +50,9 @@ export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: num
     if (outside !== undefined) {
       const isEarly = start !== undefined && Buffer.compare(outside.key, start) < 0
       const bound = isEarly
-        ? text('engines.startAt', { key: shown(start) })
-        : text('engines.endBefore', { key: shown(end ?? outside.key) })
-      throw new SandboxError('ENGINE_IO', text('engines.outsideRange', { name, key: shown(outside.key), bound }))
+        ? text('engineErrors.startAt', { key: shown(start) })
+        : text('engineErrors.endBefore', { key: shown(end ?? outside.key) })
+      throw new SandboxError('ENGINE_IO', text('engineErrors.outsideRange', { name, key: shown(outside.key), bound }))
     }
     return page
   }
@@ -61,7 +65,7 @@ export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: num
       async getMany(columnFamily, keys) {
         const values: unknown = await reader.getMany?.(columnFamily, keys)
         if (!Array.isArray(values) || values.length !== keys.length) {
-          throw wrongAnswer('getMany', text('engines.arrayOfValues', { count: keys.length }), values)
+          throw wrongAnswer('getMany', text('engineErrors.arrayOfValues', { count: keys.length }), values)
         }
         return values.map((value: unknown) => valueFrom('getMany', value))
       },

@@ -2,7 +2,7 @@ import type { Disk, DiskLock } from '../../../base/env'
 import { makeDurableDirectory } from '../../../base/env/durable-directory'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { familiesToOpen, systemColumnFamily } from '../column-family'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Text } from '../../../words/text'
 import type { EngineModule } from './storage-engine'
 
@@ -60,7 +60,7 @@ async function lockDirectory(disk: Disk, path: string, engine: string): Promise<
     return await disk.lock(path)
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_LOCKED')) throw thrown
-    throw new SandboxError('ENGINE_LOCKED', text('engines.isOpenElsewhere', { path, name: engine }), {
+    throw new SandboxError('ENGINE_LOCKED', text('engineErrors.isOpenElsewhere', { path, name: engine }), {
       details: { directory: path },
       cause: thrown,
     })
@@ -76,7 +76,7 @@ async function readRecord(
   const file = `${path}/${RECORD}`
   if ((await disk.status(file)) === undefined) return []
   const refuse = (reason: Text, cause?: unknown) =>
-    new SandboxError('ENGINE_OPEN_FAILED', text('engines.notOpened', { name: engine, path, reason }), {
+    new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.notOpened', { name: engine, path, reason }), {
       details: { path },
       cause,
     })
@@ -84,10 +84,10 @@ async function readRecord(
   try {
     record = JSON.parse(new TextDecoder().decode(await disk.readFile(file))) as typeof record
   } catch (cause) {
-    throw refuse(text('engines.damagedRecord', { file: RECORD }), cause)
+    throw refuse(text('engineErrors.damagedRecord', { file: RECORD }), cause)
   }
   if (![engine, ...formerNames].some((name) => name === record.engine)) {
-    throw refuse(text('engines.otherData', { name: String(record.engine) }))
+    throw refuse(text('engineErrors.otherData', { name: String(record.engine) }))
   }
   return [systemColumnFamily, ...(record.columnFamilies as readonly string[])]
 }

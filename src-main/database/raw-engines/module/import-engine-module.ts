@@ -1,7 +1,7 @@
 import { withoutFolders } from '../../../base/strings/command-name'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { EngineModule } from './storage-engine'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Text } from '../../../words/text'
 import { quoted } from '../../../base/strings/shell-words'
 
@@ -14,7 +14,7 @@ import { quoted } from '../../../base/strings/shell-words'
  */
 export async function importEngineModule(path: string, address: string): Promise<EngineModule> {
   const refuse = (reason: Text, cause?: unknown, advice?: Text) =>
-    new SandboxError('ENGINE_NOT_AVAILABLE', text('engines.notLoaded', { path, reason }), {
+    new SandboxError('ENGINE_NOT_AVAILABLE', text('engineErrors.notLoaded', { path, reason }), {
       details: { path },
       cause,
       advice,
@@ -25,17 +25,17 @@ export async function importEngineModule(path: string, address: string): Promise
   } catch (cause) {
     // The message of Node names the file that imports it, which belongs to this program.
     const isMissing = [path, address].some((name) => String(cause).includes(`Cannot find module '${name}'`))
-    if (isMissing) throw refuse(text('engines.noFile'), cause)
+    if (isMissing) throw refuse(text('engineErrors.noFile'), cause)
     // Node does not say where.
     const advice =
       cause instanceof SyntaxError && address.startsWith('file:')
-        ? text('engines.findLine', { path: quoted(path) })
+        ? text('engineErrors.findLine', { path: quoted(path) })
         : undefined
-    throw refuse(text('engines.quoted', { text: `${String(cause)}${placeIn(path, cause)}` }), cause, advice)
+    throw refuse(text('engineErrors.quoted', { text: `${String(cause)}${placeIn(path, cause)}` }), cause, advice)
   }
   const module = exported.default
   if (typeof module?.open !== 'function' || typeof module.name !== 'string') {
-    throw refuse(text('engines.noExport'))
+    throw refuse(text('engineErrors.noExport'))
   }
   return module as EngineModule
 }

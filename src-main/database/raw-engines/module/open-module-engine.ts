@@ -1,6 +1,6 @@
 import type { Disk } from '../../../base/env'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { ManagedRawEngine } from '../core/managed-raw-engine'
 import type { RawEngineLimits } from '../limits'
 import { rawEngineLimits } from '../limits'
@@ -85,7 +85,7 @@ async function checkChoices(engine: StorageEngine): Promise<void> {
   for (const [name, choices] of Object.entries(engine.capabilities?.vary ?? {})) {
     if (Array.isArray(choices) && choices.length > 0) continue
     await engine.close()
-    throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.noChoices', { name }))
+    throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.noChoices', { name }))
   }
 }
 

@@ -7,7 +7,7 @@ import type { RawWriteOperation } from '../raw-write-batch'
 import type { EngineReads } from './checked-reads'
 import { readRange } from './read-range'
 import type { EngineSnapshot, ScanRequest } from './storage-engine'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 const MAX_SAVED_BYTES = 64 * 1024 * 1024
 /** The saved value of a key that did not exist. Recognized by its identity. */
@@ -119,6 +119,6 @@ class PastState implements EngineSnapshot {
 
   #checkSize(): void {
     if (this.#savedBytes <= MAX_SAVED_BYTES) return
-    throw new SandboxError('ENGINE_NOT_SUPPORTED', text('engines.snapshotTooLarge'))
+    throw new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.snapshotTooLarge'))
   }
 }

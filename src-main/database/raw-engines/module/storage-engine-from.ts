@@ -5,7 +5,7 @@ import { openAbstractLevel } from '../abstract-level/abstract-level-engine'
 import type { UserDriver } from './engine-from-driver'
 import { engineFromDriver } from './engine-from-driver'
 import type { OpenEngineOptions, StorageEngine } from './storage-engine'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 const engineMethods = ['get', 'write', 'scan', 'close']
 
@@ -31,7 +31,7 @@ export async function storageEngineFrom(
   }
   const missing = missingOf(engineMethods)
   if (missing.length === 0) return opened as StorageEngine
-  throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.noEngine', { name, methods: missing.join(', ') }))
+  throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.noEngine', { name, methods: missing.join(', ') }))
 }
 
 /** LevelDB does not sync the names of its first files (google/leveldb#189): after a power loss, it would not open. */

@@ -4,7 +4,7 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import type { KeyBounds } from '../../model/key-range'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { defaultColumnFamily } from '../column-family'
 import type { RawWriteOperation } from '../raw-write-batch'
 import type { DeleteMany, PutMany } from './many-keys'
@@ -130,7 +130,7 @@ const value = (bytes: Uint8Array | undefined): string => (bytes === undefined ? 
  * @throws SandboxError RUN_FILE_INVALID with the line in its details
  */
 export function parseOperations(written: string): OperationList {
-  if (written.length > MAX_CHARACTERS) throw invalid(1, text('labErrors.tooLong', { characters: MAX_CHARACTERS }))
+  if (written.length > MAX_CHARACTERS) throw invalid(1, text('syntaxErrors.tooLong', { characters: MAX_CHARACTERS }))
   const [first = '', ...lines] = written.split(/\r?\n/)
   if (first.trim() !== FIRST_LINE) throw invalid(1, notValid(first, FIRST_LINE))
   // One that is only used needs no declaration.
@@ -156,10 +156,10 @@ export function parseOperations(written: string): OperationList {
 }
 
 const invalid = (line: number, reason: Text): SandboxError =>
-  new SandboxError('RUN_FILE_INVALID', text('labErrors.line', { line, reason }), { details: { line } })
+  new SandboxError('RUN_FILE_INVALID', text('syntaxErrors.line', { line, reason }), { details: { line } })
 
 const notValid = (given: string, possible: string): Text =>
-  text('labErrors.notValid', { text: given.slice(0, 40), possible })
+  text('syntaxErrors.notValid', { text: given.slice(0, 40), possible })
 
 const tokenPattern = /\s*(?:(#.*)|(;)|((?:'[^']*'|0x[0-9a-f]*)(?:\*\d+)?|\.\.|=|[^\s;'#.=]+(?:\.(?!\.)[^\s;'#.=]*)*))/iy
 
@@ -177,14 +177,17 @@ class FileTotals {
   addRepeated(line: number, bytes: number): void {
     this.#repeated += bytes
     if (this.#repeated <= this.#mostRepeated) return
-    throw invalid(line, text('labErrors.tooManyRepeated', { size: Math.floor(this.#mostRepeated / MEBIBYTE) }))
+    throw invalid(line, text('syntaxErrors.tooManyRepeated', { size: Math.floor(this.#mostRepeated / MEBIBYTE) }))
   }
 
   addKeys(line: number, keys: number, bytesPerKey: number): void {
     this.#keys += keys
     this.#valueBytes += keys * bytesPerKey
     if (this.#keys <= MAX_FILE_KEYS && this.#valueBytes <= MAX_FILE_VALUE_BYTES) return
-    throw invalid(line, text('labErrors.tooManyKeys', { keys: MAX_FILE_KEYS, size: MAX_FILE_VALUE_BYTES / MEBIBYTE }))
+    throw invalid(
+      line,
+      text('syntaxErrors.tooManyKeys', { keys: MAX_FILE_KEYS, size: MAX_FILE_VALUE_BYTES / MEBIBYTE }),
+    )
   }
 }
 
@@ -230,7 +233,7 @@ class LineParser {
   operation(word: string): EngineOperation {
     const operation = this.#operation(word)
     const surplus = this.#tokens[this.#next]
-    if (surplus !== undefined) throw this.#wrong(text('labErrors.surplus', { text: surplus }))
+    if (surplus !== undefined) throw this.#wrong(text('syntaxErrors.surplus', { text: surplus }))
     return operation
   }
 
@@ -378,7 +381,7 @@ class LineParser {
 
   #word(possible: string): string {
     const word = this.#tokens[this.#next]
-    if (word === undefined || word === ';') throw this.#wrong(text('labErrors.endsEarly', { possible }))
+    if (word === undefined || word === ';') throw this.#wrong(text('syntaxErrors.endsEarly', { possible }))
     this.#next += 1
     return word
   }

@@ -11,7 +11,7 @@ import { beginningOf, textOfBytes } from '../../../base/strings/visible-text'
 import type { EngineWatcher } from '../module/engine-watcher'
 import type { FrameReader } from './frames'
 import { FrameSplitter, FrameWriter } from './frames'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { Text } from '../../../words/text'
 
 const methods = {
@@ -77,13 +77,13 @@ export class EngineProcess {
     this.#ended = new Promise((resolve) => {
       child.on('error', (cause) => {
         if (child.pid !== undefined) return
-        const notStarted = text('engines.notStarted', { path: executable, reason: cause.message })
+        const notStarted = text('engineErrors.notStarted', { path: executable, reason: cause.message })
         this.#fail(new SandboxError('ENGINE_NOT_AVAILABLE', notStarted, { cause }))
         resolve()
       })
       child.on('close', (status, signal) => {
-        const end = signal ?? text('engines.exitStatus', { status: String(status) })
-        this.#fail(this.#error(text('engines.endedWith', { name, end })))
+        const end = signal ?? text('engineErrors.exitStatus', { status: String(status) })
+        this.#fail(this.#error(text('engineErrors.endedWith', { name, end })))
         resolve()
       })
     })
@@ -156,7 +156,7 @@ export class EngineProcess {
 
   #refuseStrayOutput(): void {
     const printed = textOfBytes(beginningOf(this.#answers.strayBytes(), 200))
-    const error = this.#error(text('engines.printed', { name: this.#name, printed }))
+    const error = this.#error(text('engineErrors.printed', { name: this.#name, printed }))
     this.#watcher?.onBrokenProtocol(error)
     this.#fail(error)
     this.kill()
@@ -164,7 +164,7 @@ export class EngineProcess {
 
   #error(what: Text): SandboxError {
     const output = outputExcerpt(this.#errorOutput)
-    return new SandboxError('ENGINE_IO', output === '' ? what : text('engines.lastMessages', { what, output }))
+    return new SandboxError('ENGINE_IO', output === '' ? what : text('engineErrors.lastMessages', { what, output }))
   }
 
   #fail(error: Error): void {

@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 // Little-endian. A frame is: length of the rest u32, id of the call u32, method or status u8, fields. Bytes and texts begin
 // with their length u32. See docs/engine-protocol.md.
 
@@ -95,7 +95,7 @@ export class FrameReader {
   #skip(length: number): number {
     const start = this.#position
     this.#position += length
-    if (this.#position > this.#frame.length) throw new SandboxError('ENGINE_IO', text('engines.missingFields'))
+    if (this.#position > this.#frame.length) throw new SandboxError('ENGINE_IO', text('engineErrors.missingFields'))
     return start
   }
 }

@@ -1,6 +1,6 @@
 import { isHostPort, parseVia } from '../../../base/strings/host-port'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 /**
  * @param address `host:port`, with an IPv6 host in brackets, or an entrance of a tunnel
@@ -8,7 +8,7 @@ import { text } from '../../../words/text'
  */
 export function checkAddress(address: string): void {
   if (isHostPort(parseVia(address).target)) return
-  throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.notAnAddress', { address }), {
+  throw new SandboxError('INVALID_ARGUMENT', text('addressErrors.notAnAddress', { address }), {
     advice: text('advice.enterAddress'),
     details: { address },
   })

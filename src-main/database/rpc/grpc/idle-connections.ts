@@ -1,7 +1,7 @@
 import type { Server } from '@grpc/grpc-js'
 import type { Clock, Env } from '../../../base/env'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 // Parts of all file descriptors that the process may have.
 
@@ -94,7 +94,7 @@ function tooManyConnections(
 ): SandboxError {
   const details = { address, connections, closed, count, limit }
   return new SandboxError('DISK_OPEN_FILE_LIMIT', text('clusterErrors.manyConnections', details), {
-    advice: text('error.known.DISK_OPEN_FILE_LIMIT.next'),
+    advice: text('advice.raiseFileLimit'),
     details,
   })
 }

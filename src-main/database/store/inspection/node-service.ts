@@ -12,7 +12,7 @@ import type { StoreReplicas } from '../meta/store-region-meta'
 import type { Replica } from '../../model/replica'
 import { replicaMessage } from '../meta/replica-record'
 import type { StoreServiceContext } from '../service/region-handler'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 
 /** See node.proto. Does not support failpoints and vector indexes. */
 export function createNodeService({

@@ -8,7 +8,7 @@ import { askRaftPosition } from '../../rpc/raft-position'
 import type { RpcChannels } from '../../rpc/rpc-channel'
 import { Slots } from '../../../base/queues'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { reachable } from '../meta/store-meta-manager'
 import type { StoreNodeOptions } from '../store-node-options'
 

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { Slots } from '../../../base/queues'
 import { backOffMs } from '../../../base/back-off'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import type { GroupOfOthers, VoterStatus } from '../../raft/node/elect-without'
 import { canElectWithout, electWithout } from '../../raft/node/elect-without'
 import { GROUP_START } from '../../raft/node/node-recovery'
@@ -365,6 +365,6 @@ function decodeLost(bytes: Uint8Array): ReadonlyArray<readonly [number, number]>
 
 const lostForGood = (regionId: number): SandboxError =>
   new SandboxError('REPLICA_LOST', text('dataErrors.replicaLost', { region: regionId }), {
-    advice: text('error.known.REPLICA_LOST.next'),
+    advice: text('advice.restoreStore'),
     details: { regionId },
   })

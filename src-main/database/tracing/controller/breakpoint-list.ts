@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/database/text'
 import { parseCondition } from '../condition'
 import type { Breakpoint, BreakpointView } from '../breakpoint'
 import { matchesTheSame } from '../breakpoint-matcher'
@@ -67,7 +67,7 @@ function checkBreakpoint({ stage, operation, condition, hitCount }: Omit<Breakpo
   if (stage !== undefined && operation !== undefined) checkIsReachable(operation, stage)
   if (Number.isSafeInteger(hitCount) && hitCount >= 1) return
   throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.hitCount', { count: hitCount }), {
-    advice: text('tracing.breakpoint.wrongCount'),
+    advice: text('traceErrors.wrongCount'),
     details: { field: 'hitCount', hitCount },
   })
 }
@@ -78,9 +78,9 @@ function checkIsReachable(operation: OperationName, stage: StageName): void {
   const onStores = regionOperationOf[operation]
   const advice =
     onStores !== undefined && stagesOfOperation[onStores].has(stage)
-      ? text('tracing.breakpoint.endsAtCoordinators', { operation: onStores })
+      ? text('traceErrors.endsAtCoordinators', { operation: onStores })
       : text('advice.otherStage')
-  throw new SandboxError('INVALID_ARGUMENT', text('tracing.breakpoint.neverThere', { operation, stage }), {
+  throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.neverThere', { operation, stage }), {
     advice,
     details: { field: 'stage', stage, operation },
   })

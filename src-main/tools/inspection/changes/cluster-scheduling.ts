@@ -1,4 +1,4 @@
-import type { DecisionView } from '../../../words/decisions'
+import type { DecisionView } from '../../../database/model/decision-view'
 import type { LimitPreset, SchedulerMode, SchedulerName } from '../../../database/model/scheduling'
 import { schedulingSettings } from '../../../database/model/scheduling'
 import { SandboxError } from '../../../base/errors/sandbox-error'

@@ -2,7 +2,7 @@ import type { ChangeRegionOptions } from '../../../database/client/regions/regio
 import { bytesToHex } from '../../../base/bytes/hex'
 import { rangeContains } from '../../../database/model/key-range'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { ClusterReader } from '../cluster-reader'
 import { keyViewOf } from '../keys/key-view'
 import { beginsPartition } from '../regions/region-keys'

@@ -1,7 +1,7 @@
 import type { Decision, GetSchedulingResponse } from '../../../database/rpc/generated/sandbox/scheduling_pb'
 import type { Plain } from '../../../database/rpc/messages/plain'
 import { plainOf } from '../../../database/rpc/messages/plain'
-import type { DecisionView } from '../../../words/decisions'
+import type { DecisionView } from '../../../database/model/decision-view'
 import type { LimitPreset, SchedulerMode, SchedulerName } from '../../../database/model/scheduling'
 import { schedulingChoice } from '../../../database/model/scheduling'
 import type { TableNames } from '../keys/key-view'

@@ -1,7 +1,7 @@
 import type { Job } from '../../../database/model/job'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Sentences } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import { fromErrorMessage } from '../../../database/rpc/errors/dingo-error'
 import type { ClusterClient } from '../../../database/client/cluster-client'
 import { lastErrorOf } from '../../../database/client/regions/region-changes'

@@ -1,5 +1,5 @@
 import type { Sentences } from '../../../words/text'
-import type { DecisionView } from '../../../words/decisions'
+import type { DecisionView } from '../../../database/model/decision-view'
 import type { Job } from '../../../database/model/job'
 import { commandsOf } from '../../../database/model/job'
 import type { CommandOf, CommandType } from '../../../database/model/region-command'

@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../../base/errors/error-codes'
 import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 
 /** A region that could not be read. */
 export interface RegionFailure {
@@ -58,6 +58,6 @@ function notAsked(regionId: number, leader: Leader): SandboxError {
   const why =
     leader === undefined
       ? text('regionErrors.unfinished', { progress: text('regionErrors.withoutLeader', { region: regionId }) })
-      : text('data.storeSilent', { store: leader })
+      : text('regionErrors.storeSilent', { store: leader })
   return new SandboxError('CLIENT_TIMED_OUT', why)
 }

@@ -5,7 +5,7 @@ import { bytesToHex } from '../../../base/bytes/hex'
 import type { FileRow } from './common/read-rows'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { isTransactionalKey } from '../../../database/model/keys/store-key'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '../../../database/rpc/errors/call-errors'
 import { isOfPair, MOST_KEYS_OF_CALL, RowsPerRead } from '../../../database/client/calls/call-sizes'
 import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
@@ -205,4 +205,4 @@ async function presentKeys(
   return present
 }
 
-const alreadyExists = () => new SandboxError('CLIENT_KEY_EXISTS', text('data.form.conflict.exists'))
+const alreadyExists = () => new SandboxError('CLIENT_KEY_EXISTS', text('tableErrors.keyExists'))

@@ -5,7 +5,7 @@ import { SavedClusterSchema } from '../../../database/rpc/generated/sandbox/save
 import { crc32c } from '../../../base/bytes/crc32c'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 
 /** The extension of the files of saved clusters. */
 export const SAVED_CLUSTER_SUFFIX = '.dingo-cluster'

@@ -3,7 +3,7 @@ import { compress, expand } from '../../../base/bytes/compression'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { visibleText } from '../../../base/strings/visible-text'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 
 /** The longest text of a run. */
 export const MOST_RUN_CHARACTERS = 1_000_000

@@ -1,7 +1,7 @@
 import type { Survival } from '../../../base/env/simulated/crash-options'
 import { argumentNames, LEADER_OF, valuesOf } from '../../simulation/common/statements'
 import type { Text, TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import { shortNodeName } from '../../../database/model/node-number'
 import type { Action, ActionForm, messageFates, Performers, TransactionShape } from '../../simulation/cluster/actions'
 import { typedValuesOf } from '../../simulation/cluster/actions'

@@ -2,7 +2,7 @@ import type { ShortEntry } from '../../inspection/regions/log-entry'
 import { groupBy } from '../../../base/collections'
 import { nodeOfMember } from '../../../database/model/member-id'
 import type { Text, TextId, TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import { resultOfEntry } from '../common/lab-rules'
 import { shortNodeName } from '../../../database/model/node-number'
 import type { LabViolation, StorySentence } from '../lab-view'
@@ -104,7 +104,7 @@ function explainResults(violation: LabViolation, isTwice: boolean, byStore: Repl
     const applied = moments[place]
     const from = (moments[place - 1]?.appliedIndex ?? index - 1) + 1
     const to = applied?.appliedIndex ?? index
-    const entries = from < to ? text('lab.story.entries', { from, to }) : text('live.message.entry', { index })
+    const entries = from < to ? text('lab.story.entries', { from, to }) : text('logEntry.withIndex', { index })
     const names = {
       node: shortNodeName(storeId),
       index,

@@ -1,6 +1,6 @@
 import { visibleText } from '../../../base/strings/visible-text'
 import type { TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 
 const MOST_CHARACTERS = 40
 

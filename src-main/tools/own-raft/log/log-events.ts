@@ -1,7 +1,7 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { printableLine } from '../../../base/strings/visible-text'
 import type { TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { ClientCommand, ShownState } from '../node-interface'
 import { encodeRaftMessage, quotedValue, readShown } from '../node-interface'
 

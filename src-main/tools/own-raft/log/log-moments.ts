@@ -1,7 +1,7 @@
 import { printableLine } from '../../../base/strings/visible-text'
 import { NO_SHOWN_SNAPSHOT } from '../common/shown-entries'
 import type { TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { NodeOutput, ShownState } from '../node-interface'
 import { quotedValue } from '../node-interface'
 import type { RaftMoment, RecordedRaftNode } from '../story/raft-recording'

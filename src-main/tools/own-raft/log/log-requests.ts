@@ -1,5 +1,5 @@
 import { groupBy } from '../../../base/collections'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import { SearchReserve } from '../../simulation/linearizability/check'
 import type { ClientCommand } from '../node-interface'
 import type { RaftRecording, RecordedRaftRequest } from '../story/raft-recording'

@@ -1,6 +1,6 @@
 import { lowerBound } from '../../../base/collections'
 import { lastShownIndex, shownTermAt } from '../common/shown-entries'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { ShownEntry, ShownState } from '../node-interface'
 import type { RaftRecording } from '../story/raft-recording'
 import { ShownWatch } from '../checks/shown-watch'

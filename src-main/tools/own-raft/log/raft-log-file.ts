@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { PackedRaftLog } from './pack-raft-log'
 import { packedRaftLogOf } from './pack-raft-log'
 import type { LoggedRun } from './split-raft-log'

@@ -1,5 +1,5 @@
 import type { TextValue } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { RaftRecording, RecordedRaftMessage } from '../story/raft-recording'
 import type { LogEvent } from './log-events'
 import { parseLogEvents } from './log-events'

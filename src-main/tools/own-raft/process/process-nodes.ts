@@ -11,7 +11,7 @@ import {
 } from '../../../base/env/real/processes/process-group'
 import { SilenceWatchdog } from '../../../base/env/time/silence'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { NodeAnswer, NodeFailure, NodeInput, RaftNodes } from '../node-interface'
 import { inputLine, quotedValue, readAnswerLine } from '../node-interface'
 import { raftInterrupted, raftNotStarted } from '../supervise-raft-job'
@@ -136,7 +136,7 @@ export class ProcessNodes implements RaftNodes {
     child.on('error', (cause) => {
       if (child.pid !== undefined || this.#started !== started) return
       this.#stop()
-      const notStarted = text('engines.notStarted', { path: executable, reason: cause.message })
+      const notStarted = text('engineErrors.notStarted', { path: executable, reason: cause.message })
       this.#takeWaiting()?.reject(new SandboxError('INVALID_ARGUMENT', notStarted, { cause }))
     })
     child.on('close', () => {

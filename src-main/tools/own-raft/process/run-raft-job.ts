@@ -9,7 +9,7 @@ import { confiningOptions, isDenied } from '../../../base/env/real/processes/con
 import { endOfChild, hasProcessGroups, killProcessGroup } from '../../../base/env/real/processes/process-group'
 import { pathWithoutLinks } from '../../../base/env/real/real-path'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 import type { RaftNodes } from '../node-interface'
 import { PrintedText } from '../story/printed-text'
@@ -97,7 +97,7 @@ async function runModule(
 ): Promise<RaftJobResult> {
   // Stack traces have the real path.
   const module = await pathWithoutLinks(path)
-  if (module === undefined) throw notLoaded(path, text('engines.noFile'))
+  if (module === undefined) throw notLoaded(path, text('engineErrors.noFile'))
   const run = async (nodeOptions: readonly string[]): Promise<RaftJobResult> => {
     const start = (order: RaftJobOrder) =>
       startProcess([...nodeOptions, MOST_HEAP, program], { ...order, module, borrowed, hostProcessId: process.pid })

@@ -3,7 +3,7 @@ import type { CompiledProgram } from '../../../base/env/real/processes/compile-p
 import { compileProgram } from '../../../base/env/real/processes/compile-program'
 import { untilAborted } from '../../../base/env/until-aborted'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { RunRaftJob } from '../raft-runner'
 import { raftInterrupted } from '../supervise-raft-job'
 import { PYTHON, raftCompilers } from './raft-languages'
@@ -47,7 +47,7 @@ export function sourceRaftRunners(program: string, readFile: (file: string) => P
     const compiler = raftCompilers[extname(file)]
     if (compiler === undefined) return file.endsWith('.py') ? { command: [PYTHON, file] } : { module: file }
     const bytes = await readFile(file).catch(() => {
-      const reason = text('engines.noFile')
+      const reason = text('engineErrors.noFile')
       throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: basename(file), reason }))
     })
     const code = new TextDecoder().decode(bytes)

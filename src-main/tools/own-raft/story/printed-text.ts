@@ -1,4 +1,4 @@
-import { english, text } from '../../../words/text'
+import { english, text } from '../../../words/tools/text'
 import type { NodeInput } from '../node-interface'
 
 const MOST_OF_RECORDED = 20_000

@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 import type { NodeOutput, RaftNodes, ShownState } from '../node-interface'
 import type { RaftStepWithStates } from './raft-advice'

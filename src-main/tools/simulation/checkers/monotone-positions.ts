@@ -2,7 +2,7 @@ import type { Entry } from '../../../database/raft/core/model/entry'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'
 import type { GroupChecker } from './group-checker'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 
 /** During a run, positions only grow, and applied <= committed <= last log index. */

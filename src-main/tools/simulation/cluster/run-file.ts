@@ -5,7 +5,7 @@ import type { ArgumentRule } from '../common/statements'
 import { formatStatement, invalidText, parseStatement, valuesOf } from '../common/statements'
 import { visibleText } from '../../../base/strings/visible-text'
 import type { Text } from '../../../words/text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { ClusterTopology } from '../../../database/cluster/cluster-topology'
 import { checkTopology, DEFAULT_TOPOLOGY } from '../../../database/cluster/cluster-topology'
 import type { Action } from './actions'
@@ -238,7 +238,7 @@ class RunParser {
   read(written: string): void {
     this.#characters += written.length + 1
     if (this.#characters > MOST_RUN_CHARACTERS) {
-      throw invalid(text('labErrors.tooLong', { characters: MOST_RUN_CHARACTERS }))
+      throw invalid(text('syntaxErrors.tooLong', { characters: MOST_RUN_CHARACTERS }))
     }
     const line = written.trim()
     if (line === '' || line.startsWith('#')) return
@@ -382,7 +382,7 @@ function atLine<Result>(line: number, work: () => Result): Result {
     return work()
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'INVALID_ARGUMENT')) throw thrown
-    const wrongLine = text('labErrors.line', { line, reason: thrown.words })
+    const wrongLine = text('syntaxErrors.line', { line, reason: thrown.words })
     throw new SandboxError('RUN_FILE_INVALID', wrongLine, { details: { line }, cause: thrown })
   }
 }

@@ -1,6 +1,6 @@
 import { nodeNameOf, parseNodeName } from '../../../database/model/node-number'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import { visibleText } from '../../../base/strings/visible-text'
 
 // The language of lessons and run files: each line is a statement that has a form such as `put KEY VALUE`.
@@ -70,7 +70,7 @@ export function valuesOf({ form, values }: Statement<string>, name: string): rea
 /** The error INVALID_ARGUMENT for a text that is not one of the `possible` ones. @param possible as in {@link ArgumentRule} */
 export function invalidText(given: string, possible: string): SandboxError {
   const beginning = given.length > 80 ? `${given.slice(0, 80)}…` : given
-  return new SandboxError('INVALID_ARGUMENT', text('labErrors.notValid', { text: visibleText(beginning), possible }))
+  return new SandboxError('INVALID_ARGUMENT', text('syntaxErrors.notValid', { text: visibleText(beginning), possible }))
 }
 
 export const LEADER_OF = 'leader of '

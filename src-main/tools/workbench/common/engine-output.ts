@@ -1,5 +1,5 @@
 import { outputExcerpt } from '../../../base/strings/output-excerpt'
-import { english } from '../../../words/text'
+import { english } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 
 /** Text that an engine has printed. */
@@ -109,7 +109,7 @@ interface ShownWithOutput {
 export function withoutLastMessages(said: TextValue): TextValue {
   if (typeof said !== 'object') return said
   if (!('id' in said)) return said.map(withoutLastMessages)
-  if (said.id === 'engines.lastMessages') return said.parameters['what'] ?? said
+  if (said.id === 'engineErrors.lastMessages') return said.parameters['what'] ?? said
   const parameters = Object.entries(said.parameters).map(([name, value]) => [name, withoutLastMessages(value)] as const)
   return { ...said, parameters: Object.fromEntries(parameters) }
 }

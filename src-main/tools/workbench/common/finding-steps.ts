@@ -1,4 +1,4 @@
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text, TextId, TextValue } from '../../../words/text'
 
 /** One thing that happened to a raw engine in a test. */

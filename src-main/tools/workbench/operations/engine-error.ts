@@ -1,15 +1,18 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Sentences, TextValue } from '../../../words/text'
 
 /** The engine's own message, without the advice for users of a cluster. */
 export function reasonOf(thrown: unknown): TextValue {
   const { cause, words } = SandboxError.from(thrown)
   if (SandboxError.is(cause)) return cause.words
-  return cause instanceof Error ? text('engines.quoted', { text: cause.message }) : words
+  return cause instanceof Error ? text('engineErrors.quoted', { text: cause.message }) : words
 }
 
-const withoutPath = { 'engines.notOpened': 'engines.notOpenedHere', 'engines.failed': 'engines.failedTo' } as const
+const withoutPath = {
+  'engineErrors.notOpened': 'engines.notOpenedHere',
+  'engineErrors.failed': 'engines.failedTo',
+} as const
 const hasPath = (id: string): id is keyof typeof withoutPath => Object.hasOwn(withoutPath, id)
 
 /** The directory is temporary: the user never sees it. */

@@ -4,7 +4,7 @@ import type { Failure } from '../run-events'
 import { formatAnswers, formatBeginning } from './differing-answers'
 import { sentenceOf } from './engine-error'
 import { isSameAnswer } from './same-answer'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 
 /** An engine, or the model of a correct one. */

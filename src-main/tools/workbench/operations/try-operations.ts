@@ -10,7 +10,7 @@ import { ModelEngine } from './model'
 import type { Answer, OperationList } from '../../../database/raw-engines/operations/operation'
 import { formatOperation } from '../../../database/raw-engines/operations/operation-text'
 import { isSameAnswer } from './same-answer'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 
 /**

@@ -5,7 +5,7 @@ import { answerFrom, ModelEngine } from './model'
 import type { ModelState } from './model'
 import type { Answer, ReadOperation } from '../../../database/raw-engines/operations/operation'
 import { isSameAnswer } from './same-answer'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 
 interface PossibleState {

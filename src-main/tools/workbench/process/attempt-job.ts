@@ -6,7 +6,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { ErrorDetail } from '../../../base/errors/sandbox-error'
 import { withoutMiddleSteps } from '../common/finding-steps'
 import type { FindingStep } from '../common/finding-steps'
-import { english, text } from '../../../words/text'
+import { english, text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
 import type { EngineOutput } from '../common/engine-output'
 import { OutputLog } from '../common/engine-output'
@@ -209,7 +209,7 @@ export function observedBy({ observed, end, lastOperation, output }: JobAttempt)
   if (end === undefined || observed !== undefined) return observed
   const what = endText(end, lastOperation)
   const printed = output.trim()
-  const words = printed === '' ? what : text('engines.lastMessages', { what, output: printed })
+  const words = printed === '' ? what : text('engineErrors.lastMessages', { what, output: printed })
   const details = { end: end.status ?? null, doing: lastOperation as ErrorDetail, output: printed }
   throw new SandboxError('ENGINE_OPEN_FAILED', words, { details })
 }

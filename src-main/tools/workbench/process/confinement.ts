@@ -1,6 +1,6 @@
 import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
 import { confiningOptions } from '../../../base/env/real/processes/confining-options'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 
 /**

@@ -4,7 +4,7 @@ import type { EngineWatcher } from '../../../database/raw-engines/module/engine-
 import type { EngineModule } from '../../../database/raw-engines/module/storage-engine'
 import { formatOperations, parseOperations } from '../../../database/raw-engines/operations/operation-text'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { english, text } from '../../../words/text'
+import { english, text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
 import { explainMissingMethods } from '../missing-methods'
 import { observeCapabilities, writeBeforeKill } from '../observe-capabilities'

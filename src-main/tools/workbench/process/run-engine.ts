@@ -11,7 +11,7 @@ import type { JobAttempt, AttemptOptions, JobProcess } from './attempt-job'
 import { attemptJob, observedBy, resultOf } from './attempt-job'
 import { confinementOf } from './confinement'
 import type { EngineJob, Observation, ProcessJob } from './engine-job'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 
 export interface RunEngineOptions extends AttemptOptions {

@@ -10,7 +10,7 @@ import type { Failure } from '../run-events'
 import { emptyPlace } from './differential'
 import type { WorkbenchRun, RunContext, TestedEngine } from './run'
 import { search } from './search'
-import { english } from '../../../words/text'
+import { english } from '../../../words/tools/text'
 
 /** Random operations on two engines. */
 export const compareWith =

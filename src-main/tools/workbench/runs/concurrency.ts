@@ -19,7 +19,7 @@ import { NOT_PERSISTENT } from './run'
 import type { WorkbenchRun, RunContext } from './run'
 import { unlessEmpty } from './faults/power-loss-moment'
 import { search } from './search'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 
 const OPERATIONS = 50
 const MOST_AT_ONCE = 6

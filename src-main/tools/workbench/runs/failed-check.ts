@@ -1,6 +1,6 @@
 import type { ExpectStatic } from 'vitest'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 import { counts } from '../conformance/conformance-context'
 import { sentenceOf } from '../operations/engine-error'

@@ -1,7 +1,7 @@
 import type { RawEngine } from '../../../database/raw-engines/raw-engine'
 import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
 import { maxOf, minOf } from '../../../base/collections'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 import type { EngineSession } from '../operations/engine-session'
 import type { Finding } from '../run-events'

@@ -1,4 +1,4 @@
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 import type { EngineSession } from '../operations/engine-session'
 import type { Finding } from '../run-events'

@@ -4,7 +4,7 @@ import { endOfTurn } from '../../../base/env/time/end-of-turn'
 import type { Finding } from '../run-events'
 import { DATA_BYTES, MEGABYTE, MOST_MS, overwriteValues } from './overwrite-values'
 import type { RunContext } from './run'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 
 const STEPS = 4
 const STEP_BYTES = 12 * MEGABYTE

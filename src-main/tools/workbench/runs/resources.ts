@@ -16,7 +16,7 @@ import { continueAfterErrors, putsOf, repeatedUses } from './repeated-uses'
 import type { RepeatedUse, Round } from './repeated-uses'
 import { NOT_PERSISTENT } from './run'
 import type { WorkbenchRun, RunContext } from './run'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
 
 // Limits are far above what a correct engine needs, because engines differ. Most are numbers of disk operations, which do
@@ -110,7 +110,7 @@ async function findingOf(
       expected: text('engines.openFileCount', { count: 0 }),
       actual: text('engines.openFileCount', { count: left }),
     }
-    return afterRounds(leak, round, text('engines.close'))
+    return afterRounds(leak, round, text('engineErrors.close'))
   } catch (thrown) {
     return errorDuring([trying], trying, thrown)
   }

@@ -6,7 +6,7 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import { withoutMiddleSteps } from '../common/finding-steps'
 import type { FindingStep } from '../common/finding-steps'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 import { formatBeginning, shortenedBytes } from '../operations/differing-answers'
 
@@ -52,7 +52,7 @@ export class RuleLog {
       flush: () => this.#call('flush', () => engine.flush()),
       compact: (options) => this.#call('compact', () => engine.compact(options)),
       close: (options) =>
-        this.#call(text(options?.flush === false ? 'engines.step.abandon' : 'engines.close'), () =>
+        this.#call(text(options?.flush === false ? 'engines.step.abandon' : 'engineErrors.close'), () =>
           engine.close(options),
         ),
       approximateSize: (range, options) =>
@@ -63,7 +63,7 @@ export class RuleLog {
         ),
       properties: () =>
         this.#call(
-          text('engines.readProperties'),
+          text('engineErrors.readProperties'),
           () => engine.properties(),
           ({ diskBytes }) => (diskBytes === undefined ? '' : text('engines.bytesOnDisk', { count: diskBytes })),
         ),

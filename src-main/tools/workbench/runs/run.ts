@@ -6,7 +6,7 @@ import type { EngineOutput } from '../common/engine-output'
 import type { TracedEngine } from '../recording/traced-engine'
 import type { KeepGoing } from '../process/engine-job'
 import type { CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
 
 /** The engine under test, in this process. */

@@ -1,6 +1,6 @@
 import { parentPath } from '../../../base/env/disk-path'
 import { parseOperations } from '../../../database/raw-engines/operations/operation-text'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 import { STRICT_COMMENT } from '../finding-file'
 import type { Finding } from '../run-events'

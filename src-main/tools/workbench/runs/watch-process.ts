@@ -3,7 +3,7 @@ import type { Finding } from '../run-events'
 import { MachineMeter } from './machine-meter'
 import { DATA_BYTES, MEGABYTE, MOST_MS, overwriteValues } from './overwrite-values'
 import type { RunContext } from './run'
-import { text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 
 const STEP_BYTES = 32 * MEGABYTE

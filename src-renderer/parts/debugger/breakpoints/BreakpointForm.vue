@@ -89,7 +89,7 @@ const operations = computed(() => [any.value, ...same(allOperations)])
 const operationHint = computed(() => {
   const { operation } = form.value
   const regionOperation = operation === '' ? undefined : regionOperationOf[operation]
-  return regionOperation && t('tracing.breakpoint.endsAtCoordinators', { operation: regionOperation })
+  return regionOperation && t('traceErrors.endsAtCoordinators', { operation: regionOperation })
 })
 const messages = computed(() => [any.value, ...same(breakpointMessageTypes)])
 const nodes = computed(() => [
@@ -105,7 +105,7 @@ const takesMessages = computed(() => {
 const problems = computed(() => breakpointProblems(form.value))
 const conditionError = computed(() => {
   const problem = conditionProblem.value
-  return problem && t(`tracing.breakpoint.expected.${problem.expected}`, { column: problem.at + 1 })
+  return problem && t(`traceErrors.expected.${problem.expected}`, { column: problem.at + 1 })
 })
 const marked = computed(
   () => conditionProblem.value && placeInCondition(form.value.condition, conditionProblem.value.at),
@@ -151,7 +151,7 @@ async function save(): Promise<void> {
         v-model="form.stage"
         :label="t('tracing.breakpoint.stage')"
         :options="stages"
-        :error="problems.has('stage') ? t('tracing.breakpoint.neverThere', form) : undefined"
+        :error="problems.has('stage') ? t('traceErrors.neverThere', form) : undefined"
       />
       <SelectField v-model="form.nodeId" :label="t('tracing.breakpoint.node')" :options="nodes" />
       <NumberField
@@ -189,7 +189,7 @@ async function save(): Promise<void> {
         v-model="form.hitCount"
         :label="t('tracing.breakpoint.hitCount')"
         :hint="t('tracing.breakpoint.hitCountHint')"
-        :error="problems.has('hitCount') ? t('tracing.breakpoint.wrongCount') : undefined"
+        :error="problems.has('hitCount') ? t('traceErrors.wrongCount') : undefined"
         :min="1"
       />
       <CheckField v-model="form.isEnabled" :label="t('tracing.breakpoint.enabled')" />

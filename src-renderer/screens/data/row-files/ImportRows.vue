@@ -5,7 +5,7 @@ import type { TableDetail } from '../../../../src-main/tools/inspection/tables/t
 import { pairFormat } from '../../../../src-main/tools/inspection/row-files/common/file-table'
 import { isShown, rowFormatOf } from '../../../../src-main/database/model/rows/row-columns'
 import { TimeZone } from '../../../../src-main/database/model/rows/time-zone'
-import { text } from '../../../../src-main/words/text'
+import { text } from '../../../../src-main/words/page/text'
 import ErrorCard from '../../../parts/notices/ErrorCard.vue'
 import { errorWords } from '../../../services/words/error-words'
 import { notice } from '../../../services/notice'

@@ -11,7 +11,7 @@ import { ANY_KEY, fileRowKey } from '../../../../src-main/tools/inspection/row-f
 import type { RowValue } from '../../../../src-main/database/model/rows/cells'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { text } from '../../../../src-main/words/text'
+import { text } from '../../../../src-main/words/page/text'
 import { toApiError, useApiClient } from '../../../services/connection/api-client'
 import { useRowMeter } from './use-row-meter'
 

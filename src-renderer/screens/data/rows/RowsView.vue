@@ -73,7 +73,7 @@ const filterLabel = computed(() => {
 const problem = computed(() => {
   if (!list.isWrong.value) return undefined
   if (keyColumn.value === undefined || kind.value === undefined) return t('data.form.keyProblem.notHex')
-  return t('data.onlyColumn', { column: keyColumn.value.name, needs: t(`data.form.needs.${kind.value}`) })
+  return t('data.onlyColumn', { column: keyColumn.value.name, needs: t(`tableErrors.needs.${kind.value}`) })
 })
 const noMatchText = computed(() => {
   if (keyColumn.value === undefined) return t('data.noMatchText')

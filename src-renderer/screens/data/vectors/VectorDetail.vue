@@ -70,7 +70,7 @@ async function close(): Promise<void> {
         ><Search :size="15" aria-hidden="true" />{{ t('vectorData.rows.findSimilar') }}</ActionButton
       >
       <p v-if="row.hasBadDimension" class="alarm" role="alert">
-        {{ t('indexState.invalidVectors', { ids: String(row.id) }, 1) }}
+        {{ t('indexSummary.invalidVectors', { ids: String(row.id) }, 1) }}
       </p>
       <DefinitionTable :definitions />
       <div class="row spread">

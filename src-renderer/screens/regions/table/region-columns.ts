@@ -2,7 +2,7 @@ import type { RegionRow } from '../../../../src-main/tools/inspection/regions/re
 import type { ReplicaRaft } from '../../../../src-main/tools/inspection/regions/replica-raft'
 import { epochText } from '../../../../src-main/database/model/epoch'
 import type { RegionSortField } from '../../../../src-main/database/model/region-choices'
-import type { en } from '../../../../src-main/words/regions/en'
+import type { en } from '../../../../src-main/words/page/regions/en'
 import { regionEndText } from '../../../parts/regions/region-keys-text'
 import type { ColumnSet } from './region-query'
 

@@ -9,7 +9,7 @@ import { apiError, closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { segment } from '../../support/key-views'
 import { column, detail, table } from './some-tables'
-import { text } from '../../../../src-main/words/text'
+import { text } from '../../../../src-main/words/page/text'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 
@@ -216,7 +216,7 @@ describe('changing rows with columns', () => {
   })
 
   it('offers both times if the clocks repeated a local time', async () => {
-    const advice = text('data.form.needs.repeatedTime', {
+    const advice = text('tableErrors.needs.repeatedTime', {
       first: '2024-11-03 01:30-04:00',
       second: '2024-11-03 01:30-05:00',
     })

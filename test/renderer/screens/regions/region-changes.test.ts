@@ -13,7 +13,7 @@ import RegionsScreen from '../../../../src-renderer/screens/regions/RegionsScree
 import { someOverview, someSession, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
 import { someDetail, someFields } from './some-detail'
-import { text } from '../../../../src-main/words/text'
+import { text } from '../../../../src-main/words/page/text'
 import { remoteSession } from '../../support/remote-session'
 
 const step = (kind: RegionChangeStep['kind'], state: RegionChangeStep['state']): RegionChangeStep => ({

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, expect, it } from 'vitest'
 import type { SchedulingView } from '../../../../src-main/tools/inspection/changes/scheduling-view'
-import type { DecisionView } from '../../../../src-main/words/decisions'
+import type { DecisionView } from '../../../../src-main/database/model/decision-view'
 import { useOverviewStore } from '../../../../src-renderer/services/stores/overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import RegionsScreen from '../../../../src-renderer/screens/regions/RegionsScreen.vue'

@@ -1,6 +1,6 @@
 import { compareBytes } from '../../../../base/bytes/bytes'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/database/text'
 import type { ConfState } from '../../core/model/conf-state'
 import type { EntryId } from '../../core/model/entry'
 import { crc32c } from '../../../../base/bytes/crc32c'

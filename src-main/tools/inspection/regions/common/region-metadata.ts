@@ -5,7 +5,7 @@ import { indexSummaryText } from '../../../../database/model/index-summary'
 import type { SerializedSandboxError } from '../../../../base/errors/sandbox-error'
 import type { TableRegionKeys } from '../../../../database/tracing/common/table-stages'
 import type { Sentences, Text, TextValue } from '../../../../words/text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 
 /** A region as one node reports it. Its values are numbers and texts, so `===` works. */
 export interface ReplicaFields {

@@ -1,7 +1,7 @@
 import type { ParseResult } from 'papaparse'
 import Papa from 'papaparse'
 import type { Text } from '../../../../words/text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import { checkRowLength, fileLines } from './file-lines'
 
 /** A record of a CSV file (RFC 4180). */

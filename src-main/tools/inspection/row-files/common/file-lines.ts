@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../../base/errors/sandbox-error'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 
 /**
  * The limit for a row, in characters. Without a limit, a missing closing quote would load the whole file into memory.

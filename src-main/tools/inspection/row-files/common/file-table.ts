@@ -6,7 +6,7 @@ import { rowFormatOf } from '../../../../database/model/rows/row-columns'
 import { TimeZone } from '../../../../database/model/rows/time-zone'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { decodeText } from '../../../../base/strings/visible-text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import { encodeExactly } from '../../../../base/strings/well-formed-text'
 
 export const rowFileFormats = ['csv', 'json', 'sql'] as const
@@ -64,7 +64,7 @@ function bytesOfCell(cell: Cell, column: string): Uint8Array {
     return (/^0x(?:[0-9a-f]{2})*$/i.test(cell) && hexToBytes(cell)) || encodeExactly(cell)
   }
   throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongValue', { column }), {
-    advice: text(cell === null || cell === '' ? 'data.form.needs.value' : 'data.form.needs.text'),
+    advice: text(cell === null || cell === '' ? 'tableErrors.needs.value' : 'tableErrors.needs.text'),
     details: { name: column },
   })
 }

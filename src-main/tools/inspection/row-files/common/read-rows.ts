@@ -1,7 +1,7 @@
 import type { Cell } from '../../../../database/model/rows/cells'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import type { Text } from '../../../../words/text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { CsvRecord } from './csv-records'
 import { csvRecords, isEmptyRecord } from './csv-records'
 import { fileLines } from './file-lines'

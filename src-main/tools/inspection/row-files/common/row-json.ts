@@ -7,7 +7,7 @@ import type { RowFormat, ValueKind } from '../../../../database/model/rows/row-c
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { decodeText } from '../../../../base/strings/visible-text'
 import type { Text } from '../../../../words/text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 
 // Rows as JSON objects, in files and on the command line.
 

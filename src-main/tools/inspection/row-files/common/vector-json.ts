@@ -7,7 +7,7 @@ import { checkRowId, checkRowValues, invalidVectorId } from '../../../../databas
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { shortFloat } from '../../../../base/strings/short-float'
 import type { Text } from '../../../../words/text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import { bytesOfJson, checkNamesDiffer, nameTwice, shortWords, unwrappedRow } from './row-json'
 
 const PRINTED_NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i

@@ -1,6 +1,6 @@
 import type { ConfState } from '../../../../database/raft/core/model/conf-state'
 import type { NodeId } from '../../../../database/raft/core/model/node-id'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { GroupChecker } from '../../checkers/group-checker'
 import type { GroupRecord } from '../../group-record'
 import type { NodeRecord } from '../../node-record'

@@ -27,7 +27,7 @@ import { promiseChecks } from '../promises/promise-checks'
 import type { PromisingNode } from '../promises/promise-watch'
 import { PromiseWatch } from '../promises/promise-watch'
 import type { RunObserver } from '../run-observer'
-import { english } from '../../../../words/text'
+import { english } from '../../../../words/tools/text'
 import type { TextValue } from '../../../../words/text'
 
 /** A violation that was found in a simulated cluster. */

@@ -20,7 +20,7 @@ import type { Replica } from '../../../../database/model/replica'
 import { isPlaceholder } from '../../../../database/model/key-range'
 import { StoreNode } from '../../../../database/store/store-node'
 import type { ClusterWatch } from './cluster-watch'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
 import type { Epoch } from '../../../../database/model/epoch'
 

@@ -1,5 +1,5 @@
 import { maxOf } from '../../../../base/collections'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
 
 /** A transaction that appended its value to the lists of some keys, or only read them. */

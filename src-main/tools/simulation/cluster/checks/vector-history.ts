@@ -1,4 +1,4 @@
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
 
 /** A write of one vector. Times are positions in the history. */

@@ -1,7 +1,7 @@
 import type { CheckName } from '../../../lab/common/lab-rules'
 import type { NearRow } from '../../../../database/model/vector-row'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
 import type { VectorTable } from '../../../../database/client/cluster-client'
 import { keyOfVector } from '../../../../database/client/vectors/vector-table'

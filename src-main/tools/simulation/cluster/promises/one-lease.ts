@@ -3,7 +3,7 @@ import type { RaftConfig } from '../../../../database/raft/core/config'
 import type { NodeId } from '../../../../database/raft/core/model/node-id'
 import { RawNode } from '../../../../database/raft/core/raw-node'
 import { nodeOfMember } from '../../../../database/model/member-id'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { ReportPromise } from './promise-checks'
 
 /** Leases are safe only if no clock is faster or slower by more than this share. */

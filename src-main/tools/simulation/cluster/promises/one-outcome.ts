@@ -9,7 +9,7 @@ import type { RawWriteOperation } from '../../../../database/raw-engines/raw-wri
 import { Op } from '../../../../database/rpc/generated/dingodb/store_pb'
 import { bytesToHex } from '../../../../base/bytes/hex'
 import type { Text } from '../../../../words/text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 
 interface Transaction {
   /** For each prewritten key, the primary key that must be committed first; undefined for an asynchronous commit. */

@@ -21,7 +21,7 @@ import { reasonToSkip } from '../run'
 import type { WorkbenchRun, RunContext } from '../run'
 import type { CaseAttempt } from '../search'
 import { search } from '../search'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 
 /** Keys and values are short, so that many of the bytes on the disk are the engine's own. */
 const limits = { maxKeyBytes: 100, maxValueBytes: 40 }

@@ -19,7 +19,7 @@ import { reasonToSkip } from '../run'
 import type { WorkbenchRun, RunContext, TestedEngine } from '../run'
 import type { CaseAttempt } from '../search'
 import { search } from '../search'
-import { english, text } from '../../../../words/text'
+import { english, text } from '../../../../words/tools/text'
 
 const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
 const mix = { write: 10, get: 1, scan: 1, flush: 2, sync: 1, compact: 1, reopen: 1 }

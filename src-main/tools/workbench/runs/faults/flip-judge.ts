@@ -1,4 +1,4 @@
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
 import type { Failure } from '../../run-events'
 import type { RunContext } from '../run'

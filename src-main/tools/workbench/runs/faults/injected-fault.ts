@@ -1,6 +1,6 @@
 import type { EngineOperation, OperationList } from '../../../../database/raw-engines/operations/operation'
 import { formatAnswer, formatOperation } from '../../../../database/raw-engines/operations/operation-text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { TextValue } from '../../../../words/text'
 import type { EngineOutput } from '../../common/engine-output'
 import { readContent } from '../../operations/content'

@@ -1,7 +1,7 @@
 import { LOCK_FILE_NAME } from '../../../../base/env'
 import { SeededRandom } from '../../../../base/env/seeded-random'
 import type { EngineOperation, OperationList } from '../../../../database/raw-engines/operations/operation'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
 import { WriteHistory } from '../../operations/write-history'
 import { faultsOfCalls, fileCallsIn, mostDifferentFirst, partialWrites } from '../../recording/failing-calls'

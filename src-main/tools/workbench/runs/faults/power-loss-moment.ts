@@ -9,7 +9,7 @@ import type { WriteHistory } from '../../operations/write-history'
 import type { Failure } from '../../run-events'
 import type { RunContext } from '../run'
 import { reasonOf } from '../../operations/engine-error'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
 
 const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }

@@ -27,7 +27,7 @@ import { reasonToSkip } from '../run'
 import type { WorkbenchRun, RunContext } from '../run'
 import type { CaseAttempt } from '../search'
 import { search } from '../search'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 
 /** Loses the power before each change of the disk, also during the recovery. */
 export const powerLoss: WorkbenchRun = async (context) => {

@@ -38,7 +38,7 @@ import type { WorkbenchRun, RunContext } from '../run'
 import { search } from '../search'
 import type { CaseAttempt } from '../search'
 import { laterLines, laterWrites } from './second-power-loss'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { Text, TextValue } from '../../../../words/text'
 
 // Numbers instead of times, so that a seed shows the same defects on a busy machine.

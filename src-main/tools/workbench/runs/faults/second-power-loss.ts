@@ -1,6 +1,6 @@
 import type { EngineOperation } from '../../../../database/raw-engines/operations/operation'
 import { formatOperation } from '../../../../database/raw-engines/operations/operation-text'
-import { text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
 import type { TextValue } from '../../../../words/text'
 
 const later = (number: number, sync = false): EngineOperation => {

@@ -1,0 +1,10 @@
+/** Errors about network addresses, address rules and SSH. */
+export const en = {
+  notAnAddress: '"{address}" is not an address.',
+  announcesInvalid: 'A node announces the invalid address {address}.',
+  announcesLocal: 'A node announces {address}, where other machines cannot reach it.',
+  wrongRule: 'The address rule "{from}" to "{to}" is not valid. {reason}',
+  ruleSides: 'Both sides need a port, both only a host, or both the same number of ports.',
+  notAnSshHost: '"{host}" is not an SSH host.',
+  sshFailed: '{sshHost}: {reason}.',
+} as const

@@ -1,0 +1,111 @@
+import type { Texts } from '../../text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  seenSince: '自 {time} 起观察到此状态。',
+  seenAt: '观察时间为 {time}；集群不提供开始时间。',
+  reason: 'Store {store} 报告：“{reason}”。',
+  nodeReason: '{node} 报告：“{reason}”',
+  'node-damaged': {
+    title: '{nodes} 的文件已损坏',
+    effect: '需要这些数据的请求会在该节点上失败。文件损坏的节点会尽量交出 Leader 身份。',
+    advice:
+      '请检查磁盘。只要每个 Region 在没有它时仍有多数派，Store 就会自动从其他 Store 复制数据。如果是 Coordinator，且另有两个正在运行，请停止它，移走其文件夹，再启动。如果该节点保存着唯一的副本，请导出仍可读取的数据，再从备份恢复其文件夹。',
+  },
+  'node-failed': {
+    title: '{nodes} 的部分功能已停止',
+    effect: '节点仍有响应，但至少有一个副本无法工作。',
+    advice: '请排除原因，然后重启该节点。',
+  },
+  'node-errors': {
+    title: '{nodes} 在最近五分钟内出过错',
+    effect: '该节点上有请求或后台任务失败。',
+    advice: '请检查磁盘和该节点的消息。最后一次出错五分钟后，此警告会消失。',
+  },
+  'node-restored': {
+    title: '{nodes} 已移走损坏的文件',
+    effect: '其他 Store 保存着全部数据，会重新发送。',
+    advice: '请检查磁盘，然后删除存放旧文件的文件夹，此警告随即消失。',
+  },
+  readOnly: {
+    disk: '整个集群拒绝写入，因为 Store {stores} 磁盘空间不足',
+    memory: '整个集群拒绝写入，因为 Store {stores} 内存不足',
+    other: '整个集群因 Store {stores} 而拒绝写入',
+    unknown: '整个集群拒绝写入',
+    effect: '读取不受影响。',
+    reason: 'Coordinator 报告：“{reason}”。',
+    freeDisk: '请清理或扩容这些 Store 的磁盘。DingoDB 默认要求至少 5% 的空闲空间。',
+    freeMemory: '请释放这些 Store 所在机器的内存。DingoDB 默认要求至少 10% 的可用内存。',
+    lookAtStores: '请检查各 Store 的磁盘和内存。',
+    resumes: '之后写入会在约一分钟内自动恢复。',
+  },
+  forced: {
+    title: '整个集群拒绝写入，因为运维人员将其设为了只读',
+    reason: '填写的原因是“{reason}”。',
+    advice:
+      '请确认是否仍有必要。如需恢复写入，请使用 DingoDB 自带的工具：dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done',
+  },
+  outage: {
+    noMajority: 'Coordinator 已失去多数派',
+    noLeader: 'Coordinator 没有 leader',
+    noAnswer: '没有任何 Coordinator 应答',
+    answering: '{nodes} 有应答。',
+    silent: '{nodes} 没有应答。',
+    claimant: '{address} 仍自称是 leader，但无法保存任何变更。',
+    effect: '新事务因拿不到时间戳而失败，其他写入也可能失败。无法创建表，Region 也无法分裂或迁移。',
+    noLookups: '客户端无法查找 Region。',
+    ifDown: '如果所有 Coordinator 都已停机，新事务会失败，客户端也无法查找 Region 或创建表。',
+    unknown: 'Store 和 Region 的当前状态未知。',
+    start: '请启动或恢复没有应答的 Coordinator，并查看它们的日志。必须有过半数在运行。',
+    connect: '请确认过半数的 Coordinator 在运行，并且能通过 Raft 地址互相访问。',
+    reach: '请启动 Coordinator。如果它们在运行，请检查地址以及本机到它们的网络。',
+    nameAll: '要查看哪些已停机，请提供所有 Coordinator 的地址。',
+  },
+  timestamps: {
+    stalled: 'Coordinator 的时间戳不再推进',
+    last: '最新的时间戳停在 {time}。',
+    none: '没有 Coordinator 在分配时间戳',
+    effect: '新事务会等待或失败，其他写入也可能如此。',
+    advice: '时间戳由单独的 Raft 组管理。请确认过半数的 Coordinator 在运行且能互相访问，并检查它们的磁盘和时钟。',
+  },
+  backup: {
+    none: '当前没有正在进行的备份或恢复。',
+    unknown: '请先确认没有正在进行的备份或恢复。',
+    wait: {
+      backup: '请等待备份“{name}”结束。结束后，它会重新开启这些功能。',
+      restore: '请等待恢复“{name}”结束。结束后，它会重新开启这些功能。',
+    },
+  },
+  switches: {
+    title: '自动{work}已关闭',
+    name: { split: '分裂', merge: '合并', balanceLeaders: '均衡 leader', balanceRegions: '均衡副本' },
+    and: '{first} 和{rest}',
+    comma: '{first}、{rest}',
+    effect: {
+      split: 'Region 会无限增长。',
+      merge: '小 Region 会越积越多。',
+      balanceLeaders: '大部分请求可能集中到少数 Store 上。',
+      balanceRegions: '各 Store 的数据量可能不均。',
+    },
+    offOn: '{count} 个节点关闭了自动{work}：{nodes}。',
+    severalOffOn: '{count} 个节点关闭了自动{work}：{nodes}。',
+    startSplits:
+      '要开启分裂和合并，请使用 DingoDB 工具 dingodb_br 的 EnableSplitAndMerge 方法。如果节点启动时就已关闭它们，请修改其配置并重启。',
+    startBalancing: '要开启均衡，请使用 DingoDB 工具 dingodb_br 的 EnableBalance 方法。',
+  },
+  gc: {
+    during: {
+      backup: '备份“{name}”正在进行，垃圾回收已关闭',
+      restore: '恢复“{name}”正在进行，垃圾回收已关闭',
+    },
+    startNow:
+      '当前没有正在进行的备份或恢复。请用 DingoDB 自带的工具开启：dingodb_cli UpdateGCSafePoint --gc_flag start',
+    stopped: '垃圾回收已关闭',
+    stuck: '垃圾回收已超过一小时没有进展',
+    safePoint: '其 safe point 停在 {time}。',
+    effect: '行的旧版本不会被清理，磁盘会逐渐占满，扫描也会变慢。',
+    start: '如果没有正在进行的备份或恢复，请用 DingoDB 自带的工具开启：dingodb_cli UpdateGCSafePoint --gc_flag start',
+    advance:
+      'safe point 由 SQL 层推进。请确认有 executor 在运行、enable_safe_point_update 为 1，并且没有从那时起一直未结束的事务。',
+  },
+}

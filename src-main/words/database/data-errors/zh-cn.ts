@@ -1,0 +1,34 @@
+import type { Texts } from '../../text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  logDamaged: 'Raft 日志文件 {path} 在偏移 {offset} 处已损坏：{reason}。',
+  setAside: '{node} 的数据已损坏，正在从其他 Store 复制。{reason}旧文件在 {directory} 中，可以删除。',
+  logFailed: '无法写入 {directory} 中的 Raft 日志，因此它在磁盘上的状态未知：{reason}',
+  logClosed: '{directory} 中的 Raft 日志已关闭。',
+  oldLog: '{directory} 中的 Raft 日志来自 1.0.0 之前的版本，本程序无法读取。',
+  otherFormat: '{file} 的格式版本是 {version}，而本程序读取版本 {known}。',
+  compacted: '条目 {index} 在应用之后已从 Raft 日志中删除。日志从 {first} 开始。',
+  noEntry: 'Raft 日志中没有条目 {index}。日志到 {last} 为止。',
+  snapshotDamaged: '快照 {path} 已损坏：{reason}。',
+  stateDamaged: '快照中的状态已损坏：{reason}。',
+  snapshotMissing: 'Region {region} 的日志从条目 {mark} 之后开始，但只应用到了条目 {applied}。缺少两者之间的快照。',
+  aheadOfLog:
+    'Region {region} 已应用任期 {term} 的条目 {index}，但它的日志到 {last} 为止，不包含该条目。日志已丢失或被替换。',
+  recordDamaged: '无法读取此 Store 的记录 {record}：{reason}。',
+  dataDamaged: '存储的数据已损坏，或由其他程序写入：{what}。',
+  entryDamaged: '某个日志条目已损坏，或由其他程序写入：{reason}。',
+  entryNewer: '更新版本的程序写入了本程序无法应用的日志条目：{what}。',
+  stateMachineFailed: '状态机出错：{reason} 该副本已停止，因为它不能跳过已提交的条目。',
+  coreStopped: 'Region {region} 的 Raft 核心已停止：{reason}。',
+  longCommand: '此写入有 {bytes} 字节，而一个日志条目最多 {most} 字节。请拆分它。',
+  stopped: '该副本已停止。',
+  noReplica: '此 Store 上没有 Region {region} 的副本。',
+  fewVoters:
+    '此节点丢失了 {name} 的副本，需要另外 {majority} 个有投票权的副本才能恢复，但只有 {answered} 个应答。它会重试。',
+  noNewLeader: '此节点尚不能恢复 {name} 的副本：其他有投票权的副本在 {time} ms 内没有选出新的 leader。它会重试。',
+  coordinatorLost: '此 Coordinator 的数据已丢失。其他 Coordinator 未过半数，因此无法恢复它。',
+  replicaLost: '此 Store 丢失了 Region {region} 的副本。其他副本未过半数，因此无法恢复它。',
+  region: 'Region {region}',
+  metadata: '元数据',
+}

@@ -1,0 +1,49 @@
+import type { IdsIn } from '../text'
+import { loadTexts } from '../text'
+import { baseTexts } from '../base/text'
+import { en as causes } from './causes/en'
+import { en as conditions } from './conditions/en'
+import { en as clusterErrors } from './cluster-errors/en'
+import { en as regionErrors } from './region-errors/en'
+import { en as requestErrors } from './request-errors/en'
+import { en as tableErrors } from './table-errors/en'
+import { en as vectorTables } from './vector-tables/en'
+import { en as storeErrors } from './store-errors/en'
+import { en as vectorRequests } from './vector-requests/en'
+import { en as dataErrors } from './data-errors/en'
+import { en as traceErrors } from './trace-errors/en'
+import { en as engineErrors } from './engine-errors/en'
+import { en as syntaxErrors } from './syntax-errors/en'
+import { en as indexSummary } from './index-summary/en'
+import { en as requestTimes } from './request-times/en'
+
+export { english, readSentences } from '../text'
+
+/** The English texts that database/ can name. A node loads no others. */
+export const databaseTexts = {
+  ...baseTexts,
+  causes,
+  conditions,
+  clusterErrors,
+  regionErrors,
+  requestErrors,
+  tableErrors,
+  vectorTables,
+  storeErrors,
+  vectorRequests,
+  dataErrors,
+  traceErrors,
+  engineErrors,
+  syntaxErrors,
+  indexSummary,
+  requestTimes,
+}
+
+/** Names a text. The compiler checks the id and the names of the parameters. */
+export const text = loadTexts(databaseTexts)
+
+declare module '../text' {
+  interface TextIdsByGroup {
+    database: IdsIn<typeof databaseTexts>
+  }
+}

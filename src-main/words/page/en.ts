@@ -1,0 +1,110 @@
+import { en as cluster } from './cluster/en'
+import { en as storage } from './storage/en'
+import { en as learn } from './learn/en'
+import { en as vectorLessons } from './vector-lessons/en'
+import { en as connect } from './connect/en'
+import { en as busyKeys } from './busy-keys/en'
+import { en as metrics } from './metrics/en'
+import { en as regions } from './regions/en'
+import { en as inFrame } from './in-frame/en'
+import { en as sharing } from './sharing/en'
+import { en as watchSearch } from './watch-search/en'
+import { en as workbench } from './workbench/en'
+import { en as newCluster } from './new-cluster/en'
+import { en as savedCluster } from './saved-cluster/en'
+import { en as vectorData } from './vector-data/en'
+import { en as heatAdvice } from './heat-advice/en'
+import { en as jobPicture } from './job-picture/en'
+import { glossary } from './glossary/en'
+import { en as timeBar } from './time-bar/en'
+import { en as inside } from './inside/en'
+import { en as history } from './history/en'
+import { en as stageCode } from './stage-code/en'
+import { en as stageSentence } from './stage-sentences/en'
+import { pageTexts } from './text'
+import { en as shell } from './shell/en'
+
+/** All texts, for the page. Other languages must have the same keys (messages.ts). */
+export const en = {
+  ...pageTexts,
+  action: {
+    copyCommand: 'Copy command',
+    copied: 'Copied',
+    notCopied: 'The browser did not allow copying.',
+    retry: 'Try again',
+    close: 'Close',
+    cancel: 'Cancel',
+    copy: 'Copy',
+    undo: 'Undo',
+  },
+  unsaved: {
+    title: 'Discard your changes?',
+    text: 'You have not saved them yet.',
+    discard: 'Discard',
+    keep: 'Keep editing',
+  },
+  ...shell,
+  welcome: {
+    noWorkspace: 'No cluster is open.',
+    temporaryWorkspace: 'This cluster is temporary. Its data is deleted when you close it.',
+    remoteWorkspace: 'This program does not run the open cluster, so it has no folder here.',
+    title: 'Ready on this machine',
+    titleWithout: 'Some raw engines do not load on this machine',
+    lead: 'Raw engines, the folder of the open cluster, and versions.',
+    loading: 'Loading …',
+    copyReport: 'Copy for a report',
+    copyReportDescription: 'versions, raw engines and folder as text',
+    engines: 'Raw engines',
+    enginesLoaded: '{loaded} of {all} loaded',
+    engine: 'Raw engine',
+    enginePurpose: 'Purpose',
+    enginePackage: 'Package',
+    engineVersion: 'Version',
+    engineState: 'State',
+    loaded: 'Loaded',
+    notAvailable: 'Not available',
+    builtIn: 'built in',
+    workspace: 'Folder of the cluster',
+    workspaceFolder: 'Path',
+    workspaceLead:
+      'All data of the open cluster is in this folder. To use another folder, start the program with {option}.',
+    copyPath: 'Copy path',
+    program: 'Program',
+    runtime: 'Runtime',
+    version: 'Version',
+    host: 'Shown in',
+    hostWindow: 'its own window',
+    hostBrowser: 'a browser',
+    hostTab: 'this browser tab, where it also runs',
+    operatingSystem: 'Operating system',
+    browserPage: 'Browser',
+  },
+  rawEngine: {
+    rocksdb: { name: 'RocksDB', purpose: 'The default: an LSM tree on disk, with column families' },
+    level: { name: 'LevelDB', purpose: 'A smaller LSM tree, for comparison' },
+    memory: { name: 'Memory', purpose: 'A sorted map in memory, for tests and quick trials' },
+  },
+  learn,
+  connect,
+  newCluster,
+  cluster,
+  savedCluster,
+  timeBar,
+  stageCode,
+  stageSentence,
+  vectorData,
+  regions,
+  history,
+  inside,
+  glossary,
+  storage,
+  metrics,
+  busyKeys,
+  sharing,
+  watchSearch,
+  inFrame,
+  workbench,
+  vectorLessons,
+  heatAdvice,
+  jobPicture,
+}

@@ -1,0 +1,44 @@
+/** Errors about lessons, and about runs of the Lab and of the Workbench. */
+export const en = {
+  noLesson: 'There is no lesson {lesson}.',
+  notWaiting: 'No lesson is waiting for you.',
+  lessonStopped: 'The lesson was stopped.',
+
+  // Why a lesson failed.
+  noLeader: 'The stores have not chosen a leader.',
+  notCaughtUp: 'Not all stores of the region are up to date.',
+  notPaused: 'The request is no longer paused, so the lesson cannot continue from here.',
+  unexpectedOutcome: 'The request ended differently than this lesson expects.',
+  unexpectedValue: 'The row does not have the value that this lesson expects.',
+  noFiles: 'This lesson needs a cluster that stores its rows with RocksDB.',
+  otherRun: 'Another run was opened in the Lab, so the lesson cannot continue.',
+  notAnswered: 'The cluster did not answer in time.',
+  other: 'The cluster did not behave as this lesson expects.',
+
+  // The text of a run.
+  tooMuchData: 'A run can create {regions} regions, and write {vectors} vectors. Use smaller numbers.',
+  tooMany: 'A run can have {actions} actions and {branches} branches.',
+  runEmpty: 'The run is empty. "dingo-sandbox lab search" prints one only if a check fails.',
+  noSeed: 'The run has no seed. Begin it with "{first}" and "seed WORD".',
+  repeated: 'The run already has a line "{word}". Remove one of them.',
+  lateSetting: 'The setting "{word}" must come before the first action.',
+  branchExists: 'The run already has a branch "{branch}". Choose another name.',
+  wrongOrder: '{position} is before {previous}. Write the actions in the order of their events and times.',
+  noSuchNode: 'A cluster {size} does not have this node. Name another node, or enlarge the cluster.',
+
+  // A link.
+  linkDamaged: 'The link is incomplete or damaged.',
+  linkedScreen: 'This version has no screen "{screen}".',
+  linkWithoutRun: 'The link does not contain the run, perhaps because it was too long.',
+  linkTooLong: 'The run is too long for a link.',
+
+  // An open run.
+  isOver: 'It is too late to change anything at event {event}: a rule is broken, or the final checks have begun.',
+  noBranch: 'This run has no branch "{branch}". It may have been removed.',
+  noEvent: 'The branch "{branch}" has only the events {first} to {last}.',
+  simulating: 'The branch "{branch}" is still being simulated. Wait until it is done.',
+  noViolation: 'This branch breaks no rule, so it cannot be shortened. Choose one that does.',
+  noRun: 'No run is open in the Lab.',
+  skipped: 'The fault was skipped, because it is not possible at the moment.',
+  noNodeNow: 'There is no {node} at the moment.',
+} as const

@@ -1,0 +1,345 @@
+import type { NodeFaultKind } from '../../database/model/node-fault'
+import type { RegionConcern } from '../../database/model/region-choices'
+import type { DifferenceKind } from '../../tools/inspection/comparison/common/region-differences'
+import { problemsZhCN } from './problems-zh-cn'
+
+export type NodeProblem =
+  | 'no-coordinator'
+  | 'disk-full'
+  | 'store-offline'
+  | 'store-stopped'
+  | 'store-not-reached'
+  | 'store-not-compared'
+  | 'leaders-unconfirmed'
+  | 'other-node'
+  | 'coordinator-offline'
+  | 'coordinator-not-reached'
+  | 'versions-differ'
+  | 'tables-unreadable'
+  | 'regions-left-out'
+  | 'answers-left-out'
+  | 'state-unknown'
+  | 'deadlock'
+  | 'old-locks'
+  | 'locks-hold-gc'
+/** The problems of a whole cluster. Their texts are in `conditions`. */
+export type ConditionKind =
+  | NodeFaultKind
+  | 'coordinator-outage'
+  | 'read-only'
+  | 'forced-read-only'
+  | 'timestamps-stalled'
+  | 'gc-stopped'
+  | 'safe-point-stuck'
+  | 'switched-off'
+export type RegionProblem = DifferenceKind | RegionConcern
+export type ProblemKind = RegionProblem | NodeProblem
+
+/**
+ * Texts as vue-i18n reads them: singular and plural are separated by ` | `. `{jobs}`, `{route}`, `{locks}` and `{drop}` say
+ * where the command line or the window shows the jobs, the addresses of nodes and the locks, and how to drop a region.
+ * `{region}` and `{store}` are an affected replica.
+ */
+interface Words {
+  /** `{count}` regions, ranges of keys or nodes. */
+  readonly title: string
+  readonly effect: string
+  readonly advice: string
+}
+interface RegionWords extends Words {
+  /** For a column or a filter. */
+  readonly label: string
+}
+type Catalogue = Readonly<Record<RegionProblem, RegionWords> & Record<NodeProblem, Words>>
+
+/** A store that should have a voting replica of a region without a leader. */
+export interface Voter {
+  readonly storeId: number
+  /** `host:port` */
+  readonly raftAddress: string
+  readonly answers: boolean
+}
+
+/** The texts of `leaderless`: what to do about a region without a leader when its voters are known. */
+export type LeaderlessAdvice = 'connect' | 'start'
+
+/** Returns the text for the voters of a region, the stores that it names, and its other parameters. */
+export function leaderlessAdvice(regionId: number, unsorted: readonly Voter[]) {
+  const voters = [...unsorted].sort((left, right) => left.storeId - right.storeId)
+  const answering = voters.filter(({ answers }) => answers)
+  const canElect = 2 * answering.length > voters.length
+  const advice: LeaderlessAdvice = canElect ? 'connect' : 'start'
+  return {
+    advice,
+    storeText: canElect ? ('storeForRaft' as const) : ('store' as const),
+    stores: canElect ? answering : voters.filter(({ answers }) => !answers),
+    parameters: { region: regionId, answering: answering.length, count: voters.length },
+  }
+}
+
+const replaceReplica = `replace the replica with DingoDB's own tool. For region {region} on store {store}, run "dingodb_cli RemovePeerRegion --region_id {region} --store_id {store}", then "dingodb_cli AddPeerRegion --region_id {region} --store_id {store}".`
+
+/** Causes before their effects, and otherwise in the order of seriousness. */
+const en = {
+  'no-coordinator': {
+    title: 'The coordinators do not answer, or have no leader',
+    effect: 'All other information may be out of date.',
+    advice: 'Check that more than half of them are running and can be reached from here.',
+  },
+  'store-offline': {
+    title: '{count} store does not answer | {count} stores do not answer',
+    effect: 'The coordinators receive no heartbeats.',
+    advice: 'Start what has stopped, and check the log for the reason.',
+  },
+  'store-stopped': {
+    title: '{count} store stopped answering | {count} stores stopped answering',
+    effect: 'The next heartbeats will show whether it is down, or only out of reach from here.',
+    advice: 'Check whether its process is running, and read its log.',
+  },
+  'coordinator-offline': {
+    title: '{count} coordinator does not answer | {count} coordinators do not answer',
+    effect: 'The others continue, as long as they are a majority.',
+    advice: 'Start what has stopped, and check the log for the reason.',
+  },
+  'other-node': {
+    title: '{count} address of a store leads to another node | {count} addresses of stores lead to other nodes',
+    effect: 'Nothing is known about the replicas of this store.',
+    advice: 'Give an address that leads to it from here, or use a tunnel: {route}.',
+  },
+  'store-not-reached': {
+    title: '{count} store cannot be reached from here | {count} stores cannot be reached from here',
+    effect: 'The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.',
+    advice: 'If others reach it, give an address that works from here, or use a tunnel: {route}.',
+  },
+  'region-on-no-store': {
+    label: 'on no store',
+    title:
+      '{count} region is known to the coordinators, but no store has it | {count} regions are known to the coordinators, but no store has them',
+    effect: 'Reads and writes of these keys fail, and there is no replica to copy the rows from.',
+    advice:
+      'Check whether the stores were started with their own data folders. If the data is lost, restore the table from a backup. If the region was never created, {jobs} has the error.',
+  },
+  'no-leader': {
+    label: 'no leader',
+    title: '{count} region has no leader | {count} regions have no leader',
+    effect: 'Reads and writes of these keys fail.',
+    advice: 'A majority of its replicas must run, and reach each other at their Raft addresses.',
+  },
+  'disk-full': {
+    title: 'The disk of {count} store is nearly full | The disks of {count} stores are nearly full',
+    effect: 'A store that cannot write its log stops.',
+    advice: 'Free up disk space, or move regions to other stores.',
+  },
+  'regions-left-out': {
+    title: '{count} region was not read | {count} regions were not read',
+    effect: 'This program reads at most 200,000 regions. Lists, totals and checks leave out the others.',
+    advice: "Inspect the others with DingoDB's own tool, dingodb_cli.",
+  },
+  'unknown-region': {
+    label: 'unknown to the coordinators',
+    title:
+      '{count} region is on a store, but the coordinators do not know it | {count} regions are on stores, but the coordinators do not know them',
+    effect: 'Clients cannot reach these rows, and they take up space.',
+    advice:
+      'If region {region} was dropped, its replicas disappear within minutes: see {jobs}. Otherwise, check whether the coordinators were restored from an old backup, or store {store} came from another cluster. Keep its data until you know.',
+  },
+  hole: {
+    label: 'keys without a region',
+    title: '{count} range of keys belongs to no region | {count} ranges of keys belong to no region',
+    effect: 'Reads and writes of these keys fail.',
+    advice: 'A region may have been dropped by mistake. Restore the table from a backup.',
+  },
+  overlap: {
+    label: 'keys in two regions',
+    title: '{count} region has keys of another region | {count} regions have keys of other regions',
+    effect: 'Clients can read old rows.',
+    advice: 'Stop writing to the table, and find out which of the two regions is the right one.',
+  },
+  'missing-replica': {
+    label: 'replica missing',
+    title: '{count} region has a missing replica | {count} regions have missing replicas',
+    effect: 'A store that should have one does not. Another failure can stop the region.',
+    advice: `If the store has lost its disk, ${replaceReplica}`,
+  },
+  'other-range': {
+    label: 'other key range',
+    title: '{count} region has a replica with another key range | {count} regions have replicas with other key ranges',
+    effect: 'The replica is damaged: its epoch is right, so it has missed no split or merge.',
+    advice: `To repair it, ${replaceReplica}`,
+  },
+  'index-failed': {
+    label: 'index build failed',
+    title: '{count} region could not build its vector index | {count} regions could not build their vector indexes',
+    effect: 'Searches and writes fail, unless an older index still answers.',
+    advice:
+      'Look for the reason in the log of the store that leads the region, and check its free memory. Then run "dingo-sandbox region rebuild-index {region}".',
+  },
+  'index-not-ready': {
+    label: 'index not ready',
+    title:
+      '{count} region has a vector index that is not ready | {count} regions have vector indexes that are not ready',
+    effect: 'Searches and writes fail until the leader has loaded or built it. Reads by id work.',
+    advice:
+      'Wait: a large index takes minutes after a leader change. If it is still not ready, read the log of the store that leads the region, and run "dingo-sandbox region rebuild-index {region}".',
+  },
+  'index-incomplete': {
+    label: 'index lacks vectors',
+    title:
+      '{count} region has vectors that are not in its index | {count} regions have vectors that are not in their indexes',
+    effect:
+      'They are stored, but searches do not find them. DingoDB can lose vectors from an index after a restart or a leader change.',
+    advice:
+      'To add them to the index, run "dingo-sandbox region rebuild-index {region}". If a stored vector has a missing or wrong "dimension" field, the command names it: delete that vector, and run the command again.',
+  },
+  'apply-lag': {
+    label: 'entries not applied',
+    title:
+      '{count} region has a replica that has not applied its log | {count} regions have replicas that have not applied their logs',
+    effect: 'The store writes more slowly than it receives.',
+    advice: 'Check the disk and CPU of the store.',
+  },
+  'replication-lag': {
+    label: 'behind its leader',
+    title:
+      '{count} region has a replica far behind its leader | {count} regions have replicas far behind their leaders',
+    effect: 'The store was down, or it is slow.',
+    advice: 'Wait until it has caught up. If it does not, check its disk, and its network to the leader.',
+  },
+  'other-state': {
+    label: 'other state',
+    title: '{count} region has a replica in another state | {count} regions have replicas in other states',
+    effect: 'A split, merge or deletion may have stopped halfway.',
+    advice: 'See {jobs} for the error.',
+  },
+  'other-epoch': {
+    label: 'epochs differ',
+    title: '{count} region has a replica with another epoch | {count} regions have replicas with other epochs',
+    effect: 'The older one has missed a split, a merge or a change of peers.',
+    advice: 'Check whether the store reaches the leader of the region.',
+  },
+  'other-leader': {
+    label: 'other leader',
+    title:
+      '{count} region has a replica that follows another leader | {count} regions have replicas that follow other leaders',
+    effect: 'The store does not reach the leader, or the coordinators.',
+    advice: 'Check the network between this store, the leader and the coordinators.',
+  },
+  'extra-replica': {
+    label: 'unexpected replica',
+    title: '{count} region has an unexpected replica | {count} regions have unexpected replicas',
+    effect: 'The coordinators do not know of it. It does no harm, but takes up space.',
+    advice: 'A change of peers may have failed: see {jobs}.',
+  },
+  'orphan-region': {
+    label: 'left by a split',
+    title:
+      '{count} empty region is left over from a split that was cancelled or failed | {count} empty regions are left over from splits that were cancelled or failed',
+    effect: 'No rows are lost: the region that was to be split still has all its keys.',
+    advice: 'Drop the empty region: {drop}.',
+  },
+  degraded: {
+    label: 'replica down',
+    title: '{count} region has a replica that is down | {count} regions have replicas that are down',
+    effect: 'The other replicas continue. Another failure can stop them.',
+    advice: 'Start or resume each store that does not answer, or repair its network.',
+  },
+  deadlock: {
+    title: '{count} transaction is in a deadlock | {count} transactions are in a deadlock',
+    effect: 'They wait for each other, until one of them reaches its time limit.',
+    advice: 'To end one of them at once: {locks}. Programs avoid deadlocks if they lock rows in the same order.',
+  },
+  'locks-hold-gc': {
+    title:
+      '{count} old transaction holds back garbage collection with its locks | {count} old transactions hold back garbage collection with their locks',
+    effect: 'No old version is removed in the whole cluster, and others cannot write these rows.',
+    advice: 'If its client is gone, end the transaction: {locks}.',
+  },
+  'old-locks': {
+    title:
+      '{count} transaction has locked rows for more than 10 minutes | {count} transactions have locked rows for more than 10 minutes',
+    effect: 'Others cannot write these rows, and old versions of rows are not removed.',
+    advice: 'If its client is gone, end the transaction: {locks}.',
+  },
+  'leaders-unconfirmed': {
+    title: '{count} store does not say which regions it leads | {count} stores do not say which regions they lead',
+    effect: 'It is unknown whether reads and writes of these regions work.',
+    advice: 'Try again when the store is less busy, and check its log.',
+  },
+  'store-not-compared': {
+    title:
+      '{count} store stopped answering during the comparison | {count} stores stopped answering during the comparison',
+    effect: 'Not all replicas were compared.',
+    advice: 'Try again when the store is less busy, and check its log.',
+  },
+  'coordinator-not-reached': {
+    title: '{count} coordinator cannot be reached from here | {count} coordinators cannot be reached from here',
+    effect: 'Without a majority of them, tables cannot be created, and regions cannot move.',
+    advice: 'Start it. If it runs, give an address that works from here, or use a tunnel: {route}.',
+  },
+  'versions-differ': {
+    title: 'The nodes run different versions',
+    effect: 'New features work only when all nodes have them.',
+    advice: 'Complete the upgrade.',
+  },
+  'tables-unreadable': {
+    title: "The SQL layer's list of tables could not be read completely",
+    effect: 'Keys without a region may have been missed.',
+    advice: 'Make sure that the stores with this list can be reached.',
+  },
+  'state-unknown': {
+    title: 'The coordinators did not answer some queries about the cluster',
+    effect: 'It is unknown whether the cluster accepts writes, hands out timestamps and collects garbage.',
+    advice: 'Try again when the coordinators are less busy, and check their logs.',
+  },
+  'answers-left-out': {
+    title: 'The stores report more than this program can read',
+    effect: 'Some figures and problems of stores and regions are missing.',
+    advice: 'If the cluster is not that large, check the logs of the coordinators and the stores.',
+  },
+} satisfies Catalogue
+
+const zhCN: Catalogue = problemsZhCN
+
+/** `{stores}` are texts of `store` or `storeForRaft`. */
+const leaderless = {
+  en: {
+    connect:
+      '{answering} of the {count} replicas of region {region} answer, which is enough to elect a leader. Check whether they reach each other at their Raft addresses, and look into their logs: {stores}.',
+    start:
+      'Region {region} needs more than half of its {count} replicas, but only {answering} can be reached. Start the others, or repair their network: {stores}.',
+    store: 'store {store}',
+    storeForRaft: 'store {store} (Raft address {address})',
+  },
+  zhCN: {
+    connect:
+      'Region {region} 的 {count} 个副本中有 {answering} 个应答，足以选出 leader。请检查它们能否通过 Raft 地址互相访问，并查看它们的日志：{stores}。',
+    start:
+      'Region {region} 的 {count} 个副本中只有 {answering} 个应答，而选出 leader 需要过半数。请启动其余的副本，或恢复它们的网络：{stores}。',
+    store: 'Store {store}',
+    storeForRaft: 'Store {store}（Raft 地址 {address}）',
+  } satisfies Record<LeaderlessAdvice | 'store' | 'storeForRaft', string>,
+} as const
+
+/** Problems of a cluster: what is wrong, what follows, and what to do. For `doctor` and the window. */
+export const problemWords = {
+  en: { ...en, leaderless: leaderless.en },
+  zhCN: { ...zhCN, leaderless: leaderless.zhCN },
+} as const
+
+const seriousness: readonly string[] = [
+  // Without them, nothing else is known to be true any more.
+  'coordinator-outage',
+  'no-coordinator',
+  ...(['read-only', 'forced-read-only', 'node-damaged', 'node-failed'] satisfies ConditionKind[]),
+  ...Object.keys(en).flatMap((kind) => {
+    const before: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {
+      'region-on-no-store': ['timestamps-stalled'],
+      'old-locks': ['node-errors', 'node-restored', 'gc-stopped', 'safe-point-stuck', 'switched-off'],
+    }
+    return [...(before[kind] ?? []), kind]
+  }),
+]
+
+/** For sorting: causes and serious problems first. */
+export const byProblem = (left: ProblemKind | ConditionKind, right: ProblemKind | ConditionKind): number =>
+  seriousness.indexOf(left) - seriousness.indexOf(right)

@@ -1,0 +1,17 @@
+import type { CourseStepId } from '../../../tools/own-raft/common/course/course-steps'
+
+// The long texts of the course are not in the catalogue, which every visitor loads. Backticks mark code.
+
+export interface CourseTask {
+  readonly title: string
+  /** Paragraphs about the part of Raft that the step is about. */
+  readonly about: readonly string[]
+  readonly task: string
+  /** The fields and methods that the learner needs. */
+  readonly tools: readonly string[]
+  readonly hints: readonly [string, string]
+  /** After the step has passed. */
+  readonly learned: string
+}
+
+export type CourseTasks = Readonly<Record<CourseStepId, CourseTask>>

@@ -1,0 +1,47 @@
+import type { IdsIn } from '../text'
+import { loadTexts } from '../text'
+import { databaseTexts } from '../database/text'
+import { en as sessionErrors } from './session-errors/en'
+import { en as labErrors } from './lab-errors/en'
+import { en as engines } from './engines/en'
+import { en as error } from './errors/en'
+import { en as overview } from './overview/en'
+import { en as regionMetadata } from './region-metadata/en'
+import { en as violations } from './violations/en'
+import { en as lab } from './lab/en'
+import { en as raftLog } from './raft-log/en'
+import { en as labRequests } from './lab-requests/en'
+import { en as story } from './story/en'
+import { en as raftCourse } from './raft-course/en'
+import { en as ownRaft } from './own-raft/en'
+import { logEntryWords } from './log-entries'
+
+export { english, readSentences } from '../text'
+
+/** The English texts that tools/ can name. */
+export const toolsTexts = {
+  ...databaseTexts,
+  sessionErrors,
+  labErrors,
+  engines,
+  error,
+  overview,
+  regionMetadata,
+  violations,
+  lab,
+  raftLog,
+  labRequests,
+  story,
+  raftCourse,
+  ownRaft,
+  logEntry: logEntryWords.en,
+}
+
+/** Names a text. The compiler checks the id and the names of the parameters. */
+export const text = loadTexts(toolsTexts)
+
+declare module '../text' {
+  interface TextIdsByGroup {
+    tools: IdsIn<typeof toolsTexts>
+  }
+}
