@@ -10,14 +10,15 @@ export function murmurHash(bytes: Uint8Array, seed: number): number {
   let tail = 0
   for (let position = bytes.length - 1; position >= tailStart; position--) tail = (tail << 8) | view.getUint8(position)
   hash ^= scramble(tail)
-  return avalanche(hash ^ bytes.length)
+  return mixBits(hash ^ bytes.length)
 }
 
 function scramble(word: number): number {
   return Math.imul(rotateLeft(Math.imul(word, 0xcc9e2d51), 15), 0x1b873593)
 }
 
-function avalanche(hash: number): number {
+/** Mixes a 32-bit integer with the finalizer of MurmurHash3. Different integers give different, unsigned results. */
+export function mixBits(hash: number): number {
   let mixed = hash
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b)
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)

@@ -1,3 +1,4 @@
+import { mixBits } from '../../base/env/murmur-hash'
 import { assert } from '../../base/errors/assert'
 import type { VectorIndexDefinition } from '../model/vector-index'
 import { preparedLength, prepareVector } from './distance'
@@ -8,13 +9,7 @@ import type { OpenFastMemory } from './vector-values'
 
 /** Mixes all bits of an id into 32, with the finalizer of MurmurHash3. */
 export function hashVectorId(id: bigint, seed: number): number {
-  return mix(mix(Number(BigInt.asIntN(32, id >> 32n)) + seed + 0x9e3779b9) ^ Number(BigInt.asIntN(32, id)))
-}
-
-function mix(input: number): number {
-  const once = Math.imul(input ^ (input >>> 16), 0x85ebca6b)
-  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35)
-  return (twice ^ (twice >>> 16)) >>> 0
+  return mixBits(mixBits(Number(BigInt.asIntN(32, id >> 32n)) + seed + 0x9e3779b9) ^ Number(BigInt.asIntN(32, id)))
 }
 
 /** The part of an index's options that its slots need. */

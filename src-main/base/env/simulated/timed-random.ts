@@ -1,5 +1,5 @@
 import type { Clock } from '../time/clock'
-import { murmurHash } from '../murmur-hash'
+import { mixBits, murmurHash } from '../murmur-hash'
 import { RandomBase } from '../random-base'
 
 /** Longer than most messages take, so that one that is a little early or late still gets the same numbers. */
@@ -31,7 +31,7 @@ export class TimedRandom extends RandomBase {
     const moment = Math.floor(this.#clock.monotonicMs() / MOMENT_MS)
     this.#drawn = moment === this.#moment ? this.#drawn + 1 : 1
     this.#moment = moment
-    return mix(mix(this.#key + mix(moment)) + mix(this.#drawn ^ this.#key))
+    return mixBits(mixBits(this.#key + mixBits(moment)) + mixBits(this.#drawn ^ this.#key))
   }
 
   clone(): TimedRandom {
@@ -44,11 +44,4 @@ export class TimedRandom extends RandomBase {
   fork(name: string): TimedRandom {
     return new TimedRandom(this.#clock, `${this.#name}/${name}`)
   }
-}
-
-/** The finalizer of MurmurHash3: each bit of the input changes about half of the bits of the result. */
-function mix(input: number): number {
-  const once = Math.imul(input ^ (input >>> 16), 0x85ebca6b)
-  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35)
-  return (twice ^ (twice >>> 16)) >>> 0
 }

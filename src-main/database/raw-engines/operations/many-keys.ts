@@ -1,3 +1,4 @@
+import { mixBits } from '../../../base/env/murmur-hash'
 import type { RawWriteOperation } from '../raw-write-batch'
 
 // Writes of thousands of keys take one line of text. Saved files must mean the same in all versions: never change the values.
@@ -73,16 +74,9 @@ function patternOf(): Uint8Array {
   return pattern
 }
 
-/** The finalizer of MurmurHash3. */
-function mixed(number: number): number {
-  let hash = Math.imul(number ^ (number >>> 16), 0x85ebca6b)
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
-  return (hash ^ (hash >>> 16)) >>> 0
-}
-
 function valueOf(number: number, { leastBytes, mostBytes, seed }: PutMany): Uint8Array {
-  const hash = mixed(number + mixed(seed))
-  return variedBytes(leastBytes + (hash % (mostBytes - leastBytes + 1)), mixed(hash) % PATTERN_BYTES)
+  const hash = mixBits(number + mixBits(seed))
+  return variedBytes(leastBytes + (hash % (mostBytes - leastBytes + 1)), mixBits(hash) % PATTERN_BYTES)
 }
 
 /** Text that does not repeat itself soon. Shares memory: do not change it. @param start a number below a million, for others */

@@ -1,4 +1,5 @@
 import { copyBytes, noBytes } from '../../../base/bytes/bytes'
+import { mixBits } from '../../../base/env/murmur-hash'
 import { crc32c } from '../../../base/bytes/crc32c'
 import { LONGEST_SAMPLED_KEY } from '../../model/heat-map'
 import type { KeyRange } from '../../model/key-range'
@@ -37,7 +38,7 @@ export class KeyLoad {
     }
     // Reservoir sampling. Taking every nth key would miss keys that clients use in turn.
     this.#uses = (this.#uses + 1) | 0
-    const place = scrambled(this.#uses) % load.count
+    const place = (mixBits(this.#uses) >>> 1) % load.count
     if (place < keys.length) keys[place] = sampled(key, range)
   }
 
@@ -65,10 +66,4 @@ function sampled(key: Uint8Array, range: KeyRange): Uint8Array {
   new DataView(short.buffer).setUint32(LONGEST_SAMPLED_KEY, crc32c(key))
   // If a boundary of the region begins like the key, the checksum could move the key to a neighbour.
   return rangeContains(range, short) ? short : noBytes
-}
-
-function scrambled(number: number): number {
-  const once = Math.imul(number ^ (number >>> 16), 0x85eb_ca6b)
-  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2_ae35)
-  return (twice ^ (twice >>> 16)) >>> 1
 }

@@ -1,4 +1,4 @@
-import { mixBits } from './hash'
+import { mixBits } from '../../../base/env/murmur-hash'
 import type { SequentialModel } from './model'
 import type { OperationSet } from './operation-set'
 

@@ -1,4 +1,5 @@
 import type { Random } from '../../../base/env'
+import { mixBits } from '../../../base/env/murmur-hash'
 import type { RawEngine } from '../../../database/raw-engines/raw-engine'
 import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
 import { recordChooser } from './choose-record'
@@ -87,9 +88,6 @@ export const bytesPerRecord = ({ recordBytes }: BenchWorkload): number => PREFIX
 
 /** Neighbours are far apart in the key order. */
 function keyOf(record: number): Uint8Array {
-  // The last step of MurmurHash3: no two records get the same key.
-  let hash = record
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
-  return encoder.encode(`${PREFIX}${String((hash ^ (hash >>> 16)) >>> 0).padStart(DIGITS, '0')}`)
+  // No two records get the same key, because mixBits has no collisions.
+  return encoder.encode(`${PREFIX}${String(mixBits(record)).padStart(DIGITS, '0')}`)
 }
