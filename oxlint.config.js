@@ -14,7 +14,7 @@ const rules = { ...commonRules }
 delete rules['no-octal']
 
 export default {
-  ignorePatterns: ['**/*.vue', 'src-main/database/rpc/generated/**'],
+  ignorePatterns: ['**/*.vue', 'src-main/database/*/generated/**'],
   options: { typeAware: true, reportUnusedDisableDirectives: 'error' },
   plugins: ['typescript'],
   jsPlugins: [fileURLToPath(new URL('test/lint/local-plugin.js', import.meta.url))],

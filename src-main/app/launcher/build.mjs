@@ -22,8 +22,8 @@ export const BUILD_INPUTS = [
   'package.json',
   'package-lock.json',
 ]
-/** Made from `proto`, which is an input itself. */
-const GENERATED = 'src-main/database/rpc/generated'
+/** These folders are made from other inputs. */
+const GENERATED = ['src-main/database/rpc/generated', 'src-main/database/vector-index/generated']
 
 const OUTPUTS = [
   'main/electron.cjs',
@@ -74,7 +74,7 @@ export function fingerprint(inputs = BUILD_INPUTS) {
   const add = (/** @type {string} */ path) => {
     const stats = statSync(join(projectDir, path), { throwIfNoEntry: false })
     if (stats?.isFile()) hash.update(`${path} ${stats.size} ${stats.mtimeMs}\n`)
-    if (!stats?.isDirectory() || path === GENERATED) return
+    if (!stats?.isDirectory() || GENERATED.includes(path)) return
     for (const name of readdirSync(join(projectDir, path)).sort()) add(`${path}/${name}`)
   }
   inputs.forEach(add)

@@ -52,7 +52,7 @@ export function distanceOfProducts(sum: number): number {
 // `**` is not exact on every machine.
 const square = (value: number) => value * value
 
-// These two loops must add in the same order as simd-kernel.ts: eight sums side by side, and then the remaining numbers.
+// These two loops must add in the same order as the .wat files: eight sums side by side, and then the remaining numbers.
 // `| 0` spares V8 its checks for overflow.
 
 /** Adds the squared differences. */

@@ -107,7 +107,7 @@ describe('a build', () => {
   })
 })
 
-it('generates the protobuf code when it is missing or older than proto/', async () => {
+it('generates the protobuf code and the WebAssembly when they are missing or older than their sources', async () => {
   const project = createFakeProject()
   project.write('proto/a.proto', 'message A {}')
   project.write(
@@ -116,6 +116,14 @@ it('generates the protobuf code when it is missing or older than proto/', async 
      export function generateCode(protoFolder, targetFolder) {
        mkdirSync(targetFolder, { recursive: true })
        appendFileSync('runs', 'generate ')
+     }`,
+  )
+  project.write(
+    'src-main/app/launcher/assemble-kernels.mjs',
+    `import { mkdirSync, appendFileSync } from 'node:fs'
+     export function assembleKernels(sources, targetFolder) {
+       mkdirSync(targetFolder, { recursive: true })
+       appendFileSync('assembled', '.')
      }`,
   )
   project.write('src-main/app/launcher/start.mjs', "import './generate.mjs'")
@@ -129,4 +137,8 @@ it('generates the protobuf code when it is missing or older than proto/', async 
   expect(await generate()).toBe('generate generate ')
   rmSync(join(project.directory, 'src-main/database/rpc/generated'), { recursive: true })
   expect(await generate()).toBe('generate generate generate ')
+  expect(project.read('assembled')).toBe('.')
+  project.write('src-main/database/vector-index/dot-product.wat', '(module)')
+  expect(await generate()).toBe('generate generate generate ')
+  expect(project.read('assembled')).toBe('..')
 })
