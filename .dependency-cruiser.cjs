@@ -1,4 +1,4 @@
-// The import table of docs/architecture.md, which `npm run lint` enforces.
+// The import table of docs/contributing/architecture.md, which `npm run lint` enforces.
 
 /** Each group imports only from itself and from the groups before it. Its texts are in `words/`, under the same name. */
 const groups = ['base', 'database', 'tools', 'app']
@@ -127,7 +127,7 @@ const orderRules = (root, folders) =>
   folders.slice(0, -1).map((folder, level) => ({
     name: `${folder}-imports-nothing-above-it`,
     severity: 'error',
-    comment: `docs/architecture.md: ${folder} must not import higher layers`,
+    comment: `docs/contributing/architecture.md: ${folder} must not import higher layers`,
     from: { path: `^${root}/${folder}/` },
     to: { path: folders.slice(level + 1).map((higher) => `^${root}/${higher}/`) },
   }))

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url'
 import { commonRules, electron25Rules, envRules, nodeRules, pageRules } from './test/lint/rules.js'
 
-/** Only these may use the real clock, randomness, disk and network (docs/architecture.md, rule 2). */
+/** Only these may use the real clock, randomness, disk and network (docs/contributing/architecture.md, rule 2). */
 const REAL_ENVIRONMENT_FILES = [
   'src-main/base/env/{real/**,time/real-clock.ts,time/turns.ts}',
   'src-main/app/{browser,electron}/**',

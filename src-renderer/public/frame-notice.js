@@ -1,4 +1,4 @@
-// Says what the embedding page forbids (docs/embedding.md). A classic script: a frame without an origin cannot load modules.
+// Says what the embedding page forbids (docs/reference/embedding.md). A classic script: a frame without an origin cannot load modules.
 {
   /** @param {string} id of a template in index.html */
   const showNotice = (id) => {

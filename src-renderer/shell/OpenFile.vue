@@ -98,7 +98,7 @@ async function open(file: File): Promise<void> {
 
 /**
  * Opens a file with code. Only the website runs code that a page has read, because it can do no harm there
- * (docs/security.md#files-and-links).
+ * (docs/reference/security.md#files-and-links).
  */
 async function openCode({ name, size }: File, code: string): Promise<void> {
   const kind = size > DECIDING_BYTES ? undefined : codeKind(code)

@@ -9,7 +9,7 @@ const SIZE = 'width: 100%; max-width: 960px; height: auto; aspect-ratio: 3 / 2; 
 const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '"': '&quot;', '<': '&lt;', '>': '&gt;' }
 
 /**
- * The HTML that shows a part of the website in another page (docs/embedding.md).
+ * The HTML that shows a part of the website in another page (docs/reference/embedding.md).
  *
  * @param website the address of its page; its query and hash are dropped
  * @param address within the page, such as `/learn?lesson=one-write`

@@ -77,7 +77,7 @@ export const routes: RouteRecordRaw[] = [
   { path: '/live', name: 'live', component: () => import('../screens/live/LiveScreen.vue') },
   // A table's id, the keys of all tables, or the form for a new one.
   { path: '/data/:table(\\d+|all|new)?', name: 'data', component: () => import('../screens/data/DataScreen.vue') },
-  // The address of a search, and `&step=5`, see docs/vector-search.md#watch-it-search
+  // The address of a search, and `&step=5`, see docs/reference/vector-search.md#watch-it-search
   {
     path: '/data/:table(\\d+)/watch',
     name: 'watch-search',
@@ -103,7 +103,7 @@ export const routes: RouteRecordRaw[] = [
     name: 'workbench-raft',
     component: () => import('../screens/workbench/raft/RaftBenchScreen.vue'),
   },
-  // `?run=…&event=830`, see docs/lab.md#links
+  // `?run=…&event=830`, see docs/reference/lab.md#links
   { path: '/lab', name: 'lab', component: () => import('../screens/lab/LabScreen.vue') },
   { path: '/lab/raft', name: 'raft-run', component: () => import('../screens/lab/raft/RaftRunScreen.vue') },
   { path: '/system', name: 'system', component: () => import('../screens/welcome/WelcomeScreen.vue') },

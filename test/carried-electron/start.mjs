@@ -1,5 +1,5 @@
 // Usage: node test/carried-electron/start.mjs [options of npm start]
-// Opens the window with the old Electron that the tests use where no other can be downloaded; see docs/launcher.md.
+// Opens the window with the old Electron that the tests use where no other can be downloaded; see docs/reference/launcher.md.
 import { launch } from '../../src-main/app/launcher/launch.mjs'
 import { findCarriedElectron } from './carried-electron.mjs'
 

@@ -84,7 +84,7 @@ const plainErrors = {
   selector:
     `NewExpression[callee.name='SandboxError'][arguments.0.type='Literal'][arguments.0.value!=${plainCodes}]` +
     ":matches([arguments.1.type=/Literal$/], [arguments.1.name='message'])",
-  message: 'Users see this error in their language: give it a text (docs/architecture.md, "Errors").',
+  message: 'Users see this error in their language: give it a text (docs/contributing/architecture.md, "Errors").',
 }
 
 const spreadLists = {

@@ -18,7 +18,7 @@ const BLOCK_STORAGE = `{
 
 const patiently = { timeout: 60_000, interval: 200 }
 
-describe('docs/embedding.html on another site', { timeout: 120_000 }, () => {
+describe('docs/reference/embedding.html on another site', { timeout: 120_000 }, () => {
   let browser: Browser | undefined
   let website: Awaited<ReturnType<typeof serveWebsite>> | undefined
   let page: Page
@@ -62,7 +62,7 @@ describe('docs/embedding.html on another site', { timeout: 120_000 }, () => {
     const errors: Error[] = []
     page.on('pageerror', (error) => errors.push(error))
 
-    const html = await readFile('docs/embedding.html', 'utf8')
+    const html = await readFile('docs/reference/embedding.html', 'utf8')
     await openArticle(html.replaceAll('http://127.0.0.1:4173/', website.address))
     for (const frame of frames()) {
       const step = frame.getByRole('button', { name: /^(?:Back|Next step|Continue)/, disabled: false }).last()

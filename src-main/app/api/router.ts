@@ -13,7 +13,7 @@ import { vectorsRouter } from './procedures/vectors'
 import { workbenchRouter } from './procedures/workbench'
 import { router } from './trpc'
 
-/** All procedures of the API (docs/api.md). */
+/** All procedures of the API (docs/contributing/api.md). */
 export const apiRouter = router({
   system: systemRouter,
   preferences: preferencesRouter,

@@ -1,4 +1,4 @@
-// Keeps the files of the website, so that it works offline (docs/website.md). It has no imports and no exports, because
+// Keeps the files of the website, so that it works offline (docs/reference/website.md). It has no imports and no exports, because
 // `emit-service-worker.ts` only removes its types and defines BUILD.
 
 declare const BUILD: {

@@ -174,7 +174,7 @@ export function errorLine(thrown: unknown, json: boolean): string {
   return jsonLine({ error: { code, message, details: plain } }).trimEnd()
 }
 
-/** Stable: docs/command-line.md documents them for scripts. */
+/** Stable: docs/reference/command-line.md documents them for scripts. */
 export const exitStatus = {
   ok: 0,
   failed: 1,

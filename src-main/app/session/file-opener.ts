@@ -45,7 +45,7 @@ export interface FileOpenerParts {
 
 /**
  * Opens all files and links that reach the program. They may come from strangers, so none can run code or change a cluster
- * (docs/security.md#files-and-links).
+ * (docs/reference/security.md#files-and-links).
  */
 export class FileOpener {
   readonly #parts: FileOpenerParts

@@ -9,7 +9,7 @@ import type { ClientCore } from './client-core'
 import type { OperationOptions } from './calls/deadline'
 import { InspectionClient, isSandboxVersion } from './inspection-client'
 
-/** How a cluster of this program splits, merges and moves regions by itself. See docs/scheduling.md. */
+/** How a cluster of this program splits, merges and moves regions by itself. See docs/reference/scheduling.md. */
 export class SchedulingClient {
   readonly #core: ClientCore
 

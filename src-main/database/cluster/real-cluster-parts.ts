@@ -16,7 +16,7 @@ import type { ClusterParts } from './cluster-parts'
 
 /**
  * More threads only cost memory: on two processors, six nodes start twice as fast in one thread as in six
- * (docs/cluster-host.md).
+ * (docs/reference/cluster-host.md).
  */
 export function defaultThreads(): number {
   return Math.max(1, availableParallelism() - 1)

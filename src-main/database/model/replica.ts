@@ -34,7 +34,7 @@ export interface Replica extends Region {
   readonly leaderStoreId: number
 }
 
-/** `StoreRegionState` in DingoDB's common.proto. docs/regions.md explains the states. */
+/** `StoreRegionState` in DingoDB's common.proto. docs/reference/regions.md explains the states. */
 export type ReplicaStateName =
   | 'NEW'
   | 'NORMAL'

@@ -161,7 +161,7 @@ export const withoutEfSearch: ReadCondition = (request, { mayChange }) =>
     ? request
     : 'Its efSearch would stay set for the searches of all other clients. Leave it out.'
 
-/** Whether a ControlConfig only asks for the settings whose code has been checked in each version (docs/security.md). */
+/** Whether a ControlConfig only asks for the settings whose code has been checked in each version (docs/reference/security.md). */
 export function onlyQueriesSwitches({ controlConfigVariable = [] }: ConditionalRequest): boolean {
   const known: readonly string[] = Object.values(switchFlags)
   const isQuery = controlConfigVariable.every(({ name = '', value }) => value === QUERY_VALUE && known.includes(name))

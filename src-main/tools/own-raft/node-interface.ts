@@ -4,7 +4,7 @@ import { visibleText } from '../../base/strings/visible-text'
 import type { TextValue } from '../../words/text'
 import { text } from '../../words/tools/text'
 
-// A user's node is a state machine: one input, then outputs in order (docs/own-raft.md). Messages and saved values are
+// A user's node is a state machine: one input, then outputs in order (docs/reference/own-raft.md). Messages and saved values are
 // kept as JSON texts, so no node can change what it has already sent or saved.
 
 /** A client's request. `append` adds `value` to the end of the key's text. */

@@ -6,7 +6,7 @@ import { encodeRaftMessage, quotedValue } from './node-interface'
 import type { RaftRun, RaftStep } from './raft-run'
 import { raftNodeNames } from './raft-run'
 
-// The text of a run (docs/own-raft.md, "Runs").
+// The text of a run (docs/reference/own-raft.md, "Runs").
 
 const FIRST_LINE = 'raft run'
 const MOST_STEPS = 20_000

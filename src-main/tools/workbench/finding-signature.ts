@@ -9,7 +9,7 @@ import type { Failure, Finding, RunName } from './run-events'
 /** Any of these can be left out of a list, but `put` cannot. */
 const optionalKinds = ['delete', 'get', 'scan', 'snapshot', 'flush', 'compact', 'reopen', 'kill']
 
-/** @param operations in the format of docs/engine-operations.md */
+/** @param operations in the format of docs/reference/engine-operations.md */
 const kindsInText = (operations: string): readonly string[] =>
   optionalKinds.filter((kind) => new RegExp(`^(?:[a-z].*; )?${kind}\\b`, 'm').test(operations))
 

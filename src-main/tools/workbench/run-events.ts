@@ -37,7 +37,7 @@ export interface Finding {
   readonly seed?: number | undefined
   /** The varied settings with which it was found. Never those of the user, which can be passwords. */
   readonly settings?: ChosenSettings | undefined
-  /** The operations that show it, in the format of docs/engine-operations.md. */
+  /** The operations that show it, in the format of docs/reference/engine-operations.md. */
   readonly operations?: string | undefined
   /** The steps of a finding that has no `operations`, such as the calls of a rule. The last one went wrong. */
   readonly steps?: readonly FindingStep[] | undefined
@@ -50,7 +50,7 @@ export interface Finding {
         readonly isUnfinished: boolean
       }
     | undefined
-  /** A string is an answer, as in docs/engine-operations.md, or the words of another program. */
+  /** A string is an answer, as in docs/reference/engine-operations.md, or the words of another program. */
   readonly expected?: TextValue | undefined
   readonly actual?: TextValue | undefined
   /** More lines, such as a stack or the files that were not synced. */
@@ -202,7 +202,7 @@ export interface ComparedRows {
   readonly isMoreEqual: boolean
 }
 
-/** A row as the engine has it and as it should be, in the notation of docs/engine-operations.md. */
+/** A row as the engine has it and as it should be, in the notation of docs/reference/engine-operations.md. */
 export interface ComparedRow {
   readonly family: string
   readonly key: string

@@ -33,7 +33,7 @@ export interface RaftChange {
   readonly passesTime?: boolean
 }
 
-/** The last step of a run, after which a write and a read must succeed (docs/own-raft.md, "Runs"). */
+/** The last step of a run, after which a write and a read must succeed (docs/reference/own-raft.md, "Runs"). */
 export const REPAIR_STEP = 'everything is repaired'
 
 export const lastPosition = ({ moments }: RaftRecording): number => moments.length - 1

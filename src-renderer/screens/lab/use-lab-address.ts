@@ -20,7 +20,7 @@ const ADDRESS_AFTER_MS = 200
 const labPartOf = (query: LocationQuery): string => JSON.stringify(labParameters.map((name) => query[name]))
 
 /**
- * Opens the run of the address, and keeps the address a link to the open run and its cursor (docs/lab.md#links).
+ * Opens the run of the address, and keeps the address a link to the open run and its cursor (docs/reference/lab.md#links).
  *
  * @returns opens a run if there is none
  */

@@ -1,6 +1,6 @@
 import { hexToBytes } from '../../../src-main/base/bytes/hex'
 
-// Reads the lines of docs/engine-operations.md for display. The program has the strict parser.
+// Reads the lines of docs/reference/engine-operations.md for display. The program has the strict parser.
 
 /** A key or value. */
 export interface TextBytes {

@@ -7,7 +7,7 @@ import { textWords } from '../../services/words/text-words'
 export function useEngineWords(): (said: TextValue) => string {
   const { t, locale } = useI18n()
   return (said) => {
-    // In docs/engine-operations.md, an answer without rows.
+    // In docs/reference/engine-operations.md, an answer without rows.
     if (said === 'nothing') return t('engines.nothing')
     const words = textWords(t, said)
     const rule = words.trimStart()

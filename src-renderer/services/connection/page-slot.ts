@@ -1,6 +1,6 @@
 /**
  * Browsers open at most six connections to a server. Each page keeps one for events, and calls need the last one. Must
- * match docs/api.md.
+ * match docs/contributing/api.md.
  */
 const MOST_PAGES = 5
 

@@ -1,7 +1,7 @@
 /* eslint-disable @typescript-eslint/no-require-imports -- Electron runs this file as it is, long before there is a build or a log. */
 /**
  * The first script that an Electron without an app runs. Electron's packages bring such a file along; the carried
- * runtime (docs/launcher.md) does not, and without it `electron <directory>` waits for ever. It makes the app of the
+ * runtime (docs/reference/launcher.md) does not, and without it `electron <directory>` waits for ever. It makes the app of the
  * command line look as if Electron had been built around it, then hands over.
  */
 

@@ -1,4 +1,4 @@
-// One test for each statement of DingoDB's design document. docs/store-design.md lists them.
+// One test for each statement of DingoDB's design document. docs/guide/01-the-whole-store.md lists them.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fromBinary } from '@bufbuild/protobuf'
@@ -450,14 +450,14 @@ describe('the metadata of a store', () => {
   })
 })
 
-describe('docs/store-design.md', () => {
+describe('docs/guide/01-the-whole-store.md', () => {
   it('has a row for each of the 22 statements, and its links lead to the code', async () => {
-    const docs = join(projectDirectory, 'docs')
-    const page = await readFile(join(docs, 'store-design.md'), 'utf8')
+    const docs = join(projectDirectory, 'docs/guide')
+    const page = await readFile(join(docs, '01-the-whole-store.md'), 'utf8')
     const rows = [...page.matchAll(/^\| (\d+) +\|(.*)$/gm)]
     expect(rows.map(([, number]) => Number(number))).toEqual(Array.from({ length: 22 }, (_, place) => place + 1))
     for (const [, , row = ''] of rows) {
-      const links = [...row.matchAll(/\[`(\w+)`\]\((\.\.\/src-main\/[^)]+)\)/g)]
+      const links = [...row.matchAll(/\[`(\w+)`\]\((\.\.\/\.\.\/src-main\/[^)]+)\)/g)]
       expect(links).not.toEqual([])
       for (const [, name = '', file = ''] of links) expect(await readFile(join(docs, file), 'utf8')).toContain(name)
     }

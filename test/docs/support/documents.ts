@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { typedWords } from '../../../src-main/base/strings/shell-words'
 import { projectDirectory } from '../../support/capabilities'
 
@@ -24,17 +24,22 @@ const fenced = /^ *```(.*)\n([^]*?)^ *```$/gm
 export const readProjectFile = (path: string): string =>
   readFileSync(join(projectDirectory, path), 'utf8').replaceAll('\r\n', '\n')
 
+/** Returns a page without its blocks of code. */
+export const proseOf = (path: string): string => readProjectFile(path).replace(fenced, '')
+
 function readDocument(path: string): Document {
   const markdown = readProjectFile(path)
   const blocks = Array.from(markdown.matchAll(fenced), ([, head = '', text = '']) => {
     const [language = '', ...marks] = head.split(' ')
     return { language, marks, text }
   })
-  const spans = Array.from(markdown.replace(fenced, '').matchAll(/`([^`]+)`/g), ([, span = '']) => span)
+  const spans = Array.from(proseOf(path).matchAll(/`([^`]+)`/g), ([, span = '']) => span)
   return { path, blocks, spans: spans.map((span) => span.replaceAll('\n', ' ')) }
 }
 
-const pages = readdirSync(join(projectDirectory, 'docs')).filter((name) => name.endsWith('.md'))
+const pages = readdirSync(join(projectDirectory, 'docs'), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.md'))
+  .map((name) => name.replaceAll(sep, '/'))
 
 /** All that users and contributors read. */
 export const documents = ['README.md', 'CONTRIBUTING.md', ...pages.map((name) => `docs/${name}`)].map(readDocument)

@@ -17,7 +17,7 @@ const formsOf = (text: string) => text.split(' | ')
 const parametersOf = (text: string) =>
   [...(formsOf(text).at(-1) ?? '').matchAll(/\{(\w+)\}/g)].map(([, name]) => name).sort()
 
-/** Not translated (docs/add-a-screen.md). */
+/** Not translated (docs/contributing/add-a-screen.md). */
 const names =
   /^(RocksDB|LevelDB|Memory|Region|Raft|Leader|Follower|Learner|Candidate|term|put|delete|Epoch|[Kk]ey|Value|Store|Coordinator|Schema|WAL|memtable|SST|ID|CSV|JSON|Hex|UTF-8|MVCC|TTL|Protobuf|L2|HNSW|Flat|DingoDB)$/
 

@@ -33,7 +33,7 @@ beforeAll(async () => {
   colours = await cluster.run(own.createColours())
 })
 
-// docs/vectors.md names this search.
+// docs/reference/vectors.md names this search.
 const missing: SearchSubject = { name: 'gainsboro' }
 
 describe('a watched search of the colours', () => {

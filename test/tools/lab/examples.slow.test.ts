@@ -19,8 +19,9 @@ it.each(readdirSync('resources/lab'))('the example %s shows what its title says,
   expect(ignored).toEqual([])
 })
 
-it('the run in docs/simulation.md shows its violation', async () => {
-  const [, text = ''] = /```text\n(dingo-lab 1\n.*?)```/s.exec(readFileSync('docs/simulation.md', 'utf8')) ?? []
+it('the run in docs/reference/simulation.md shows its violation', async () => {
+  const [, text = ''] =
+    /```text\n(dingo-lab 1\n.*?)```/s.exec(readFileSync('docs/reference/simulation.md', 'utf8')) ?? []
   const run = parseRun(text)
   expect(run.violation?.check).toBe('linearizability')
   // The old leader gives the wrong answer while the client is also asking the other nodes for the leader.

@@ -292,7 +292,7 @@ function problemLine(error: SerializedSandboxError, json: boolean, about?: strin
 export function nodeCommand(role: NodeRole): Command {
   return {
     details: `When the node is ready, the command prints one line of JSON with its addresses to standard output.
-docs/several-machines.md describes the configuration.${role === 'store' ? ' To add a store to a cluster on this machine, use "store add".' : ''}`,
+docs/reference/several-machines.md describes the configuration.${role === 'store' ? ' To add a store to a cluster on this machine, use "store add".' : ''}`,
     options: [
       { name: 'config', placeholder: 'FILE', help: 'the configuration of the node, a JSON file' },
       { name: 'json', help: 'also report errors as JSON' },

@@ -20,7 +20,7 @@ import { textWidth } from './text-width'
 
 const MOST_KEY_BYTES = 48
 
-// The output of `--json` (docs/command-line.md). Ids and other 64-bit fields are strings there.
+// The output of `--json` (docs/reference/command-line.md). Ids and other 64-bit fields are strings there.
 
 export const rangeJson = (range: KeyRange | undefined) =>
   range === undefined ? null : { start: bytesJson(range.start), end: bytesJson(range.end) }

@@ -161,7 +161,7 @@ const snapshotText = (snapshot: ShownState['snapshot']): string =>
 const termsOf = (log: ReadonlyArray<{ readonly term: number }>): string =>
   `[${[...(log.length > MOST_TERMS ? ['…'] : []), ...log.slice(-MOST_TERMS).map(({ term }) => term)].join(' ')}]`
 
-/** Returns a recording for `--json` (docs/command-line.md). */
+/** Returns a recording for `--json` (docs/reference/command-line.md). */
 export function raftRecordingJson(recording: RaftRecording) {
   const { violation, advice, moments, runText, skipped, skippedLines = [] } = recording
   return {

@@ -147,7 +147,7 @@ function fieldLines(message: object, indent: string): string[] {
   )
 }
 
-/** Returns the fields that the stores' answers add to the JSON of a region. Documented in docs/command-line.md. */
+/** Returns the fields that the stores' answers add to the JSON of a region. Documented in docs/reference/command-line.md. */
 export function replicasJson(detail: RegionDetail, names: NodeNames, withRecords: boolean) {
   const { agrees, stores, fields } = metadataOf(detail, names)
   const replicas = detail.replicas.map(({ storeId, fields: own, raft, record, recordEpoch }, place) => ({

@@ -104,7 +104,7 @@ function depthsOf(stages: readonly StageEvent[]): ReadonlyMap<number, number> {
 const depthOf = ({ nodeId, stage }: StageEvent, depths: ReadonlyMap<number, number>) =>
   (depths.get(nodeId) ?? 1) + (partOf.test(stage) ? 1 : 0)
 
-/** Documented in docs/command-line.md. */
+/** Documented in docs/reference/command-line.md. */
 export const traceJson = ({ summary, stages, criticalPath }: TraceView, nameOf: NameOf) => ({
   traceId: summary.traceId,
   operation: summary.operation ?? null,

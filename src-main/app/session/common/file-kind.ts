@@ -42,7 +42,7 @@ export function fileKind(bytes: Uint8Array): FileKind | undefined {
   return raftTextKind(start)
 }
 
-/** Recognises the texts about a user's Raft: a run (docs/own-raft.md), or the log of a real one (docs/raft-logs.md). */
+/** Recognises the texts about a user's Raft: a run (docs/reference/own-raft.md), or the log of a real one (docs/reference/logs-of-real-runs.md). */
 export function raftTextKind(written: string): 'raftLog' | 'raftRun' | undefined {
   const lines = written.slice(0, DECIDING_BYTES).split('\n')
   if (lines.find((line) => /^\s*[^\s#]/.test(line))?.trim() === 'raft run') return 'raftRun'

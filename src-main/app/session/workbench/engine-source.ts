@@ -10,7 +10,7 @@ export interface EngineCode {
 
 const LINES_BEFORE = 2
 
-/** The engine's methods for the first word of an operation (see docs/engine-operations.md), or of a step of a rule. */
+/** The engine's methods for the first word of an operation (see docs/reference/engine-operations.md), or of a step of a rule. */
 const methods: Readonly<Record<string, readonly string[]>> = {
   put: ['write'],
   delete: ['write'],

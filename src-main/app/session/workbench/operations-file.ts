@@ -35,7 +35,7 @@ export interface OperationsFileView {
 const MOST_SHOWN = 200
 const LONGEST_SHOWN = 1_000
 
-/** A file of docs/engine-operations.md, perhaps from a stranger. It runs only on an engine that the user chooses for it. */
+/** A file of docs/reference/engine-operations.md, perhaps from a stranger. It runs only on an engine that the user chooses for it. */
 export class OperationsFile {
   readonly #text: string
   readonly #onChange: () => void

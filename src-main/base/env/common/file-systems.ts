@@ -1,4 +1,4 @@
-/** The file systems that a simulated disk can behave like. See docs/env.md. */
+/** The file systems that a simulated disk can behave like. See docs/contributing/env.md. */
 export const fileSystems = ['ext4', 'strict'] as const
 
 /**

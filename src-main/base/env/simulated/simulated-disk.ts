@@ -49,7 +49,7 @@ export interface DamagePlace {
 }
 
 /**
- * Tracks which changes are durable, and can crash, fail, stall and corrupt data; see docs/env.md. Used directly, it is
+ * Tracks which changes are durable, and can crash, fail, stall and corrupt data; see docs/contributing/env.md. Used directly, it is
  * the disk of one process, and after {@link crash} or {@link endProcess} that of the next. {@link mount} creates a Disk
  * for each process.
  */

@@ -142,7 +142,7 @@ export async function countVectors(
   return count
 }
 
-/** docs/vectors.md has the recall of this width. */
+/** docs/reference/vectors.md has the recall of this width. */
 const WIDE_EF_SEARCH = 200
 
 /** Makes a search ask for its steps. @param steps the field `sandbox` of the answer */

@@ -12,7 +12,7 @@ export type UserEngine = (
       readonly module: string
     }
   | {
-      /** An executable and its arguments. It speaks the protocol of docs/engine-protocol.md. */
+      /** An executable and its arguments. It speaks the protocol of docs/reference/engine-protocol.md. */
       readonly command: readonly string[]
     }
 ) & {

@@ -32,7 +32,7 @@ export interface DamageRepairParts {
   readonly openNetwork: () => NodeNetwork
 }
 
-/** Replaces the damaged files of a store by the data of the other stores. See docs/cluster-host.md. */
+/** Replaces the damaged files of a store by the data of the other stores. See docs/reference/cluster-host.md. */
 export class DamageRepair {
   readonly #parts: DamageRepairParts
   readonly #ending = new AbortController()

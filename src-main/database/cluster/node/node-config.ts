@@ -50,7 +50,7 @@ export interface NodeConfig {
   readonly damage?: SerializedSandboxError | undefined
   /**
    * Whether all nodes of the cluster start now. Then no leader can rely on leases that this node has granted
-   * (docs/raft-node.md, Reads). Default false.
+   * (docs/reference/raft-node.md, Reads). Default false.
    */
   readonly startsWithAll?: boolean
   /** Makes a coordinator rejoin its group instead of founding a new one. Stores detect it themselves. Default false. */

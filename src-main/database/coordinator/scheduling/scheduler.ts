@@ -73,7 +73,7 @@ interface SchedulerOptions {
   readonly onWarning: (error: SandboxError) => void
 }
 
-/** Changes regions on the leader of the coordinators, with the jobs that users can start, too. See docs/scheduling.md. */
+/** Changes regions on the leader of the coordinators, with the jobs that users can start, too. See docs/reference/scheduling.md. */
 export class Scheduler {
   readonly #options: SchedulerOptions
   readonly #latest = new Map<SchedulerName, DecisionRecord>()

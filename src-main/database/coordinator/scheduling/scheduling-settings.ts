@@ -12,7 +12,7 @@ const modeOf: Readonly<Record<string, SchedulerMode | undefined>> = {
   suggest: 'suggest',
 }
 
-/** DingoDB's policies for choosing a split key; see docs/scheduling.md. */
+/** DingoDB's policies for choosing a split key; see docs/reference/scheduling.md. */
 export const splitPolicies = ['HALF', 'SIZE', 'KEYS'] as const
 
 export interface SchedulingLimits {

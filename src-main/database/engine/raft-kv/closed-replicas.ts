@@ -27,7 +27,7 @@ interface ClosedReplica {
   collector?: Collector
 }
 
-/** Replicas that have not been needed since the store started. Only their records are in memory, see docs/raft-node.md. */
+/** Replicas that have not been needed since the store started. Only their records are in memory, see docs/reference/raft-node.md. */
 export class ClosedReplicas implements ClosedNodes {
   readonly #raftManager: RaftNodeManager
   readonly #open: (region: Replica) => Promise<void>

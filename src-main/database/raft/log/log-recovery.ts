@@ -1,5 +1,5 @@
 // Recovery must distinguish a write that a crash interrupted, which was never acknowledged and can be dropped, from
-// damage to durable data, which must stop the log from opening. See docs/raft-log.md for the format.
+// damage to durable data, which must stop the log from opening. See docs/reference/raft-log-files.md for the format.
 //
 // 1. Take the last run of segments with consecutive numbers. Older ones were being removed.
 // 2. Replay their records in order. Each must match its checksum and continue the chain of checksums.

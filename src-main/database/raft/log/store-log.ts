@@ -60,7 +60,7 @@ const MOST_COPIED_BYTES = 4 * 1024 * 1024
 export type StoredReplica = Pick<ReplicaState, 'regionId' | 'hardState' | 'positions'>
 
 /**
- * The Raft logs of all replicas on one node, in shared segment files; see docs/raft-log.md. Durable bytes never change.
+ * The Raft logs of all replicas on one node, in shared segment files; see docs/reference/raft-log-files.md. Durable bytes never change.
  * The caller must lock the directory.
  */
 export class StoreLog implements SharedLog {

@@ -11,7 +11,7 @@ import type { DeleteMany, PutMany } from './many-keys'
 import { keysIn } from './many-keys'
 import type { Answer, ReadPoint, EngineOperation, OperationList } from './operation'
 
-// The format of docs/engine-operations.md: one operation per line, expected results after `#`.
+// The format of docs/reference/engine-operations.md: one operation per line, expected results after `#`.
 
 export const FIRST_LINE = '# dingo-sandbox operations 1'
 const MAX_CHARACTERS = 64 * 1024 * 1024

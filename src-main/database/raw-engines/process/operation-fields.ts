@@ -4,7 +4,7 @@ import type { FrameReader, FrameWriter } from './frames'
 
 const operationKinds = { put: 1, delete: 2, 'delete-range': 3 } as const
 
-/** See docs/engine-protocol.md. */
+/** See docs/reference/engine-protocol.md. */
 export function writeOperation(fields: FrameWriter, operation: RawWriteOperation): void {
   fields.byte(operationKinds[operation.kind]).text(operation.columnFamily)
   if (operation.kind === 'delete-range') {

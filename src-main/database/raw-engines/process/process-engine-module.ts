@@ -14,7 +14,7 @@ const NOW = 0
 /** The prefix of a capability that lists the choices of a setting. */
 const VARY = 'vary.'
 
-/** An executable that speaks the protocol of docs/engine-protocol.md. Each opening starts a process. */
+/** An executable that speaks the protocol of docs/reference/engine-protocol.md. Each opening starts a process. */
 export function processEngineModule(
   command: readonly string[],
   watcher?: EngineWatcher,

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/env'
 import { TurnThrottle } from '../../../base/env/time/turn-throttle'
 
-/** Answers at most half of the calls in flight per event-loop turn; see docs/rpc.md. */
+/** Answers at most half of the calls in flight per event-loop turn; see docs/reference/rpc.md. */
 export class ResponseThrottle {
   readonly #portions: TurnThrottle
   #inFlight = 0

@@ -3,7 +3,7 @@ import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
 import type { Sentences, Text } from '../../../words/text'
 import { text } from '../../../words/database/text'
 
-/** The parts of a request's time, in the order of the bar. docs/request-times.md says what each one measures. */
+/** The parts of a request's time, in the order of the bar. docs/reference/request-times.md says what each one measures. */
 export const timePartIds = [
   'lookup',
   'timestamp',

@@ -22,7 +22,7 @@ export interface EngineCallView {
   readonly hasFailed: boolean
   /** The traced requests that needed the call. */
   readonly traceIds: readonly string[]
-  /** The call in the format of docs/engine-operations.md. A long one is cut off. */
+  /** The call in the format of docs/reference/engine-operations.md. A long one is cut off. */
   readonly line: string
 }
 

@@ -17,7 +17,7 @@ const LENGTH_AT = 12
 const CHECKSUM_AT = 16
 const HEADER_BYTES = 20
 
-/** The format is described in docs/saved-clusters.md. */
+/** The format is described in docs/reference/saved-clusters.md. */
 export function encodeSavedCluster(cluster: SavedCluster): Uint8Array {
   const message = toBinary(SavedClusterSchema, cluster)
   const file = new Uint8Array(HEADER_BYTES + message.length)

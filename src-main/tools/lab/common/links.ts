@@ -40,7 +40,7 @@ const regionPath = /^regions\/[1-9]\d{0,11}$/
 /** The address of the Workbench with operations for an engine. They follow it, packed by {@link packLinked}. */
 export const OPERATIONS_ADDRESS = '/workbench?operations='
 
-/** The query parameters of the Lab's address; see docs/lab.md#links. */
+/** The query parameters of the Lab's address; see docs/reference/lab.md#links. */
 export const labParameters = Object.keys(labForms)
 
 /** The path of a search in the example table, which has another id in each cluster. */

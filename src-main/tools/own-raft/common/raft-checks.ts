@@ -1,4 +1,4 @@
-/** The checks of a user's Raft (docs/own-raft.md, "Checks"). Scripts compare these names: never rename one. */
+/** The checks of a user's Raft (docs/reference/own-raft.md, "Checks"). Scripts compare these names: never rename one. */
 export const raftChecks = [
   ...(['linearizability', 'liveness', 'node-failed', 'answered-twice', 'same-answers'] as const),
   ...(['election-safety', 'one-vote', 'log-matching', 'leader-append-only', 'leader-completeness'] as const),

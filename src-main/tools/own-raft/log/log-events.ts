@@ -5,7 +5,7 @@ import { text } from '../../../words/tools/text'
 import type { ClientCommand, ShownState } from '../node-interface'
 import { encodeRaftMessage, quotedValue, readShown } from '../node-interface'
 
-// The lines of a log (docs/raft-logs.md).
+// The lines of a log (docs/reference/logs-of-real-runs.md).
 
 const MOST_EVENTS = 200_000
 /** More do not fit on the stage. */

@@ -23,7 +23,7 @@ export interface CheckedRaftLog {
 }
 
 /**
- * Reads JSON lines (docs/raft-logs.md), and finds the first broken rule. Time and memory grow with the length of the text.
+ * Reads JSON lines (docs/reference/logs-of-real-runs.md), and finds the first broken rule. Time and memory grow with the length of the text.
  *
  * @param part describes the text, if it comes from `splitRaftLog`
  * @throws SandboxError RUN_FILE_INVALID with the line

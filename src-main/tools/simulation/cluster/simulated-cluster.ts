@@ -109,7 +109,7 @@ export class SimulatedCluster {
   }
 
   /**
-   * Sends RPCs while the run's clock is stopped; see docs/simulation.md. After side effects, the run must not continue.
+   * Sends RPCs while the run's clock is stopped; see docs/reference/simulation.md. After side effects, the run must not continue.
    *
    * @throws the errors of the query
    */

@@ -1,4 +1,4 @@
-/** Describes a defect without the seed, keys and times of the run that has found it. See docs/ci.md. */
+/** Describes a defect without the seed, keys and times of the run that has found it. See docs/reference/ci-reports.md. */
 export interface DefectSignature {
   /** What went wrong, such as `election-safety`. */
   readonly symptom: string

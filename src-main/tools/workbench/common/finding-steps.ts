@@ -3,7 +3,7 @@ import type { Text, TextId, TextValue } from '../../../words/text'
 
 /** One thing that happened to a raw engine in a test. */
 export interface FindingStep {
-  /** A string is a line of docs/engine-operations.md. */
+  /** A string is a line of docs/reference/engine-operations.md. */
   readonly operation: TextValue
   /** The answer of a read, or an error that the test had provoked. */
   readonly answer?: TextValue | undefined

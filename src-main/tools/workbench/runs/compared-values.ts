@@ -3,7 +3,7 @@ import { formatAnswers, shortenedBytes } from '../operations/differing-answers'
 
 const MOST_SHOWN = 6
 
-/** The values of a failed assertion, in the notation of docs/engine-operations.md. Long lists begin with the first difference. */
+/** The values of a failed assertion, in the notation of docs/reference/engine-operations.md. Long lists begin with the first difference. */
 export function comparedValues(
   expected: unknown,
   actual: unknown,

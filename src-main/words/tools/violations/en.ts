@@ -1,4 +1,4 @@
-/** Broken rules of a simulated run (docs/simulation.md). */
+/** Broken rules of a simulated run (docs/reference/simulation.md). */
 export const en = {
   // Of a Raft group. `node` and `peer` are nodes.
   secondLeader: 'Node {node} leads term {term}, which node {peer} already led.',

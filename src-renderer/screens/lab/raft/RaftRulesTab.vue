@@ -21,7 +21,7 @@ const emit = defineEmits<{ seek: [position: number]; finish: [] }>()
 
 const ofLeaders = ['role', 'term', 'log'] as const
 const ofCommits = ['log', 'commitIndex'] as const
-/** The fields that a node must show for each check, as in docs/own-raft.md, "Checks". */
+/** The fields that a node must show for each check, as in docs/reference/own-raft.md, "Checks". */
 const neededFields: Partial<Record<RaftCheck, ReadonlyArray<keyof ShownState>>> = {
   'election-safety': ['role', 'term'],
   'one-vote': ['term', 'votedFor'],
@@ -33,7 +33,7 @@ const neededFields: Partial<Record<RaftCheck, ReadonlyArray<keyof ShownState>>> 
   'committed-for-good': ofCommits,
   'committed-entry-lost': ofCommits,
 }
-/** The checks that a log does not allow, as in docs/raft-logs.md, "Checks". */
+/** The checks that a log does not allow, as in docs/reference/logs-of-real-runs.md, "Checks". */
 const notInLogs: readonly RaftCheck[] = [
   'liveness',
   'node-failed',

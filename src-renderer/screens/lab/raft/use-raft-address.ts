@@ -47,7 +47,7 @@ async function restore(raft: RaftRunStore, router: Router): Promise<void> {
   }
 }
 
-/** Opens the run of the address, and keeps the address a link to the open run and its cursor (docs/lab.md#links). */
+/** Opens the run of the address, and keeps the address a link to the open run and its cursor (docs/reference/lab.md#links). */
 export function useRaftAddress() {
   const router = useRouter()
   const raft = useRaftRunStore()

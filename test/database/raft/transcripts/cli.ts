@@ -1,5 +1,5 @@
 // Usage: npm run test:raft-transcripts -- [DIR]
-// Replays the transcripts of etcd's Raft in a folder, and compares the results: see docs/raft-core.md.
+// Replays the transcripts of etcd's Raft in a folder, and compares the results: see docs/reference/raft-core.md.
 import { resolve } from 'node:path'
 import type { FileReport } from './replay'
 import { listTranscripts, replayFile } from './replay'

@@ -18,9 +18,9 @@ afterEach(() => {
   for (const node of stores.simulation.nodes) node.kill()
 })
 
-/** The rows `| function | file |` of the first table in docs/life-of-a-put.md. */
+/** The rows `| function | file |` of the first table in docs/guide/06-a-put-and-a-get.md. */
 function documentedFunctions(): string[] {
-  const page = readFileSync(join(projectDirectory, 'docs/life-of-a-put.md'), 'utf8')
+  const page = readFileSync(join(projectDirectory, 'docs/guide/06-a-put-and-a-get.md'), 'utf8')
   const table = page.slice(0, page.indexOf('## From the Raft core to the data'))
   return [...table.matchAll(/^\| `([^`]+)` +\| `src-main\/database\/([^`]+)`/gm)].map(
     ([, name, file]) => `${file!} ${name!}`,
@@ -45,7 +45,7 @@ function calledIn({ functions }: Profiler.ScriptCoverage): readonly string[] {
   return called.filter((each) => each.name !== '' && !isInline(each)).map(({ name }) => name)
 }
 
-test('docs/life-of-a-put.md lists the functions that hand a put to the Raft core', async () => {
+test('docs/guide/06-a-put-and-a-get.md lists the functions that hand a put to the Raft core', async () => {
   const running = await stores.all((storeId) => stores.startOne(storeId))
   for (const { node } of running) await node.controller.take([createCommand(1)])
   const leader = () => running.find(({ node, storeId }) => node.regions.find(1)?.leaderStoreId === storeId)

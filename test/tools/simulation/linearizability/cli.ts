@@ -1,5 +1,5 @@
 // Usage: npm run test:histories -- [DIR]
-// Checks all recorded histories in a folder, and compares the verdicts: see docs/linearizability.md.
+// Checks all recorded histories in a folder, and compares the verdicts: see docs/contributing/linearizability.md.
 import { resolve } from 'node:path'
 import { defaultDirectory, replayDirectory } from './recorded-histories'
 
