@@ -1,0 +1,95 @@
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { join, posix, sep } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { projectDirectory } from '../support/capabilities'
+import { proseOf, readProjectFile } from './support/documents'
+
+const folders = ['.ci', '.github', 'docs', 'installer', 'proto', 'resources', 'src-main', 'src-renderer', 'test']
+const filesIn = (folder: string, recursive: boolean) =>
+  readdirSync(join(projectDirectory, folder), { recursive, encoding: 'utf8' })
+    .map((name) => posix.join(folder, name.replaceAll(sep, '/')))
+    .filter((path) => !path.includes('/generated/') && statSync(join(projectDirectory, path)).isFile())
+const files = [...filesIn('.', false), ...folders.flatMap((folder) => filesIn(folder, true))]
+
+/** The notes in `recorded/` came with the recordings, and name files beside their source. */
+const pages = files.filter((path) => path.endsWith('.md') && !path.includes('/recorded/'))
+const sources = files.filter((path) => /\.(?:[cm]?[jt]s|vue|proto|py|go|rs|hpp|cpp|yml|wat)$/.test(path))
+const exists = (path: string) => existsSync(join(projectDirectory, path))
+
+/** Returns the anchors that GitHub gives the headings of a page. */
+function anchorsOf(page: string): readonly string[] {
+  return Array.from(proseOf(page).matchAll(/^#+ (.*)$/gm), ([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replace(/\]\([^)]*\)/g, '')
+      .replace(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  )
+}
+
+const leadsNowhere = (path: string, anchor: string | undefined) =>
+  !exists(path) || (anchor !== undefined && !(path.endsWith('.md') && anchorsOf(path).includes(anchor)))
+
+/** Returns the links and pictures of a page that stay in the project. */
+function linksOf(page: string) {
+  return [...proseOf(page).matchAll(/\[((?:`[^`]*`|[^\]`])*)\]\(([^)\s]+)\)/g)]
+    .filter(([, , address = '']) => !/^[a-z]+:/.test(address))
+    .map(([, text = '', address = '']) => {
+      const [file = '', anchor] = decodeURI(address).split('#')
+      return { text, address, anchor, path: file === '' ? page : posix.join(posix.dirname(page), file) }
+    })
+}
+
+/** Returns the identifiers in a name such as `RaftLoop.run()`. Other code, such as a path or a command, has none. */
+function identifiersIn(code: string): readonly string[] {
+  if (/\.(?:[cm]?[jt]s|vue|proto|md|wat|json)$/.test(code)) return []
+  return /^#?\w+(?:\.#?\w+)*(?:\(\))?$/.test(code) ? (code.match(/\w+/g) ?? []) : []
+}
+
+const withoutComments = (path: string) => readProjectFile(path).replace(/\/\*[^]*?\*\/|^\s*\/\/.*/gm, '')
+const wordsIn = (paths: readonly string[]) =>
+  new Set(paths.flatMap((path) => withoutComments(path).match(/\w+/g) ?? []))
+const spansOf = (page: string) => Array.from(proseOf(page).matchAll(/`([^`]+)`/g), ([, code = '']) => code)
+
+describe.each(pages)('%s', (page) => {
+  it('links only to files and headings that exist', () => {
+    const broken = linksOf(page).filter(({ path, anchor }) => leadsNowhere(path, anchor))
+    expect(broken.map(({ address }) => address)).toEqual([])
+  })
+
+  it('links the name of a function or class to a file that has it', () => {
+    const wrong = linksOf(page).filter(({ text, path }) => {
+      const [, code] = /^`([^`]+)`$/.exec(text) ?? []
+      if (code === undefined || !sources.includes(path)) return false
+      const words = wordsIn([path])
+      return identifiersIn(code).some((name) => !words.has(name))
+    })
+    expect(wrong.map(({ text, address }) => `${text} in ${address}`)).toEqual([])
+  })
+
+  it('names only paths that exist', () => {
+    const paths = spansOf(page).filter((code) =>
+      /^(?:docs|proto|resources|src-main|src-renderer|test)\/[a-z\d./-]*$/.test(code),
+    )
+    expect(paths.filter((path) => !exists(path))).toEqual([])
+  })
+})
+
+it('names only functions, classes and files in the guide that the code has', () => {
+  const words = wordsIn(sources)
+  const isKnown = (code: string) =>
+    /^[\w./-]+\.(?:ts|vue|wat)$/.test(code)
+      ? files.some((path) => `/${path}`.endsWith(`/${code}`))
+      : !/[a-z][A-Z]/.test(code) || identifiersIn(code).every((name) => words.has(name))
+  const guide = pages.filter((page) => page.startsWith('docs/guide/'))
+  expect(guide.flatMap(spansOf).filter((code) => !isKnown(code))).toEqual([])
+})
+
+it('sends users and readers of the code only to pages and headings that exist', () => {
+  const broken = sources.flatMap((source) =>
+    [...readProjectFile(source).matchAll(/(?<![\w/])(docs\/[\w/.-]+\.(?:md|html))(?:#([\w-]+))?/g)]
+      .filter(([, path = '', anchor]) => leadsNowhere(path, anchor))
+      .map(([mention]) => `${source}: ${mention}`),
+  )
+  expect(broken).toEqual([])
+})
