@@ -46,9 +46,9 @@ function identifiersIn(code: string): readonly string[] {
   return /^#?\w+(?:\.#?\w+)*(?:\(\))?$/.test(code) ? (code.match(/\w+/g) ?? []) : []
 }
 
-const withoutComments = (path: string) => readProjectFile(path).replace(/\/\*[^]*?\*\/|^\s*\/\/.*/gm, '')
-const wordsIn = (paths: readonly string[]) =>
-  new Set(paths.flatMap((path) => withoutComments(path).match(/\w+/g) ?? []))
+const withoutComments = (code: string) => code.replace(/\/\*[^]*?\*\/|^ *\/\/.*/gm, '')
+const hasName = (code: string, name: string) =>
+  code.includes(name) && new RegExp(`\\b${name}\\b`).test(withoutComments(code))
 const spansOf = (page: string) => Array.from(proseOf(page).matchAll(/`([^`]+)`/g), ([, code = '']) => code)
 
 describe.each(pages)('%s', (page) => {
@@ -61,8 +61,7 @@ describe.each(pages)('%s', (page) => {
     const wrong = linksOf(page).filter(({ text, path }) => {
       const [, code] = /^`([^`]+)`$/.exec(text) ?? []
       if (code === undefined || !sources.includes(path)) return false
-      const words = wordsIn([path])
-      return identifiersIn(code).some((name) => !words.has(name))
+      return identifiersIn(code).some((name) => !hasName(readProjectFile(path), name))
     })
     expect(wrong.map(({ text, address }) => `${text} in ${address}`)).toEqual([])
   })
@@ -76,13 +75,13 @@ describe.each(pages)('%s', (page) => {
 })
 
 it('names only functions, classes and files in the guide that the code has', () => {
-  const words = wordsIn(sources)
+  const codes = sources.map(readProjectFile)
   const isKnown = (code: string) =>
     /^[\w./-]+\.(?:ts|vue|wat)$/.test(code)
       ? files.some((path) => `/${path}`.endsWith(`/${code}`))
-      : !/[a-z][A-Z]/.test(code) || identifiersIn(code).every((name) => words.has(name))
+      : !/[a-z][A-Z]/.test(code) || identifiersIn(code).every((name) => codes.some((source) => hasName(source, name)))
   const guide = pages.filter((page) => page.startsWith('docs/guide/'))
-  expect(guide.flatMap(spansOf).filter((code) => !isKnown(code))).toEqual([])
+  expect([...new Set(guide.flatMap(spansOf))].filter((code) => !isKnown(code))).toEqual([])
 })
 
 it('sends users and readers of the code only to pages and headings that exist', () => {
