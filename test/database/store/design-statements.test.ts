@@ -450,10 +450,10 @@ describe('the metadata of a store', () => {
   })
 })
 
-describe('docs/guide/01-the-whole-store.md', () => {
+describe.each(['01-the-whole-store.md', '01-the-whole-store.zh-CN.md'])('docs/guide/%s', (chapter) => {
   it('has a row for each of the 22 statements, and its links lead to the code', async () => {
     const docs = join(projectDirectory, 'docs/guide')
-    const page = await readFile(join(docs, '01-the-whole-store.md'), 'utf8')
+    const page = await readFile(join(docs, chapter), 'utf8')
     const rows = [...page.matchAll(/^\| (\d+) +\|(.*)$/gm)]
     expect(rows.map(([, number]) => Number(number))).toEqual(Array.from({ length: 22 }, (_, place) => place + 1))
     for (const [, , row = ''] of rows) {
