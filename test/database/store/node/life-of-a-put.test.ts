@@ -18,13 +18,11 @@ afterEach(() => {
   for (const node of stores.simulation.nodes) node.kill()
 })
 
-/** The rows `| function | file |` of the first table in docs/guide/06-a-put-and-a-get.md. */
+/** Returns the file and name of each function in the table with the rows `| layer | link to the function |`. */
 function documentedFunctions(): string[] {
   const page = readFileSync(join(projectDirectory, 'docs/guide/06-a-put-and-a-get.md'), 'utf8')
-  const table = page.slice(0, page.indexOf('## From the Raft core to the data'))
-  return [...table.matchAll(/^\| `([^`]+)` +\| `src-main\/database\/([^`]+)`/gm)].map(
-    ([, name, file]) => `${file!} ${name!}`,
-  )
+  const rows = page.matchAll(/^\| \w+ +\| \[`([^`]+)`\]\(\.\.\/\.\.\/src-main\/database\/([^)]+)\)/gm)
+  return Array.from(rows, ([, name, file]) => `${file!} ${name!}`)
 }
 
 /** The layers that the page covers, without the guard in front of `handle` and the file that has only checks. */
