@@ -1,4 +1,4 @@
-// The interface of the flat index and of HNSW. docs/reference/vectors.md explains both.
+// The interface of the flat index and of HNSW. docs/guide/11-vectors.md explains both.
 import type { HnswDefinition } from '../model/vector-index'
 import type { IndexedValues } from './distance'
 import type { HnswGraph } from './hnsw-graph'
