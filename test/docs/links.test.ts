@@ -74,6 +74,12 @@ describe.each(pages)('%s', (page) => {
   })
 })
 
+it('lists every page of docs in the index', () => {
+  const index = 'docs/README.md'
+  const listed = [index, ...linksOf(index).map(({ path }) => path)]
+  expect(pages.filter((page) => page.startsWith('docs/') && !listed.includes(page))).toEqual([])
+})
+
 it('names only functions, classes and files in the guide that the code has', () => {
   const codes = sources.map(readProjectFile)
   const isKnown = (code: string) =>
