@@ -15,7 +15,7 @@ Builds the installers for this system, in dist/.
 
   --dir  build only the folder with the program, with the Electron of this machine
 
-All other options go to electron-builder. More: docs/contributing/installers.md`
+All other options go to electron-builder. More: docs/contributing/releasing.md#installers`
 
 /**
  * Builds installers, or with `--dir` a folder with the program. The folder contains the Electron of this machine, an installer always the

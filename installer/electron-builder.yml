@@ -29,7 +29,7 @@ extraResources: LICENSE
 # The others, 30 MB, are for texts that this program does not show.
 electronLanguages: [en, zh]
 
-# docs/contributing/installers.md explains them.
+# docs/contributing/releasing.md#installers explains them.
 electronFuses:
   runAsNode: true
   enableNodeOptionsEnvironmentVariable: false

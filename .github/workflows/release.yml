@@ -1,4 +1,4 @@
-# Builds the installers (docs/contributing/installers.md). For a tag such as v1.0.0, it publishes them as a release, with checksums.
+# Builds the installers (docs/contributing/releasing.md#installers). For a tag such as v1.0.0, it publishes them as a release, with checksums.
 name: Release
 
 on:

@@ -30,7 +30,8 @@ export async function main(args: readonly string[]): Promise<number> {
     )
     if (status !== 0) failed.push(name)
   }
-  if (failed.length > 0) console.log(`Failed: ${failed.join(', ')}. Compare with docs/contributing/real-engines.md.`)
+  if (failed.length > 0)
+    console.log(`Failed: ${failed.join(', ')}. Compare with docs/contributing/measurements.md#real-raw-engines.`)
   console.log(`${String(names.length - failed.length)} passed, ${String(failed.length)} failed`)
   return failed.length === 0 ? 0 : 1
 }

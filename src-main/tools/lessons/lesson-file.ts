@@ -7,7 +7,7 @@ import { stageNames } from '../../database/tracing/common/stages'
 import type { LessonPart, LessonPicture, LessonQuestion, LessonSummary, LessonText } from './lesson'
 import { lessonParts, lessonPictures } from './lesson'
 
-/** The statements that run on the open cluster. See {@link Statement} and docs/reference/lessons.md. */
+/** The statements that run on the open cluster. See {@link Statement} and docs/contributing/lessons.md. */
 const clusterForms = [
   /** Later statements use the lesson's table on this engine. */
   'use engine raft|rocks|memory',

@@ -24,7 +24,7 @@ const comparable = (text: string): string =>
     .replace(/ +$/gm, '')
     .replaceAll('\\', '/')
 
-/** Follows the examples of a document in an empty folder, as a reader would. CONTRIBUTING.md explains their marks. */
+/** Follows the examples of a document in an empty folder. docs/contributing/tests.md explains their marks. */
 export class ExampleSession {
   readonly #folder: string
   readonly #environment = { ...process.env }

@@ -1,4 +1,4 @@
-// The shape of a region in the API. CONTRIBUTING.md says how to add a column to Regions.
+// The shape of a region in the API. docs/contributing/add-a-screen.md says how to add a column to Regions.
 import { bytesToHex } from '../../../base/bytes/hex'
 import type { Region } from '../../../database/model/region'
 import { usesRaft } from '../../../database/model/region'
