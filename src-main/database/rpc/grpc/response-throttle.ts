@@ -1,7 +1,10 @@
 import type { Clock } from '../../../base/env'
 import { TurnThrottle } from '../../../base/env/time/turn-throttle'
 
-/** Answers at most half of the calls in flight per event-loop turn; see docs/reference/rpc.md. */
+/**
+ * Answers at most half of the calls in flight per event-loop turn. Puts that are committed together would otherwise be
+ * answered together, and client and store would take turns instead of working in parallel.
+ */
 export class ResponseThrottle {
   readonly #portions: TurnThrottle
   #inFlight = 0
