@@ -149,7 +149,7 @@ export interface NodeContext<Result> extends RaftNodeOptions<Result> {
 
 /**
  * Synchronous callbacks for the owner of a node, which must not call the node. Owners track the leadership here, so an
- * error stops the node: to only watch it, use the events of RaftNodeManager. See docs/reference/raft-node.md for the steps.
+ * error stops the node: to only watch it, use the events of RaftNodeManager. See docs/guide/04-raft.md for the steps.
  */
 export interface RaftNodeObserver<Result = unknown> {
   /** Called when the node has started, with the state that its disk had. */
