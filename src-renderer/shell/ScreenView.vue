@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { RouterView, useRoute } from 'vue-router'
 import { useSessionStore } from '../services/stores/session-store'
 import ClusterNeeded from './ClusterNeeded.vue'
@@ -14,12 +14,21 @@ const screen = computed(() => screenOf(route.path))
 const isMissing = computed(
   () => screen.value?.needsCluster === true && !['running', 'closing'].includes(session.view?.phase ?? ''),
 )
+
+const recreations = ref(0)
+watch(
+  () => session.generation,
+  (_generation, before) => {
+    // The first cluster starts while the user may already be typing code, and no screen has data of an earlier one.
+    if (before > 0 || session.remote !== undefined) recreations.value += 1
+  },
+)
 </script>
 
 <template>
   <ClusterNeeded v-if="isMissing && screen" :screen="screen.name" />
   <RouterView v-else v-slot="{ Component, route: shown }">
-    <KeepAlive :key="session.generation">
+    <KeepAlive :key="recreations">
       <KeptScreen v-if="Component" :key="screenOf(shown.path)?.name ?? ''" :route="shown">
         <LabGuard v-if="screenOf(shown.path)?.name === 'lab'"><component :is="Component" /></LabGuard>
         <component :is="Component" v-else />

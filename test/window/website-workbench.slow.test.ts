@@ -111,6 +111,7 @@ describe('the Workbench of the website', () => {
     await page.getByRole('button', { name: 'Start from an example' }).click()
     await editor().getByText('// Mine').waitFor()
     await page.getByRole('button', { name: 'Restore the example' }).click()
+    await editor().getByText('// Mine').waitFor({ state: 'detached' })
     await editor().getByText('// A raw engine to start from').waitFor()
     await editor().press('?')
     expect(await page.getByRole('dialog').count()).toBe(0)

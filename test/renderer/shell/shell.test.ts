@@ -194,6 +194,17 @@ describe('shell', () => {
     page.unmount()
   })
 
+  it('keeps a screen that is in use while the first cluster starts', async () => {
+    const page = await open('/learn', { ...running, phase: 'starting' })
+    useSessionStore().receive(running)
+    await flushPromises()
+    expect(left).toEqual([])
+    useSessionStore().receive({ ...running, clusterId: 2 })
+    await flushPromises()
+    expect(left).toEqual(['/learn'])
+    page.unmount()
+  })
+
   it('opens screens without a selection in another cluster, and with it in the same one', async () => {
     const page = await open('/regions?text=a', { ...running, clusterId: 1 })
     const reopen = async (clusterId: number) => {

@@ -52,7 +52,7 @@ onUnmounted(() => {
   store.watch(undefined)
 })
 watch(
-  () => (isInFront.value ? node.value?.nodeId : undefined),
+  () => (isInFront.value && session.isRunning ? node.value?.nodeId : undefined),
   (id) => {
     store.watch(id)
   },
