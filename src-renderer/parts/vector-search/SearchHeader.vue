@@ -1,11 +1,11 @@
 <script setup lang="ts">
-import { ChevronLeft } from '@lucide/vue'
 import { computed, nextTick, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import ActionButton from '../../ui/ActionButton.vue'
-import StepHeader from '../stage/StepHeader.vue'
+import StepButtons from '../steps/StepButtons.vue'
+import StepHeader from '../steps/StepHeader.vue'
 import type { SearchMoment } from './search-moments'
 import type { WatchWords } from './watch-words'
 
@@ -27,14 +27,13 @@ const headline = computed(() =>
     .join(''),
 )
 
-const back = useTemplateRef<{ readonly $el: HTMLElement }>('back')
-const next = useTemplateRef<{ readonly $el: HTMLElement }>('next')
+const buttons = useTemplateRef<{ focusBack(): void; focusNext(): void }>('buttons')
 /** A button that becomes disabled would lose the keyboard's focus. */
 async function go(to: number): Promise<void> {
   at.value = to
   await nextTick()
-  if (to > answerAt.value) back.value?.$el.focus({ preventScroll: true })
-  else if (to === 0 || to === answerAt.value) next.value?.$el.focus({ preventScroll: true })
+  if (to > answerAt.value) buttons.value?.focusBack()
+  else if (to === 0 || to === answerAt.value) buttons.value?.focusNext()
 }
 
 provideCommands([
@@ -52,12 +51,14 @@ provideCommands([
     <template #about>
       <p>{{ words.about(at + 1, moments.length) }}</p>
     </template>
-    <ActionButton ref="back" large :disabled="at === 0" @click="go(at - 1)">
-      <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.back') }}
-    </ActionButton>
-    <ActionButton ref="next" large :primary="!isSecondary" :disabled="at > answerAt" @click="go(at + 1)">
-      {{ t('live.next') }}<kbd>F10</kbd>
-    </ActionButton>
+    <StepButtons
+      ref="buttons"
+      :can-go-back="at > 0"
+      :can-go-on="at <= answerAt"
+      :is-secondary
+      @back="go(at - 1)"
+      @next="go(at + 1)"
+    />
     <ActionButton large :disabled="at >= answerAt" @click="go(answerAt)">{{ t('live.finish') }}</ActionButton>
   </StepHeader>
 </template>

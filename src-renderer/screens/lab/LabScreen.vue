@@ -42,7 +42,7 @@ import { useLabMenus } from './use-lab-menus'
 import { useLabScene } from './use-lab-scene'
 import { useLabTabs } from './tabs/use-lab-tabs'
 import { useLabWords } from './use-lab-words'
-import { usePlayback } from './use-playback'
+import { usePlayback } from '../../parts/steps/use-playback'
 
 /** A recorded run of a simulated cluster. */
 const { t, locale } = useI18n()

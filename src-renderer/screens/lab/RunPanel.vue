@@ -6,7 +6,7 @@ import ActionButton from '../../ui/ActionButton.vue'
 import IconButton from '../../ui/IconButton.vue'
 import TimeTools from './requests/TimeTools.vue'
 import type { TimeView } from './requests/use-time-view'
-import type { Playback } from './use-playback'
+import type { Playback } from '../../parts/steps/use-playback'
 
 /** The column of an open run, simulated or of a user's Raft: notes, headline, stage, controls and time bar. */
 const {

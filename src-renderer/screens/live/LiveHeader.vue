@@ -1,5 +1,4 @@
 <script setup lang="ts">
-import { ChevronLeft } from '@lucide/vue'
 import { computed, onActivated, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { findCommand } from '../../services/commands/command-registry'
@@ -16,7 +15,8 @@ import { useTracingStore } from '../../services/stores/tracing-store'
 import ActionButton from '../../ui/ActionButton.vue'
 import { afterPaint } from '../../ui/after-paint'
 import { formatAge } from '../../ui/format'
-import StepHeader from '../../parts/stage/StepHeader.vue'
+import StepButtons from '../../parts/steps/StepButtons.vue'
+import StepHeader from '../../parts/steps/StepHeader.vue'
 import { votePhaseOf } from '../../parts/stage/vote-phases'
 
 /** The title of the shown moment, and the buttons that lead to the next one. */
@@ -54,12 +54,13 @@ const resumeKey = computed(() => {
 })
 
 /** The button that began the request is gone, and this one was disabled during the last step. */
-const nextButton = useTemplateRef<{ readonly $el: HTMLElement }>('next')
+const buttons = useTemplateRef<{ focusNext(): void }>('buttons')
+const hasNext = computed(() => !lesson.onLive || !live.isNow)
 function focusNext(): void {
-  if (canStep && document.activeElement === document.body) nextButton.value?.$el.focus({ preventScroll: true })
+  if (canStep && document.activeElement === document.body) buttons.value?.focusNext()
 }
 // It appears only when the region is known.
-watch([() => canStep, nextButton], focusNext, { flush: 'post' })
+watch([() => canStep, buttons, hasNext], focusNext, { flush: 'post' })
 onActivated(focusNext)
 // The form has the focus until it is gone.
 watch(useOwnRequestAddress().kind, () => afterPaint(focusNext))
@@ -92,19 +93,15 @@ const lastVote = computed(() => {
       </p>
     </template>
     <template v-if="hasSteps || breakpoint" #default>
-      <ActionButton large :disabled="!live.canGoBack" @click="live.move(-1)">
-        <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.back') }}
-      </ActionButton>
-      <ActionButton
-        v-if="!lesson.onLive || !live.isNow"
-        ref="next"
-        large
-        :primary="!breakpoint"
-        :disabled="!canStep"
-        @click="emit('step')"
-      >
-        {{ t('live.next') }}<kbd>F10</kbd>
-      </ActionButton>
+      <StepButtons
+        ref="buttons"
+        :can-go-back="live.canGoBack"
+        :can-go-on="canStep"
+        :is-secondary="Boolean(breakpoint)"
+        :without-next="!hasNext"
+        @back="live.move(-1)"
+        @next="emit('step')"
+      />
       <ActionButton v-if="!live.isNow" large @click="live.show(undefined)">{{ t('live.toNow') }}</ActionButton>
       <ActionButton v-else-if="breakpoint" large primary @click="emit('finish')">
         {{ t('tracing.resume') }}<kbd>{{ resumeKey }}</kbd>

@@ -1,7 +1,8 @@
 <script setup lang="ts">
-import { onKeyStroke, useMediaQuery } from '@vueuse/core'
+import { useMediaQuery } from '@vueuse/core'
 import { computed, defineAsyncComponent, onActivated, onDeactivated, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useStepKeys } from '../../parts/steps/step-keys'
 import { useRoute, useRouter } from 'vue-router'
 import { isChange } from '../../../src-main/database/tracing/common/change-steps'
 import { shownPhasesOf } from '../../../src-main/database/tracing/common/request-phases'
@@ -183,10 +184,7 @@ const returnToNow = onEscape(
   () => !live.isNow,
   () => live.show(undefined),
 )
-onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target }) => {
-  const isHere = target === document.body || (target as Element).closest('.live') !== null
-  if (isInFront.value && isHere && !(target as Element).closest('.stage')) live.move(key === 'ArrowLeft' ? -1 : 1)
-})
+useStepKeys((focused) => focused.closest('.live') !== null && focused.closest('.stage') === null, { move: live.move })
 
 const hasVectors = computed(() => region.tile.value?.index !== undefined)
 const openData = (query: string) => void router.push(`/data/${String(region.tableId.value ?? '')}?${query}`)

@@ -1,7 +1,7 @@
 <script setup lang="ts">
-import { ChevronLeft, ChevronRight } from '@lucide/vue'
 import { computed, defineAsyncComponent, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import StepButtons from '../../parts/steps/StepButtons.vue'
 import type { LessonProgress } from '../../../src-main/tools/lessons/lesson'
 import { useLessonSteps } from '../../parts/lessons/use-lesson-steps'
 import { useApiClient } from '../../services/connection/api-client'
@@ -90,13 +90,15 @@ function goBack(): void {
   else restart(progress.step - 1, 'last')
 }
 
-const onward = useTemplateRef<HTMLElement>('onward')
+const buttons = useTemplateRef<HTMLElement>('buttons')
+/** Returns the buttons after Back: either Next or the answers. */
+const onward = () => Array.from(buttons.value?.querySelectorAll('button') ?? []).slice(1)
 watch(
   () => answers.value === undefined,
   async () => {
-    if (onward.value?.contains(document.activeElement) !== true) return
+    if (!onward().some((button) => button === document.activeElement)) return
     await nextTick()
-    onward.value.querySelector('button')?.focus({ preventScroll: true })
+    onward()[0]?.focus({ preventScroll: true })
   },
 )
 </script>
@@ -105,10 +107,16 @@ watch(
   <EmbedFrame :text="replay ? t('inFrame.loading') : captions[at]" :error="progress.error">
     <component :is="pictures[progress.picture]" v-if="pictures[progress.picture]" />
     <template #buttons>
-      <ActionButton :aria-label="t('live.back')" :aria-disabled="!canGoBack" @click="goBack">
-        <ChevronLeft :size="14" aria-hidden="true" />{{ answers ? '' : t('live.back') }}
-      </ActionButton>
-      <span ref="onward" class="onward">
+      <span ref="buttons" class="onward">
+        <StepButtons
+          embedded
+          :can-go-back
+          :can-go-on="canContinue"
+          :next-label="label"
+          :without-next="answers !== undefined"
+          @back="goBack"
+          @next="goForward"
+        />
         <template v-if="answers">
           <ActionButton
             v-for="{ text: choice, isRight } in answers.answers"
@@ -120,9 +128,6 @@ watch(
             {{ textOf(choice) }}
           </ActionButton>
         </template>
-        <ActionButton v-else primary :aria-disabled="!canContinue" @click="goForward">
-          {{ label }}<ChevronRight :size="14" aria-hidden="true" />
-        </ActionButton>
       </span>
     </template>
   </EmbedFrame>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-import { ChevronLeft, ChevronRight, Pause, Play, SkipBack } from '@lucide/vue'
+import { Pause, Play, SkipBack } from '@lucide/vue'
 import { useEventListener } from '@vueuse/core'
 import { computed, inject, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { usePlayback } from '../../screens/lab/use-playback'
+import StepButtons from '../../parts/steps/StepButtons.vue'
+import { usePlayback } from '../../parts/steps/use-playback'
 import { screenInViewKey } from '../../services/screen-in-view'
-import ActionButton from '../../ui/ActionButton.vue'
 import IconButton from '../../ui/IconButton.vue'
 
 /** The buttons and keys that move between steps. */
@@ -35,12 +35,13 @@ function go(to: number | undefined): void {
 
 <template>
   <IconButton :label="t('inFrame.toStart')" :icon="SkipBack" :aria-disabled="step <= 1" @click="go(stops[0])" />
-  <ActionButton :aria-disabled="before() === undefined" @click="go(before())">
-    <ChevronLeft :size="14" aria-hidden="true" />{{ t('live.back') }}
-  </ActionButton>
-  <ActionButton primary :aria-disabled="next() === undefined" @click="go(next())">
-    {{ t('live.next') }}<ChevronRight :size="14" aria-hidden="true" />
-  </ActionButton>
+  <StepButtons
+    embedded
+    :can-go-back="before() !== undefined"
+    :can-go-on="next() !== undefined"
+    @back="go(before())"
+    @next="go(next())"
+  />
   <IconButton :label="t(isPlaying ? 'lab.pause' : 'lab.play')" :icon="isPlaying ? Pause : Play" @click="toggle" />
   <span class="small quiet numbers" role="img" :aria-label="t('inFrame.step', { step, count: stops.length })">
     {{ step }}/{{ stops.length }}

@@ -3,6 +3,7 @@ import { useDebounceFn } from '@vueuse/core'
 import { FlaskConical } from '@lucide/vue'
 import { computed, onUnmounted } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { stepByKey } from '../../parts/steps/step-keys'
 import { RouterLink } from 'vue-router'
 import TimeBar from '../../screens/lab/TimeBar.vue'
 import { runAction } from '../../services/commands/run-command'
@@ -34,16 +35,11 @@ function seek(to: number): void {
 
 function onKey(key: KeyboardEvent): void {
   const { firstEvent = 0, lastEvent = 0 } = lab.branch ?? {}
-  const places: Readonly<Record<string, number>> = {
-    ArrowLeft: event.value - 1,
-    ArrowRight: event.value + 1,
-    Home: firstEvent,
-    End: lastEvent,
-  }
-  const to = places[key.key]
-  if (to === undefined) return
-  key.preventDefault()
-  seek(Math.min(lastEvent, Math.max(firstEvent, to)))
+  stepByKey(key, {
+    move: (by) => seek(Math.min(lastEvent, Math.max(firstEvent, event.value + by))),
+    first: () => seek(firstEvent),
+    last: () => seek(lastEvent),
+  })
 }
 </script>
 

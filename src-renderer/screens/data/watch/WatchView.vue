@@ -1,7 +1,8 @@
 <script setup lang="ts">
-import { onKeyStroke, useMediaQuery } from '@vueuse/core'
+import { useMediaQuery } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useStepKeys } from '../../../parts/steps/step-keys'
 import type { WatchedSearch } from '../../../../src-main/database/model/watched-search'
 import { WATCH_LIMITS } from '../../../../src-main/database/model/watched-search'
 import { useKeyLineStore } from '../../../parts/tables/key-line-store'
@@ -12,7 +13,6 @@ import { useOverviewStore } from '../../../services/stores/overview-store'
 import { useSessionStore } from '../../../services/stores/session-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
-import { useInView } from '../../../ui/in-view'
 import type { MenuItem } from '../../../ui/overlays/menu-item'
 import { momentsOfSearch, stepInAddress, stepOfAddress } from '../../../parts/vector-search/search-moments'
 import SearchAside from './SearchAside.vue'
@@ -35,7 +35,6 @@ const overview = useOverviewStore()
 const line = useKeyLineStore()
 const control = useNodeControlStore()
 const address = useWatchAddress()
-const isInView = useInView()
 const isNarrow = useMediaQuery(NARROW)
 const isDrawerOpen = ref(false)
 
@@ -132,10 +131,7 @@ onMounted(() => {
   root.value?.querySelector<HTMLElement>('header .primary')?.focus({ preventScroll: true })
 })
 
-onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
-  const isHere = target === document.body || (target as Element).closest('.player header') !== null
-  if (isInView.value && isHere && !altKey && !metaKey) at.value += key === 'ArrowLeft' ? -1 : 1
-})
+useStepKeys((focused) => focused.closest('.player header') !== null, { move: (by) => (at.value += by) })
 </script>
 
 <template>

@@ -10,7 +10,7 @@ import { cutLinksAt, lastPosition, REPAIR_STEP } from '../../../parts/own-raft/r
 import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
 import { textWords } from '../../../services/words/text-words'
 import type { MenuItem } from '../../../ui/overlays/menu-item'
-import type { Playback } from '../use-playback'
+import type { Playback } from '../../../parts/steps/use-playback'
 import type { RaftStageHand } from '../../../parts/own-raft/raft-hand'
 import { leaderAt } from '../../../parts/own-raft/raft-picture'
 

@@ -1,5 +1,6 @@
 import { useIntervalFn } from '@vueuse/core'
 import { onDeactivated, ref } from 'vue'
+import { stepByKey } from './step-keys'
 
 const PLAY_MS = 600
 const FOLLOW_MS = 300
@@ -53,30 +54,17 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
 
   function onKey(key: KeyboardEvent): void {
     const branch = range()
-    if (branch === undefined || key.defaultPrevented || key.ctrlKey || key.altKey || key.metaKey) return
-    // Space presses a button, which has the focus after a click.
-    const others = `input,textarea,[role=menu],[role=tablist]${key.key === ' ' ? ',button' : ''}`
-    if (key.target instanceof Element && key.target.closest(others)) return
-    const one = (to: number) => Math.min(branch.lastEvent, Math.max(branch.firstEvent, to))
-    const moves: Readonly<Record<string, () => void>> = {
-      ArrowRight: () => {
-        seek(key.shiftKey ? one(at() + 1) : next())
+    if (branch === undefined) return
+    const { firstEvent, lastEvent } = branch
+    stepByKey(key, {
+      move(by) {
+        if (key.shiftKey) seek(Math.min(lastEvent, Math.max(firstEvent, at() + by)))
+        else seek(by > 0 ? next() : before())
       },
-      ArrowLeft: () => {
-        seek(key.shiftKey ? one(at() - 1) : before())
-      },
-      Home: () => {
-        seek(branch.firstEvent)
-      },
-      End: () => {
-        seek(branch.lastEvent)
-      },
-      ' ': toggle,
-    }
-    const move = moves[key.key]
-    if (move === undefined) return
-    key.preventDefault()
-    move()
+      first: () => seek(firstEvent),
+      last: () => seek(lastEvent),
+      playOrPause: toggle,
+    })
   }
 
   return { isPlaying: isActive, toggle, replay, pause, follow, seek, next, before, onKey }

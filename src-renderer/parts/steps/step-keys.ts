@@ -1,0 +1,43 @@
+import { useEventListener } from '@vueuse/core'
+import { inject } from 'vue'
+import { screenInViewKey } from '../../services/screen-in-view'
+
+/** What the keys do in a series of steps. A key without an action keeps its usual meaning. */
+export interface StepActions {
+  /** Runs for the left arrow key with -1, and for the right one with 1. */
+  readonly move: (by: -1 | 1) => void
+  /** Runs for Home. */
+  readonly first?: () => void
+  /** Runs for End. */
+  readonly last?: () => void
+  /** Runs for the space bar, unless a button has the focus. */
+  readonly playOrPause?: () => void
+}
+
+/** Runs the action of a key, unless the key is part of a shortcut, or belongs to a field, a menu or tabs. */
+export function stepByKey(event: KeyboardEvent, { move, first, last, playOrPause }: StepActions): void {
+  if (event.defaultPrevented || event.ctrlKey || event.altKey || event.metaKey) return
+  const others = `input,textarea,[role=menu],[role=tablist]${event.key === ' ' ? ',button' : ''}`
+  if (event.target instanceof Element && event.target.closest(others)) return
+  const actions: Readonly<Record<string, (() => void) | undefined>> = {
+    ArrowLeft: () => move(-1),
+    ArrowRight: () => move(1),
+    Home: first,
+    End: last,
+    ' ': playOrPause,
+  }
+  const action = actions[event.key]
+  if (action === undefined) return
+  event.preventDefault()
+  action()
+}
+
+/** Steps by key while the screen is in view, and the focus is nowhere or on an element that `isOwn` accepts. */
+export function useStepKeys(isOwn: (focused: Element) => boolean, actions: StepActions): void {
+  const isInView = inject(screenInViewKey, undefined)
+  useEventListener('keydown', (event) => {
+    const { target } = event
+    const isHere = target === document.body || (target instanceof Element && isOwn(target))
+    if (isHere && isInView?.value !== false) stepByKey(event, actions)
+  })
+}
