@@ -5,13 +5,14 @@ function writtenItems(node) {
   return node.elements.some((item) => item?.type === 'SpreadElement') ? undefined : node.elements
 }
 
-/** Refuses `...{ a, b }` and `const [a, b] = [x, y]`, which only save lines. A swap is allowed. */
+/** Refuses `...{ a, b }`, `...[a, b]` and `const [a, b] = [x, y]`, which only save lines. A swap is allowed. */
 export default {
   meta: {
     type: 'suggestion',
     schema: [],
     messages: {
       spread: 'Write these properties directly into the outer object.',
+      items: 'Write these items directly into the outer list.',
       list: 'Give each variable its value in a statement of its own.',
     },
   },
@@ -27,6 +28,10 @@ export default {
     return {
       'ObjectExpression > SpreadElement > ObjectExpression'(node) {
         context.report({ node, messageId: 'spread' })
+      },
+      'SpreadElement > ArrayExpression'(node) {
+        // Tests use this to keep an option beside its value, and the steps of a scene together.
+        if (/[\\/]src-(?:main|renderer)[\\/]/.test(context.filename)) context.report({ node, messageId: 'items' })
       },
       'VariableDeclarator[id.type="ArrayPattern"]'(node) {
         if (writtenItems(node.init)) context.report({ node, messageId: 'list' })

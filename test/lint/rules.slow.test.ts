@@ -63,6 +63,7 @@ describe('code is not folded to save lines', () => {
     testScript(path, 'export const all = { a: 1, ...{ b: 2, c: 3 } }', 'no-folded-code')
     testScript(path, 'export const [a, b] = [1, 2]', 'no-folded-code')
   }
+  testScript(USES_ENV, 'export const all = [1, ...[2, 3]]', 'no-folded-code')
   testScript(USES_ENV, 'export const [a, b] = [1, 2] as const', 'no-folded-code')
   testScript(USES_ENV, 'export function set(p: number[]) { [p[0], p[1]] = [1, 2] }', 'no-folded-code')
   testScript(USES_ENV, 'export function swap(p: number[]) { [p[0], p[1]] = [p[1], p[0]] }')

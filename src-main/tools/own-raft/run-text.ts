@@ -54,7 +54,10 @@ export function formatRaftRun({ nodes, seed, steps, isRepaired, stayDown }: Raft
     else lines.push({ line, times: 1 })
   }
   return [
-    ...[FIRST_LINE, `nodes ${String(nodes)}`, `seed ${String(seed)}`, ''],
+    FIRST_LINE,
+    `nodes ${String(nodes)}`,
+    `seed ${String(seed)}`,
+    '',
     ...lines.map(({ line, times }) => (times === 1 ? line : `${line} ${String(times)} times`)),
     ...(isRepaired ? [repairLine(stayDown), ''] : ['']),
   ].join('\n')

@@ -113,7 +113,10 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
     }
     const isolate = { id: 'isolate', label: t('live.action.isolate'), run: () => split([storeId]) }
     return [
-      ...[on('kill'), on('restart'), on('pause'), isolate],
+      on('kill'),
+      on('restart'),
+      on('pause'),
+      isolate,
       ...(region.hasRaft.value ? [makeLeader, drainItem(storeId)] : []),
     ]
   }

@@ -63,9 +63,16 @@ export function createCodeEditor(frame: HTMLElement, options: CodeEditorOptions)
     root,
     parent: root,
     extensions: [
-      ...[extensions, lineNumbers(), history(), indentOnInput(), bracketMatching(), javascriptLanguage],
+      extensions,
+      lineNumbers(),
+      history(),
+      indentOnInput(),
+      bracketMatching(),
+      javascriptLanguage,
       linter((editor) => syntaxError(editor, syntaxMessage)),
-      ...[look, syntaxHighlighting(colors), keymap.of([...defaultKeymap, ...historyKeymap, indentWithTab])],
+      look,
+      syntaxHighlighting(colors),
+      keymap.of([...defaultKeymap, ...historyKeymap, indentWithTab]),
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
       // A browser moves the cursor to the top when the editor gets the focus. CodeMirror undoes that only if it learns of it
       // within 200 ms, which a busy page does not.

@@ -100,13 +100,13 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
             shown
               .map((facts) => ({ ...regionRow(facts, maps.names), tableName: nameOf(facts), range: facts.entry.range }))
               .map((row) => [
-                ...[
-                  row.regionId,
-                  nameText(row.tableName),
-                  row.leaderStoreId && short(row.leaderStoreId),
-                  row.storeIds.map(short).join(' '),
-                ],
-                ...[stateText(row.state), row.sizeBytes, row.concerns.join(', ') || undefined],
+                row.regionId,
+                nameText(row.tableName),
+                row.leaderStoreId && short(row.leaderStoreId),
+                row.storeIds.map(short).join(' '),
+                stateText(row.state),
+                row.sizeBytes,
+                row.concerns.join(', ') || undefined,
                 ...(showsRows ? [keysText(row.range, maps.names)] : []),
               ]),
           ),
@@ -227,8 +227,14 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
         const table = compactTable(
           [noun, 'member', 'role', 'term', 'last index', 'committed', 'applied', 'state', 'epoch'],
           replicas.map(({ storeId, role, raft, fields }) => [
-            ...[nodes.short(storeId), role, raft && stateText(raft.state), raft?.term],
-            ...[raft?.lastIndex, raft?.committedIndex, raft?.appliedIndex, fields && stateText(fields.state)],
+            nodes.short(storeId),
+            role,
+            raft && stateText(raft.state),
+            raft?.term,
+            raft?.lastIndex,
+            raft?.committedIndex,
+            raft?.appliedIndex,
+            fields && stateText(fields.state),
             fields && `${String(fields.confVersion)}-${String(fields.version)}`,
           ]),
         )

@@ -33,7 +33,8 @@ export async function serveAssistant(world: CommandWorld, settings: AssistantSet
   const { engine, raft } = settings
   const tools = [
     ...[doctorTool, overviewTool, compareReplicasTool, regionLogTool].map((tool) => tool(settings)),
-    ...[lastHourTool(settings, hour), labTool(settings)],
+    lastHourTool(settings, hour),
+    labTool(settings),
     ...(engine === undefined ? [] : [engineTool(engine, settings)]),
     ...(raft === undefined ? [] : [raftTool(raft, settings)]),
   ]

@@ -35,11 +35,9 @@ export function raftVerdictLines({ violation, advice }: RaftRecording, codeAt = 
     place === undefined ? [] : [`  ${place}   ${codeAt(place) ?? ''}`.trimEnd()]
   const output = (violation.output ?? '').split('\n').filter((line) => line.trim() !== '')
   return [
-    ...[
-      english(violation.text),
-      ...codeLine(violation.place),
-      ...output.map((line) => `  ${shortenedLine(line, 700)}`),
-    ],
+    english(violation.text),
+    ...codeLine(violation.place),
+    ...output.map((line) => `  ${shortenedLine(line, 700)}`),
     violation.lesson === undefined
       ? `The rule (${violation.check}): ${english(text(`ownRaft.rule.${violation.check}`))}`
       : english(violation.lesson),
@@ -142,16 +140,25 @@ export function raftMomentText({ moments, names, steps }: RaftRecording, positio
   const outputLine = ({ line, place }: RecordedOutput) =>
     `    ${shortenedLine(line, LONGEST_STEP)}${place === undefined ? '' : `   (${place})`}`
   const rows = nodes.map(({ isRunning, show: { role, term, votedFor, snapshot, log, commitIndex }, timers }, place) => [
-    ...[names[place] ?? '', isRunning ? (role ?? 'running') : 'down', String(term ?? ''), votedFor ?? ''],
-    ...[log === undefined ? '' : snapshotText(snapshot) + termsOf(log), String(commitIndex ?? ''), timers.join(' ')],
+    names[place] ?? '',
+    isRunning ? (role ?? 'running') : 'down',
+    String(term ?? ''),
+    votedFor ?? '',
+    log === undefined ? '' : snapshotText(snapshot) + termsOf(log),
+    String(commitIndex ?? ''),
+    timers.join(' '),
   ])
   const table = textTable(['node', 'role', 'term', 'voted for', 'terms in log', 'committed', 'timers'], rows)
   return [
-    ...[heading + sentenceOf(moment), ...lineOf({ last: moment, times: 1 }), ...outputs.map(outputLine)],
+    heading + sentenceOf(moment),
+    ...lineOf({ last: moment, times: 1 }),
+    ...outputs.map(outputLine),
     ...(cut === undefined
       ? []
       : ['    -- power cut --', ...(cut.after ? [`${outputLine(cut.after)}   did not happen`] : [])]),
-    ...['', ...table.split('\n').map((line) => `  ${line}`), ''],
+    '',
+    ...table.split('\n').map((line) => `  ${line}`),
+    '',
   ].join('\n')
 }
 

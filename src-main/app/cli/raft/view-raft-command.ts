@@ -117,7 +117,8 @@ function leadingSteps(recording: RaftRecording): RaftRecording {
   const kept = new Set([
     ...before.filter((at) => changesElection(moments[at - 1], moments[at])).slice(-MOST_OF_ELECTIONS),
     ...(ofRequests.length > 0 ? ofRequests : before.filter((at) => moments[at]?.isQuiet === false).slice(-MOST_OTHERS)),
-    ...[0, violation.at],
+    0,
+    violation.at,
   ])
   const shown = moments.filter((_, at) => kept.has(at))
   return { ...recording, moments: shown, violation: { ...violation, at: shown.length - 1 } }

@@ -35,8 +35,11 @@ export function junitXml(suite: string, cases: readonly JunitCase[]): string {
     return `${start}>\n      <${kind} ${attributes({ message })}>${escaped(details)}</${kind}>\n    </testcase>`
   })
   return [
-    ...['<?xml version="1.0" encoding="UTF-8"?>', `<testsuites ${totals}>`],
-    ...[`  <testsuite ${totals} ${attributes({ skipped: count('skipped') })}>`, ...lines, '  </testsuite>'],
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites ${totals}>`,
+    `  <testsuite ${totals} ${attributes({ skipped: count('skipped') })}>`,
+    ...lines,
+    '  </testsuite>',
     '</testsuites>\n',
   ].join('\n')
 }

@@ -170,18 +170,24 @@ export class SshTunnel implements Tunnel {
   }
 }
 
-const argumentsOf = (port: number, sshHost: string): readonly string[] => [
-  // No command and no terminal, only the proxy.
-  ...['-N', '-T', '-D', `127.0.0.1:${String(port)}`],
-  ...['-o', 'ExitOnForwardFailure=yes'],
+const SSH_OPTIONS = [
+  'ExitOnForwardFailure=yes',
   // Ends a dead connection after 30 s.
-  ...['-o', 'ServerAliveInterval=15', '-o', 'ServerAliveCountMax=2'],
+  'ServerAliveInterval=15',
+  'ServerAliveCountMax=2',
   // A prompt would never be answered.
-  ...['-o', 'BatchMode=yes', '-o', 'ConnectTimeout=10'],
+  'BatchMode=yes',
+  'ConnectTimeout=10',
   // A shared connection of the user would keep the proxy open after our end.
-  ...['-o', 'ControlMaster=no', '-o', 'ControlPath=none'],
-  ...['--', sshHost],
+  'ControlMaster=no',
+  'ControlPath=none',
 ]
+
+/** Asks for no command and no terminal, only for the proxy. */
+function argumentsOf(port: number, sshHost: string): readonly string[] {
+  const options = SSH_OPTIONS.flatMap((option) => ['-o', option])
+  return ['-N', '-T', '-D', `127.0.0.1:${String(port)}`, ...options, '--', sshHost]
+}
 
 /** Finds a free port, because `ssh` cannot choose one itself. If another program takes it first, `ssh` ends. */
 async function freePort(): Promise<number> {

@@ -6,8 +6,13 @@ const methods: ReadonlySet<string> = new Set(
   Object.entries({
     'dingodb.pb.store.StoreService': ['KvGet'],
     'dingodb.pb.coordinator.CoordinatorService': [
-      ...['GetCoordinatorMap', 'GetStoreMap', 'GetRegionMap', 'GetStoreMetrics', 'QueryRegion', 'ScanRegions'],
-      ...['GetJobList'],
+      'GetCoordinatorMap',
+      'GetStoreMap',
+      'GetRegionMap',
+      'GetStoreMetrics',
+      'QueryRegion',
+      'ScanRegions',
+      'GetJobList',
     ],
     'dingodb.pb.meta.MetaService': [
       'GetSchemas',
@@ -18,7 +23,12 @@ const methods: ReadonlySet<string> = new Set(
     ],
     'dingodb.pb.node.NodeService': ['GetNodeInfo', 'GetRegionInfo', 'GetRaftStatus'],
     'dingodb.sandbox.inspection.v2.InspectionService': [
-      ...['GetRaftState', 'ReadRaftLog', 'ReadRaftLogEntry', 'GetRegionRecord', 'GetEngine', 'LocateKey'],
+      'GetRaftState',
+      'ReadRaftLog',
+      'ReadRaftLogEntry',
+      'GetRegionRecord',
+      'GetEngine',
+      'LocateKey',
     ],
     'dingodb.pb.debug.DebugService': ['Debug', 'DumpRegion'],
   }).flatMap(([service, names]) => names.map((name) => `${service}/${name}`)),

@@ -1,8 +1,19 @@
 import { columnTypeOf, MOST_DIGITS, parseSqlType, splitSqlType } from './row-columns'
 
 const scalars = [
-  ...['VARCHAR', 'CHAR', 'BIGINT', 'INTEGER', 'BOOLEAN', 'DOUBLE', 'FLOAT', 'DECIMAL'],
-  ...['DATE', 'TIME', 'TIMESTAMP', 'VARBINARY', 'BINARY'],
+  'VARCHAR',
+  'CHAR',
+  'BIGINT',
+  'INTEGER',
+  'BOOLEAN',
+  'DOUBLE',
+  'FLOAT',
+  'DECIMAL',
+  'DATE',
+  'TIME',
+  'TIMESTAMP',
+  'VARBINARY',
+  'BINARY',
 ]
 
 /** The types that users choose from. They can also write synonyms, such as INT and TEXT. */

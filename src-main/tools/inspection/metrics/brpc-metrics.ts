@@ -86,8 +86,15 @@ export function readBrpcMetrics(text: string): readonly MethodRequests[] | undef
 }
 
 const services: readonly DescService[] = [
-  ...[CoordinatorService, DebugService, DocumentService, IndexService, MetaService],
-  ...[NodeService, PushService, StoreService, VersionService],
+  CoordinatorService,
+  DebugService,
+  DocumentService,
+  IndexService,
+  MetaService,
+  NodeService,
+  PushService,
+  StoreService,
+  VersionService,
 ]
 
 let names: ReadonlyMap<string, string> | undefined

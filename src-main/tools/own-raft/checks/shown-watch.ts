@@ -70,8 +70,12 @@ export class ShownWatch {
     this.#group = group
     const needsOwnTerm = () => this.#showsRoles && !ignoredChecks.includes('committed-in-own-term')
     this.#checkers = [
-      ...[new ElectionSafety(group), new LeaderAppendOnly(group), new LogMatching(group)],
-      ...[new CommittedOnQuorum(group, needsOwnTerm), new CommittedForGood(group), new LeaderCompleteness(group)],
+      new ElectionSafety(group),
+      new LeaderAppendOnly(group),
+      new LogMatching(group),
+      new CommittedOnQuorum(group, needsOwnTerm),
+      new CommittedForGood(group),
+      new LeaderCompleteness(group),
     ]
     const voters = names.map((_, place) => place + 1)
     for (const [place, name] of names.entries()) {

@@ -39,8 +39,22 @@ const holes: Shape = { draw: drawHoles, smaller: scans }
 
 /** The shapes for successive seeds. The first result is quick, and no shape takes most of the time. */
 const order = [
-  ...[few, longValue, equalRecords, scans, more, holes, many, equalRecords],
-  ...[longerScans, few, more, most, few, more, few, many],
+  few,
+  longValue,
+  equalRecords,
+  scans,
+  more,
+  holes,
+  many,
+  equalRecords,
+  longerScans,
+  few,
+  more,
+  most,
+  few,
+  more,
+  few,
+  many,
 ]
 /** A finding mentions its keys from this number on. Fewer are easy to see in the operations. */
 const NOTEWORTHY_KEYS = 100

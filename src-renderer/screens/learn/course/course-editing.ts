@@ -129,7 +129,11 @@ export function courseEditing(
   }
 
   return [
-    ...[ownParts.init(() => own), notes, look, EditorView.lineWrapping, keymap.of([{ key: 'Mod-a', run: selectPart }])],
+    ownParts.init(() => own),
+    notes,
+    look,
+    EditorView.lineWrapping,
+    keymap.of([{ key: 'Mod-a', run: selectPart }]),
     gutterWidgetClass.of(() => new LineClass('beside-note')),
     EditorView.domEventHandlers({ beforeinput: insertAcrossLines }),
     EditorView.scrollHandler.of(scrollOnlyEditor),

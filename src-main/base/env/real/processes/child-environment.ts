@@ -1,8 +1,25 @@
 const kept = [
-  ...['PATH', 'HOME', 'USERPROFILE', 'APPDATA', 'LOCALAPPDATA', 'XDG_CONFIG_HOME', 'TMPDIR', 'TEMP', 'TMP'],
-  ...['SystemRoot', 'LD_LIBRARY_PATH', 'LANG', 'LC_ALL', 'TZ'],
+  'PATH',
+  'HOME',
+  'USERPROFILE',
+  'APPDATA',
+  'LOCALAPPDATA',
+  'XDG_CONFIG_HOME',
+  'TMPDIR',
+  'TEMP',
+  'TMP',
+  'SystemRoot',
+  'LD_LIBRARY_PATH',
+  'LANG',
+  'LC_ALL',
+  'TZ',
   // These control what a program prints when it fails.
-  ...['RUST_BACKTRACE', 'RUST_LOG', 'GOTRACEBACK', 'PYTHONFAULTHANDLER', 'ASAN_OPTIONS', 'UBSAN_OPTIONS'],
+  'RUST_BACKTRACE',
+  'RUST_LOG',
+  'GOTRACEBACK',
+  'PYTHONFAULTHANDLER',
+  'ASAN_OPTIONS',
+  'UBSAN_OPTIONS',
 ]
 
 /**

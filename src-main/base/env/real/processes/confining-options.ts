@@ -5,9 +5,12 @@ const permissionOptions = ['--permission', '--experimental-permission']
 
 const systemFiles = [
   // For the lock of a directory, which names its holder.
-  ...['/etc/machine-id', '/proc/sys/kernel/random/boot_id', '/proc/self/ns/pid'],
+  '/etc/machine-id',
+  '/proc/sys/kernel/random/boot_id',
+  '/proc/self/ns/pid',
   // For time limits.
-  ...['/proc/self/schedstat', '/proc/self/stat'],
+  '/proc/self/schedstat',
+  '/proc/self/stat',
 ]
 
 /** Whether an error's text says that confined code needed a permission that it lacks. */
@@ -27,14 +30,19 @@ export function confiningOptions(module: string, program: string, directory?: st
   const folder = dirname(module)
   const written = directory === undefined ? [] : [directory]
   const readable = [
-    ...[`${dirname(program)}/*`, `${folder}/*`, ...written.map((path) => `${dirname(path)}*`), ...systemFiles],
+    `${dirname(program)}/*`,
+    `${folder}/*`,
+    ...written.map((path) => `${dirname(path)}*`),
+    ...systemFiles,
     ...[...foldersAbove(folder), ...foldersAbove(dirname(program))].flatMap((above) => [
       join(above, 'package.json'),
       join(above, 'node_modules', '*'),
     ]),
   ]
   return [
-    ...[confine, '--allow-worker', ...written.map((path) => `--allow-fs-write=${path}*`)],
+    confine,
+    '--allow-worker',
+    ...written.map((path) => `--allow-fs-write=${path}*`),
     ...['SecurityWarning', 'ExperimentalWarning'].map((warning) => `--disable-warning=${warning}`),
     ...new Set(readable.map((path) => `--allow-fs-read=${path}`)),
   ]

@@ -48,14 +48,19 @@ const mustCommit = (run: KnownRaftRun): KnownRaftRun => ({
 /** An election that is about what the voter decides. */
 const decide = (candidate: string, voter: string, timeouts = 1) => [
   ...times(candidate, timeouts),
-  ...[key(ask(candidate, voter)), answer(voter, candidate)],
+  key(ask(candidate, voter)),
+  answer(voter, candidate),
 ]
 const firstLeader = elect('S1', 'S2')
 const firstOfFive = [...firstLeader, ...votes('S3', 'S1')]
 const firstCommit = [...firstLeader, put('S1', 'a'), ...copy('S1', 'S2')]
 const twoCandidates = [
-  ...[...times('S1'), ...times('S2'), ask('S1', 'S3')],
-  ...[key(ask('S2', 'S3')), answer('S3', 'S2'), answer('S3', 'S1')],
+  ...times('S1'),
+  ...times('S2'),
+  ask('S1', 'S3'),
+  key(ask('S2', 'S3')),
+  answer('S3', 'S2'),
+  answer('S3', 'S1'),
 ]
 const votesAgain = [...times('S2'), ...decide('S1', 'S2', 2)]
 const secondLeader = elect('S3', 'S2', 2)
@@ -64,7 +69,10 @@ const twoLogs = [...firstLeader, put('S1', 'a'), put('S1', 'b'), ...secondLeader
 
 const forgetsVote = (outputs: number): KnownRaftRun => ({
   ...runOf('saveVote', 3, times('S1'), key(`${ask('S1', 'S3')} power cut after ${String(outputs)} outputs`), [
-    ...['S3 start', ...times('S2'), answer('S3', 'S1'), ...votes('S3', 'S2')],
+    'S3 start',
+    ...times('S2'),
+    answer('S3', 'S1'),
+    ...votes('S3', 'S2'),
   ]),
   ignoredChecks: ['one-vote'],
 })
@@ -72,8 +80,15 @@ const forgetsVote = (outputs: number): KnownRaftRun => ({
 /** Figure 8 of the Raft paper, with three nodes. @param meanwhile happens before S1 hears that S2 has entry 1 */
 const figure8 = (lesson: Lesson, ...meanwhile: readonly string[]): KnownRaftRun => ({
   ...runOf(lesson, 3, firstLeader, put('S1', 'a'), secondLeader, key(put('S3', 'b')), ask('S3', 'S1'), [
-    ...[...elect('S1', 'S2'), ...copy('S1', 'S2'), send('S1', 'S2'), ...meanwhile, key(confirm('S2', 'S1'))],
-    ...[ask('S1', 'S3'), ...decide('S3', 'S2'), ...copy('S3', 'S2'), send('S3', 'S2')],
+    ...elect('S1', 'S2'),
+    ...copy('S1', 'S2'),
+    send('S1', 'S2'),
+    ...meanwhile,
+    key(confirm('S2', 'S1')),
+    ask('S1', 'S3'),
+    ...decide('S3', 'S2'),
+    ...copy('S3', 'S2'),
+    send('S3', 'S2'),
   ]),
   ignoredChecks: ['committed-in-own-term', 'leader-completeness'],
 })
