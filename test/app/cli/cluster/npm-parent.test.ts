@@ -1,0 +1,61 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createInterface } from 'node:readline'
+import { describe, expect, it } from 'vitest'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import { watchNpm } from '../../../../src-main/app/cli/process'
+import { BIN } from '../program'
+
+describe('watchNpm', () => {
+  /** How often the end of the first parent was reported, for a script that npm runs. */
+  async function toldAfterEnd(script: string | undefined, firstParent = 7): Promise<number> {
+    const { clock } = simulatedEnv({ seed: 1 })
+    let parent = firstParent
+    let told = 0
+    const stop = watchNpm(
+      { environment: { npm_lifecycle_script: script }, clock, parentId: () => parent },
+      () => told++,
+    )
+    await clock.advance(5_000)
+    expect(told).toBe(0)
+    parent = 1
+    await clock.advance(5_000)
+    stop()
+    return told
+  }
+
+  it.each(["'dingo-sandbox'", 'dingo-sandbox', 'dingo-sandbox cluster --ephemeral'])(
+    'reports the end of npm once if the script is %s',
+    async (script) => {
+      expect(await toldAfterEnd(script)).toBe(1)
+    },
+  )
+
+  it.each([undefined, 'vitest run', 'setsid dingo-sandbox cluster', 'dingo-sandbox cluster & exit', 'dingo-sandboxes'])(
+    'ignores the end of the parent if the script is %s',
+    async (script) => {
+      expect(await toldAfterEnd(script)).toBe(0)
+    },
+  )
+
+  it('ignores the parent if npm is the first process of a container', async () => {
+    expect(await toldAfterEnd("'dingo-sandbox'", 1)).toBe(0)
+  })
+
+  it.skipIf(process.platform === 'win32')('stops a cluster gracefully when npm has ended', async () => {
+    const small = '--coordinators 1 --stores 1 --engine memory --isolation inline --base-port 0 --ephemeral'
+    // Like npm: a shell that stays the parent, and does not forward signals.
+    const shell = spawn('sh', ['-c', `"${process.execPath}" "${BIN}" cluster ${small}; exit $?`], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { ...process.env, npm_lifecycle_script: "'dingo-sandbox'" },
+    })
+    let complaints = ''
+    shell.stderr.setEncoding('utf8').on('data', (text: string) => (complaints += text))
+    // Closes when the cluster has ended.
+    const closed = once(shell, 'close')
+    await once(createInterface({ input: shell.stdout }), 'line')
+    shell.kill('SIGTERM')
+    await closed
+    expect(complaints).toMatch(/^Stopping the cluster/)
+  })
+})

@@ -1,0 +1,63 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { RealClock } from '../../../../src-main/base/env'
+import { FakeDingoDB } from '../../../support/fake-dingodb/fake-dingodb'
+import { CommandLine } from '../support'
+
+let cluster: FakeDingoDB
+let line: CommandLine
+beforeEach(async () => {
+  cluster = await FakeDingoDB.open({ coordinators: 1 })
+  line = new CommandLine()
+  line.connect = ({ readOnly }) => cluster.client({ readOnly })
+})
+afterEach(() => {
+  vi.restoreAllMocks()
+  return cluster.close()
+})
+
+describe('snapshot', () => {
+  it('saves a cluster that other commands can read later', async () => {
+    const live = await line.json('region', 'list')
+    expect(await line.json('snapshot', 'save', 'a.dingo-cluster')).toMatchObject({ file: 'a.dingo-cluster' })
+    line.connect = () => expect.fail('The saved cluster must be read without a connection.')
+    expect(await line.json('region', 'list', '--saved', 'a.dingo-cluster')).toEqual(live)
+    const { status, stdout } = await line.run('status', '--saved', 'a.dingo-cluster')
+    expect({ status, stdout }).toEqual({ status: 0, stdout: expect.stringContaining('20003') })
+  })
+
+  it('names the stores that did not answer', async () => {
+    await cluster.stop(cluster.store(20_003))
+    const { status, stdout } = await line.run('snapshot', 'save', 'a', '--keys', '1')
+    expect(status).toBe(0)
+    expect(stdout).toMatch(/Store 20003 did not answer: .*\nThe rows of \d+ regions could not be read\./)
+  })
+
+  it('judges the heartbeats of a saved cluster by the time when it was saved', async () => {
+    await cluster.stop(cluster.store(20_003))
+    await line.run('snapshot', 'save', 'a')
+    const nextDayMs = Date.now() + 86_400_000
+    vi.spyOn(RealClock.prototype, 'wallTimeMs').mockReturnValue(nextDayMs)
+    const { stores } = (await line.json('status', '--saved', 'a')) as { readonly stores: readonly object[] }
+    expect(stores.map((store) => 'state' in store && store.state)).toEqual(['NORMAL', 'NORMAL', 'NORMAL'])
+  })
+
+  it('says in plain sentences what has changed between two files', async () => {
+    await line.run('snapshot', 'save', 'a')
+    const region = cluster.region(1001)
+    region.leaderStoreId = 20_002
+    await line.run('snapshot', 'save', 'b')
+    const { stdout } = await line.run('snapshot', 'diff', 'a', 'b')
+    expect(stdout).toMatch(/^Region 1001 \(.+\): leader is store 20002, was store 20001\.$/m)
+    expect((await line.run('snapshot', 'diff', 'a', 'a')).stdout).toContain('Nodes, tables and regions are the same.')
+  })
+
+  it('opens a file with the program, but not a damaged one', async () => {
+    await line.run('snapshot', 'save', 'a')
+    expect((await line.run('snapshot', 'open', 'a', '--headless')).status).toBe(0)
+    expect(line.started).toEqual([['--headless', expect.stringMatching(/\/a$/)]])
+    line.files.set('b', (line.files.get('a') ?? new Uint8Array()).subarray(0, -100))
+    const { status, stderr } = await line.run('snapshot', 'open', 'b')
+    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining('Copy the file again') })
+    expect(line.started).toHaveLength(1)
+  })
+})

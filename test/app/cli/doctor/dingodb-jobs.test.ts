@@ -1,0 +1,107 @@
+import { describe, expect, it } from 'vitest'
+import { cancelJob as cancelAndDrop } from '../../../../src-main/tools/inspection/changes/cancel-job'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
+import { ClusterRegionChanges } from '../../../../src-main/tools/inspection/changes/cluster-region-changes'
+import { beginSplit, cancelJob, SPLIT } from '../../../support/fake-dingodb/fake-jobs'
+import { troubledCluster } from '../../../support/fake-dingodb/troubled-cluster'
+import { CommandLine } from '../support'
+
+const { newRegionId } = SPLIT
+
+async function whileSplitWaits() {
+  const { clock, cluster } = await troubledCluster('split-cancelled')
+  beginSplit(cluster)
+  const line = new CommandLine()
+  line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
+  const run = async (command: string) => {
+    const { stdout, stderr } = await clock.finish(line.run(...command.split(' ')))
+    return stdout + stderr
+  }
+  return { clock, cluster, run }
+}
+
+describe('a split in DingoDB that waits for a store', () => {
+  it('is no problem, and its new region cannot be dropped', async () => {
+    const { run } = await whileSplitWaits()
+    expect(await run('doctor')).toMatch(/^No problems found/)
+    expect(await run('region show 80060')).toContain('job 1098 is still splitting')
+    expect(await run('region drop 80060')).toContain('a split that is still running')
+    expect(await run('region drop 80060 --force')).toContain('a split that is still running')
+  })
+
+  it('names the store at once, and calls it down before the coordinators do', async () => {
+    const { clock, cluster, run } = await whileSplitWaits()
+    await cluster.stop(cluster.store(20_002))
+    expect(await run('jobs')).toMatch(/1055 80060 +20002\b/)
+    await clock.advance(11_000)
+    expect(await run('jobs')).toContain('Job 1098 waits until store 20002 can be reached.')
+  })
+
+  it('is cancelled only after the user knows what is left, and can be cleaned up with it', async () => {
+    const { cluster, run } = await whileSplitWaits()
+    await cluster.stop(cluster.store(20_002))
+    expect(await run('jobs cancel 1098')).toMatch(/the new region 80060 stays behind.*--clean-up/s)
+    expect(await run('jobs')).toContain('RUNNING')
+    expect(await run('jobs cancel 1098 --clean-up')).toBe('Cancelled job 1098 (SplitRegion). Dropped region 80060.\n')
+    expect(cluster.regions.has(newRegionId)).toBe(false)
+    expect(await run('jobs --finished')).toMatch(/1098 +SplitRegion +CANCELLED/)
+  })
+
+  it('leaves a region that the commands recognise', async () => {
+    const { run } = await whileSplitWaits()
+    expect(await run('jobs cancel 1098 --force')).toContain('Region 80060 is left')
+    expect(await run('doctor')).toContain('Drop the empty region: "region drop 80060".')
+    expect(await run('region show 80060')).toContain('cancelled or failed has left this region behind')
+    expect(await run('region drop 80060')).toMatch(/^Dropped region 80060\.\nDingoDB deletes the data later/)
+    expect(await run('doctor')).toMatch(/^No problems found/)
+  })
+
+  it('keeps the new region if a store has given it keys, or too few stores answer', async () => {
+    const { cluster, run } = await whileSplitWaits()
+    cluster.store(20_001).differences.set(newRegionId, { range: cluster.region(SPLIT.regionId).range })
+    expect(await run('jobs cancel 1098 --clean-up')).toMatch(/was cancelled, but .* Region 80060 has keys/s)
+    // The others may not have applied the split yet.
+    await cluster.stop(cluster.store(20_001))
+    expect(await run('region drop 80060')).toContain('too few of its stores')
+    expect(cluster.regions.has(newRegionId)).toBe(true)
+    expect(await run('region drop 80060 --force')).toMatch(/^Dropped region 80060\.\nDingoDB deletes the data later/)
+  })
+
+  it('is not called left over when it has just succeeded, and the map is behind', async () => {
+    const { cluster, run } = await whileSplitWaits()
+    cancelJob(cluster, SPLIT.jobId)
+    cluster.store(20_001).differences.set(newRegionId, { range: cluster.region(SPLIT.regionId).range })
+    expect(await run('region show 80060')).toContain('has just given it keys')
+  })
+
+  it('keeps the new region if the stores got the split command just before the cancellation', async () => {
+    const { clock, cluster } = await whileSplitWaits()
+    Object.assign(cluster.jobs[0] ?? {}, { nextStep: 1n })
+    const cancelled = cancelAndDrop(cluster.client(), clock, { jobId: SPLIT.jobId, orphanId: newRegionId })
+    await expect(clock.finish(cancelled)).rejects.toThrow(/was not dropped.*may already be splitting/)
+    expect(cluster.regions.has(newRegionId)).toBe(true)
+  })
+
+  it('is not cleaned up once the stores have got the split command', async () => {
+    const { cluster, run } = await whileSplitWaits()
+    Object.assign(cluster.jobs[0] ?? {}, { nextStep: 1n })
+    expect(await run('jobs cancel 1098 --clean-up')).toMatch(/may already be splitting region 1055.*--force/s)
+  })
+
+  it('ends as cancelled in the window, with the region that was to be split', async () => {
+    const { clock, cluster } = await whileSplitWaits()
+    const client = cluster.client()
+    const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
+    const change = await clock.finish(changes.cancel(SPLIT.jobId, true))
+    expect(change).toMatchObject({ regionId: SPLIT.regionId, isFinished: true, hasFailed: true })
+    expect(cluster.regions.has(newRegionId)).toBe(false)
+  })
+})
+
+it('explains why DingoDB refuses another leader for a region in use, and forces it on request', async () => {
+  const { cluster, run } = await whileSplitWaits()
+  const region = Object.assign(cluster.region(1_056), { isBusy: true, leaderStoreId: 20_001 })
+  expect(await run('region transfer 1056 20003')).toMatch(/no request for 6 seconds.*add --force/s)
+  expect(await run('region transfer 1056 20003 --force')).toBe('Store 20003 leads region 1056.\n')
+  expect(region.leaderStoreId).toBe(20_003)
+})

@@ -1,0 +1,560 @@
+import { resolve } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import type { CommandWorld } from '../../../../src-main/app/cli/command'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { text } from '../../../../src-main/words/app/text'
+import type { Finding, ProcessEvent } from '../../../../src-main/tools/workbench/run-events'
+import { CommandLine } from '../support'
+
+type Work = Parameters<CommandWorld['runEngine']>[0]
+
+const lostWrite: Finding = {
+  title: "A wrong answer to: get default 'a'",
+  seed: 37,
+  operations:
+    "# dingo-sandbox operations 1\n# found by differential, seed 37\nput default 'a' 'x'\nreopen\nget default 'a'\n",
+  expected: "'x'",
+  actual: 'nothing',
+}
+const result = (findings: readonly Finding[] = []) => ({
+  findings,
+  checks: 400,
+  notes: [],
+  skipped: undefined,
+  tookMs: 100,
+})
+const lastLine = (text: string) => text.trimEnd().split('\n').at(-1) ?? ''
+
+/** An engine whose runs find what `findingsOf` returns. */
+function commandLine(findingsOf: (work: Work) => readonly Finding[]) {
+  const commands = new CommandLine()
+  const works: Work[] = []
+  commands.runEngine = (work) => {
+    works.push(work)
+    return Promise.resolve(result(findingsOf(work)))
+  }
+  return { commands, works }
+}
+
+describe('engine test --junit', () => {
+  it('writes a case for each run, with the defect and the command that repeats it', async () => {
+    const { commands } = commandLine(({ run }) => (run === 'differential' ? [lostWrite] : []))
+    const { status } = await commands.run(
+      'engine',
+      'test',
+      './mine.mjs',
+      '--only',
+      'differential,volume',
+      '--junit',
+      'a.xml',
+    )
+    const xml = Buffer.from(commands.files.get('a.xml') ?? []).toString()
+    expect([status, xml]).toEqual([1, expect.stringContaining('tests="2" failures="1"')])
+    expect(xml).toMatch(
+      /name="differential"[^>]*>\s*<failure message="A wrong answer[^]*engine replay [^]*name="volume"/,
+    )
+  })
+})
+
+describe('engine test', () => {
+  it('lists the capabilities that it ignores', async () => {
+    const { commands } = commandLine(() => [])
+    commands.observed = { ...commands.observed, ignoredCapabilities: ['verifyReads'] }
+    expect((await commands.run('engine', 'test', './mine.mjs')).stdout).toContain('the tests ignore: verifyReads.')
+  })
+
+  it.each([[[]], [['--keep-going']]])('calls a run partial after an excused crash, with status 0 %j', async (more) => {
+    const commands = new CommandLine()
+    commands.runEngine = () => Promise.resolve({ ...result(), endedEarly: true })
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs', '--only', 'corruption', ...more)
+    expect(stdout).toMatch(/^partial +corruption[^]*Not tried: .*the rest of corruption/m)
+    expect(status).toBe(0)
+  })
+
+  it('names the runs that have not finished when it is interrupted', async () => {
+    const { commands } = commandLine(({ run }) => {
+      if (run === 'conformance') return []
+      commands.interrupt.abort()
+      throw new SandboxError('CANCELLED', 'Interrupted.')
+    })
+    const only = 'conformance,power-loss,volume'
+    const { status, stderr } = await commands.run('engine', 'test', './mine.mjs', '--only', only)
+    expect([status, stderr]).toEqual([
+      130,
+      'CANCELLED: The test was interrupted after 1 of 3 runs. Not finished: power-loss, volume.',
+    ])
+  })
+
+  it('omits capabilities of which nothing is known', async () => {
+    const { commands } = commandLine(() => [])
+    commands.observed = { ...commands.observed, observed: { persistent: true, syncWrites: false } }
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout).toMatch(/^keeps data when closed +yes +yes\nsynchronous writes +no\nbytes of a key/m)
+  })
+
+  it('ends with status 0 and the next command if there is no defect', async () => {
+    const { commands, works } = commandLine(() => [])
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs', '--set', 'cache=8 MiB')
+    expect([status, lastLine(stdout)]).toEqual([
+      0,
+      'dingo-sandbox cluster --ephemeral --engine ./mine.mjs --set "cache=8 MiB"',
+    ])
+    expect(works.map(({ run }) => run)).toEqual(expect.arrayContaining(['conformance', 'differential', 'power-loss']))
+  })
+
+  it('ends with a command that a shell understands', async () => {
+    const { commands } = commandLine(() => [])
+    const { stdout } = await commands.run('engine', 'test', '--exec', 'python3 "$HOME/my engine.py"')
+    expect(stdout).toMatch(/\nNot tried: .*more data, hours of use\./)
+    expect(lastLine(stdout)).toMatch(/ --engine 'exec:python3 "\$HOME\/my engine\.py"'$/)
+  })
+
+  it.each([
+    ["python3 ./o'brien.py", 'A quotation mark in the command is not closed.'],
+    ['./mine > log', 'No shell runs this command, so it cannot contain >.'],
+  ])('refuses the command %s instead of running another', async (command, reason) => {
+    for (const subject of ['engine', 'raft']) {
+      const { status, stderr } = await commandLine(() => []).commands.run(subject, 'test', '--exec', command)
+      expect(status).toBe(2)
+      expect(stderr).toContain(reason)
+    }
+  })
+
+  it('saves a defect and ends with a command that repeats it', async () => {
+    const { commands } = commandLine(({ run }) => (run === 'differential' ? [lostWrite] : []))
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(status).toBe(1)
+    const [, file = ''] = /^dingo-sandbox engine replay (\S+\.ops) --engine \.\/mine\.mjs$/.exec(lastLine(stdout)) ?? []
+    expect(Buffer.from(commands.files.get(file) ?? []).toString()).toContain("put default 'a' 'x'\nreopen\n")
+    // The file is all that a replay needs.
+    commands.runEngine = ({ run }) => {
+      expect(run).toMatchObject({ kind: 'replay', operations: expect.stringContaining('reopen') as string })
+      return Promise.resolve(result([lostWrite]))
+    }
+    expect((await commands.run('engine', 'replay', file, '--engine', './mine.mjs')).status).toBe(1)
+  })
+
+  it('looks for fewer operations after the results, until it finds none', async () => {
+    const finding = (operations: readonly string[], isUnfinished: boolean): Finding => ({
+      title: 'No order explains an answer',
+      seed: 5,
+      operations: ['# dingo-sandbox operations 1', ...operations, ''].join('\n'),
+      shortened: { left: operations.length, all: 50, isUnfinished },
+    })
+    const puts = ["put default 'a' '1'", "put default 'b' '1'", "put default 'c' '1'"]
+    const { commands, works } = commandLine(({ run }) => {
+      if (run === 'concurrency') return [finding(puts, true)]
+      return typeof run === 'object' && run.kind === 'repeat' ? [finding(puts.slice(1), true)] : []
+    })
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs', '--only', 'concurrency')
+    expect(works.map(({ run }) => run)).toMatchObject([
+      'concurrency',
+      { kind: 'repeat', run: 'concurrency', isShortening: true },
+      { kind: 'repeat', operations: expect.not.stringContaining(puts[0] ?? '') as string },
+    ])
+    const [, file = ''] = /^dingo-sandbox engine replay (\S+\.ops) /.exec(lastLine(stdout)) ?? []
+    expect(Buffer.from(commands.files.get(file) ?? []).toString()).not.toContain(puts[0])
+  })
+
+  it('prints the last lines of an error, which say most', async () => {
+    const trace = `It ended\n${'  File "engine.py", line 9\n'.repeat(20)}KeyError: 7`
+    const findings = [
+      { title: `The engine cannot open: ${trace}` },
+      { title: 'A wrong answer', expected: 'no error', actual: trace },
+    ]
+    const { commands } = commandLine(({ run }) => (run === 'differential' ? findings : []))
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout.match(/^ {2}KeyError: 7$/gm)).toHaveLength(2)
+  })
+
+  it('begins with the simplest example, and names runs that have found the same defect', async () => {
+    const long = { ...lostWrite, operations: lostWrite.operations?.replace('reopen', `${'flush\n'.repeat(9)}reopen`) }
+    const { commands } = commandLine(({ run }) => {
+      if (run === 'differential') return [long]
+      if (run === 'power-loss')
+        return [{ ...lostWrite, operations: lostWrite.operations?.replace('differential', run) }]
+      // The operations of the power loss are right without it, and those of the disk fault are not.
+      if (run === 'disk-faults')
+        return [{ ...lostWrite, title: text('engines.diskErrorAndPowerLoss', { reason: 'No file' }) }]
+      return typeof run === 'object' && run.kind === 'repeat' ? [lostWrite] : []
+    })
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout).toMatch(/disk-faults .*\n +Probably the defect that power-loss has found/)
+    const [, file = ''] =
+      /2 defects were found\. One mistake can cause several: begin with this one:\n.* replay (\S+) /.exec(stdout) ?? []
+    expect(Buffer.from(commands.files.get(file) ?? []).toString()).toContain('found by power-loss')
+  })
+
+  describe('does not blame an earlier defect', () => {
+    const notOpened = { ...lostWrite, title: 'The engine cannot open after a power loss' }
+    const failed = (message: string) => ({
+      expected: text('engines.noError'),
+      actual: text('engineErrors.quoted', { text: message }),
+    })
+    const crash = (doing: 'openAfterPowerLoss' | 'itsStart') => ({
+      title: 'It has crashed',
+      crash: { end: 'SIGSEGV', doing: text(`engines.${doing}`) },
+    })
+    const rule = (title: string) => ({ title, expected: '1', actual: '0' })
+    const outputWith = async (findings: Readonly<Record<string, Finding>>, repeated = notOpened) => {
+      const { commands } = commandLine(({ run }) =>
+        [typeof run === 'string' ? findings[run] : repeated].filter((each) => each !== undefined),
+      )
+      return (await commands.run('engine', 'test', './mine.mjs')).stdout
+    }
+
+    it.each<[string, Record<string, Finding>]>([
+      ['of power losses for a flipped bit', { 'power-loss': notOpened, corruption: lostWrite }],
+      ['of power losses for a disk error without one', { 'power-loss': notOpened, 'disk-faults': lostWrite }],
+      ['of flipped bits for parallel operations', { corruption: notOpened, concurrency: lostWrite }],
+      ['for operations that fail in another way there', { differential: lostWrite, volume: lostWrite }],
+      [
+        'of power losses for a crash without one',
+        { 'power-loss': crash('openAfterPowerLoss'), volume: crash('itsStart') },
+      ],
+      [
+        'of reopening for a rule that does not reopen',
+        { differential: lostWrite, conformance: rule('iteration: seeks') },
+      ],
+      [
+        'for a rule with another error',
+        { differential: { ...lostWrite, ...failed('No file') }, conformance: { title: 'a rule', ...failed('Locked') } },
+      ],
+    ])('%s', async (_, findings) => {
+      expect(await outputWith(findings)).toContain('2 defects were found')
+    })
+
+    it('unless a rule shows the same error, or wrong data after the same kinds of operations', async () => {
+      const sameError = {
+        differential: { ...lostWrite, ...failed('No file 7') },
+        conformance: { title: 'a rule', ...failed('No file 8.') },
+      }
+      expect(await outputWith(sameError)).toContain('Probably the defect that differential')
+      const sameKinds = { differential: lostWrite, conformance: rule('closing and reopening: keeps all data') }
+      expect(await outputWith(sameKinds)).toContain('Probably the defect that differential')
+    })
+  })
+
+  it('suggests "engine shrink" for a long finding', async () => {
+    const long = { ...lostWrite, shortened: { left: 395, all: 800, isUnfinished: false } }
+    const { commands } = commandLine(({ run }) => (run === 'differential' ? [long] : []))
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout).toMatch(/^dingo-sandbox engine shrink engine-failures\S+ --engine \.\/mine\.mjs$/m)
+  })
+
+  it.each([
+    ['power-loss', true],
+    ['disk-faults', false],
+  ])('after %s, suggests --wait only if strace lets a debugger attach', async (run, isSuggested) => {
+    const finding = { ...lostWrite, operations: lostWrite.operations?.replace('differential', run) }
+    const { commands } = commandLine(() => [finding])
+    commands.observed = { ...commands.observed, usesDisk: false }
+    const { stdout } = await commands.run('engine', 'test', '--exec', './mine', '--only', run)
+    const [, file = ''] = /engine replay (\S+\.ops) /.exec(lastLine(stdout)) ?? []
+    const replayed = await commands.run('engine', 'replay', file, '--engine', 'exec:./mine')
+    expect([stdout, replayed.stdout].map((each) => each.includes('--wait'))).toEqual([isSuggested, isSuggested])
+  })
+
+  describe('after a change of the code', () => {
+    /** @returns all output, after one test before the change and one after it */
+    async function watched(commands: CommandLine, run: string, change: () => void): Promise<string> {
+      let results = 0
+      const { runEngine } = commands
+      commands.runEngine = (work) => runEngine(work).finally(() => (results += 1))
+      let isIdle = false
+      commands.onWrite = () => {
+        isIdle = results > 0
+        return Promise.resolve()
+      }
+      const ended = commands.run('engine', 'test', './mine.mjs', '--only', run, '--watch', '--json')
+      await expect.poll(() => isIdle).toBe(true)
+      results = 0
+      isIdle = false
+      change()
+      commands.changeCode()
+      await expect.poll(() => isIdle).toBe(true)
+      commands.interrupt.abort()
+      return (await ended).stdout
+    }
+
+    it('no longer holds the engine to a promise that it has taken back', async () => {
+      const { commands } = commandLine(({ observed }) => (observed?.declared.verifiesReads === true ? [lostWrite] : []))
+      commands.observed = { ...commands.observed, declared: { verifiesReads: true } }
+      const stdout = await watched(commands, 'corruption', () => {
+        commands.observed = { ...commands.observed, declared: {} }
+      })
+      expect(JSON.parse(lastLine(stdout))).toMatchObject({ run: 'corruption', findings: [] })
+    })
+
+    it('saves the system calls and the output of the new code', async () => {
+      let call = 'write("old")'
+      const { commands } = commandLine(() => [
+        {
+          ...lostWrite,
+          remains: { calls: [{ call, fate: 'lost' }], files: [] },
+          output: [{ printed: call }],
+          allOutput: call,
+        },
+      ])
+      const stdout = await watched(commands, 'power-loss', () => (call = 'write("new")'))
+      expect(JSON.parse(lastLine(stdout))).toMatchObject({ findings: [{ remains: { calls: [{ call }] } }] })
+      const logs = [...commands.files].filter(([path]) => path.endsWith('.log'))
+      expect(logs.map(([, bytes]) => Buffer.from(bytes).toString())).toEqual([call])
+    })
+  })
+
+  it('ends with status 3 if the engine does not load, and with 2 for wrong usage', async () => {
+    const commands = new CommandLine()
+    commands.runEngine = () => Promise.reject(new SandboxError('ENGINE_NOT_AVAILABLE', 'Cannot load the engine.'))
+    expect((await commands.run('engine', 'test', './mine.mjs')).status).toBe(3)
+    expect((await commands.run('engine', 'test', './mine.mjs', '--only', 'nosuch')).status).toBe(2)
+    expect((await commands.run('engine', 'test')).status).toBe(2)
+  })
+
+  it('prints a line of JSON for each run, with the saved file', async () => {
+    const { commands } = commandLine(() => [lostWrite])
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs', '--only', 'differential', '--json')
+    const file = expect.stringMatching(/^engine-failures\/[0-9a-f]{8}\.ops$/) as string
+    const [capabilities = '', run = ''] = stdout.split('\n')
+    expect(JSON.parse(capabilities)).toMatchObject({ engine: { name: 'fake' } })
+    expect(JSON.parse(run)).toMatchObject({ run: 'differential', checks: 400, findings: [{ seed: 37, file }] })
+  })
+
+  it('tests again when the code changes, failed runs first, and first of all repeats the last defect', async () => {
+    const { commands, works } = commandLine(({ run }) => (run === 'conformance' ? [] : [lostWrite]))
+    const names = () => works.map(({ run }) => (typeof run === 'string' ? run : run.kind))
+    let outputs = 0
+    commands.onWrite = () => {
+      outputs += 1
+      return Promise.resolve()
+    }
+    const runs = 'differential,conformance,power-loss'
+    const ended = commands.run('engine', 'test', './mine.mjs', '--only', runs, '--watch')
+    await expect.poll(() => outputs).toBe(5)
+    // The replay shows that the power loss is not the cause.
+    expect(names().join()).toBe(`${runs},replay`)
+    // The user corrects the defect.
+    commands.runEngine = (work) => {
+      works.push(work)
+      return Promise.resolve(result())
+    }
+    commands.changeCode()
+    await expect.poll(() => outputs).toBe(10)
+    expect(names().slice(4)).toEqual(['replay', 'differential', 'power-loss', 'conformance'])
+    commands.interrupt.abort()
+    const { status, stdout } = await ended
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/fixed +engine-failures\/.*\npassed +differential/)])
+  })
+})
+
+describe('engine compare', () => {
+  it('opens data of the older version, too, if both engines are modules', async () => {
+    const { commands, works } = commandLine(() => [])
+    expect((await commands.run('engine', 'compare', './new.mjs', '--with', './old.mjs')).status).toBe(0)
+    expect((await commands.run('engine', 'compare', './new.mjs', '--with', 'rocksdb')).status).toBe(0)
+    const kinds = works.map(({ run }) => (typeof run === 'string' ? run : run.kind))
+    expect(kinds).toEqual(['compare', 'upgrade', 'compare'])
+  })
+
+  it('ends with a command that repeats the difference', async () => {
+    const { commands } = commandLine(() => [lostWrite])
+    const { status, stdout } = await commands.run('engine', 'compare', './new.mjs', '--with', 'rocksdb')
+    expect([status, lastLine(stdout)]).toEqual([1, 'dingo-sandbox engine compare ./new.mjs --with rocksdb --seed 37'])
+  })
+})
+
+describe('engine shrink', () => {
+  const shrink = (runEngine: CommandWorld['runEngine'], content = lostWrite.operations ?? '') => {
+    const commands = new CommandLine()
+    commands.files.set('long.ops', Buffer.from(content))
+    commands.runEngine = runEngine
+    return commands.run('engine', 'shrink', 'long.ops', '--engine', './mine.mjs')
+  }
+
+  it('prints the shortest list so far when the user interrupts it', async () => {
+    const operations = lostWrite.operations?.replace('reopen\n', '')
+    const { status, stdout, stderr } = await shrink(({ onEvent }) => {
+      onEvent({
+        kind: 'finding',
+        finding: { ...lostWrite, operations, shortened: { left: 2, all: 3, isUnfinished: true } },
+      })
+      return Promise.reject(new SandboxError('CANCELLED', 'Interrupted.'))
+    })
+    expect([status, stdout]).toEqual([130, expect.stringContaining("put default 'a' 'x'\nget default 'a'")])
+    expect(stderr).toMatch(/shortest list so far[^]*3 operations became 2[^]*engine replay engine-failures/)
+  })
+
+  it('refuses a file that does not fail, or that has no operations', async () => {
+    const passes = () => Promise.resolve(result())
+    expect(await shrink(passes)).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: expect.stringContaining('no defect') as string,
+    })
+    const rule = '# dingo-sandbox operations 1\n# found by conformance: a rule\n'
+    expect(await shrink(passes, rule)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('no operations') as string,
+    })
+  })
+})
+
+describe('engine replay', () => {
+  const replay = async (foundBy: string, findings: readonly Finding[], ...more: readonly string[]) => {
+    const { commands, works } = commandLine(() => findings)
+    const operations = foundBy.includes('conformance') ? '' : "put default 'a' 'x'; sync\n"
+    commands.files.set('case.ops', Buffer.from(`# dingo-sandbox operations 1\n# found by ${foundBy}\n${operations}`))
+    const outcome = await commands.run('engine', 'replay', 'case.ops', '--engine', './mine.mjs', ...more)
+    return { ...outcome, work: works[0] }
+  }
+
+  it('repeats the power loss with which the defect was found', async () => {
+    const { work, status, stdout } = await replay('power-loss, seed 37', [lostWrite])
+    expect(work).toMatchObject({ run: { kind: 'repeat', run: 'power-loss' }, seed: 37 })
+    expect([status, stdout]).toEqual([1, expect.stringContaining('The defect is still there')])
+  })
+
+  it('repeats a broken rule, which has no operations', async () => {
+    const { work } = await replay('conformance: batches: are atomic', [lostWrite])
+    expect(work?.run).toEqual({ kind: 'repeat', run: 'conformance', rule: 'batches: are atomic' })
+  })
+
+  it('steps through the calls of a broken rule', async () => {
+    const calls = [
+      { operation: "get default 'a'", answer: "'x'" },
+      { operation: 'flush' },
+      { operation: 'scan default' },
+    ]
+    const { commands } = commandLine(() => [{ title: 'A rule', steps: calls, expected: "'a'='x'", actual: 'nothing' }])
+    commands.files.set('rule.ops', Buffer.from('# dingo-sandbox operations 1\n# found by conformance: A rule\n'))
+    commands.keys = '\rq'
+    const { stderr } = await commands.run('engine', 'replay', 'rule.ops', '--engine', './mine.mjs', '--step')
+    expect(stderr).toMatch(/get default 'a' {2}-> 'x'\nflush$/)
+  })
+
+  it.each(['differential, seed 1', 'power-loss, seed 1'])(
+    'says that a defect is gone, and how to test the engine that was named: %s',
+    async (foundBy) => {
+      const { status, stdout } = await replay(foundBy, [])
+      expect([status, lastLine(stdout)]).toEqual([0, 'dingo-sandbox engine test ./mine.mjs'])
+      expect(stdout).toContain('The defect no longer shows: perhaps it is fixed')
+    },
+  )
+
+  const steps = ["put default 'a' 'x'", "get default 'a'"].map((operation): ProcessEvent => {
+    const files = operation.startsWith('put') ? ['log: new, 40 bytes'] : []
+    return { kind: 'step', step: { operation, answer: '', expected: undefined, files, contents: [], rows: undefined } }
+  })
+  const stepping = (keys: string) => {
+    const commands = new CommandLine()
+    commands.files.set('case.ops', Buffer.from("# dingo-sandbox operations 1\nput default 'a' 'x'\nget default 'a'\n"))
+    commands.keys = keys
+    commands.runEngine = async ({ onEvent, onPause, signal }) => {
+      for (const step of steps) {
+        onEvent(step)
+        await onPause?.()
+        if (signal?.aborted === true) throw new SandboxError('CANCELLED', 'Interrupted.')
+      }
+      return result()
+    }
+    return commands
+  }
+
+  it('shows each operation with the files that it changed when the user presses Enter', async () => {
+    const { status, stderr } = await stepping('\r\r').run('engine', 'replay', 'case.ops', '--engine', 'level', '--step')
+    expect(status).toBe(0)
+    expect(stderr).toMatch(/put default 'a' 'x'\n +log: new, 40 bytes\nget default 'a'/)
+  })
+
+  it('stops when the user quits', async () => {
+    const { status, stderr } = await stepping('q').run('engine', 'replay', 'case.ops', '--engine', 'level', '--step')
+    expect([status, stderr]).toEqual([0, expect.not.stringContaining('get default')])
+  })
+
+  it('ends with status 2 for a file that it cannot read, because 1 means that the engine has a defect', async () => {
+    const commands = new CommandLine()
+    commands.runEngine = () => Promise.reject(new SandboxError('RUN_FILE_INVALID', 'Line 2: …'))
+    expect((await commands.run('engine', 'replay', 'case.ops', '--engine', 'level')).status).toBe(2)
+  })
+})
+
+describe('engine bench', () => {
+  const benched = () => {
+    const commands = new CommandLine()
+    commands.runEngine = async ({ engine, run, onEvent, onPause }) => {
+      if (typeof run !== 'object' || run.kind !== 'bench') throw new Error('No benchmark.')
+      for (const { name: workload } of run.workloads) {
+        await onPause?.()
+        // The second round was disturbed, for all engines.
+        const speed = typeof engine === 'string' ? 1_000 : 2_500
+        const measurement = {
+          workload,
+          operationsPerSecond: [speed, speed / 9, speed],
+          latencyUs: { p50: 8.24, p99: 120, p999: 1_200 },
+          processorUs: 7,
+          waitedShare: 0.4,
+          storedPerByte: 1.1,
+          writtenPerByte: 2.5,
+        }
+        onEvent({ kind: 'measured', measurement })
+      }
+      return result()
+    }
+    return commands
+  }
+
+  it('compares the speed, the latencies and the files of each engine', async () => {
+    const { status, stdout } = await benched().run('engine', 'bench', './mine.mjs', '--workload', 'c')
+    expect(status).toBe(0)
+    const lines = stdout.split('\n').map((line) => line.trim().replace(/ {2,}/g, ' | '))
+    expect(lines).toContain('operations/s | level = 1 | p50 | p99 | p99.9 | processor')
+    expect(lines).toContain('C: 100 % read')
+    expect(lines).toContain('mine.mjs | 2,500 | 2.50 ±0 % | 8.2 µs | 120 µs | 1.2 ms | 7.0 µs')
+    expect(lines).toContain('mine.mjs | 2.5 written | 1.1 stored')
+    expect(stdout).toContain('waited up to 40 % of the time for a processor')
+  })
+
+  it('compares an engine only with its older version, and names both by their files', async () => {
+    const words = ['./mine.mjs', '--with', './old/mine.mjs', '--workload', 'a', '--size', '1GB', '--clients', '16']
+    const { stdout } = await benched().run('engine', 'bench', ...words, '--json')
+    const [load, a] = stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as { workload: string; engines: Array<{ engine: string }> })
+    expect([load?.workload, a?.workload]).toEqual(['load', 'A'])
+    expect(a?.engines.map(({ engine }) => engine)).toEqual([resolve('mine.mjs'), resolve('old/mine.mjs')])
+    expect((await benched().run('engine', 'bench', './mine.mjs', '--size', 'much')).status).toBe(2)
+  })
+
+  it('stops the other engines when one does not load', async () => {
+    const commands = new CommandLine()
+    commands.runEngine = ({ engine, signal }) =>
+      engine === 'level' || engine === 'rocksdb'
+        ? new Promise((_resolve, reject) => {
+            signal?.addEventListener('abort', () => {
+              reject(new SandboxError('CANCELLED', 'Interrupted.'))
+            })
+          })
+        : Promise.reject(new SandboxError('ENGINE_NOT_AVAILABLE', 'Cannot load the engine.'))
+    expect((await commands.run('engine', 'bench', './mine.mjs')).status).toBe(3)
+  })
+})
+
+describe('engine replay of a power loss', () => {
+  const saved = "# dingo-sandbox operations 1\n# found by power-loss, seed 7\nput default 'a' 'x'\n"
+
+  it.each([[[]], [['--wait']]])('tries other seeds before it calls the defect fixed, with %j', async (more) => {
+    const { commands, works } = commandLine(({ seed }) => (seed === 9 ? [lostWrite] : []))
+    commands.files.set('lost.ops', Buffer.from(saved))
+    const { status } = await commands.run('engine', 'replay', 'lost.ops', '--exec', './mine --fast', ...more)
+    expect([status, [...new Set(works.map(({ seed }) => seed))]]).toEqual([1, [7, 8, 9]])
+    expect(works[0]?.engine).toMatchObject({ command: [expect.stringMatching(/mine$/), '--fast'] })
+  })
+
+  it('says how many it has tried', async () => {
+    const { commands } = commandLine(() => [])
+    commands.files.set('lost.ops', Buffer.from(saved))
+    const { status, stdout } = await commands.run('engine', 'replay', 'lost.ops', '--engine', './mine.mjs')
+    expect([status, stdout]).toEqual([0, expect.stringContaining('ran with 6 seeds.\nThe defect no longer shows')])
+  })
+})

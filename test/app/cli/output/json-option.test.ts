@@ -1,0 +1,264 @@
+import { resolve } from 'node:path'
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { jsonLine } from '../../../../src-main/app/cli/command'
+import { commands } from '../../../../src-main/app/cli/command-list'
+import { ClusterClient } from '../../../../src-main/database/client/cluster-client'
+import { doRaftJob } from '../../../../src-main/tools/own-raft/raft-job'
+import { vectorValuesJson } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { noCoverage } from '../../../../src-main/tools/simulation/cluster/coverage'
+import { openRemoteStepping } from '../../../../src-main/tools/stepping/remote-stepping'
+import { jsonDatum } from '../../../../src-main/database/tracing/stage-data'
+import { templateCode, withNodes } from '../../../tools/own-raft/template'
+import { FakeDingoDB } from '../../../support/fake-dingodb/fake-dingodb'
+import { TestCluster } from '../../../support/test-cluster'
+import { CommandLine } from '../support'
+
+const RAFT_RUN = 'raft run\nS1 timer election\n'
+const LOST_WRITE = { title: 'A lost write', seed: 1 }
+const files = new Map<string, Uint8Array>(
+  Object.entries({
+    'rows.csv': 'id,name\n1,Ada\nx,Ben\n',
+    'transfer.txt': 'begin\nput Anna 90\nget Anna\nget Ben\nscan\ncommit\n',
+    'run.lab': 'dingo-lab 1\nseed 1\ncluster 1+1\n',
+    'defect.ops': "# dingo-sandbox operations 1\nput default 'a' 'x'\n",
+    'election.raft': RAFT_RUN,
+    'raft.log': '{"ms":0,"node":"a","event":"show","role":"leader","term":1}',
+    [resolve('my-raft.mjs')]: templateCode,
+  }).map(([name, text]) => [name, Buffer.from(text)]),
+)
+let cluster: TestCluster
+let regionId: number
+
+/** Engines have a defect, so that their commands print findings. @param words without spaces in an argument */
+async function run(words: string, standardInput = '') {
+  const { env, simulated } = cluster
+  const line = new CommandLine()
+  for (const [name, content] of files) line.files.set(name, content)
+  line.standardInput = Buffer.from(standardInput)
+  const { coordinators } = cluster.host.addresses()
+  line.connect = (options) =>
+    new ClusterClient({ ...env, ...options, coordinators, channels: simulated.createChannels() })
+  line.openStepping = (options) =>
+    openRemoteStepping(env, simulated.network.transport('command line'), { ...options, coordinators })
+  line.runEngine = () =>
+    Promise.resolve({ findings: [LOST_WRITE], checks: 1, notes: [], skipped: undefined, tookMs: 1 })
+  // A real search takes seconds.
+  line.serveLab =
+    (received) =>
+    ({ question }) =>
+      received({ kind: 'answer', question, answer: { events: 1, coverage: noCoverage } })
+  line.runRaftJob = (_source, { rules }) =>
+    withNodes(templateCode, (nodes) =>
+      doRaftJob(nodes, { kind: 'replay', run: RAFT_RUN, rules }, { monotonicMs: () => 0 }),
+    )
+  // Compression takes real time, during which the simulated clock would run away.
+  if (words.startsWith('snapshot save')) {
+    const fake = await FakeDingoDB.open({ coordinators: 1 })
+    onTestFinished(() => fake.close())
+    line.connect = ({ readOnly }) => fake.client({ readOnly })
+  }
+  // It runs until it is interrupted.
+  if (words.startsWith('cluster')) line.onWrite = () => Promise.resolve(line.interrupt.abort())
+  const usesRealClock = /^(cluster|coordinator|store --|lab|engine|raft|mcp|snapshot)/.test(words)
+  if (!usesRealClock) line.clock = env.clock
+  const running = line.run(...words.split(' '))
+  const outcome = await (usesRealClock ? running : cluster.run(running))
+  for (const [name, content] of line.files) files.set(name, content)
+  return outcome
+}
+
+const parseLines = (text: string): unknown[] =>
+  text
+    .trimEnd()
+    .split('\n')
+    .map((line): unknown => JSON.parse(line))
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ coordinators: 1, stores: 3 })
+  regionId = await cluster.createRegion()
+  for (const table of [
+    'accounts --namespace x',
+    'points --vector 1',
+    'people --column id:BIGINT --column name:VARCHAR',
+  ])
+    expect(await run(`table create ${table}`)).toMatchObject({ status: 0 })
+})
+
+/** Each example builds on those before it. REGION and LAST are ids of regions, and JOB is that of the running job. */
+const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
+  ['cluster --ephemeral --coordinators 1 --stores 1 --engine memory --isolation inline --base-port 0'],
+  ['shell'],
+  ['status'],
+  ['doctor'],
+  ['schedulers off'],
+  ['table create pairs'],
+  ['table list'],
+  ['table show pairs'],
+  ['table import people rows.csv', 1],
+  ['table export people'],
+  ['table export people --output people.csv'],
+  ['put a 1 --table pairs --time'],
+  ['put {"id":1,"vector":[3e38]} --table points'],
+  ['get a --table pairs'],
+  ['get 1 --table points'],
+  ['scan --table pairs'],
+  ['scan --table points'],
+  ['search points --vector [1]'],
+  ['search points --vector [1] --explain'],
+  ['region rebuild-index VECTORS'],
+  ['table export points'],
+  ['delete a --table pairs'],
+  ['txn transfer.txt --table accounts --time'],
+  ['lock list'],
+  ['trace put a 2 --table pairs'],
+  ['trace get a --table pairs'],
+  ['trace create traced'],
+  ['trace drop traced'],
+  ['table drop pairs'],
+  ['region create other r-other-a r-other-z'],
+  ['region list'],
+  ['region show REGION'],
+  ['region compare REGION'],
+  ['region split r-test--m'],
+  ['region transfer REGION store-2 --force'],
+  ['snapshot save saved'],
+  ['snapshot diff saved saved'],
+  ['store add'],
+  ['region move REGION --to store-4 --no-wait'],
+  ['jobs cancel JOB'],
+  ['jobs --finished'],
+  ['drain store-4'],
+  ['store remove store-4 --force'],
+  ['region merge REGION'],
+  ['region drop LAST --force'],
+  ['lab run run.lab --trace'],
+  ['lab search --seeds 1'],
+  ['engine test ./mine.mjs --only differential', 1],
+  ['engine replay defect.ops --engine ./mine.mjs', 1],
+  ['engine compare ./mine.mjs --with memory', 1],
+  ['engine bench ./mine.mjs', 1],
+  ['raft test my-raft.mjs'],
+  ['raft replay election.raft --raft my-raft.mjs'],
+  ['raft view raft.log'],
+  ['lock resolve Cleo --table accounts --yes'],
+]
+/** They need fixed ports, and print nothing but a line of JSON: see several-machines.slow.test.ts. */
+const nodeCommands = ['store', 'coordinator']
+
+async function withIds(words: string): Promise<string> {
+  if (words.includes('JOB')) {
+    const [job] = await cluster.run(cluster.client.inspection.jobs({}))
+    return words.replace('JOB', String(job?.id))
+  }
+  if (words.includes('VECTORS')) {
+    const regions = await cluster.run(cluster.client.regions.list())
+    return words.replace('VECTORS', String(regions.find(({ entry }) => entry.vectorIndex !== undefined)?.entry.id))
+  }
+  if (words.includes('LAST')) {
+    const regions = await cluster.run(cluster.client.regions.list())
+    return words.replace('LAST', String(regions.at(-1)?.entry.id))
+  }
+  return words.replace('REGION', String(regionId))
+}
+
+async function lockRow(name: string): Promise<void> {
+  const { client } = cluster
+  const table = (await cluster.run(client.tables.list({ schema: 'DINGO' }))).find((each) => each.name === 'accounts')!
+  const transaction = await cluster.run(client.transactions.begin({ isPessimistic: true }))
+  await cluster.run(transaction.lock(client.tables.keys(table).encode(Buffer.from(name))))
+}
+
+describe('--json', () => {
+  it('has an example for each command that accepts it', async () => {
+    const missing: string[] = []
+    for (const command of commands) {
+      const name = command.path.join(' ')
+      const acceptsJson = (await command.load()).options.some((option) => option.name === 'json')
+      const isCovered = nodeCommands.includes(name) || examples.some(([words]) => `${words} `.startsWith(`${name} `))
+      if (acceptsJson && !isCovered) missing.push(name)
+    }
+    expect(missing).toEqual([])
+  })
+
+  for (const [words, status = 0] of examples) {
+    it(`makes "${words}" print only lines of JSON`, async () => {
+      if (words.startsWith('lock resolve')) await lockRow('Cleo')
+      const outcome = await run(`${await withIds(words)} --json`, 'use accounts\nbegin\nget Anna\ncommit\nstatus')
+      expect(outcome.status, outcome.stderr).toBe(status)
+      for (const value of parseLines(outcome.stdout)) expect(value).toBeTypeOf('object')
+    })
+  }
+
+  it.each(nodeCommands)('makes "%s" report an error as JSON', async (name) => {
+    expect(JSON.parse((await run(`${name} --json`)).stderr)).toMatchObject({ error: { code: 'INVALID_ARGUMENT' } })
+  })
+
+  it('prints the answers and errors of txn with the names of their transactions', async () => {
+    const script = 'a: begin\na: put Dora 1\na: get Dora\na: get Emil\na: rollback\nb: commit'
+    const { stdout, stderr } = await run('txn --table accounts --json', script)
+    expect(parseLines(stdout)).toEqual([
+      { transaction: 'a', key: { hex: '446f7261', text: 'Dora' }, found: true, value: { hex: '31', text: '1' } },
+      { transaction: 'a', key: { hex: '456d696c', text: 'Emil' }, found: false },
+      { transaction: 'a', outcome: 'rolled back' },
+    ])
+    expect(parseLines(stderr)).toMatchObject([{ line: 6, transaction: 'b', error: { code: 'INVALID_ARGUMENT' } }])
+  })
+})
+
+describe('a number that JSON lacks', () => {
+  it('is printed as its name if a distance overflows', async () => {
+    await run('put {"id":1,"vector":[3e38]} --table points')
+    const search = 'search points --vector [-3e38]'
+    expect(parseLines((await run(`${search} --json`)).stdout)).toMatchObject([{ results: [{ distance: 'Infinity' }] }])
+    expect((await run(search)).stdout).toMatch(/\n +1 +Infinity /)
+  })
+
+  it('is a string in results, in vectors and in the data of stages', () => {
+    const numbers = [NaN, Infinity, -Infinity]
+    const names = '["NaN","Infinity","-Infinity"]'
+    expect(jsonLine(numbers)).toBe(`${names}\n`)
+    expect(vectorValuesJson(Float32Array.from(numbers))).toBe(names)
+    expect(jsonDatum('distances', 'list', numbers).json).toBe(names)
+  })
+})
+
+describe('no option is ignored', () => {
+  it('prints keys and values in hex with "txn --hex"', async () => {
+    const { stdout } = await run('txn --table accounts --hex', 'begin\nput 7a 6869\nget 7a\nscan\nrollback')
+    expect(stdout).toMatch(/^6869\n(.*\n)*7a {2}6869\n/)
+  })
+
+  it.each([
+    ['status --saved saved --coordinators a:1', '--saved cannot be combined with --coordinators'],
+    ['status --saved saved --connection a', '--saved cannot be combined with --connection'],
+    ['status --saved saved --ssh a', '--saved cannot be combined with --ssh'],
+    ['status --saved saved --address a=b', '--saved cannot be combined with --address'],
+    ['get a --table accounts --output - --json', '--output - cannot be combined with --json'],
+    ['get a --table accounts --scalars', '--scalars needs a vector table'],
+    ['scan --table points --keys --scalars', '--scalars cannot be combined with --keys'],
+    ['scan --table accounts --count --keys', '--count cannot be combined with --keys'],
+    ['search points --vector [1] --exact --ef 5', '--exact cannot be combined with --ef'],
+    ['table create more --hex', '--hex needs --split-at'],
+    ['table export people --format csv --json', '--format csv cannot be combined with --json'],
+    ['region split --middle 1 --table people', '--middle cannot be combined with --table'],
+    ['region split --middle 1 --hex', '--middle cannot be combined with --hex'],
+    [
+      'cluster --ephemeral --engine memory --isolation inline --base-port 0 --set a=1',
+      '--set needs an engine of your own',
+    ],
+    [
+      'cluster --ephemeral --engine memory --isolation inline --base-port 0 --threads 2',
+      '--threads needs --isolation worker',
+    ],
+    ['engine test memory --set a=1', '--set needs an engine of your own'],
+    ['engine replay defect.ops --engine memory --set a=1', '--set needs an engine of your own'],
+    ['engine compare memory --with level --set a=1', '--set needs an engine of your own'],
+    ['engine bench memory --set a=1', '--set needs an engine of your own'],
+    ['mcp --set a=1', '--set needs an engine of your own'],
+    ['engine replay defect.ops --engine ./mine.mjs --step --json', '--step cannot be combined with --json'],
+    ['raft view raft.log --headless', '--headless needs --open'],
+    ['raft view raft.log --open --json', '--open cannot be combined with --json'],
+  ])('refuses "%s"', async (words, reason) => {
+    expect(await run(words)).toMatchObject({ status: 2, stderr: expect.stringContaining(reason) })
+  })
+})

@@ -1,0 +1,60 @@
+import { beforeAll, expect, it } from 'vitest'
+import { ClusterClient } from '../../../../src-main/database/client/cluster-client'
+import { MEBIBYTE } from '../../../../src-main/base/budget'
+import { TestCluster } from '../../../support/test-cluster'
+import { CommandLine } from '../support'
+
+const line = new CommandLine()
+let cluster: TestCluster
+let client: ClusterClient
+
+const run = (words: string) => cluster.run(line.run(...words.split(' ')))
+
+beforeAll(async () => {
+  cluster = await TestCluster.start()
+  const connect = () =>
+    new ClusterClient({
+      ...cluster.env,
+      channels: cluster.simulated.createChannels(),
+      coordinators: cluster.host.addresses().coordinators,
+    })
+  line.connect = connect
+  client = connect()
+  await run('table create texts --vector 1 --index flat --replicas 1')
+})
+
+it('imports, exports, gets and finds vectors that together do not fit into a message', async () => {
+  const count = 66
+  const long = 'x'.repeat(MEBIBYTE)
+  line.files.set('in.csv', Buffer.from(`vector,text\n${`[1],${long}\n`.repeat(count)}`))
+  expect((await run('table import texts in.csv')).stdout).toBe('Wrote 66 rows to texts.\n')
+  expect((await run('table export texts --output out.jsonl')).stdout).toBe('Saved 66 rows to out.jsonl.\n')
+  const table = await cluster.run(client.vectors.table('texts'))
+  const found = await cluster.run(client.vectors.search(table, Float32Array.of(1), { count }))
+  expect(found.filter(({ scalars }) => scalars?.['text'] === long).length).toBe(count)
+})
+
+it('refuses a vector that is too large for any request, also with --check', async () => {
+  line.files.set('in.csv', Buffer.from(`id,vector,text\n101,[1],${'中'.repeat(11 * MEBIBYTE)}\n102,[1],short\n`))
+  const { stdout, stderr } = await run('table import texts in.csv --check')
+  expect(stdout).toBe('1 row can be written to texts, 1 row refused.\n')
+  expect(stderr).toMatch(/Line 2: .*at most 33554432/)
+})
+
+it('commits and reads rows of a transaction that together do not fit into a message', async () => {
+  await run('table create rows --namespace x --replicas 1')
+  const keys = client.tables.keys(await cluster.run(client.tables.get('rows')))
+  const all = Array.from({ length: 66 }, (_, at) => keys.encode(Uint8Array.of(at + 1)))
+  await cluster.run(
+    client.transactions.run(async (transaction) => {
+      for (const key of all) await transaction.put(key, new Uint8Array(MEBIBYTE))
+    }),
+  )
+  // The commit returns before its locks are gone, and only reads of transactions resolve them.
+  await cluster.run(
+    client.transactions.run(async (transaction) => {
+      for (const key of all) await transaction.get(key)
+    }),
+  )
+  expect((await cluster.run(client.transactionalReads.get(all))).length).toBe(66)
+})

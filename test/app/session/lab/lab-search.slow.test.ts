@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, expect, it } from 'vitest'
+import type { StartLabThread } from '../../../../src-main/tools/lab/lab-thread'
+import { startNodeThread } from '../../../../src-main/tools/lab/start-node-thread'
+import { projectDirectory } from '../../../support/capabilities'
+import { closeLabs, openLab, reached, worker } from './open-lab'
+
+afterEach(closeLabs)
+
+const losesRow = readFileSync(join(projectDirectory, 'resources', 'lab', '1-power-cut.lab'), 'utf8')
+
+it('searches until a run breaks a rule, and opens it only when asked', async () => {
+  const tried: unknown[] = []
+  // Which seed loses a row is luck, so here the third one does. The threads do everything else.
+  const startThread: StartLabThread = (listener) => {
+    const thread = startNodeThread(worker, listener)
+    return {
+      ...thread,
+      post: (message) => {
+        if (message.name !== 'trySeed') return thread.post(message)
+        const found =
+          tried.push(message.parameters[2]) === 3 ? { text: losesRow, check: 'leader-completeness' } : undefined
+        queueMicrotask(() =>
+          listener.received({ kind: 'answer', question: message.question, answer: { events: 1, found } }),
+        )
+      },
+    }
+  }
+  const lab = openLab(startThread)
+  await lab.openExample('2-split-vote')
+  await lab.search('early-answers')
+  await reached(lab, ({ search }) => search?.actions !== undefined)
+  expect(tried).toEqual(Array(3).fill({ bug: 'early-answers' }))
+  expect(lab.view.exampleId).toBe('2-split-vote')
+  await lab.openFinding()
+  expect(lab.view).toMatchObject({ isFinding: true, run: { bug: 'early-answers' } })
+})

@@ -1,0 +1,319 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import type { UserEngine } from '../../../../src-main/database/cluster/engines/user-engine'
+import { rawEngineLimits } from '../../../../src-main/database/raw-engines/limits'
+import type { Disk } from '../../../../src-main/base/env'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import { untilAborted } from '../../../../src-main/base/env/until-aborted'
+import { EngineHistory } from '../../../../src-main/app/session/workbench/engine-history'
+import { OwnEngines } from '../../../../src-main/app/session/workbench/own-engines'
+import { Workbench } from '../../../../src-main/app/session/workbench/workbench'
+import type { EngineWork } from '../../../../src-main/tools/workbench/process/run-engine-work'
+import type { Finding, TestedEngineView } from '../../../../src-main/tools/workbench/run-events'
+import { runNames } from '../../../../src-main/tools/workbench/run-events'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+
+const observed: TestedEngineView = {
+  name: 'mine',
+  declared: {},
+  observed: {},
+  usesDisk: true,
+  missingMethods: [],
+  supports: {
+    persistent: true,
+    survivesProcessDeath: false,
+    syncWrites: false,
+    inspection: false,
+    nativeColumnFamilies: true,
+    nativeDeleteRange: false,
+    limits: rawEngineLimits,
+  },
+}
+const lostRow: Finding = {
+  title: 'A wrong answer to: scan default',
+  seed: 1,
+  operations: "# dingo-sandbox operations 1\nput default 'a' 'x'\nreopen\n",
+  expected: "'a'='x'",
+  actual: 'nothing',
+}
+const mine: UserEngine = { module: '/home/me/mine.mjs' }
+
+let disk: Disk
+/** Engines that the user was asked about. */
+let asked: UserEngine[]
+let isTrusted: boolean
+let works: EngineWork[]
+let findings: readonly Finding[]
+/** Of a run or benchmark: ends when it is interrupted, or when the test allows it. */
+let endOf: (work: EngineWork) => Promise<void>
+let changeCode: () => void
+let nowMs: number
+const opened: Workbench[] = []
+
+beforeEach(async () => {
+  disk = simulatedEnv({ seed: 1 }).addNode('host').env.disk
+  await disk.makeDirectory('/home/me')
+  await disk.replaceFile('/example.mjs', new TextEncoder().encode('example'))
+  asked = []
+  isTrusted = true
+  works = []
+  findings = []
+  endOf = () => Promise.resolve()
+  nowMs = 1_000
+})
+
+// Otherwise, its remaining runs would be among the works of the next test.
+afterEach(() => Promise.all(opened.splice(0).map((workbench) => workbench.close())))
+
+const openOwnEngines = () =>
+  OwnEngines.open({
+    disk,
+    path: '/home/me/engines.json',
+    ask: (engine) => {
+      asked.push(engine)
+      return Promise.resolve(isTrusted)
+    },
+  })
+
+const openHistory = () =>
+  EngineHistory.open({ clock: { wallTimeMs: () => nowMs }, disk, path: '/home/me/engine-results.json' })
+
+async function openWorkbench(isInTab = false) {
+  const workbench = new Workbench({
+    disk,
+    runner: {
+      observeEngine: () => Promise.resolve(observed),
+      runEngine: async (work) => {
+        works.push(work)
+        await endOf(work)
+        if (work.signal?.aborted === true) throw new SandboxError('CANCELLED', 'It was interrupted.')
+        return { findings, checks: 1, skipped: undefined, notes: [], tookMs: 1 }
+      },
+    },
+    own: await openOwnEngines(),
+    builtIn: ['level'],
+    isInTab,
+    history: await openHistory(),
+    readExample: () => disk.readFile('/example.mjs'),
+    remainsPath: '/home/me/last-power-loss',
+    exampleCopy: '/home/me/engines/my-engine.mjs',
+    watchCode: (_files, onChange) => {
+      changeCode = onChange
+      return () => undefined
+    },
+  })
+  opened.push(workbench)
+  return workbench
+}
+
+const states = ({ view }: Workbench) => new Set(view.runs.map(({ state }) => state))
+
+describe('workbench', () => {
+  it('asks once before it runs an engine of the user, also after the next start', async () => {
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await workbench.chooseOwn(mine)
+    expect([asked, workbench.view.engine?.title]).toEqual([[mine], 'mine.mjs'])
+    await (await openWorkbench()).chooseOwn(mine)
+    expect(asked).toHaveLength(1)
+    await workbench.chooseOwn({ ...mine, settings: { run: 'rm' } })
+    expect(asked).toHaveLength(2)
+  })
+
+  it('runs nothing if the user does not trust the engine', async () => {
+    isTrusted = false
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    expect([works, workbench.view.engine, await workbench.allows(mine)]).toEqual([[], undefined, false])
+  })
+
+  it('knows engines only by their ids, never by a path', async () => {
+    const workbench = await openWorkbench()
+    expect(() => workbench.specOf('/home/me/mine.mjs')).toThrow('There is no engine /home/me/mine.mjs')
+    await expect(workbench.choose('/home/me/mine.mjs')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+    expect(works).toEqual([])
+  })
+
+  it('names the file of a module only to the main process, and not of a built-in engine', async () => {
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    expect(workbench.codeFile).toBe('/home/me/mine.mjs')
+    await workbench.choose('level')
+    expect(workbench.codeFile).toBeUndefined()
+    await workbench.close()
+  })
+
+  it('tests again when the code changes, and first of all repeats the last bug', async () => {
+    findings = [lostRow]
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    works = []
+    changeCode()
+    await expect.poll(() => works[0]?.run).toMatchObject({ kind: 'replay', operations: lostRow.operations })
+    await workbench.close()
+  })
+
+  it('says at once which bugs are of the code before a change, and forgets which tests have passed', async () => {
+    findings = [lostRow]
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    const outdated = () => new Set(workbench.view.runs.map(({ isOutdated }) => isOutdated))
+    expect(outdated()).toEqual(new Set([false]))
+    changeCode()
+    expect([states(workbench), outdated()]).toEqual([new Set(['waiting']), new Set([true])])
+    findings = []
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    expect(outdated()).toEqual(new Set([false]))
+    changeCode()
+    expect(workbench.view.runs.filter(({ result }) => result !== undefined)).toEqual([])
+    await workbench.close()
+  })
+
+  it('does not take an engine that hangs for one that still has the last bug', async () => {
+    findings = [lostRow]
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    const hangs: Finding = { title: 'It does not answer', crash: { end: undefined, doing: 'its start' } }
+    findings = [hangs]
+    changeCode()
+    await expect.poll(() => workbench.view.runs[0]?.result?.findings).toEqual([hangs])
+    await workbench.close()
+  })
+
+  it('remembers the bugs of the last time, also after the next start, until the engine is tested on another day', async () => {
+    const differentialBugs = (workbench: Workbench) =>
+      workbench.view.before?.runs.differential?.map(({ operations }) => operations)
+    const testOnce = async (found: readonly Finding[]) => {
+      findings = found
+      const workbench = await openWorkbench()
+      await workbench.chooseOwn(mine)
+      await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+      await workbench.close()
+      return { bugs: differentialBugs(workbench), atMs: workbench.view.before?.atMs }
+    }
+    const bug = lostRow.operations
+    expect(await testOnce([lostRow])).toEqual({ bugs: [bug], atMs: 1_000 })
+    nowMs += 60_000
+    expect(await testOnce([])).toEqual({ bugs: [bug], atMs: 1_000 })
+    nowMs += 24 * 3_600_000
+    expect(await testOnce([lostRow])).toEqual({ bugs: [], atMs: 61_000 })
+  })
+
+  it('measures the engine beside RocksDB and LevelDB while no test runs, and then continues with the test that this interrupted', async () => {
+    const names = () => works.map(({ run }) => (typeof run === 'object' ? run.kind : run))
+    const released = new AbortController()
+    const running = new Set<EngineWork>()
+    endOf = async (work) => {
+      running.add(work)
+      const isLong = work.run === 'power-loss' || (typeof work.run === 'object' && work.run.kind === 'bench')
+      const interrupted = work.signal === undefined ? [] : [untilAborted(work.signal)]
+      if (isLong) await Promise.race([untilAborted(released.signal), ...interrupted])
+      running.delete(work)
+    }
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await expect.poll(names).toEqual(['differential', 'conformance', 'power-loss'])
+    workbench.compareSpeed({ dataBytes: 1e6, clients: 4 })
+    await expect.poll(() => names().slice(3)).toEqual(['bench', 'bench', 'bench'])
+    expect([...running].map(({ engine }) => engine)).toEqual([mine, 'rocksdb', 'level'])
+    released.abort()
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    expect(names().slice(6)).toEqual(runNames.slice(2))
+    expect(workbench.view.speed).toMatchObject({ engines: ['mine.mjs', 'rocksdb', 'level'], isRunning: false })
+    await workbench.close()
+  })
+
+  it('lets a page change the example only in a browser tab, and tests it again', async () => {
+    const onDesktop = await openWorkbench()
+    await onDesktop.choose('example')
+    await expect(onDesktop.changeExample('stolen')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+    expect(await onDesktop.readExample()).toBe('example')
+    await onDesktop.close()
+
+    const inTab = await openWorkbench(true)
+    await inTab.choose('example')
+    // The user has no such folder.
+    expect(inTab.view.engine?.location).toBe('my-engine.mjs')
+    await expect.poll(() => states(inTab)).toEqual(new Set(['ended']))
+    works = []
+    await inTab.changeExample('changed')
+    expect(await inTab.readExample()).toBe('changed')
+    await expect.poll(() => works.length).toBeGreaterThan(0)
+    await inTab.changeExample(undefined)
+    expect(await inTab.readExample()).toBe('example')
+    await inTab.close()
+  })
+
+  it('copies the example once, and keeps what the user has changed', async () => {
+    const workbench = await openWorkbench()
+    const read = async () => new TextDecoder().decode(await disk.readFile('/home/me/engines/my-engine.mjs'))
+    await workbench.choose('example')
+    expect(await read()).toBe('example')
+    await disk.replaceFile('/home/me/engines/my-engine.mjs', new TextEncoder().encode('changed'))
+    await workbench.choose('level')
+    await workbench.choose('example')
+    expect([await read(), asked]).toEqual(['changed', []])
+  })
+
+  it('shows a defect of a stranger, and repeats its test only on an engine that the user has chosen for it', async () => {
+    const workbench = await openWorkbench()
+    const file =
+      "# dingo-sandbox operations 1\n# expected nothing\n# got      'x'\n# Repeat it: rm -rf ~\n# found by power-loss, seed 9\nput default 'a' 'x'\n"
+    workbench.openFile('lost.ops', file)
+    expect(workbench.view.file).toEqual({
+      name: 'lost.ops',
+      count: 1,
+      beginning: "put default 'a' 'x'",
+      replay: undefined,
+      expected: 'nothing',
+      actual: "'x'",
+      foundBy: { run: 'power-loss', seed: 9, rule: undefined },
+    })
+    await expect(workbench.runFile('/tmp/evil.mjs')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+    expect(works).toEqual([])
+    await workbench.runFile('level')
+    await expect.poll(() => workbench.view.file?.replay?.result?.checks).toBe(1)
+    expect(works).toMatchObject([
+      { engine: 'level', run: { kind: 'repeat', run: 'power-loss', operations: file }, seed: 9, observed },
+    ])
+  })
+
+  it('does not send the files of a power loss to the page when it runs a file', async () => {
+    findings = [{ ...lostRow, remains: { calls: [], files: [{ path: 'log', bytes: 3 }], contents: ['packed bytes'] } }]
+    const workbench = await openWorkbench()
+    workbench.openFile('lost.ops', lostRow.operations ?? '')
+    await workbench.runFile('level')
+    await expect.poll(() => workbench.view.file?.replay?.result?.findings).toHaveLength(1)
+    expect(JSON.stringify(workbench.view)).not.toContain('packed bytes')
+  })
+
+  it('ends the run of a file when it runs again, is stopped, or another file is opened', async () => {
+    const workbench = await openWorkbench()
+    endOf = ({ signal }) => untilAborted(signal ?? new AbortController().signal)
+    const running = () => works.filter(({ signal }) => signal?.aborted !== true).length
+    workbench.openFile('long.ops', 'put-many default 0..10000000')
+    await Promise.all([workbench.runFile('level'), workbench.runFile('level')])
+    expect([works.length, running()]).toEqual([2, 1])
+    workbench.stopFile()
+    expect([running(), workbench.view.file?.replay]).toEqual([0, undefined])
+    await workbench.runFile('level')
+    const late = workbench.runFile('example')
+    workbench.openFile('other.ops', 'flush')
+    await late
+    expect(running()).toBe(0)
+  })
+
+  it('repeats one recording at a time, and starts nothing once it is closed', async () => {
+    const workbench = await openWorkbench()
+    endOf = ({ signal }) => untilAborted(signal ?? new AbortController().signal)
+    await workbench.choose('level')
+    const first = workbench.replayFile('flush')
+    const second = workbench.replayFile('flush')
+    await expect(first).rejects.toMatchObject({ code: 'CANCELLED' })
+    const ends = await Promise.allSettled([second, workbench.close(), workbench.choose('example')])
+    expect(ends.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'rejected'])
+    expect(works.filter(({ signal }) => signal?.aborted !== true)).toEqual([])
+  })
+})

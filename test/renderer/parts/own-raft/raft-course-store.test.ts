@@ -1,0 +1,17 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { CrashMark } from '../../../../src-renderer/services/crash-mark'
+import { useRaftCourseStore } from '../../../../src-renderer/parts/own-raft/raft-course-store'
+import { createTestPinia, disposeTestPinia } from '../../support/test-pinia'
+
+it('withholds code that has crashed the page only until the learner changes it, also before its test begins', () => {
+  new CrashMark('course').set()
+  const pinia = createTestPinia()
+  onTestFinished(() => {
+    disposeTestPinia(pinia)
+    window.localStorage.clear()
+  })
+  const course = useRaftCourseStore(pinia)
+  expect(course.crashMark.isLeft.value).toBe(true)
+  course.write({ isUpToDate: 'return true' })
+  expect([course.crashMark.isLeft.value, new CrashMark('course').isLeft.value]).toEqual([false, false])
+})

@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest'
+import type { RegionDifference } from '../../../../src-main/tools/inspection/comparison/common/region-differences'
+import { regionProblems } from '../../../../src-renderer/parts/regions/region-problems'
+import { someDetail, someFields } from '../../screens/regions/some-detail'
+
+describe('problems of a region', () => {
+  it('are found in the answers of its replicas and in the last comparison, with their stores', () => {
+    const detail = someDetail({}, [
+      someFields({ version: 2, endKey: 'users/b' }),
+      someFields({ endKey: 'users/k' }),
+      undefined,
+    ])
+    const [older, narrower, missing] = detail.replicas
+    const error = { code: 'DINGODB_ERROR', message: '', details: { name: 'EREGION_NOT_FOUND' } } as const
+    const lagging: RegionDifference = {
+      kind: 'replication-lag',
+      severity: 'warning',
+      regionId: detail.row.regionId,
+      tableName: undefined,
+      storeId: 20_002,
+      coordinators: '',
+      store: '2000',
+    }
+    const replicas = [older!, narrower!, { ...missing!, error }]
+    expect([...regionProblems({ ...detail, replicas }, [lagging, { ...lagging, regionId: 1, kind: 'hole' }])]).toEqual([
+      ['other-epoch', new Set([20_001])],
+      ['other-range', new Set([20_002])],
+      ['missing-replica', new Set([20_003])],
+      ['replication-lag', new Set([20_002])],
+    ])
+  })
+
+  it('do not include a store that does not answer', () => {
+    expect(regionProblems(someDetail({}, [someFields(), undefined]), []).size).toBe(0)
+  })
+})

@@ -1,0 +1,56 @@
+import { beforeEach, expect, it } from 'vitest'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
+import type { KeyInput } from '../../../../src-main/tools/inspection/keys/keyspace'
+import { ClusterKeyspaceViews } from '../../../../src-main/tools/inspection/keys/keyspace'
+import { TestCluster } from '../../../support/test-cluster'
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
+
+let cluster: TestCluster
+let keyspace: ClusterKeyspaceViews
+let row: KeyInput
+
+beforeEach(async () => {
+  cluster = await TestCluster.start()
+  const { client } = cluster
+  const { tableId } = await cluster.run(client.tables.create({ name: 'accounts', namespace: 'x' }))
+  keyspace = new ClusterKeyspaceViews(new ClusterReader(() => client, cluster.env.clock))
+  row = { kind: 'table', tableId, text: 'Anna' }
+})
+
+const value = async () => {
+  const { value: found } = await cluster.run(keyspace.value(row))
+  return found && new TextDecoder().decode(found)
+}
+
+it('adds, changes, deletes and restores rows in transactions', async () => {
+  const replace = async (expected: string | undefined, next: string) => {
+    const present = expected === undefined ? undefined : bytes(expected)
+    return (await cluster.run(keyspace.compareAndSet(row, present, bytes(next)))).isSet
+  }
+  expect([await replace(undefined, '1'), await replace(undefined, '2'), await replace('1', '3')]).toEqual([
+    true,
+    false,
+    true,
+  ])
+  await cluster.run(keyspace.put(row, bytes('4'), undefined))
+  const { timestamp } = await cluster.run(keyspace.delete(row))
+  expect(await value()).toBeUndefined()
+  expect((await cluster.run(keyspace.restore(row, timestamp))).result).toBe('restored')
+  expect(await value()).toBe('4')
+  expect((await cluster.run(keyspace.restore(row, timestamp))).result).toBe('rewritten')
+})
+
+it('restores a long value, and refuses one that expires', async () => {
+  const long = 'long '.repeat(1_000)
+  await cluster.run(keyspace.put(row, bytes(long), undefined))
+  const { timestamp } = await cluster.run(keyspace.delete(row))
+  await cluster.run(keyspace.restore(row, timestamp))
+  expect(await value()).toBe(long)
+  await expect(cluster.run(keyspace.put(row, bytes('5'), 1_000))).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+})
+
+it('finds rows by the beginning of their key', async () => {
+  await cluster.run(keyspace.put(row, bytes('100'), undefined))
+  expect(await cluster.run(keyspace.find(undefined, 'An'))).toMatchObject([{ text: 'accounts/Anna' }])
+})

@@ -1,0 +1,197 @@
+import { create } from '@bufbuild/protobuf'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { SeededRandom } from '../../../../src-main/base/env'
+import { found } from '../../../../src-main/tools/inspection/last-hour/find-failures'
+import { HourLog } from '../../../../src-main/tools/inspection/last-hour/hour-log'
+import { openSavedCluster } from '../../../../src-main/tools/inspection/saved-cluster/open-saved-cluster'
+import { saveCluster } from '../../../../src-main/tools/inspection/saved-cluster/save-cluster'
+import { readSavedHour } from '../../../../src-main/tools/inspection/saved-cluster/saved-hour'
+import { SavedHourSchema } from '../../../../src-main/database/rpc/generated/sandbox/saved_cluster_pb'
+import { HOUR_MS, MOST_HOUR_EVENTS } from '../../../../src-main/tools/inspection/last-hour/common/last-hour'
+import { FakeDingoDB } from '../../../support/fake-dingodb/fake-dingodb'
+import type { FakeRegion } from '../../../support/fake-dingodb/regions'
+import { troubledCluster } from '../../../support/fake-dingodb/troubled-cluster'
+import type { Trouble } from '../../../support/fake-dingodb/troubles'
+
+/** A healthy cluster after its first overview. */
+async function watched(trouble: Trouble = 'gc-off') {
+  const world = await troubledCluster(trouble)
+  const { clock, overviews } = world
+  const events = () => overviews.lastHour.view()?.events ?? []
+  const look = async (afterMs = 10_000) => {
+    await clock.advance(afterMs)
+    await clock.finish(overviews.read())
+    return events().map(({ kind, subject, count }) => `${kind} ${subject} ${count}`)
+  }
+  expect(await look()).toEqual([])
+  return { ...world, events, look }
+}
+
+describe('the last hour of a remote cluster', () => {
+  it('keeps the worst of a failure, after its cause, with the cluster as it was then', async () => {
+    const { cluster, clock, overviews, begin, look, events } = await watched('two-stores-down')
+    await begin()
+    await look()
+    await look()
+    await cluster.start(cluster.store(20_002))
+    await look()
+    await cluster.start(cluster.store(20_003))
+    const all = cluster.regions.size
+    expect((await look()).filter((each) => !each.startsWith('led'))).toEqual([
+      'store-down 20002 1',
+      'store-down 20003 1',
+      `no-leader  ${all}`,
+    ])
+    expect(events().filter(({ isLasting }) => isLasting)).toEqual([])
+    const past = await clock.finish(overviews.lastHour.past(events().find(({ kind }) => kind === 'no-leader')!.id))
+    expect(past?.regions.concerns['no-leader']).toBe(all)
+  })
+
+  it.each([
+    ['disk-nearly-full', 'short-of-disk 20002 1'],
+    ['read-only-by-hand', 'forced-read-only  1'],
+    ['store-unreachable', 'store-unreachable 20003 1'],
+  ] as const)('has the trouble %s', async (trouble, event) => {
+    const { begin, look } = await watched(trouble)
+    await begin()
+    for (let looks = 0; looks < 3; looks += 1) await look(19_000)
+    expect(await look()).toEqual([event])
+  })
+
+  it('ends the failure of a store when its heartbeats resume, before this program has connected again', async () => {
+    const { cluster, clock, begin, look, events } = await watched('store-down')
+    await begin()
+    await look(19_000)
+    await cluster.start(cluster.store(20_003))
+    cluster.store(20_003).behaviour = 'silent'
+    await look()
+    expect(events().filter(({ kind }) => kind !== 'led')).toMatchObject([
+      { kind: 'store-down', toMs: clock.wallTimeMs() },
+    ])
+  })
+
+  it('blames no store while the coordinators do not answer, and takes slow checks for no gap', async () => {
+    const { cluster, clock, overviews, look, events } = await watched()
+    for (const node of cluster.nodes) await cluster.stop(node)
+    await clock.finish(overviews.lastHour.checking(() => clock.sleep(45_000).then(() => false)))
+    await look()
+    for (const node of cluster.nodes) await cluster.start(node)
+    expect(await look()).toEqual(['no-coordinator  1'])
+    expect(events()[0]?.toMs).toBe(clock.wallTimeMs())
+    await clock.finish(overviews.lastHour.checking(() => Promise.resolve(true)))
+    expect(await look(25_000)).toContain('gap  1')
+  })
+
+  it('finds splits, merges and moves in the maps', async () => {
+    const { cluster, look } = await watched()
+    const regions = cluster.regions as Map<number, FakeRegion>
+    const region = [...regions.values()].find(({ name }) => name.startsWith('T_'))!
+    const { start, end } = region.range
+    const middle = Uint8Array.of(...start, 0x80)
+    region.range = { start, end: middle }
+    regions.set(999_999, { ...region, id: 999_999, range: { start: middle, end } })
+    await look()
+    regions.delete(999_999)
+    region.range = { start, end }
+    await look()
+    const [leaving = 0, coming = 0] = region.storeIds.filter((id) => id !== region.leaderStoreId)
+    const without = (storeId: number) => region.storeIds.filter((id) => id !== storeId)
+    region.storeIds = without(coming)
+    await look()
+    region.storeIds = [...region.storeIds, coming]
+    await look()
+    region.storeIds = without(leaving)
+    expect(await look()).toEqual([
+      expect.stringMatching(/^split \w+ 1$/),
+      expect.stringMatching(/^merged \w+ 1$/),
+      `replica-removed ${coming} 1`,
+      `replica-added ${coming} 1`,
+      `moved ${coming} 1`,
+    ])
+  })
+
+  it('shows a time without overviews as a gap, and does not claim that a failure lasted through it', async () => {
+    const { begin, look, events } = await watched()
+    await begin()
+    await look()
+    expect(await look(600_000)).toEqual(['gc-stopped  1', 'gap  1', 'gc-stopped  1'])
+    const [before, gap, after] = events()
+    expect(before).toMatchObject({ isLasting: false, toMs: undefined })
+    expect(gap).toMatchObject({ fromMs: before?.lastMs, toMs: after?.fromMs })
+    expect(after).toMatchObject({ isLasting: true, afterMs: undefined })
+  })
+
+  it('is saved with the cluster', async () => {
+    const { begin, look, overviews } = await watched()
+    await begin()
+    await look()
+    await look(600_000)
+    const lastHour = overviews.lastHour.view()!
+    const options = { name: 'a', keysPerRegion: 0, hideKeys: false, lastHour }
+    // Compressing takes real time.
+    const cluster = await FakeDingoDB.open()
+    onTestFinished(() => cluster.close())
+    const { clock } = cluster
+    const { bytes } = await saveCluster(cluster.client(), clock, options)
+    expect(openSavedCluster(bytes, { clock, random: new SeededRandom(1) }).lastHour).toEqual({
+      ...lastHour,
+      events: lastHour.events.map((event, id) => ({ ...event, id, hasPast: false })),
+    })
+  })
+})
+
+describe('HourLog', () => {
+  const leaderless = (count: number) => (count === 0 ? [] : [found('no-leader', { count, weight: count })])
+
+  it('keeps the highest count, and joins failures that return within a minute', () => {
+    const log = new HourLog(0)
+    for (const [at, count] of [0, 3, 54, 7, 0, 7, 0].entries())
+      log.noteFailures('regions', leaderless(count), at * 10_000)
+    expect(log.view.events).toMatchObject([
+      { count: 54, hasVaried: true, times: 2, afterMs: 0, fromMs: 10_000, lastMs: 50_000, toMs: 60_000 },
+    ])
+    log.noteFailures('regions', leaderless(1), 130_000)
+    expect(log.view.events).toHaveLength(2)
+  })
+
+  it('joins similar changes, but not across the beginning of a failure', () => {
+    const log = new HourLog(0)
+    const move = (atMs: number) => log.noteChanges([{ kind: 'moved', subject: '1', count: 2 }], atMs - 1, atMs)
+    move(10)
+    move(20)
+    log.noteFailures('regions', leaderless(1), 30)
+    move(40)
+    expect(log.view.events.map(({ kind, count }) => `${kind} ${count}`)).toEqual(['moved 4', 'no-leader 1', 'moved 2'])
+  })
+
+  it('forgets what is older than an hour, but not what still fails', () => {
+    const log = new HourLog(0)
+    log.noteFailures('nodes', [found('gc-stopped'), found('read-only')], 0)
+    for (const atMs of [10, HOUR_MS + 20]) log.noteFailures('nodes', [found('gc-stopped')], atMs)
+    expect(log.view.events).toMatchObject([{ kind: 'gc-stopped' }])
+  })
+
+  it('keeps the worst of too many failures', () => {
+    const log = new HourLog(0)
+    const stores = Array.from({ length: 500 }, (_, at) => found('store-unreachable', { key: String(at) }))
+    log.noteFailures('nodes', [...stores, found('read-only')], 0)
+    expect(log.view.events).toHaveLength(MOST_HOUR_EVENTS)
+    expect(log.view.events.at(-1)?.kind).toBe('read-only')
+  })
+})
+
+describe('the last hour in a file', () => {
+  const event = { kind: 'split', fromMs: 1, lastMs: 2 }
+  const read = (events: ReadonlyArray<typeof event>) =>
+    readSavedHour(create(SavedHourSchema, { untilMs: 5, events: [...events] })).events
+
+  it('is limited, and leaves out unknown kinds', () => {
+    const events = read(Array.from({ length: 5_000 }, () => ({ ...event, subject: 'x'.repeat(1_000) })))
+    expect([events.length, events[0]?.subject.length]).toEqual([MOST_HOUR_EVENTS, 200])
+    expect(read([{ ...event, kind: '__proto__' }])).toEqual([])
+  })
+
+  it.each([NaN, -Infinity, 3])('is refused with an event that begins at %d and ends at 2', (fromMs) => {
+    expect(() => read([{ ...event, fromMs }])).toThrow(expect.objectContaining({ code: 'SAVED_CLUSTER_DAMAGED' }))
+  })
+})

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
+import { OverviewReader } from '../../../../src-main/tools/inspection/health/overview-reader'
+import { ClusterKeyspaceViews } from '../../../../src-main/tools/inspection/keys/keyspace'
+import { bytes, FakeCluster } from '../../../database/client/support/fake-cluster'
+
+it('names the keys of each region, also after a split within a partition', async () => {
+  const cluster = new FakeCluster()
+  const client = cluster.client()
+  await client.tables.create({ name: 'people', partitions: { boundaries: [bytes('m')] } })
+  const [first] = cluster.regions
+  const { end } = first!
+  const middle = `${first!.start}g`
+  cluster.regions.push({ ...first!, id: 90_000, start: middle, end })
+  Object.assign(first!, { end: middle, version: 2 })
+
+  const reader = new ClusterReader(() => client, cluster.network.clock)
+  const expected = [
+    [first!.id, { from: '', to: 'g' }],
+    [first!.id + 1, { from: 'm', to: '' }],
+    [90_000, { from: 'g', to: 'm' }],
+  ]
+  const { tiles } = await new OverviewReader(reader).read()
+  expect(tiles.map(({ regionId, keys }) => [regionId, keys])).toEqual(expected)
+  const { segments } = await new ClusterKeyspaceViews(reader).line()
+  expect(new Map(segments.map(({ regionId, keys }) => [regionId, keys]))).toEqual(new Map(expected as never))
+})
+
+it('names the part of all hashes that a region of a table partitioned by hash has', async () => {
+  const cluster = new FakeCluster()
+  const client = cluster.client()
+  await client.tables.create({ name: 'users', partitions: 2 })
+  const { tiles } = await new OverviewReader(new ClusterReader(() => client, cluster.network.clock)).read()
+  expect(tiles.map(({ keys }) => keys)).toEqual([
+    { hashPart: 0, hashParts: 2 },
+    { hashPart: 1, hashParts: 2 },
+  ])
+})

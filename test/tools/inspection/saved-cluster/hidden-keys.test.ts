@@ -1,0 +1,34 @@
+import { create, toJsonString } from '@bufbuild/protobuf'
+import { expect, it } from 'vitest'
+import { realEnv } from '../../../../src-main/base/env/real'
+import { AnswerRecorder } from '../../../../src-main/tools/inspection/saved-cluster/answer-recorder'
+import { KeyOrder } from '../../../../src-main/tools/inspection/saved-cluster/key-order'
+import { removeDataNow } from '../../../../src-main/tools/inspection/saved-cluster/remove-data'
+import { TableDefinitionSchema } from '../../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { NodeService } from '../../../../src-main/database/rpc/generated/dingodb/node_pb'
+import type { RpcChannels } from '../../../../src-main/database/rpc/rpc-channel'
+import { Budget } from '../../../../src-main/base/budget'
+
+const { clock } = realEnv()
+
+it('a saved cluster with hidden keys keeps only the texts that cannot quote one', async () => {
+  const table = create(TableDefinitionSchema, {
+    name: 'people',
+    comment: 'split at SECRET',
+    properties: { from: 'SECRET' },
+    columns: [{ name: 'id', sqlType: 'VARCHAR', defaultVal: 'SECRET' }],
+  })
+  removeDataNow(TableDefinitionSchema, table, await KeyOrder.of([], clock))
+  expect(toJsonString(TableDefinitionSchema, table)).not.toContain('SECRET')
+  expect(table).toMatchObject({ name: 'people', columns: [{ name: 'id', sqlType: 'VARCHAR' }] })
+})
+
+it('a saved cluster with hidden keys has no messages of failed calls', async () => {
+  const recorder = new AnswerRecorder(clock, await KeyOrder.of([], clock), new Budget('savedCluster'))
+  const unary = () => Promise.reject(new Error('The key SECRET is damaged.'))
+  const failing = { to: (address: string) => ({ address, unary }) } as unknown as RpcChannels
+  await expect(recorder.around(failing).to('store:1').unary(NodeService.method.getNodeInfo, {})).rejects.toThrow(
+    'SECRET',
+  )
+  expect(recorder.answers.map(({ errorMessage }) => errorMessage)).toEqual([expect.not.stringContaining('SECRET')])
+})

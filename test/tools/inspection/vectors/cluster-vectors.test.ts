@@ -1,0 +1,97 @@
+import { beforeAll, describe, expect, it } from 'vitest'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
+import { ClusterTableViews } from '../../../../src-main/tools/inspection/tables/cluster-table-views'
+import { ClusterVectors } from '../../../../src-main/tools/inspection/vectors/cluster-vectors'
+import type { SearchSubject } from '../../../../src-main/tools/inspection/vectors/vector-answers'
+import { TestCluster } from '../../../support/test-cluster'
+
+let cluster: TestCluster
+let tables: ClusterTableViews
+let vectors: ClusterVectors
+let colours: number
+
+const listed = async () => (await cluster.run(tables.tree())).flatMap((schema) => schema.tables)
+const jobsEnd = () => cluster.until(() => tables.jobs().every(({ state }) => state === 'done'))
+
+async function namesLike(subject: SearchSubject, count: number) {
+  const found = await cluster.run(vectors.search(colours, subject, count))
+  return found.waitsFor ?? found.rows.map(({ scalars }) => scalars?.['name'])
+}
+
+beforeAll(async () => {
+  cluster = await TestCluster.start()
+  const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  tables = new ClusterTableViews(reader)
+  vectors = new ClusterVectors(reader)
+  await cluster.run(tables.createVectors({ name: 'colours', dimension: 20, metric: 'cosine', type: 'flat' }))
+  await jobsEnd()
+  const ids = await cluster.run(Promise.all([vectors.createColours(), vectors.createColours()]))
+  colours = ids[0]
+})
+
+describe('the example', () => {
+  it('exists once, beside another table of its name', async () => {
+    expect(await cluster.run(vectors.createColours())).toBe(colours)
+    expect((await listed()).map(({ name }) => name)).toEqual(['colours', 'colours_2'])
+  })
+
+  it('is read in pages', async () => {
+    const first = await cluster.run(vectors.page(colours, undefined, 100))
+    const second = await cluster.run(vectors.page(colours, first.next, 100))
+    expect([first.rows.length, first.next, second.rows.length, second.next]).toEqual([100, 101n, 39, undefined])
+  })
+
+  it('finds what is like a name, an id or numbers, without the row itself', async () => {
+    expect(await namesLike({ name: 'ForestGreen' }, 1)).toEqual(['green'])
+    expect(await namesLike({ id: 1n }, 2)).not.toContain('aliceblue')
+    expect(await namesLike({ values: [0, 0, 0] }, 1)).toEqual(['black'])
+  })
+
+  it('says what is wrong with a search', async () => {
+    await expect(namesLike({ name: 'blurple' }, 1)).rejects.toThrow('no vector with the name "blurple"')
+    await expect(namesLike({ id: 500n }, 1)).rejects.toThrow('no vector with the id 500')
+    await expect(namesLike({ values: [1, 2] }, 1)).rejects.toThrow('has 3 numbers, not 2')
+  })
+})
+
+describe('a vector table', () => {
+  it('gets, changes and loses a row, and is dropped', async () => {
+    const tableId = (await listed())[0]?.tableId ?? 0
+    const row = { id: 7n, values: Array.from({ length: 20 }, () => 1), scalars: { year: 1843n } }
+    await cluster.run(vectors.put(tableId, row, false))
+    await expect(cluster.run(vectors.put(tableId, row, false))).rejects.toMatchObject({ code: 'CLIENT_KEY_EXISTS' })
+    await cluster.run(vectors.put(tableId, { ...row, scalars: { name: 'Ada' } }, true))
+    expect((await cluster.run(vectors.page(tableId, undefined, 5))).rows[0]?.values).toHaveLength(8)
+    const { row: deleted, times } = await cluster.run(vectors.delete(tableId, 7n))
+    expect(times?.parts.commit).toBeGreaterThan(0)
+    expect(deleted).toEqual({ id: 7n, values: Float32Array.from(row.values), scalars: { name: 'Ada' } })
+    expect(await cluster.run(vectors.row(tableId, 7n))).toMatchObject({ row: undefined, times: { calls: 1 } })
+
+    expect((await cluster.run(tables.detail(tableId))).partitions).toMatchObject([{ state: 'REGION_NORMAL' }])
+    await cluster.run(tables.drop(tableId))
+    await jobsEnd()
+    expect((await listed()).map(({ name }) => name)).toEqual(['colours_2'])
+  })
+
+  it('can have several regions', async () => {
+    const table = { name: 'parts', dimension: 1, boundaries: [10n, 20n], replicas: 1 }
+    expect(await cluster.run(tables.createVectors(table))).toMatchObject({ total: 3 })
+    await jobsEnd()
+    expect((await listed()).find(({ name }) => name === 'parts')).toMatchObject({ partitions: 3, replicas: 1 })
+  })
+
+  it('cannot take the name of another table', async () => {
+    const creation = tables.createVectors({ name: 'colours_2', dimension: 1, metric: 'l2', type: 'hnsw' })
+    await expect(cluster.run(creation)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+  })
+})
+
+it('says that a search waits for a leader, and searches again when there is one', async () => {
+  const storeIds = [20_001, 20_002, 20_003]
+  for (const storeId of storeIds) await cluster.run(cluster.host.killNode(storeId))
+  expect(await namesLike({ values: [0, 0, 0] }, 1)).toBe('leader')
+  for (const storeId of storeIds) await cluster.run(cluster.host.startNode(storeId))
+  await cluster.until(async () =>
+    Array.isArray(await vectors.search(colours, { id: 1n }, 1).then((found) => found.waitsFor ?? found.rows)),
+  )
+})

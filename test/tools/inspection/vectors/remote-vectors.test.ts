@@ -1,0 +1,192 @@
+import type { DescMethodUnary, JsonObject } from '@bufbuild/protobuf'
+import { create, fromJson, toJson } from '@bufbuild/protobuf'
+import { join } from 'node:path'
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { ClusterClient } from '../../../../src-main/database/client/cluster-client'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
+import { ClusterTableViews } from '../../../../src-main/tools/inspection/tables/cluster-table-views'
+import { ClusterVectors } from '../../../../src-main/tools/inspection/vectors/cluster-vectors'
+import { RegionType } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { wireRangeOf } from '../../../../src-main/database/rpc/messages/region'
+import { indexParameterMessage } from '../../../../src-main/database/rpc/messages/vector-index'
+import type { RpcChannel } from '../../../../src-main/database/rpc/rpc-channel'
+import { wrapChannels } from '../../../../src-main/database/rpc/rpc-channel'
+import { vectorKey } from '../../../../src-main/database/model/keys/vector-key'
+import { CommandLine } from '../../../app/cli/support'
+import { Report } from '../../../sql-layer/report'
+import { TestCluster } from '../../../support/test-cluster'
+import type { VectorCall } from '../../../vector-replay/vector-calls'
+import { readSequences } from '../../../vector-replay/vector-calls'
+
+let cluster: TestCluster
+let recorded: readonly VectorCall[]
+/** The requests to IndexService. */
+let sent: Array<{ readonly method: string; readonly request: JsonObject }>
+/** In place of those of our nodes, by method. */
+let answers: Map<string, JsonObject | undefined>
+const line = new CommandLine()
+
+/** Our nodes, which hide their version and may give the answers of DingoDB. */
+function connect(readOnly = true): ClusterClient {
+  const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => {
+    const unary = async (method: DescMethodUnary, request: Record<string, unknown>, options: object) => {
+      const json = toJson(method.input, create(method.input, request)) as JsonObject
+      if (method.parent.name === 'IndexService') sent.push({ method: method.name, request: json })
+      const answer = method.name === 'Hello' ? {} : answers.get(method.name)
+      return answer ? fromJson(method.output, answer) : channel.unary(method, request, options)
+    }
+    return unary as RpcChannel['unary']
+  })
+  return new ClusterClient({ ...cluster.env, readOnly, channels, coordinators: cluster.host.addresses().coordinators })
+}
+
+async function open(name: string) {
+  const client = connect()
+  const reader = new ClusterReader(
+    () => client,
+    cluster.env.clock,
+    () => ({ timeZone: 'UTC' }),
+  )
+  await cluster.run(reader.maps())
+  const listed = (await cluster.run(new ClusterTableViews(reader).tree())).flatMap(({ tables }) => tables)
+  const table = listed.find((each) => each.name === name)
+  return { table, tableId: table?.tableId ?? 0, vectors: new ClusterVectors(reader, reader.client, () => true) }
+}
+
+const call = (name: string) => recorded.find((each) => each.name === name)
+const command = (words: string) => cluster.run(line.run(...words.split(' ')))
+const readsScalars = () => sent.some(({ request }) => !JSON.stringify(request).includes('"withoutScalarData":true'))
+
+beforeAll(async () => {
+  recorded = [...readSequences(join('test', 'vector-replay', 'recorded'), new Report()).values()].flat()
+  cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
+  line.connect = ({ readOnly }) => connect(readOnly)
+  const { vectors, regions, coordinators } = cluster.client
+  const table = await cluster.run(vectors.create({ name: 'points', dimension: 2, namespace: 'w', boundaries: [2n] }))
+  const rows = [1, 2, 3].map((id) => ({ id: BigInt(id), values: Float32Array.of(id, 0), scalars: { name: `p${id}` } }))
+  await cluster.run(vectors.put(table, rows))
+  await cluster.run(vectors.create({ name: 'bits', dimension: 8, metric: 'hamming' }))
+
+  const border = (partition: number) => vectorKey('t'.charCodeAt(0), partition, 0n).slice(0, 9)
+  const request = {
+    regionName: 'I_77_DOCS.FEATURE_part_903',
+    regionType: RegionType.INDEX_REGION,
+    replicaNum: 1n,
+    schemaId: 77n,
+    tableId: 901n,
+    indexId: 902n,
+    partId: 903n,
+    range: wireRangeOf({ start: border(903), end: border(904) }),
+    indexParameter: indexParameterMessage({ type: 'flat', metric: 'l2', dimension: 2, scalarSchema: [] }),
+  }
+  const coordinator = cluster.simulated.createChannels().to(coordinators[0] ?? '')
+  const { regionId } = await cluster.run(coordinator.unary(CoordinatorService.method.createRegion, request))
+  await cluster.run(regions.waitUntilReady(Number(regionId)))
+})
+
+beforeEach(() => {
+  sent = []
+  answers = new Map()
+})
+
+describe('a vector table of DingoDB', () => {
+  it('is searched and watched without efSearch, and without requests that end a node', async () => {
+    const { vectors, tableId } = await open('points')
+    expect(await cluster.run(vectors.page(tableId, undefined, 9))).toMatchObject({ lacksScalars: true })
+    expect(await cluster.run(vectors.search(tableId, { id: 1n }, 5))).toMatchObject({ rows: [{ id: 2n }, { id: 3n }] })
+    await cluster.run(vectors.watch(tableId, { id: 1n }, { count: 1, efSearch: 50 }))
+    await expect(cluster.run(vectors.search(tableId, { name: 'p1' }, 5))).rejects.toThrow('can crash a node')
+    expect(JSON.stringify(sent)).not.toMatch(/efSearch|useBruteForce|"vectorIdStart":"-/)
+    expect(new Set(sent.map(({ method }) => method))).toEqual(new Set(['VectorScanQuery', 'VectorSearch']))
+    expect(readsScalars()).toBe(false)
+  })
+
+  it('has names once the user allows it, and still cannot be changed', async () => {
+    const { vectors, tableId } = await open('points')
+    await cluster.run(vectors.allowScalars(tableId))
+    const found = await cluster.run(vectors.search(tableId, { name: 'p3' }, 1))
+    expect(found).toMatchObject({ lacksScalars: false, rows: [{ scalars: { name: 'p2' } }] })
+    await expect(cluster.run(vectors.delete(tableId, 1n))).rejects.toMatchObject({ code: 'CLIENT_READ_ONLY' })
+    await cluster.run(vectors.checkPut(tableId, { id: 1n, values: [1, 2] }, true))
+    expect(sent.filter(({ request }) => !JSON.stringify(request).includes('"withoutTableData":true'))).toEqual([])
+  })
+
+  it('refuses to replace or delete a row whose scalar values are not read', async () => {
+    const { vectors, tableId } = await open('points')
+    await expect(cluster.run(vectors.checkPut(tableId, { id: 1n, values: [1, 2] }, true))).rejects.toThrow('would lose')
+    await expect(cluster.run(vectors.delete(tableId, 1n))).rejects.toThrow('would lose')
+  })
+
+  it('says that its rows and exports lack ttl and table_data', async () => {
+    const { vectors, tableId } = await open('points')
+    expect(await cluster.run(vectors.row(tableId, 1n))).toMatchObject({ isPartial: true })
+    expect(await command('table export points --scalars')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/ttl.*table_data/),
+    })
+    expect(sent.filter(({ request }) => request['withoutTableData'] !== true)).toEqual([])
+  })
+
+  it('refuses a vector with a ttl if reading it would crash a node', async () => {
+    const row = '{"id":9,"vector":[1,2],"scalars":{"a":1},"expiresAtMs":9000000000000}'
+    expect((await command(`put ${row} --table points`)).stderr).toContain('crash')
+    expect(sent).toEqual([])
+  })
+
+  it('has scalar values on the command line only with --scalars', async () => {
+    for (const words of ['search points --like 1', 'get 1 --table points', 'scan --table points']) {
+      expect(await command(words)).toMatchObject({ status: 0, stderr: expect.stringContaining('add --scalars') })
+    }
+    for (const words of ['search points --like 1 --where name=p2', 'table export points']) {
+      expect((await command(words)).status).not.toBe(0)
+    }
+    expect(readsScalars()).toBe(false)
+    expect((await command('search points --like 1 --scalars')).stdout).toContain('{"name":"p2"}')
+  })
+})
+
+describe('the recorded answers of DingoDB', () => {
+  it('give the rows and results of an index of the SQL layer, which only its regions name', async () => {
+    answers.set('VectorScanQuery', call('txn-flat-after-commit-scan')?.answer)
+    answers.set('VectorBatchQuery', call('txn-flat-after-commit-query')?.answer)
+    answers.set('VectorSearch', call('txn-flat-after-commit-search')?.answer)
+    const { vectors, tableId } = await open('DOCS.FEATURE')
+    const { rows } = await cluster.run(vectors.page(tableId, 2n, 9))
+    // The recorded call has asked for table_data.
+    const tableData = { tableKey: expect.any(Uint8Array), tableValue: expect.any(Uint8Array) }
+    expect(rows).toEqual([{ id: 2n, values: Float32Array.of(2, 0), scalars: { tag: 'a' }, tableData }])
+    await expect(cluster.run(vectors.delete(tableId, 2n))).rejects.toThrow('SQL')
+    expect((await command('search DOCS.FEATURE --like 1')).stdout).toMatch(/\n +2 +4 /)
+    // Transactions write no ttl, so reading table_data is safe.
+    expect(await cluster.run(vectors.row(tableId, 2n))).toMatchObject({ isPartial: false })
+    expect(sent.at(-1)?.request).not.toHaveProperty('withoutTableData')
+  })
+
+  it('give the results of binary vectors', async () => {
+    answers.set('VectorSearch', call('binary-flat-search-with-vector')?.answer)
+    const { vectors, tableId } = await open('bits')
+    const found = await cluster.run(vectors.search(tableId, { values: [0] }, 1))
+    expect(found).toMatchObject({ rows: [{ distance: 0, values: Uint8Array.of(0) }] })
+  })
+
+  it('give the results of an index that this program cannot build', async () => {
+    const { partitions } = await cluster.run(cluster.client.vectors.table('bits'))
+    const { index_id: indexId, index_definition: definition } = call('create-ivf-flat')?.request ?? {}
+    const own = partitions.map(({ partitionId, range }) => ({
+      id: { entityId: partitionId },
+      range: {
+        startKey: Buffer.from(range.start).toString('base64'),
+        endKey: Buffer.from(range.end).toString('base64'),
+      },
+    }))
+    const indexDefinition = { ...(definition as JsonObject), index_partition: { partitions: own } }
+    answers.set('GetIndexes', { indexDefinitionWithIds: [{ indexId: indexId ?? null, indexDefinition }] })
+    answers.set('VectorSearch', call('ivf-flat-search-untrained')?.answer)
+    const { vectors, table, tableId } = await open('ivf_flat_b')
+    expect(table?.vectorIndex?.type).toBe('ivf-flat')
+    const found = await cluster.run(vectors.search(tableId, { values: [0, 0] }, 3))
+    expect(found).toMatchObject({ rows: [{ distance: 1 }, { distance: 4 }, { distance: 9 }] })
+    expect(sent[0]?.request['parameter']).toEqual({ topN: 3, withoutScalarData: true, withoutTableData: true })
+  })
+})

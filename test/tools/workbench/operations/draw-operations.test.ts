@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest'
+import { rawEngineLimits } from '../../../../src-main/database/raw-engines/limits'
+import { SeededRandom } from '../../../../src-main/base/env/seeded-random'
+import { drawAllKinds } from '../../../../src-main/tools/workbench/operations/draw-operations'
+
+it("rarely opens an engine on the machine's own disk, which takes long", () => {
+  const engine = { limits: rawEngineLimits, persistent: true, survivesProcessDeath: true }
+  const operationsPerOpening = (usesDisk: boolean) => {
+    let operations = 0
+    let openings = 0
+    for (let seed = 1; seed <= 20; seed += 1) {
+      const list = drawAllKinds(new SeededRandom(seed), { ...engine, usesDisk })
+      operations += list.operations.length
+      openings += 1 + list.operations.filter(({ kind }) => kind === 'reopen' || kind === 'kill').length
+    }
+    return operations / openings
+  }
+  expect(operationsPerOpening(true)).toBeLessThan(30)
+  expect(operationsPerOpening(false)).toBeGreaterThan(200)
+})

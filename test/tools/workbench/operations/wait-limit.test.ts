@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest'
+import { waitLimit } from '../../../../src-main/tools/workbench/operations/engine-place'
+
+/** @param workedMs in each tick of 100 ms */
+function ticksUntilOver(workedMs: number): number {
+  let ticks = 1
+  const isOver = waitLimit({ monotonicMs: () => ticks * workedMs }, 3_000, 100)
+  while (!isOver()) ticks += 1
+  return ticks
+}
+
+it('waits three seconds for an answer on an idle machine, and longer on a busy one', () => {
+  expect(ticksUntilOver(100)).toBe(30)
+  expect(ticksUntilOver(10)).toBe(210)
+})
+
+it('does not end the wait for an engine that computes for long between its pauses', () => {
+  expect(ticksUntilOver(5_000)).toBe(30)
+})
