@@ -15,9 +15,9 @@ import { WEBSITE_URL } from './src-main/app/browser/common/website'
 const root = import.meta.dirname
 const at = (...parts: string[]) => resolve(root, ...parts)
 
-/** Such as `github:OWNER/NAME`. The workflow for releases adds it. */
+/** Such as `github:OWNER/NAME`. The workflows for releases and for the website add it. */
 const { repository } = JSON.parse(readFileSync(at('package.json'), 'utf8')) as { readonly repository?: string }
-const releases = repository && `${repository.replace('github:', 'https://github.com/')}/releases`
+const define = { BUILT_REPOSITORY_URL: JSON.stringify(repository?.replace('github:', 'https://github.com/') ?? null) }
 
 /** Of the bundled packages. */
 const license = { fileName: 'third-party-licenses.md' }
@@ -54,6 +54,7 @@ const requirePackages: Plugin = {
  */
 export default defineConfig({
   main: {
+    define,
     build: {
       outDir: at('out/main'),
       license,
@@ -110,7 +111,7 @@ export default defineConfig({
   },
   renderer: {
     root: at('src-renderer'),
-    define: { 'import.meta.env.VITE_RELEASES_URL': JSON.stringify(releases) ?? 'undefined' },
+    define,
     build: {
       outDir: at('out/renderer'),
       license,

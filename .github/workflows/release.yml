@@ -29,7 +29,7 @@ jobs:
         shell: bash
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       - run: npm ci
-      - name: Let "Check for updates" open the releases of this repository
+      - name: Let Help and "Check for updates" link to this repository
         shell: bash
         run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
       - name: Allow the sandbox of Electron

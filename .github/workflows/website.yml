@@ -34,6 +34,8 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
+      - name: Let Help link to the documents of this repository
+        run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
       - run: npm run build
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:

@@ -1,4 +1,5 @@
 import { schedulerModes } from '../../database/model/scheduling'
+import type { DocumentPath } from '../session/common/documents'
 import type { Command } from './command'
 
 /** The headings of the groups in `--help`, in their order. */
@@ -16,6 +17,24 @@ export const commandTasks = {
   tools: 'Work in a shell or with an assistant',
 } as const
 
+/** The page that explains the commands of each group. */
+const taskPages: Readonly<Record<keyof typeof commandTasks, DocumentPath>> = {
+  first: 'docs/reference/command-line.md',
+  rows: 'docs/reference/command-line.md',
+  trace: 'docs/reference/stepping.md',
+  regions: 'docs/reference/command-line.md',
+  transactions: 'docs/reference/transactions.md',
+  examine: 'docs/reference/saved-clusters.md',
+  operate: 'docs/reference/cluster-host.md',
+  lab: 'docs/reference/simulation.md',
+  engine: 'docs/use/test-an-engine.md',
+  raft: 'docs/reference/own-raft.md',
+  tools: 'docs/reference/command-line.md',
+}
+
+/** Returns the page that explains a command. */
+export const pageOfCommand = ({ page, task }: ListedCommand): DocumentPath => page ?? taskPages[task]
+
 /** A command as the overview of `--help` shows it. */
 export interface ListedCommand {
   /** The words that name the command, such as `['table', 'create']`. */
@@ -26,6 +45,8 @@ export interface ListedCommand {
   readonly words: string
   /** One line, without a full stop. */
   readonly summary: string
+  /** The page that explains the command. Default: that of its group. */
+  readonly page?: DocumentPath
   /** Whether its results are data, such as values or a file, whose lines must not be broken to fit a terminal. */
   readonly printsData?: true
   /** Loads its code, which takes longer than most commands run. */
@@ -47,6 +68,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: '',
     summary: 'run one store until interrupted',
+    page: 'docs/reference/several-machines.md',
     printsData: true,
     load: async () => (await import('./cluster/cluster-command')).nodeCommand('store'),
   },
@@ -55,6 +77,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: '',
     summary: 'run one coordinator until interrupted',
+    page: 'docs/reference/several-machines.md',
     printsData: true,
     load: async () => (await import('./cluster/cluster-command')).nodeCommand('coordinator'),
   },
@@ -63,6 +86,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'tools',
     words: '',
     summary: 'type commands at a prompt that stays connected',
+    page: 'docs/reference/shell.md',
     printsData: true,
     load: async () => (await import('./shell/shell-command')).shellCommand,
   },
@@ -71,6 +95,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'examine',
     words: '',
     summary: 'find problems in a cluster, and suggest fixes',
+    page: 'docs/reference/inspection.md',
     load: async () => (await import('./doctor/doctor-command')).doctorCommand,
   },
   {
@@ -92,6 +117,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: 'STORE',
     summary: 'move all replicas away from a store',
+    page: 'docs/reference/scheduling.md',
     load: async () => (await import('./regions/scheduling-commands')).schedulingCommands.drain,
   },
   {
@@ -99,6 +125,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: `[${schedulerModes.join('|')}]`,
     summary: 'explain or control automatic region changes',
+    page: 'docs/reference/scheduling.md',
     load: async () => (await import('./regions/scheduling-commands')).schedulingCommands.schedulers,
   },
   {
@@ -205,6 +232,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'regions',
     words: 'REGION',
     summary: 'rebuild the vector index of a region',
+    page: 'docs/reference/vector-search.md',
     load: async () => (await import('./tables/rebuild-index-command')).rebuildIndexCommand,
   },
   {
@@ -212,6 +240,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'regions',
     words: '[ID]',
     summary: 'list where the coordinators and the stores differ',
+    page: 'docs/reference/inspection.md',
     load: async () => (await import('./cluster/compare-command')).compareCommand,
   },
   {
@@ -256,6 +285,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'rows',
     words: 'TABLE',
     summary: 'find the vectors that are nearest to a given one',
+    page: 'docs/reference/vectors.md',
     load: async () => (await import('./rows/search-command')).searchCommand,
   },
   {
@@ -278,6 +308,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'transactions',
     words: 'KEY',
     summary: 'end the transaction that has locked a row',
+    page: 'docs/reference/command-line.md',
     load: async () => (await import('./rows/lock-commands')).lockCommands.resolve,
   },
   {
@@ -285,6 +316,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: '',
     summary: "list the coordinators' jobs, and what they wait for",
+    page: 'docs/reference/coordinator.md',
     load: async () => (await import('./regions/jobs-command')).jobCommands.list,
   },
   {
@@ -292,6 +324,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'operate',
     words: 'JOB',
     summary: 'cancel a job of the coordinators',
+    page: 'docs/reference/command-line.md',
     load: async () => (await import('./regions/jobs-command')).jobCommands.cancel,
   },
   {
@@ -327,6 +360,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'lab',
     words: 'FILE',
     summary: 'open a run in the Lab, in the window or a browser',
+    page: 'docs/reference/lab.md',
     load: async () => (await import('./lab/lab-commands')).labCommands.open,
   },
   {
@@ -371,6 +405,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'engine',
     words: 'FILE',
     summary: 'repeat a defect, or run the operations of a file',
+    page: 'docs/reference/engine-operations.md',
     load: async () => (await import('./engine/replay-command')).replayCommand,
   },
   {
@@ -421,6 +456,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'raft',
     words: 'FILE',
     summary: 'find the first broken rule in the log of a real run',
+    page: 'docs/reference/logs-of-real-runs.md',
     load: async () => (await import('./raft/view-raft-command')).viewRaftCommand,
   },
   {
@@ -428,6 +464,7 @@ export const commands: readonly ListedCommand[] = [
     task: 'tools',
     words: '',
     summary: 'run an MCP server for AI assistants',
+    page: 'docs/reference/assistants.md',
     printsData: true,
     load: async () => (await import('./mcp/mcp-command')).mcpCommand,
   },

@@ -1,9 +1,11 @@
 import { program } from '../../database/cluster/program'
+import type { DocumentPath } from '../session/common/documents'
+import { DOCUMENT_INDEX, documentUrl } from '../session/common/documents'
 import { helpColumns, helpParagraphs, optionsHelp, WIDEST_NAME, wrapHelp } from './common/help-layout'
 import { serverOptionsUsage, startOptionsUsage } from './common/start-options-usage'
 import type { Command } from './command'
 import type { ListedCommand } from './command-list'
-import { commands, commandTasks } from './command-list'
+import { commands, commandTasks, pageOfCommand } from './command-list'
 import type { Option } from './options'
 
 const NAME = 'dingo-sandbox'
@@ -47,8 +49,13 @@ ${helpColumns([
   ['-h, --help', 'print this help, or the options of a command'],
 ])}
 
-${wrapHelp(commonExitStatus, 'Exit status: ')}`
+${wrapHelp(commonExitStatus, 'Exit status: ')}
+
+${pageToRead(DOCUMENT_INDEX)}`
 }
+
+const pageToRead = (path: DocumentPath): string =>
+  wrapHelp(documentUrl(path) ?? `${path} in the source of this program`, 'More: ')
 
 /** Returns the help for commands with the same first word. */
 function groupHelp(commands: readonly ListedCommand[], name: string): string {
@@ -64,17 +71,20 @@ const overview = (commands: readonly ListedCommand[]) =>
 
 /** The text that `COMMAND --help` prints. @param name how the user starts the program */
 export function commandHelp(
-  { path, words, summary }: ListedCommand,
+  listed: ListedCommand,
   { details, options, exitStatusHelp = commonExitStatus }: Command,
   name = NAME,
 ): string {
+  const { path, words, summary } = listed
   return `${wrapHelp(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)}
 
 ${wrapHelp([name, ...path, words, '[options]'].join(' '), 'Usage: ')}
 
 ${optionsHelp(options)}${details === undefined ? '' : `\n\n${helpParagraphs(details)}`}
 
-${wrapHelp(exitStatusHelp, 'Exit status: ')}`
+${wrapHelp(exitStatusHelp, 'Exit status: ')}
+
+${pageToRead(pageOfCommand(listed))}`
 }
 
 const commonExitStatus =

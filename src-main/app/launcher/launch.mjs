@@ -11,7 +11,9 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
   --help           print this and exit
 
 All other options go to the program, such as --ephemeral, --test-engine and
---test-raft. "npx . --help" lists them. More: docs/reference/launcher.md`
+--test-raft. "npx . --help" lists them.
+
+More: docs/reference/launcher.md in the source of this program`
 
 const launcherOptions = ['--dev', '--headless']
 

@@ -1,3 +1,5 @@
+import { REPOSITORY_URL } from '../../../src-main/app/session/common/documents'
+
 /** Whether shortcuts use Cmd. */
 export const onMac = /Mac|iPhone|iPad/.test(window.navigator.userAgent)
 
@@ -8,4 +10,4 @@ export const onWebsite = (): boolean => !('served' in document.documentElement.d
 export const inBrowser = (): boolean => window.sandboxWindow === undefined
 
 /** The address of the releases, from the repository in package.json. It is undefined if there is none. */
-export const RELEASES_URL = import.meta.env['VITE_RELEASES_URL'] as string | undefined
+export const RELEASES_URL = REPOSITORY_URL === undefined ? undefined : `${REPOSITORY_URL}/releases`

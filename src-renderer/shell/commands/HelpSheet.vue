@@ -6,6 +6,7 @@ import { allCommands } from '../../services/commands/command-registry'
 import { showBinding } from '../../services/commands/key-binding'
 import { keyBindingsOf } from '../../services/commands/keyboard'
 import { onMac } from '../../services/commands/platform'
+import HelpDocuments from './HelpDocuments.vue'
 
 const open = defineModel<boolean>('open', { required: true })
 
@@ -24,6 +25,7 @@ const groups = computed(() =>
 
 <template>
   <ModalDialog v-model:open="open" :title="t('command.help')" wide reading>
+    <HelpDocuments />
     <div class="help-sheet">
       <section v-for="{ group, commands } in groups" :key="group">
         <h3 class="small">{{ t(`command.group.${group}`) }}</h3>

@@ -291,8 +291,7 @@ function problemLine(error: SerializedSandboxError, json: boolean, about?: strin
 /** The command that runs a single node, for clusters on several machines. */
 export function nodeCommand(role: NodeRole): Command {
   return {
-    details: `When the node is ready, the command prints one line of JSON with its addresses to standard output.
-docs/reference/several-machines.md describes the configuration.${role === 'store' ? ' To add a store to a cluster on this machine, use "store add".' : ''}`,
+    details: `When the node is ready, the command prints one line of JSON with its addresses to standard output.${role === 'store' ? ' To add a store to a cluster on this machine, use "store add".' : ''}`,
     options: [
       { name: 'config', placeholder: 'FILE', help: 'the configuration of the node, a JSON file' },
       { name: 'json', help: 'also report errors as JSON' },

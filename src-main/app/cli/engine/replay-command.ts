@@ -25,7 +25,7 @@ import { resultInEnglish } from '../../../tools/workbench/run-events'
 export const replayCommand: Command = engineCommand({
   details:
     'FILE is a defect that "engine test" has saved, which is repeated as it was found, such as with a power loss. Or it is ' +
-    `a recording of "cluster --record DIR", or written by hand: see docs/reference/engine-operations.md. ${engineWords}`,
+    `a recording of "cluster --record DIR", or written by hand. ${engineWords}`,
   options: [
     { name: 'engine', placeholder: 'ENGINE', help: 'the engine, which starts without data' },
     execOption,

@@ -24,7 +24,7 @@ export const ignoreCheckOption: Option = {
   placeholder: 'CHECK',
   choices: ignorableChecks,
   repeatable: true,
-  help: 'leave out a check, such as liveness; docs/reference/own-raft.md lists them',
+  help: 'leave out a check, such as liveness',
 }
 
 /** @throws SandboxError INVALID_ARGUMENT */

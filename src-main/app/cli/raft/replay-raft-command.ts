@@ -20,7 +20,7 @@ import { stepThroughRaftRun } from './step-through-run'
 
 export const replayRaftCommand: Command = ownCodeCommand('Raft', {
   details:
-    'FILE is a run that "raft test" has saved, or one written by hand: see docs/reference/own-raft.md. Steps that are not possible ' +
+    'FILE is a run that "raft test" has saved, or one written by hand. Steps that are not possible ' +
     'with this code are skipped.',
   options: [
     { name: 'raft', placeholder: 'FILE', help: 'your Raft, such as ./my-raft.mjs' },

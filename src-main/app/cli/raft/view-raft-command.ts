@@ -23,7 +23,7 @@ const MOST_OTHERS = 5
 const command: Command = {
   details:
     'FILE has a line of JSON for each event, such as {"ms":1210,"node":"S1","event":"show","role":"leader","term":3}. Other ' +
-    'lines are skipped. The events are send, receive, start, stop, show, request, reply and refuse: see docs/reference/logs-of-real-runs.md. ' +
+    'lines are skipped. The events are send, receive, start, stop, show, request, reply and refuse. ' +
     'In the output of "go test -v", each test is a separate run.',
   options: [
     { name: 'run', placeholder: 'N|NAME', help: 'check only this run, if the log has several' },

@@ -70,7 +70,7 @@ DingoDB cannot drain a store: use "region move" there.`,
 
 const schedulersCommand: Command = {
   details: `Schedulers split large regions, merge small ones, balance the stores, and replace the replicas of lost stores. With
-"suggest", they only show what they would do. docs/reference/scheduling.md lists the settings.`,
+"suggest", they only show what they would do.`,
   options: [
     { name: 'region', placeholder: 'REGION', help: 'show only the changes of this region, also those by users' },
     {

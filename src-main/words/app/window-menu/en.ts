@@ -40,7 +40,7 @@ export const en = {
   stepInto: 'Step Into',
   stepOut: 'Step Out',
   breakpoint: 'Toggle Breakpoint',
-  keys: 'Keyboard Shortcuts',
+  keys: 'Documents and Keyboard Shortcuts',
   updates: 'Check for Updates',
   reload: 'Reload Page',
   zoomIn: 'Zoom In',

@@ -42,7 +42,7 @@ export const zhCN: Texts<typeof en> = {
   stepInto: '单步进入',
   stepOut: '单步跳出',
   breakpoint: '切换断点',
-  keys: '键盘快捷键',
+  keys: '文档与键盘快捷键',
   updates: '检查更新',
   reload: '重新加载页面',
   zoomIn: '放大',

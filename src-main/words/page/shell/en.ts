@@ -118,8 +118,15 @@ export const en = {
     notSaved: 'The settings were not saved: {why}',
     about: 'About this program',
   },
+  documents: {
+    title: 'Documents',
+    screen: 'About this screen',
+    guide: 'How the store works',
+    index: 'All documents',
+    inSource: 'These files are in the source of this program.',
+  },
   command: {
-    help: 'Keyboard shortcuts',
+    help: 'Help and keyboard shortcuts',
     updates: 'Check for updates',
     noReleases: 'This program has no page with releases yet.',
     back: 'Back',

@@ -118,8 +118,15 @@ export const zhCN: Texts<typeof en> = {
     notSaved: '设置未能保存：{why}',
     about: '关于本程序',
   },
+  documents: {
+    title: '文档',
+    screen: '关于当前页面',
+    guide: '存储层的工作原理',
+    index: '全部文档',
+    inSource: '这些文件位于本程序的源代码中。除指南第一章外，均为英文。',
+  },
   command: {
-    help: '键盘快捷键',
+    help: '帮助与键盘快捷键',
     updates: '检查更新',
     noReleases: '此程序还没有发布页面。',
     back: '后退',

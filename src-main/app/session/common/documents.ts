@@ -1,0 +1,18 @@
+/** The build sets it if package.json names a repository. */
+declare const BUILT_REPOSITORY_URL: string | null | undefined
+
+/** The address of the program's repository on GitHub. It is undefined until the program is published. */
+export const REPOSITORY_URL = typeof BUILT_REPOSITORY_URL === 'string' ? BUILT_REPOSITORY_URL : undefined
+
+/** The path of a page in the repository. Write it in full, so that test/docs/links.test.ts checks it. */
+export type DocumentPath = `docs/${string}`
+
+/** The page that leads to all others. */
+export const DOCUMENT_INDEX: DocumentPath = 'docs/README.md'
+
+/**
+ * Returns the address of a page, or undefined if the repository has none. The npm package and the website do not
+ * contain the pages, because they would exceed their size limits.
+ */
+export const documentUrl = (path: DocumentPath, repository = REPOSITORY_URL): string | undefined =>
+  repository === undefined ? undefined : `${repository}/blob/HEAD/${path}`

@@ -1,0 +1,40 @@
+import type { DocumentPath } from '../../../src-main/app/session/common/documents'
+import { DOCUMENT_INDEX } from '../../../src-main/app/session/common/documents'
+import type { Screen } from '../screens'
+import { screenOf } from '../screens'
+
+const screenPages: Readonly<Record<Screen['name'], DocumentPath>> = {
+  learn: 'docs/use/learn.md',
+  live: 'docs/reference/stepping.md',
+  overview: 'docs/reference/inspection.md',
+  data: 'docs/reference/rows.md',
+  regions: 'docs/guide/07-regions.md',
+  storage: 'docs/guide/02-raw-engines.md',
+  metrics: 'docs/reference/heat-map.md',
+  workbench: 'docs/use/test-an-engine.md',
+  lab: 'docs/reference/lab.md',
+  system: 'docs/reference/session.md',
+  connect: 'docs/use/inspect-a-cluster.md',
+}
+
+/** The parts of screens that have a page of their own. */
+const addressPages: Readonly<Record<string, DocumentPath>> = {
+  '/learn/raft': 'docs/reference/own-raft-course.md',
+  '/workbench/raft': 'docs/use/test-a-raft.md',
+  '/lab/raft': 'docs/reference/own-raft.md',
+}
+
+interface HelpPage {
+  readonly name: 'screen' | 'guide' | 'index'
+  readonly path: DocumentPath
+}
+
+/** Returns the pages that Help offers. @param address the path of the shown screen, such as `/regions/80001` */
+export function helpPages(address: string, language: string): readonly HelpPage[] {
+  const guide = language === 'zh-CN' ? 'docs/guide/01-the-whole-store.zh-CN.md' : 'docs/guide/01-the-whole-store.md'
+  return [
+    { name: 'screen', path: addressPages[address] ?? screenPages[screenOf(address)?.name ?? 'learn'] },
+    { name: 'guide', path: guide },
+    { name: 'index', path: DOCUMENT_INDEX },
+  ]
+}
