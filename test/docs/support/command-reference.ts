@@ -1,0 +1,52 @@
+import { posix } from 'node:path'
+import type { ListedCommand } from '../../../src-main/app/cli/command-list'
+import { commands, commandTasks, pageOfCommand } from '../../../src-main/app/cli/command-list'
+import { helpParagraphs, optionsHelp, wrapHelp } from '../../../src-main/app/cli/common/help-layout'
+import { screenOptions } from '../../../src-main/app/cli/help'
+import { clusterOptions } from '../../../src-main/app/cli/options'
+
+const block = (text: string) => `\`\`\`text\n${text}\n\`\`\``
+const nameOf = ({ path }: ListedCommand) => path.join(' ')
+const linkTo = (listed: ListedCommand) => `[\`${nameOf(listed)}\`](#${listed.path.join('-')})`
+
+/** Returns the help of a command, in which the options that many commands share are only named. */
+async function sectionOf(listed: ListedCommand): Promise<string> {
+  const { options, details, exitStatusHelp } = await listed.load()
+  const own = options.filter((option) => !clusterOptions.includes(option))
+  const shared = options.filter((option) => clusterOptions.includes(option)).map(({ name }) => `\`--${name}\``)
+  const page = posix.relative('docs/reference', pageOfCommand(listed))
+  const help = [
+    wrapHelp(`dingo-sandbox ${nameOf(listed)} ${listed.words} [options]`, 'Usage: '),
+    optionsHelp(own),
+    helpParagraphs(details ?? ''),
+    exitStatusHelp === undefined ? '' : wrapHelp(exitStatusHelp, 'Exit status: '),
+  ]
+  return [
+    `### ${nameOf(listed)}`,
+    `${listed.summary.charAt(0).toUpperCase()}${listed.summary.slice(1)}. More: [${posix.basename(page)}](${page}).`,
+    block(help.filter((part) => part !== '').join('\n\n')),
+    ...(shared.length === 0 ? [] : [`[Shared options](#shared-options): ${shared.join(', ')}.`]),
+  ].join('\n\n')
+}
+
+/** Returns the text of docs/reference/commands.md. */
+export async function commandReference(): Promise<string> {
+  const groups = Object.entries(commandTasks).map(([task, heading]) => ({
+    heading,
+    listed: commands.filter((command) => command.task === task),
+  }))
+  const parts = [
+    '<!-- Generated from src-main/app/cli. To rewrite this file, run: npx vitest run command-reference --update -->',
+    '# Commands',
+    'This page lists every command with its options, as `--help` does. [The command line](command-line.md) explains what they have\n' +
+      'in common: names, keys, exit statuses and JSON.',
+    groups.map(({ heading, listed }) => `- **${heading}**: ${listed.map(linkTo).join(', ')}`).join('\n'),
+    '## Without a command',
+    'The program opens its screens in a window or a browser. More: [launcher.md](launcher.md).',
+    block(optionsHelp(screenOptions)),
+    '## Shared options',
+    block(optionsHelp(clusterOptions)),
+  ]
+  for (const { heading, listed } of groups) parts.push(`## ${heading}`, ...(await Promise.all(listed.map(sectionOf))))
+  return `${parts.join('\n\n')}\n`
+}
