@@ -3,6 +3,7 @@
 //
 //   --only NAME  of one screen
 //   --readme     renew the GIF of the README instead
+//   --uses       renew the pictures of docs/use instead; with --only, that of one page
 //   --preview    renew the picture for links to the website instead
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,6 +20,7 @@ import { temporaryDirectory } from '../window/support/temporary-directory'
 import { imageMagick } from './gif'
 import { takePreview } from './preview'
 import { filmLive } from './readme'
+import { takeUse, uses } from './uses'
 
 const looks = [
   { theme: 'light', language: 'en' },
@@ -36,18 +38,25 @@ export async function main(args: readonly string[]): Promise<number> {
   const options = {
     only: { type: 'string' },
     readme: { type: 'boolean', default: false },
+    uses: { type: 'boolean', default: false },
     preview: { type: 'boolean', default: false },
   } as const
   const { values } = parseArgs({ args: [...args], options })
-  const wanted = screens.filter(({ name }) => values.only === undefined || name === values.only)
-  if (wanted.length === 0) {
-    console.error(`There is no screen "${values.only ?? ''}". Known: ${screens.map(({ name }) => name).join(', ')}`)
-    return 2
-  }
-  if ((values.readme || values.preview) && imageMagick() === undefined) {
+  if ((values.readme || values.uses || values.preview) && imageMagick() === undefined) {
     console.error('ImageMagick is needed for this picture; on Debian and Ubuntu: sudo apt-get install imagemagick')
     return 1
   }
+  const known = (values.uses ? uses : screens).map(({ name }) => name)
+  if (values.only !== undefined && !known.includes(values.only)) {
+    console.error(`There is no picture "${values.only}". Known: ${known.join(', ')}`)
+    return 2
+  }
+  const isWanted = ({ name }: { readonly name: string }) => values.only === undefined || name === values.only
+  if (values.uses) {
+    for (const use of uses.filter(isWanted)) await takeUse(use, imageMagick() ?? '')
+    return 0
+  }
+  const wanted = screens.filter(isWanted)
   const userData = temporaryDirectory()
   const host = await startHeadless(userData.path, ['--base-port', '0'])
   const browser = await chromium.launch({ executablePath: chromiumPath(), args: chromiumArgs() })
