@@ -42,7 +42,12 @@ const pages = readdirSync(join(projectDirectory, 'docs'), { recursive: true, enc
   .map((name) => name.replaceAll(sep, '/'))
 
 /** All that users and contributors read. */
-export const documents = ['README.md', 'CONTRIBUTING.md', ...pages.map((name) => `docs/${name}`)].map(readDocument)
+export const documents = [
+  'README.md',
+  'README.zh-CN.md',
+  'CONTRIBUTING.md',
+  ...pages.map((name) => `docs/${name}`),
+].map(readDocument)
 
 /** The lines of a document that could be commands, without prompts and without the explanations in a second column. */
 export const linesOf = ({ blocks, spans }: Document): readonly string[] =>
