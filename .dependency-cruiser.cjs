@@ -56,8 +56,11 @@ const table = {
       mayImport: ['rpc', 'inspection', 'coordinator/meta', 'cluster/node', 'simulation'],
       mayImportTypes: ['raft', 'cluster'],
     },
-    workbench: { mayImport: ['raw-engines', 'cluster/*', 'cluster/(engines|workspace)', 'simulation/linearizability'] },
-    'own-raft': { mayImport: ['simulation'], mayImportTypes: ['raft/core'] },
+    'user-code': {},
+    workbench: {
+      mayImport: ['raw-engines', 'cluster/*', 'cluster/(engines|workspace)', 'simulation/linearizability', 'user-code'],
+    },
+    'own-raft': { mayImport: ['simulation', 'user-code'], mayImportTypes: ['raft/core'] },
     stepping: { mayImport: ['rpc', 'tracing', 'client', 'cluster'] },
     lessons: { mayImport: ['rpc', 'tracing', 'cluster', 'stepping'], mayImportTypes: ['client', 'lab'] },
   },
@@ -96,7 +99,10 @@ const table = {
     },
     server: { mayImport: ['cluster', 'session', 'api'] },
     electron: { mayImport: ['cluster', 'session', 'api'] },
-    browser: { mayImport: ['rpc', 'raw-engines', 'cluster', 'lab', 'workbench', 'own-raft', 'session', 'api'] },
+    browser: {
+      mayImport: ['rpc', 'raw-engines', 'cluster', 'lab', 'workbench', 'own-raft', 'session', 'api'],
+      mayImportTypes: ['user-code'],
+    },
   },
 }
 

@@ -1,5 +1,5 @@
 import type { Clock, Disk } from '../../base/env'
-import type { AttemptOptions, JobProcess } from '../../tools/workbench/process/attempt-job'
+import type { AttemptOptions } from '../../tools/workbench/process/attempt-job'
 import { attemptJob, observedBy, resultOf } from '../../tools/workbench/process/attempt-job'
 import type { EngineJob } from '../../tools/workbench/process/engine-job'
 import type { EngineRunner, EngineWork as Work } from '../../tools/workbench/process/run-engine-work'
@@ -51,19 +51,9 @@ export function workerEngineRunner({ clock, disk, frame, interrupt }: EngineRunn
   }
 }
 
-function start(
-  frame: EngineRunnerParts['frame'],
-  work: EngineWorkMessage,
-  onOutput: (text: string) => void,
-): JobProcess {
-  const { post, ...worker } = startFrameWorker<ProcessEvent>(
-    frame,
-    ({ data }: MessageEvent<MessageFromEngine>, emit, finish) => {
-      if (data.kind === 'event') emit(data.event)
-      else if (data.kind === 'printed') onOutput(data.text)
-      else finish(data.status)
-    },
-  )
-  post(work)
-  return { ...worker, proceed: () => post(null) }
-}
+const start = (frame: EngineRunnerParts['frame'], work: EngineWorkMessage, onOutput: (text: string) => void) =>
+  startFrameWorker<ProcessEvent>(frame, work, ({ data }: MessageEvent<MessageFromEngine>, emit, finish) => {
+    if (data.kind === 'event') emit(data.event)
+    else if (data.kind === 'printed') onOutput(data.text)
+    else finish(data.status)
+  })

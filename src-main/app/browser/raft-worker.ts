@@ -4,7 +4,6 @@ import { quotedValue } from '../../tools/own-raft/node-interface'
 import type { PrintedText } from '../../tools/own-raft/story/printed-text'
 import type { RaftJobEvent } from '../../tools/own-raft/serve-raft-job'
 import { serveRaftJob } from '../../tools/own-raft/serve-raft-job'
-import type { RaftJobProcess } from '../../tools/own-raft/supervise-raft-job'
 import { superviseRaftJob } from '../../tools/own-raft/supervise-raft-job'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/app/text'
@@ -56,11 +55,8 @@ async function supervise(starts: MessagePort, { raft, job, port }: TypedRaftJob)
   port.close()
 }
 
-function start(starts: MessagePort, role: RaftWorkerRole): RaftJobProcess {
-  const worker = startFrameWorker<RaftJobEvent>(starts, ({ data }: MessageEvent<RaftJobEvent>, emit) => emit(data))
-  worker.post(role)
-  return worker
-}
+const start = (starts: MessagePort, role: RaftWorkerRole) =>
+  startFrameWorker<RaftJobEvent>(starts, role, ({ data }: MessageEvent<RaftJobEvent>, emit) => emit(data))
 
 const addressOf = (code: string) => URL.createObjectURL(new Blob([code], { type: 'text/javascript' }))
 

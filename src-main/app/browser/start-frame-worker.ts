@@ -1,14 +1,16 @@
+import type { CodeProcess } from '../../tools/user-code/supervise'
 import type { EngineStart } from './messages'
 
 /**
- * Asks the frame of src-renderer/public/engine-frame.html for a new worker.
+ * Asks the frame of src-renderer/public/engine-frame.html for a new worker, and sends it the order.
  *
  * @param receive turns the worker's messages into `events`, or into the status of `ended`
  */
 export function startFrameWorker<Event>(
   frame: Pick<MessagePort, 'postMessage'>,
+  order: object,
   receive: (message: MessageEvent, emit: (event: Event) => void, finish: (status: string) => void) => void,
-) {
+): CodeProcess<Event> {
   const { port1: port, port2: worker } = new MessageChannel()
   const { port1: killer, port2: end } = new MessageChannel()
   const message: EngineStart = { worker, end }
@@ -25,14 +27,16 @@ export function startFrameWorker<Event>(
       })
     },
   })
+  port.postMessage(order)
   return {
-    post: (data: unknown) => port.postMessage(data),
     events: valuesOfStream(events),
     ended,
+    proceed: () => port.postMessage(null),
     kill: () => {
       killer.postMessage('end')
       finish('SIGKILL')
     },
+    waitedMs: () => Promise.resolve(0),
   }
 }
 

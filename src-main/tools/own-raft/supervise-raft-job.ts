@@ -1,8 +1,9 @@
 import type { Clock } from '../../base/env'
-import { SilenceWatchdog } from '../../base/env/time/silence'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
+import type { CodeProcess } from '../user-code/supervise'
+import { supervise } from '../user-code/supervise'
 import type { NodeFailure } from './node-interface'
 import type { RaftJob, RaftJobResult } from './raft-job'
 import type { RaftJobListeners } from './raft-runner'
@@ -10,15 +11,7 @@ import type { RaftSearchProgress } from './search/search-raft'
 import type { RaftJobEvent, RaftJobOrder } from './serve-raft-job'
 
 /** A process, or a worker of a browser, that calls `serveRaftJob` once. */
-export interface RaftJobProcess {
-  /** The events of the process, until it ends or is killed. */
-  readonly events: AsyncIterable<RaftJobEvent>
-  /** Kills the process. It is safe to call this again. */
-  kill(): void
-  /** How long it has waited for a processor since the last call, if the system says so. */
-  readonly waitedMs?: (() => Promise<number>) | undefined
-  /** Resolves with the signal or exit status of the process. */
-  readonly ended: Promise<string>
+export interface RaftJobProcess extends CodeProcess<RaftJobEvent> {
   /** The last of what it has printed by itself, such as the message of a crash. */
   readonly output?: (() => string) | undefined
 }
@@ -30,10 +23,6 @@ export interface RaftJobHost {
   readonly silentMs: number
 }
 
-/**
- * The time limit for the process to start, before it loads the user's code. It is long because the disk can be busy.
- */
-const START_MS = 60_000
 /** The first, one that finds the input, and one that records the run. Trying what would help may meet further such inputs. */
 const MOST_ATTEMPTS = 6
 /** A repeated job gets at least this time: announcing its inputs is slow, and it must still get as far. */
@@ -120,18 +109,8 @@ async function attempt(
 ): Promise<Attempt> {
   if (signal.aborted) throw raftInterrupted()
   const worker = await start(order)
-  const stop = () => worker.kill()
-  signal.addEventListener('abort', stop)
-  if (signal.aborted) stop()
-  let isSilent = false
-  const silence = new SilenceWatchdog(clock, worker.waitedMs ?? (() => Promise.resolve(0)), () => {
-    isSilent = true
-    stop()
-  })
-  silence.begin(START_MS)
   let last: RaftJobEvent | undefined
-  let end: string
-  try {
+  const end = await supervise(worker, clock, signal, async (silence) => {
     for await (const event of worker.events) {
       last = event
       if (event.kind === 'done' || event.kind === 'refused') break
@@ -139,15 +118,10 @@ async function attempt(
       silence.begin(event.kind === 'input' ? Math.max(1_000, silentMs / 5) : silentMs)
       if (event.kind === 'progress') onProgress?.(event.progress)
     }
-  } finally {
-    silence.end()
-    signal.removeEventListener('abort', stop)
-    stop()
-    end = await worker.ended
-  }
+  })
   if (signal.aborted) throw raftInterrupted()
   if (last !== undefined && 'printed' in last && last.printed !== '') onOutput?.(last.printed)
   if (last?.kind === 'refused') throw SandboxError.deserialize(last.error)
   const result = last?.kind === 'done' ? last.result : undefined
-  return { result, last, end: isSilent ? undefined : end, output: worker.output?.().trim() ?? '' }
+  return { result, last, end, output: worker.output?.().trim() ?? '' }
 }

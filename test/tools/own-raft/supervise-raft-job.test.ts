@@ -54,7 +54,14 @@ async function supervise(job: RaftJob, trouble: Trouble) {
       yield* posted
       if (end === 'blocks') await killed
     }
-    return { events: events(), kill, ended: Promise.resolve('SIGABRT'), output: () => 'out of memory' }
+    return {
+      events: events(),
+      ended: Promise.resolve('SIGABRT'),
+      proceed: () => undefined,
+      kill,
+      waitedMs: () => Promise.resolve(0),
+      output: () => 'out of memory',
+    }
   }
   const result = await withNodes(templateCode, (nodes) =>
     superviseRaftJob({ start: (order) => start(nodes, order), clock: new FastClock(), silentMs: 2_000 }, job, {

@@ -9,9 +9,9 @@ import {
   hasProcessGroups,
   killProcessGroup,
 } from '../../../base/env/real/processes/process-group'
-import { SilenceWatchdog } from '../../../base/env/time/silence'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
+import { SilenceWatchdog } from '../../user-code/silence'
 import type { NodeAnswer, NodeFailure, NodeInput, RaftNodes } from '../node-interface'
 import { inputLine, quotedValue, readAnswerLine } from '../node-interface'
 import { raftInterrupted, raftNotStarted } from '../supervise-raft-job'

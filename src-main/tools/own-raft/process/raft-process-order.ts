@@ -11,9 +11,4 @@ export interface RaftProcessOrder extends RaftJobOrder {
   /** The absolute path of the user's module. */
   readonly module: string
   readonly borrowed?: BorrowedMethods | undefined
-  /** The process ends when its host is gone. */
-  readonly hostProcessId: number
 }
-
-/** The pipe for events: the user's code may print to the standard ones. */
-export const RAFT_EVENT_HANDLE = 3

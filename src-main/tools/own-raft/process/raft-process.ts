@@ -1,32 +1,26 @@
 import { basename } from 'node:path'
-import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 import { format } from 'node:util'
-import { isMainThread } from 'node:worker_threads'
-import { writeLineTo } from '../../../base/env/real/processes/inherited-pipe'
 import { ProcessClock } from '../../../base/env/real/processes/process-clock'
-import { endWithHost, killProcessGroup, lookForHost } from '../../../base/env/real/processes/process-group'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
+import { endWithHost, postToHost, serveHost } from '../../user-code/serve-host'
 import { ModuleNodes } from '../module-nodes'
 import type { PrintedText } from '../story/printed-text'
 import { serveRaftJob } from '../serve-raft-job'
 import type { BorrowedMethods, RaftProcessOrder } from './raft-process-order'
-import { RAFT_EVENT_HANDLE } from './raft-process-order'
 
-// Runs a user's module. The first line of its input is the order.
+// This is the script of the process that runs a user's Raft module.
 
-async function main(): Promise<void> {
-  const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
-  const order = JSON.parse((await input.next()).value ?? '') as RaftProcessOrder
-  endWithHost(__filename, order.hostProcessId)
+serveHost<RaftProcessOrder>(async (order) => {
+  endWithHost(__filename, order)
   const clock = new ProcessClock()
   await serveRaftJob(order, {
     load: (printed) => load(order, printed),
-    post: (event) => writeLineTo(RAFT_EVENT_HANDLE, JSON.stringify(event)),
+    post: postToHost,
     monotonicMs: () => clock.monotonicMs(),
   })
-}
+})
 
 async function load({ module: path, borrowed }: RaftProcessOrder, printed: PrintedText): Promise<ModuleNodes> {
   const print = (...values: readonly unknown[]) => {
@@ -60,12 +54,3 @@ async function borrow(borrower: unknown, { code, methods }: BorrowedMethods): Pr
   if (typeof borrower !== 'function') return
   for (const name of methods) Reflect.set(Object(borrower.prototype), name, Reflect.get(lender.default.prototype, name))
 }
-
-if (isMainThread) {
-  // A terminal also sends Ctrl+C to this process; the host ends it.
-  process.on('SIGINT', () => undefined)
-  void main().finally(() => {
-    killProcessGroup(process.pid)
-    process.exit()
-  })
-} else lookForHost()

@@ -1,16 +1,12 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { basename } from 'node:path'
-import { createInterface } from 'node:readline'
-import type { Readable } from 'node:stream'
 import { RealClock } from '../../../base/env'
-import { childEnvironment, closeSoonAfterExit, processorWait, WorkClock } from '../../../base/env/real'
-import { confiningOptions, isDenied } from '../../../base/env/real/processes/confining-options'
-import { endOfChild, hasProcessGroups, killProcessGroup } from '../../../base/env/real/processes/process-group'
+import { WorkClock } from '../../../base/env/real'
 import { pathWithoutLinks } from '../../../base/env/real/real-path'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
+import { confiningOptions, isDenied } from '../../user-code/confining-options'
+import { startCodeProcess } from '../../user-code/start-process'
 import type { RaftNodes } from '../node-interface'
 import { PrintedText } from '../story/printed-text'
 import type { RaftJob, RaftJobResult } from '../raft-job'
@@ -23,7 +19,6 @@ import type { RaftJobProcess } from '../supervise-raft-job'
 import { superviseRaftJob } from '../supervise-raft-job'
 import { ProcessNodes, RAFT_SILENT_MS } from './process-nodes'
 import type { BorrowedMethods, RaftProcessOrder } from './raft-process-order'
-import { RAFT_EVENT_HANDLE } from './raft-process-order'
 
 /** A user's Raft. It runs with the user's rights: never take it from a page. */
 export type RaftSource =
@@ -100,7 +95,7 @@ async function runModule(
   if (module === undefined) throw notLoaded(path, text('engineErrors.noFile'))
   const run = async (nodeOptions: readonly string[]): Promise<RaftJobResult> => {
     const start = (order: RaftJobOrder) =>
-      startProcess([...nodeOptions, MOST_HEAP, program], { ...order, module, borrowed, hostProcessId: process.pid })
+      startProcess([...nodeOptions, MOST_HEAP, program], { ...order, module, borrowed })
     try {
       return await superviseRaftJob({ start, clock: new RealClock(), silentMs: RAFT_SILENT_MS }, job, listeners)
     } catch (thrown) {
@@ -125,45 +120,13 @@ function syntaxErrorIn(output: string, module: string): SandboxError | undefined
 }
 
 async function startProcess(args: readonly string[], order: RaftProcessOrder): Promise<RaftJobProcess> {
-  const child = spawn(process.execPath, args, {
-    env: childEnvironment(),
-    detached: hasProcessGroups,
-    windowsHide: true,
-    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
-  })
-  closeSoonAfterExit(child)
-  await once(child, 'spawn').catch((cause: unknown) => {
+  let output = ''
+  const keepOutput = (printed: string) => {
+    output = (output + printed).slice(-KEPT_OUTPUT_CHARACTERS)
+  }
+  const child = await startCodeProcess<RaftJobEvent>(args, order, keepOutput).catch((cause: unknown) => {
     throw notLoaded(order.module, SandboxError.from(cause).message)
   })
-  let output = ''
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding('utf8').on('data', (printed: string) => {
-      output = (output + printed).slice(-KEPT_OUTPUT_CHARACTERS)
-    })
-  }
-  // It may end before it reads.
-  child.stdin.on('error', () => undefined)
-  child.stdin.write(`${JSON.stringify(order)}\n`)
-  return {
-    events: eventsOf(child.stdio[RAFT_EVENT_HANDLE] as Readable),
-    kill: () => {
-      if (child.pid !== undefined) killProcessGroup(child.pid)
-    },
-    waitedMs: processorWait(child.pid ?? 0),
-    ended: new Promise((resolve) => child.once('close', () => resolve(endOfChild(child)))),
-    // The rest is the stack of Node itself.
-    output: () => /^FATAL ERROR: .*/m.exec(output)?.[0] ?? output,
-  }
-}
-
-async function* eventsOf(pipe: Readable): AsyncGenerator<RaftJobEvent> {
-  try {
-    for await (const line of createInterface({ input: pipe })) yield JSON.parse(line) as RaftJobEvent
-  } catch (thrown) {
-    // It was killed in the middle of a line.
-    if (!(thrown instanceof SyntaxError)) throw thrown
-  } finally {
-    // The child closes only when all its pipes are read.
-    pipe.resume()
-  }
+  // After a fatal error, the rest is the stack of Node itself.
+  return { ...child, output: () => /^FATAL ERROR: .*/m.exec(output)?.[0] ?? output }
 }

@@ -1,5 +1,4 @@
 import type { Clock } from '../../../base/env'
-import { SilenceWatchdog } from '../../../base/env/time/silence'
 import { untilAborted } from '../../../base/env/until-aborted'
 import { outputExcerpt } from '../../../base/strings/output-excerpt'
 import { SandboxError } from '../../../base/errors/sandbox-error'
@@ -8,6 +7,8 @@ import { withoutMiddleSteps } from '../common/finding-steps'
 import type { FindingStep } from '../common/finding-steps'
 import { english, text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
+import type { CodeProcess } from '../../user-code/supervise'
+import { supervise } from '../../user-code/supervise'
 import type { EngineOutput } from '../common/engine-output'
 import { OutputLog } from '../common/engine-output'
 import { withoutDirectory } from '../operations/engine-error'
@@ -15,22 +16,6 @@ import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent, RunResult, Tes
 
 /** An engine that does not answer for so long is stuck. Without the time in which it waited for a processor. */
 const SILENT_MS = 10_000
-/** The time limit for the start of the process, before it loads the engine. It is long because the disk can be busy. */
-const START_MS = 60_000
-
-/** Runs a job with the engine's code: a process, or a worker of a browser. */
-export interface JobProcess {
-  /** The events of the process, until it ends. */
-  readonly events: AsyncIterable<ProcessEvent>
-  /** Ends a pause. */
-  proceed(): void
-  /** Kills the process and those that the engine has started. It is safe to call this again. */
-  kill(): void
-  /** How long it has waited for a processor since the last call, if the system says so. */
-  readonly waitedMs?: () => Promise<number>
-  /** Resolves with the signal or exit status of the process, after its last output. */
-  readonly ended: Promise<string>
-}
 
 export interface AttemptOptions {
   readonly clock: Clock
@@ -69,7 +54,7 @@ export interface JobAttempt {
 
 /** @throws SandboxError of an engine that does not load or open; CANCELLED */
 export async function attemptJob(
-  start: (onOutput: (text: string) => void) => Promise<JobProcess>,
+  start: (onOutput: (text: string) => void) => Promise<CodeProcess<ProcessEvent>>,
   { clock, onEvent, onPause, onOutput, keepsAllOutput = false, isUnlimited = false, signal }: AttemptOptions,
 ): Promise<JobAttempt> {
   if (signal.aborted) throw interrupted()
@@ -87,19 +72,7 @@ export async function attemptJob(
   const engine = await start((printed) => {
     addOutput({ printed })
   })
-  const stop = () => {
-    engine.kill()
-  }
-  signal.addEventListener('abort', stop)
-  if (signal.aborted) stop()
   const aborted = untilAborted(signal)
-  let isSilent = false
-  const silence = new SilenceWatchdog(clock, engine.waitedMs ?? (() => Promise.resolve(0)), () => {
-    if (isUnlimited) return
-    isSilent = true
-    stop()
-  })
-  silence.begin(START_MS)
   const findings: Finding[] = []
   const heldLogs: OutputLog[] = []
   const notes: TextValue[] = []
@@ -109,8 +82,8 @@ export async function attemptJob(
   let last: ProcessEvent | undefined
   let lastOperation: TextValue = text('engines.itsStart')
   let calls: TextValue[] = []
-  let status: string
-  try {
+  const status = await supervise(engine, clock, signal, async (silence) => {
+    if (isUnlimited) silence.end()
     for await (const event of engine.events) {
       // An endless loop can print, too.
       if (event.kind === 'printed') {
@@ -129,7 +102,7 @@ export async function attemptJob(
         await Promise.race([onPause?.(), aborted])
         engine.proceed()
       }
-      silence.begin(SILENT_MS)
+      if (!isUnlimited) silence.begin(SILENT_MS)
       if (event.kind === 'opened') observed = event.engine
       if (event.kind === 'attempt') log = new OutputLog()
       if (event.kind === 'attempt-failed') failedLog = log
@@ -152,14 +125,7 @@ export async function attemptJob(
       }
       onEvent(event.kind === 'finding' ? { ...event, finding: findings.at(-1) ?? event.finding } : event)
     }
-  } finally {
-    silence.end()
-    signal.removeEventListener('abort', stop)
-    // After a crash, processes that the engine has started still run.
-    stop()
-    // The host removes its files.
-    status = await engine.ended
-  }
+  })
   if (signal.aborted) throw interrupted()
   if (last?.kind === 'refused') {
     const { code, text: said, message, details, advice } = SandboxError.deserialize(last.error)
@@ -167,7 +133,7 @@ export async function attemptJob(
   }
   const output = outputExcerpt(log.printed)
   const isDone = last?.kind === 'ended' || last?.kind === 'skipped'
-  const end = isDone ? undefined : { status: isSilent ? undefined : status }
+  const end = isDone ? undefined : { status }
   if (end !== undefined && excuse !== undefined) {
     notes.push(text('engines.excusedCrash', { crash: endText(end, lastOperation), excuse: excuse.note }))
     return {

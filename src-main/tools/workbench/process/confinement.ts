@@ -1,5 +1,5 @@
 import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
-import { confiningOptions } from '../../../base/env/real/processes/confining-options'
+import { confiningOptions } from '../../user-code/confining-options'
 import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
 

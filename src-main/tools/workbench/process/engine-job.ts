@@ -46,12 +46,6 @@ export interface KeepGoing {
   readonly avoided: readonly string[]
 }
 
-/** A job as it is sent to `engine-process.cjs`. */
-export interface ProcessJob extends EngineJob {
-  /** The process ends when its host is gone. */
-  readonly hostProcessId: number
-}
-
 /** A task that needs more input than the engine itself. */
 export type EngineTask =
   /** Random operations on both engines. */
@@ -83,6 +77,3 @@ export type EngineTask =
  * out what the engine can do.
  */
 export type Observation = 'write-and-die' | 'observe'
-
-/** The pipe for events: the engine may print to the standard ones. */
-export const EVENT_HANDLE = 3

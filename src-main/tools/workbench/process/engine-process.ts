@@ -1,30 +1,26 @@
 import { Console } from 'node:console'
-import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { isMainThread } from 'node:worker_threads'
 import { loadUserEngine } from '../../../database/cluster/engines/load-user-engine'
 import { openRawEngine } from '../../../database/cluster/engines/open-raw-engine'
 import { inputReaderOf, ProcessClock, processUsage, realEnv, WorkClock, writeLineTo } from '../../../base/env/real'
-import { endWithHost, killProcessGroup, lookForHost } from '../../../base/env/real/processes/process-group'
 import type { EngineWatcher } from '../../../database/raw-engines/module/engine-watcher'
+import { endWithHost, postToHost, serveHost } from '../../user-code/serve-host'
 import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
 import { doJob } from './do-job'
-import type { EngineJob, ProcessJob } from './engine-job'
-import { EVENT_HANDLE } from './engine-job'
+import type { EngineJob } from './engine-job'
 import { ignoreSyncs } from './ignore-syncs'
 import { recordEngine } from './record-engine'
 import { TracedExecutable } from './traced-executable'
 import { answerTracedRequests, TracedProcess } from './traced-process'
 
-// Runs the user's code. The first line of its input is the job, the others end pauses.
+// This is the script of the process that runs a user's engine.
 
-async function main(): Promise<void> {
-  const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
-  const job = JSON.parse((await input.next()).value ?? '') as ProcessJob
+serveHost<EngineJob>(async (job, untilProceed) => {
+  process.on('uncaughtException', endAfterError)
   await ignoreSyncs(__filename)
   // A recorded process ends with the group of the one that records it, and a traced one with its parent.
-  if (job.recorded === undefined && job.traced === undefined) endWithHost(__filename, job.hostProcessId)
+  if (job.recorded === undefined && job.traced === undefined) endWithHost(__filename, job)
   await doJob(job, {
     env: { ...realEnv(), clock: new WorkClock() },
     runs,
@@ -37,14 +33,14 @@ async function main(): Promise<void> {
     usage: processUsage,
     post: (event) => {
       // The parent of a traced process reports for it.
-      if (job.traced === undefined) writeLineTo(EVENT_HANDLE, JSON.stringify(event))
+      if (job.traced === undefined) postToHost(event)
     },
-    untilProceed: () => input.next(),
+    untilProceed,
     findProcess: async (command) =>
       command === undefined ? { pid: process.pid, name: undefined } : inputReaderOf(command),
     captureConsole: job.traced === undefined ? captureConsole : undefined,
   })
-}
+})
 
 /**
  * Captures what the engine prints through `console`. Through standard output, the host could not match a line to the
@@ -88,13 +84,3 @@ function endAfterError(thrown: unknown, origin: string): void {
   writeLineTo(process.stderr.fd, [message, ...places, ...why].join('\n'))
   process.exit(1)
 }
-
-if (isMainThread) {
-  // A terminal also sends Ctrl+C to this process; the host ends it.
-  process.on('SIGINT', () => undefined)
-  process.on('uncaughtException', endAfterError)
-  void main().finally(() => {
-    killProcessGroup(process.pid)
-    process.exit()
-  })
-} else lookForHost()

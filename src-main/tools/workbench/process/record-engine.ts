@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
+import { EVENT_HANDLE } from '../../user-code/serve-host'
 import { recordedFiles } from '../recording/recorded-run'
 import { straceOptions } from '../recording/system-calls'
 import type { EngineJob } from './engine-job'
-import { EVENT_HANDLE } from './engine-job'
 
 /** Runs the job in another process like this one, which strace observes. */
 export async function recordEngine(job: EngineJob): Promise<void> {

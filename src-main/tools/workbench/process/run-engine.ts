@@ -1,16 +1,11 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { createInterface } from 'node:readline'
-import type { Readable } from 'node:stream'
-import { childEnvironment, closeSoonAfterExit, processorWait } from '../../../base/env/real'
-import { isDenied } from '../../../base/env/real/processes/confining-options'
-import { endOfChild, hasProcessGroups, killProcessGroup } from '../../../base/env/real/processes/process-group'
 import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isDenied } from '../../user-code/confining-options'
+import { startCodeProcess } from '../../user-code/start-process'
 import type { ProcessEvent, RunResult, TestedEngineView } from '../run-events'
-import type { JobAttempt, AttemptOptions, JobProcess } from './attempt-job'
+import type { JobAttempt, AttemptOptions } from './attempt-job'
 import { attemptJob, observedBy, resultOf } from './attempt-job'
 import { confinementOf } from './confinement'
-import type { EngineJob, Observation, ProcessJob } from './engine-job'
+import type { EngineJob, Observation } from './engine-job'
 import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 
@@ -85,53 +80,15 @@ export async function runEngine(options: RunEngineOptions): Promise<RunResult> {
   return { ...(await resultOf(attempt, isStepping ? undefined : again)), tookMs: clock.monotonicMs() - startedMs }
 }
 
-const runOnce = (
+function runOnce(
   { program, job, nodeOptions, ...options }: RunEngineOptions & { readonly nodeOptions: readonly string[] },
   everyOperation: boolean,
-): Promise<JobAttempt> =>
-  attemptJob((onOutput) => start([...nodeOptions, program], { ...job, everyOperation }, onOutput), {
-    ...options,
-    isUnlimited: job.debugging?.isUnlimited,
-  })
-
-async function start(
-  programArguments: readonly string[],
-  job: EngineJob,
-  onOutput: (text: string) => void,
-): Promise<JobProcess> {
-  const child = spawn(process.execPath, programArguments, {
-    env: childEnvironment(),
-    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
-    detached: hasProcessGroups,
-  })
-  closeSoonAfterExit(child)
-  try {
-    await once(child, 'spawn')
-  } catch (cause) {
-    const notStarted = text('engines.noProcess', { reason: SandboxError.from(cause).message })
-    throw new SandboxError('ENGINE_NOT_AVAILABLE', notStarted, { cause })
-  }
-  const ended = new Promise<string>((resolve) => {
-    child.once('close', () => {
-      resolve(endOfChild(child))
+): Promise<JobAttempt> {
+  const order: EngineJob = { ...job, everyOperation }
+  const start = (onOutput: (printed: string) => void) =>
+    startCodeProcess<ProcessEvent>([...nodeOptions, program], order, onOutput).catch((cause: unknown) => {
+      const notStarted = text('engines.noProcess', { reason: SandboxError.from(cause).message })
+      throw new SandboxError('ENGINE_NOT_AVAILABLE', notStarted, { cause })
     })
-  })
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', onOutput)
-  // It may end before it reads.
-  child.stdin.on('error', () => undefined)
-  const send = (line: ProcessJob | null) => child.stdin.write(`${JSON.stringify(line)}\n`)
-  send({ ...job, hostProcessId: process.pid })
-  return {
-    events: eventsOf(child.stdio[3] as Readable),
-    proceed: () => send(null),
-    kill: () => {
-      if (child.pid !== undefined) killProcessGroup(child.pid)
-    },
-    waitedMs: processorWait(child.pid ?? 0),
-    ended,
-  }
-}
-
-async function* eventsOf(pipe: Readable): AsyncGenerator<ProcessEvent> {
-  for await (const line of createInterface({ input: pipe })) yield JSON.parse(line) as ProcessEvent
+  return attemptJob(start, { ...options, isUnlimited: job.debugging?.isUnlimited })
 }

@@ -1,10 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { spawn } from 'node:child_process'
-import { Worker, workerData } from 'node:worker_threads'
-import { RealClock } from '../../time/real-clock'
 import { childEnvironment } from './child-environment'
-
-const LOOK_FOR_HOST_EVERY_MS = 1_000
 
 /** A user's code can start executables, which must not survive it. Windows has no process groups. */
 export const hasProcessGroups = process.platform !== 'win32'
@@ -20,22 +16,6 @@ export function killProcessGroup(leader: number): void {
 
 /** Says how a child process ended, such as `SIGKILL` or `status 1`. */
 export const endOfChild = ({ signalCode, exitCode }: ChildProcess): string => signalCode ?? `status ${String(exitCode)}`
-
-/**
- * Ends the group of this process when its host is gone. In a thread of its own, because the user's code may block this one.
- *
- * @param program calls {@link lookForHost} if it is not the main thread
- */
-export function endWithHost(program: string, hostProcessId: number): void {
-  new Worker(program, { workerData: hostProcessId }).unref()
-}
-
-/** The thread of {@link endWithHost}. */
-export function lookForHost(): void {
-  new RealClock().setRepeatingTimer(LOOK_FOR_HOST_EVERY_MS, () => {
-    if (process.ppid !== workerData) killProcessGroup(process.pid)
-  })
-}
 
 /**
  * A user's executable that is stuck does not notice that this process was killed. A shell notices the end of its input, and

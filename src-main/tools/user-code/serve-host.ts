@@ -1,0 +1,54 @@
+import { createInterface } from 'node:readline'
+import { isMainThread, Worker, workerData } from 'node:worker_threads'
+import { writeLineTo } from '../../base/env/real/processes/inherited-pipe'
+import { killProcessGroup } from '../../base/env/real/processes/process-group'
+import { RealClock } from '../../base/env/time/real-clock'
+
+// This file runs in the process that has the user's code. The host's side is start-process.ts.
+
+/** Events have a pipe of their own, because the user's code may print to the standard ones. */
+export const EVENT_HANDLE = 3
+const LOOK_FOR_HOST_EVERY_MS = 1_000
+
+/** The host adds this to each order, for {@link endWithHost}. */
+export interface HostOrder {
+  readonly hostProcessId: number
+}
+
+/**
+ * Does the job of this process, and then ends it with all that it has started. The first line of the standard input is the
+ * order, and each further line resolves one call of `untilProceed`.
+ */
+export function serveHost<Order>(
+  work: (order: Order & HostOrder, untilProceed: () => Promise<unknown>) => Promise<void>,
+): void {
+  if (!isMainThread) return lookForHost()
+  // A terminal also sends Ctrl+C to this process; the host ends it.
+  process.on('SIGINT', () => undefined)
+  const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
+  void input
+    .next()
+    .then(({ value }) => work(JSON.parse(value ?? '') as Order & HostOrder, () => input.next()))
+    .finally(() => {
+      killProcessGroup(process.pid)
+      process.exit()
+    })
+}
+
+/** Sends an event that reaches the host even if this process blocks or crashes right afterwards. */
+export const postToHost = (event: object): void => writeLineTo(EVENT_HANDLE, JSON.stringify(event))
+
+/**
+ * Ends the group of this process when its host is gone. Another thread watches, because the user's code may block this one.
+ *
+ * @param program the path of the script that calls {@link serveHost}
+ */
+export function endWithHost(program: string, { hostProcessId }: HostOrder): void {
+  new Worker(program, { workerData: hostProcessId }).unref()
+}
+
+function lookForHost(): void {
+  new RealClock().setRepeatingTimer(LOOK_FOR_HOST_EVERY_MS, () => {
+    if (process.ppid !== workerData) killProcessGroup(process.pid)
+  })
+}

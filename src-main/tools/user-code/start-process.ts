@@ -1,0 +1,57 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+import { childEnvironment, closeSoonAfterExit, processorWait } from '../../base/env/real'
+import { endOfChild, hasProcessGroups, killProcessGroup } from '../../base/env/real/processes/process-group'
+import type { HostOrder } from './serve-host'
+import { EVENT_HANDLE } from './serve-host'
+import type { CodeProcess } from './supervise'
+
+/**
+ * Starts Node in a process group of its own, and sends it the order.
+ *
+ * @param nodeArguments end with the path of a script that calls `serveHost`
+ * @param onOutput receives what the process prints to its standard output and standard error
+ * @throws the system's error if it cannot start a process
+ */
+export async function startCodeProcess<Event>(
+  nodeArguments: readonly string[],
+  order: object,
+  onOutput: (printed: string) => void,
+): Promise<CodeProcess<Event>> {
+  const child = spawn(process.execPath, nodeArguments, {
+    env: childEnvironment(),
+    stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+    detached: hasProcessGroups,
+    windowsHide: true,
+  })
+  closeSoonAfterExit(child)
+  await once(child, 'spawn')
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', onOutput)
+  // The process may end before it reads.
+  child.stdin.on('error', () => undefined)
+  const send = (line: HostOrder | null) => child.stdin.write(`${JSON.stringify(line)}\n`)
+  send({ ...order, hostProcessId: process.pid })
+  return {
+    events: eventsOf(child.stdio[EVENT_HANDLE] as Readable),
+    ended: new Promise((resolve) => child.once('close', () => resolve(endOfChild(child)))),
+    proceed: () => send(null),
+    kill: () => {
+      if (child.pid !== undefined) killProcessGroup(child.pid)
+    },
+    waitedMs: processorWait(child.pid ?? 0),
+  }
+}
+
+async function* eventsOf<Event>(pipe: Readable): AsyncGenerator<Event> {
+  try {
+    for await (const line of createInterface({ input: pipe })) yield JSON.parse(line) as Event
+  } catch (thrown) {
+    // The process was killed in the middle of a line.
+    if (!(thrown instanceof SyntaxError)) throw thrown
+  } finally {
+    // The child closes only when all its pipes are read.
+    pipe.resume()
+  }
+}

@@ -1,0 +1,59 @@
+import type { Clock } from '../../base/env'
+import { SilenceWatchdog } from './silence'
+
+// A user's engine or Raft may crash, block or use up the memory. So the program, here called the host, runs each job in a
+// new process (start-process.ts and serve-host.ts), or in a new worker of a browser (app/browser/start-frame-worker.ts).
+// The host sends an order, and the process answers with events. The Workbench and own Raft each define their own orders
+// and events, and decide what a crash or a silence means.
+
+/** The time limit for the start of the process, before it loads the user's code. It is long because the disk can be busy. */
+const START_MS = 60_000
+
+/** A process, or a worker of a browser, that does one job with a user's code. */
+export interface CodeProcess<Event> {
+  /** The events of the process, until it ends or is killed. */
+  readonly events: AsyncIterable<Event>
+  /** Resolves with the signal or exit status of the process, after its last output. */
+  readonly ended: Promise<string>
+  /** Lets a process continue that waits for its host. */
+  proceed(): void
+  /** Kills the process and those that the user's code has started. It is safe to call this again. */
+  kill(): void
+  /** Returns how long the process has waited for a processor since the last call, or 0 if the system does not say. */
+  readonly waitedMs: () => Promise<number>
+}
+
+/**
+ * Watches a process while `follow` reads its events. Kills it when it is silent for too long, when `signal` aborts, and at
+ * the latest when `follow` ends. The process has ended when this function returns or throws.
+ *
+ * @param follow calls `silence.begin` with the time limit for the next event. The first event has a minute.
+ * @returns the signal or exit status of the process, or undefined if it was killed for its silence
+ */
+export async function supervise(
+  child: CodeProcess<unknown>,
+  clock: Clock,
+  signal: AbortSignal,
+  follow: (silence: SilenceWatchdog) => Promise<void>,
+): Promise<string | undefined> {
+  const kill = () => child.kill()
+  signal.addEventListener('abort', kill)
+  if (signal.aborted) kill()
+  let wasSilent = false
+  const silence = new SilenceWatchdog(clock, child.waitedMs, () => {
+    wasSilent = true
+    kill()
+  })
+  silence.begin(START_MS)
+  try {
+    await follow(silence)
+  } finally {
+    silence.end()
+    signal.removeEventListener('abort', kill)
+    // After a crash, processes that the user's code has started still run.
+    kill()
+    // The caller may remove the files of the process.
+    await child.ended
+  }
+  return wasSilent ? undefined : child.ended
+}
