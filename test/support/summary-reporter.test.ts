@@ -34,3 +34,17 @@ it('fails CI if a test is skipped', () => {
   expect(summary).toMatch(/1 × there is no Chromium\n\n1 passed, 1 failed$/)
   expect(process.exitCode).toBe(1)
 })
+
+it('names the ten slowest files before the totals', () => {
+  const modules = [3, 12, 1, 7, 5, 11, 2, 9, 4, 10, 6, 8].map((seconds) => ({
+    relativeModuleId: `${String(seconds)}.test.ts`,
+    diagnostic: () => ({ duration: seconds * 1000 }),
+    state: () => 'passed',
+    children: { allTests: () => [] },
+  }))
+  const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
+  new SummaryReporter().onTestRunEnd(modules as unknown as TestModule[], [], 'passed')
+  expect(log.mock.calls.join('\n')).toMatch(
+    /Slowest files:\n +12 s {2}12\.test\.ts\n(?:.+\n){8} +3 s {2}3\.test\.ts\n\n0 passed, 0 failed$/,
+  )
+})

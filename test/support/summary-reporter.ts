@@ -4,9 +4,20 @@ import { LEFT_OUT } from './left-out'
 const countOf = (title: string, entries: ReadonlyMap<string, number>) =>
   entries.size === 0 ? [] : ['', title, ...[...entries].map(([reason, count]) => `  ${String(count)} × ${reason}`)]
 
+const SLOWEST_FILES = 10
+
+function slowestOf(modules: readonly TestModule[]): readonly string[] {
+  if (modules.length <= SLOWEST_FILES) return []
+  const slowest = modules
+    .map((module) => ({ file: module.relativeModuleId, seconds: module.diagnostic().duration / 1000 }))
+    .sort((one, other) => other.seconds - one.seconds)
+    .slice(0, SLOWEST_FILES)
+  return ['', 'Slowest files:', ...slowest.map(({ file, seconds }) => `${seconds.toFixed(0).padStart(5)} s  ${file}`)]
+}
+
 /**
- * Prints why tests were skipped, and the totals. With CI=true, skipped tests fail the run, because they hide a missing
- * installation. Tests that are left out are only listed.
+ * Prints the ten slowest files, why tests were skipped, and the totals. With CI=true, skipped tests fail the run, because
+ * they hide a missing installation. Tests that are left out are only listed.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[], reason: TestRunEndReason): void {
@@ -35,6 +46,7 @@ export default class SummaryReporter implements Reporter {
     }
     if (reason === 'interrupted') failed += 1
     const lines = [
+      ...slowestOf(modules),
       ...countOf('Left out:', leftOut),
       ...countOf(skipIsFailure ? 'Skipped, which counts as failed where CI=true:' : 'Skipped:', skips),
     ]
