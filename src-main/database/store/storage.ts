@@ -16,6 +16,7 @@ import type { Replica } from '../model/replica'
 import { classOfEngine } from '../tracing/common/request-engine'
 import { text } from '../../words/database/text'
 
+/** Says which engine serves a region: RaftKvEngine, RocksEngine or MemEngine. */
 const engineKinds: Readonly<Partial<Record<Region['storeEngine'], EngineKind>>> = {
   STORE_ENG_RAFT_STORE: 'raft-kv',
   STORE_ENG_MONO_STORE: 'rocks',

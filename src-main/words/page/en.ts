@@ -3,7 +3,7 @@ import { en as storage } from './storage/en'
 import { en as learn } from './learn/en'
 import { en as vectorLessons } from './vector-lessons/en'
 import { en as connect } from './connect/en'
-import { en as busyKeys } from './busy-keys/en'
+import { en as heatMap } from './heat-map/en'
 import { en as metrics } from './metrics/en'
 import { en as regions } from './regions/en'
 import { en as inFrame } from './in-frame/en'
@@ -99,7 +99,7 @@ export const en = {
   glossary,
   storage,
   metrics,
-  busyKeys,
+  heatMap,
   sharing,
   watchSearch,
   inFrame,

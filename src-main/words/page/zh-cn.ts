@@ -18,7 +18,7 @@ import { zhCN as conditions } from '../database/conditions/zh-cn'
 import { zhCN as overview } from '../tools/overview/zh-cn'
 import { zhCN as data } from './data/zh-cn'
 import { zhCN as newTable } from './new-table/zh-cn'
-import { zhCN as busyKeys } from './busy-keys/zh-cn'
+import { zhCN as heatMap } from './heat-map/zh-cn'
 import { zhCN as metrics } from './metrics/zh-cn'
 import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as vectorRequests } from '../database/vector-requests/zh-cn'
@@ -168,7 +168,7 @@ export const zhCN: Messages = {
   glossary,
   storage,
   metrics,
-  busyKeys,
+  heatMap,
   tracing,
   violations,
   sharing,

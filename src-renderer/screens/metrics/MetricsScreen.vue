@@ -25,7 +25,7 @@ import RemoteRequests from './RemoteRequests.vue'
 import ReportedFigures from './ReportedFigures.vue'
 import { WINDOW_MINUTES } from './sample-window'
 
-const BusyKeys = defineAsyncComponent(() => import('./heat/BusyKeys.vue'))
+const HeatMapView = defineAsyncComponent(() => import('./heat-map/HeatMapView.vue'))
 
 const { t } = useI18n()
 const route = useRoute()
@@ -60,7 +60,7 @@ const view = computed({
     void router.push({ query: { window: route.query['window'], view: next === 'keys' ? next : undefined } }),
 })
 const views = computed(() =>
-  (['cost', 'keys'] as const).map((value) => ({ value, label: t(`busyKeys.views.${value}`) })),
+  (['cost', 'keys'] as const).map((value) => ({ value, label: t(`heatMap.views.${value}`) })),
 )
 const showsAll = computed(() => route.query['view'] === 'all')
 const { samples } = provideMetricsWindow(() => minutes.value)
@@ -84,7 +84,7 @@ provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand')
 <template>
   <ScreenFrame :title="t('screen.metrics')">
     <template v-if="!session.isSaved && !isPhone" #about>
-      <SegmentedControl v-model="view" :label="t('busyKeys.views.label')" :options="views" />
+      <SegmentedControl v-model="view" :label="t('heatMap.views.label')" :options="views" />
     </template>
     <template v-if="showsKeys || !session.remote || session.remote.readsRequests" #commands>
       <ActionButton v-if="showsAll && !session.remote" quiet @click="exportCsv">{{ t('metrics.export') }}</ActionButton>
@@ -94,9 +94,9 @@ provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand')
       <SegmentedControl v-model="windowWord" :label="t('metrics.window.label')" :options="windows" />
     </template>
     <div v-if="!session.isSaved && isPhone" class="views flex">
-      <SegmentedControl v-model="view" :label="t('busyKeys.views.label')" :options="views" />
+      <SegmentedControl v-model="view" :label="t('heatMap.views.label')" :options="views" />
     </div>
-    <BusyKeys v-if="showsKeys" :minutes />
+    <HeatMapView v-if="showsKeys" :minutes />
     <template v-else-if="session.remote">
       <RemoteRequests v-if="session.remote.readsRequests !== undefined && !session.view?.capabilities.inspect" />
       <ReportedFigures />

@@ -89,7 +89,7 @@ function provideScreenCommands(t: Translate): void {
   }
   const heatMap: PageCommand = {
     id: 'view.heatMap',
-    title: () => t('busyKeys.command'),
+    title: () => t('heatMap.command'),
     group: 'view',
     run: () => void router.push('/metrics?view=keys'),
   }

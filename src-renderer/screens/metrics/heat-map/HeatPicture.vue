@@ -144,7 +144,7 @@ function onKey(event: KeyboardEvent): void {
         :class="{ zoomed: zoom.keys }"
         role="application"
         tabindex="0"
-        :aria-label="t('busyKeys.picture')"
+        :aria-label="t('heatMap.picture')"
         v-on="listeners"
         @keydown="onKey"
       >
@@ -199,13 +199,13 @@ function onKey(event: KeyboardEvent): void {
         R{{ span.regionId }}
       </span>
     </div>
-    <span class="corner quiet one-line" aria-hidden="true">{{ t('busyKeys.axes') }}</span>
+    <span class="corner quiet one-line" aria-hidden="true">{{ t('heatMap.axes') }}</span>
     <div class="times relative quiet numbers" aria-hidden="true">
       <span v-for="atMs in layout.ticks(width)" :key="atMs" class="tick" :style="{ left: percent(layout.x(atMs)) }">
         {{ time(atMs) }}
       </span>
       <span class="end medium">
-        {{ zoom.untilMs === undefined && layout.map.source === 'own' ? t('busyKeys.now') : time(layout.map.untilMs) }}
+        {{ zoom.untilMs === undefined && layout.map.source === 'own' ? t('heatMap.now') : time(layout.map.untilMs) }}
       </span>
     </div>
   </div>

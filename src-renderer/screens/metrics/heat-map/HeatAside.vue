@@ -67,43 +67,43 @@ const hasSharedRows = computed(() => layout.map.rows.some(({ regionCount }) => r
       <section v-if="selected && spot" class="spot canvas stack gap-2">
         <header class="flex spread gap-2">
           <div class="breaks">
-            <h3>{{ spot.tableName || t('busyKeys.noTable') }}</h3>
+            <h3>{{ spot.tableName || t('heatMap.noTable') }}</h3>
             <p>{{ keys }}</p>
             <p class="quiet small numbers">
               {{ t('metrics.range', { from: time(selected.fromMs), to: time(selected.toMs) }) }}
             </p>
           </div>
-          <IconButton :label="t('busyKeys.deselect')" :icon="X" @click="$emit('select', undefined)" />
+          <IconButton :label="t('heatMap.deselect')" :icon="X" @click="$emit('select', undefined)" />
         </header>
-        <p v-if="!layout.boxOf(selected)" class="medium">{{ t('busyKeys.outside') }}</p>
+        <p v-if="!layout.boxOf(selected)" class="medium">{{ t('heatMap.outside') }}</p>
         <p v-for="(mark, at) in chosenMarks" :key="at" class="breaks medium">{{ words.mark(mark) }}</p>
         <p v-for="{ measure, perSecond, share } in figures" :key="measure" class="stack numbers">
           <strong>{{ words.rate(measure, spot.isIncomplete && perSecond === 0 ? -1 : perSecond) }}</strong>
           <span v-if="share > 0" class="quiet small">{{
-            t('busyKeys.share', { share: formatShare(share, locale) })
+            t('heatMap.share', { share: formatShare(share, locale) })
           }}</span>
         </p>
-        <p v-if="spot.isEstimate && figures.length > 0" class="quiet small">{{ t('busyKeys.estimate') }}</p>
-        <p v-if="spot.isIncomplete" class="quiet small">{{ t('busyKeys.incomplete') }}</p>
+        <p v-if="spot.isEstimate && figures.length > 0" class="quiet small">{{ t('heatMap.estimate') }}</p>
+        <p v-if="spot.isIncomplete" class="quiet small">{{ t('heatMap.incomplete') }}</p>
         <p v-if="spot.regionCount > 1" class="quiet small">
-          {{ t('busyKeys.sumOf', { count: words.figure(spot.regionCount) }) }}
+          {{ t('heatMap.sumOf', { count: words.figure(spot.regionCount) }) }}
         </p>
-        <p v-if="spot.regionId === undefined" class="quiet small">{{ t('busyKeys.gone') }}</p>
+        <p v-if="spot.regionId === undefined" class="quiet small">{{ t('heatMap.gone') }}</p>
         <p v-else>
-          <ActionButton @click="open(spot.regionId)">{{ t('busyKeys.open', { region: spot.regionId }) }}</ActionButton>
+          <ActionButton @click="open(spot.regionId)">{{ t('heatMap.open', { region: spot.regionId }) }}</ActionButton>
         </p>
       </section>
     </div>
     <details>
-      <summary class="bold">{{ t('busyKeys.howToRead') }}</summary>
+      <summary class="bold">{{ t('heatMap.howToRead') }}</summary>
       <div class="reading stack gap-2 small">
-        <p class="quiet">{{ t('busyKeys.reading') }}</p>
+        <p class="quiet">{{ t('heatMap.reading') }}</p>
         <p v-for="shape in isOwn ? SHAPES : []" :key="shape" class="row gap-3">
-          <i class="rigid" :class="shape" />{{ t(`busyKeys.shape.${shape}`) }}
+          <i class="rigid" :class="shape" />{{ t(`heatMap.shape.${shape}`) }}
         </p>
-        <p v-if="isOwn && !hasSharedRows" class="quiet">{{ t('busyKeys.ownRows') }}</p>
-        <p class="quiet mouse">{{ t('busyKeys.mouse') }}</p>
-        <p class="quiet touch">{{ t('busyKeys.touch') }}</p>
+        <p v-if="isOwn && !hasSharedRows" class="quiet">{{ t('heatMap.ownRows') }}</p>
+        <p class="quiet mouse">{{ t('heatMap.mouse') }}</p>
+        <p class="quiet touch">{{ t('heatMap.touch') }}</p>
       </div>
     </details>
     <slot />
@@ -120,8 +120,8 @@ const hasSharedRows = computed(() => layout.map.rows.some(({ regionCount }) => r
           :key="mark.kind"
           type="button"
           class="flex"
-          :title="t('busyKeys.showOnMap')"
-          :aria-label="t('busyKeys.showOnMap')"
+          :title="t('heatMap.showOnMap')"
+          :aria-label="t('heatMap.showOnMap')"
           @click="$emit('select', spotOf(mark))"
         >
           <HeatMarkSign :kind="mark.kind" />

@@ -1,9 +1,9 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { HeatMap, HeatSpot } from '../../../../src-main/database/model/heat-map'
-import BusyKeys from '../../../../src-renderer/screens/metrics/heat/BusyKeys.vue'
-import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat/heat-layout'
-import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat/heat-scale'
+import HeatMapView from '../../../../src-renderer/screens/metrics/heat-map/HeatMapView.vue'
+import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat-map/heat-layout'
+import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat-map/heat-scale'
 import { useOverviewStore } from '../../../../src-renderer/services/stores/overview-store'
 import { someHeatTotals } from '../../../support/some-heat-totals'
 import { someOverview, someSession } from '../../support/cluster-scene'
@@ -67,7 +67,7 @@ async function open(map = someMap(), query = '') {
   door.answers.set('inspection.heatMap', () => map).set('inspection.heatSpot', () => spot)
   await door.router.push(`/metrics?view=keys${query}`)
   const global = { plugins: [door.plugin()] }
-  const screen = mount(BusyKeys, { props: { minutes: 1 }, global, attachTo: document.body })
+  const screen = mount(HeatMapView, { props: { minutes: 1 }, global, attachTo: document.body })
   onTestFinished(() => screen.unmount())
   await flushPromises()
   const cells = screen.get<HTMLElement>('[role=application]')

@@ -15,18 +15,18 @@ const kinds = computed(() => [...new Set(map.marks.map(({ kind }) => kind))].sor
 </script>
 
 <template>
-  <ul class="legend row wrap small quiet numbers" :aria-label="t('busyKeys.legend')">
+  <ul class="legend row wrap small quiet numbers" :aria-label="t('heatMap.legend')">
     <li class="row gap-2">
-      {{ t(`busyKeys.unit.${map.measure}`) }}
+      {{ t(`heatMap.unit.${map.measure}`) }}
       <span class="scale flex spread">
-        <span>{{ t('busyKeys.few') }}</span>
+        <span>{{ t('heatMap.few') }}</span>
         <span>{{ figure(top * HEAT_MIDDLE) }}</span>
         <span>{{ figure(top) }}</span>
       </span>
     </li>
-    <li class="row gap-2"><i class="none" />{{ t('busyKeys.none') }}</li>
-    <li class="row gap-2"><i class="unknown" />{{ t('busyKeys.unknown') }}</li>
-    <li v-for="kind in kinds" :key="kind" class="row gap-2"><HeatMarkSign :kind />{{ t(`busyKeys.kind.${kind}`) }}</li>
+    <li class="row gap-2"><i class="none" />{{ t('heatMap.none') }}</li>
+    <li class="row gap-2"><i class="unknown" />{{ t('heatMap.unknown') }}</li>
+    <li v-for="kind in kinds" :key="kind" class="row gap-2"><HeatMarkSign :kind />{{ t(`heatMap.kind.${kind}`) }}</li>
   </ul>
 </template>
 

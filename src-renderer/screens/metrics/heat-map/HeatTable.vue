@@ -16,7 +16,7 @@ const HEADS = ['table', 'keys', 'region', 'latest', 'average', 'most', 'mostAt']
 
 const { t, locale } = useI18n()
 const words = useHeatWords()
-const figure = (value: number) => (value >= 0 ? words.figure(value) : t('busyKeys.unknown'))
+const figure = (value: number) => (value >= 0 ? words.figure(value) : t('heatMap.unknown'))
 
 const inKeyOrder = computed(() => {
   const { map } = layout
@@ -64,11 +64,11 @@ function leave({ currentTarget, relatedTarget }: FocusEvent): void {
   <div class="rows scroll">
     <table class="full-width numbers copyable">
       <caption class="quiet small">
-        {{ t(`busyKeys.unit.${layout.map.measure}`) }}
+        {{ t(`heatMap.unit.${layout.map.measure}`) }}
       </caption>
       <thead>
         <tr>
-          <th v-for="head in HEADS" :key="head" class="quiet small" scope="col">{{ t(`busyKeys.head.${head}`) }}</th>
+          <th v-for="head in HEADS" :key="head" class="quiet small" scope="col">{{ t(`heatMap.head.${head}`) }}</th>
         </tr>
       </thead>
       <tbody @focusin="hasFocus = true" @focusout="leave">

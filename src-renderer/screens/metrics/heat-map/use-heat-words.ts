@@ -14,9 +14,9 @@ export function useHeatWords() {
   const groupOf = ({ groups }: HeatMap, row: number) =>
     groups.find(({ firstRow, rowCount }) => row >= firstRow && row < firstRow + rowCount)
   const nameOf = (group: HeatGroup | undefined) =>
-    group === undefined || group.tableName === '' ? t('busyKeys.noTable') : group.tableName
+    group === undefined || group.tableName === '' ? t('heatMap.noTable') : group.tableName
   const regions = (regionId: number, count: number) =>
-    count > 1 ? t('busyKeys.regions', { region: regionId, count: figure(count - 1) }) : `R${regionId}`
+    count > 1 ? t('heatMap.regions', { region: regionId, count: figure(count - 1) }) : `R${regionId}`
 
   return {
     figure,
@@ -27,20 +27,20 @@ export function useHeatWords() {
       const group = groupOf(map, row)
       // A row that begins with another table begins another group, so only the last row is shared.
       const more = group === undefined || group === groupOf(map, row + 1) ? 0 : group.tableCount - 1
-      return more > 0 ? t('busyKeys.moreTables', { table: nameOf(group), count: figure(more) }, more) : nameOf(group)
+      return more > 0 ? t('heatMap.moreTables', { table: nameOf(group), count: figure(more) }, more) : nameOf(group)
     },
     /** Says whose figures the cells of a row show. */
     regionOfRow(map: HeatMap, row: number): string {
       const { regionId = 0, regionCount = 1 } = map.rows[row] ?? {}
-      return regionCount > 1 ? t('busyKeys.busiestOf', { count: figure(regionCount) }) : regions(regionId, 1)
+      return regionCount > 1 ? t('heatMap.busiestOf', { count: figure(regionCount) }) : regions(regionId, 1)
     },
     /** Formats a rate, such as `12 writes per second`. @param value negative if unknown */
     rate: (measure: HeatMeasure, value: number) =>
-      value < 0 ? t('busyKeys.unknown') : t(`busyKeys.rate.${measure}`, { figure: figure(value) }, value === 1 ? 1 : 2),
+      value < 0 ? t('heatMap.unknown') : t(`heatMap.rate.${measure}`, { figure: figure(value) }, value === 1 ? 1 : 2),
     /** Describes the keys of a row, such as `m to p`. */
     keysOfRow(map: HeatMap, row: number): string {
       const { label: from = '', isHotKey = false, regionId = 0, regionCount = 1 } = map.rows[row] ?? {}
-      if (isHotKey) return t('busyKeys.oneKey', { key: from })
+      if (isHotKey) return t('heatMap.oneKey', { key: from })
       const group = groupOf(map, row)
       const end = row === map.rows.length - 1 && group?.tableCount === 1 ? map.endLabel : ''
       const to = group === groupOf(map, row + 1) ? (map.rows[row + 1]?.label ?? '') : end
@@ -50,12 +50,12 @@ export function useHeatWords() {
     regions,
     /** Describes a change of a region, with the reason, if the cluster reports it. */
     mark({ kind, regionId, toStoreId, decision, count }: HeatMark): string {
-      const store = toStoreId === undefined ? t('busyKeys.otherStore') : overview.storeName(toStoreId)
+      const store = toStoreId === undefined ? t('heatMap.otherStore') : overview.storeName(toStoreId)
       const sentence =
         decision === undefined
-          ? t(`busyKeys.change.${kind}`, { region: regionId, store })
+          ? t(`heatMap.change.${kind}`, { region: regionId, store })
           : decisionSentence(decision, locale.value.startsWith('zh') ? 'zhCN' : 'en', overview.storeName)
-      return count > 1 ? t('busyKeys.andMore', { sentence, count: figure(count - 1) }) : sentence
+      return count > 1 ? t('heatMap.andMore', { sentence, count: figure(count - 1) }) : sentence
     },
   }
 }

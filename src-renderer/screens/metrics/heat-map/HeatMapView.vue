@@ -15,7 +15,7 @@ import IconButton from '../../../ui/IconButton.vue'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import SegmentedControl from '../../../ui/fields/SegmentedControl.vue'
 import TableTwin from '../../../ui/grid/TableTwin.vue'
-import HeatVerdict from '../heat-advice/HeatVerdict.vue'
+import HeatVerdict from './advice/HeatVerdict.vue'
 import { HeatLayout } from './heat-layout'
 import { HeatMoves } from './heat-moves'
 import { isHeatZoomed } from './heat-view'
@@ -45,7 +45,7 @@ const moves = computed(() => {
   return new HeatMoves(layout.value, zoom.value, zoom.value.untilMs === undefined ? untilMs : nowMs.value - ageMs)
 })
 const measures = computed(() =>
-  (['writes', 'reads'] as const).map((value) => ({ value, label: t(`busyKeys.measure.${value}`) })),
+  (['writes', 'reads'] as const).map((value) => ({ value, label: t(`heatMap.measure.${value}`) })),
 )
 const buttons = computed(() => {
   if (layout.value === undefined || moves.value === undefined) return []
@@ -73,38 +73,38 @@ const age = (ms: number) => formatAge(ms, locale.value)
 
 <template>
   <ErrorCard v-if="!map && error" :error :retry="load" />
-  <LoadingNote v-else-if="!map || !layout || !moves" :text="t('busyKeys.loading')" />
-  <EmptyState v-else-if="map.source === 'none'" :title="t('busyKeys.noMap.title')" :text="t('busyKeys.noMap.text')" />
+  <LoadingNote v-else-if="!map || !layout || !moves" :text="t('heatMap.loading')" />
+  <EmptyState v-else-if="map.source === 'none'" :title="t('heatMap.noMap.title')" :text="t('heatMap.noMap.text')" />
   <div v-else class="busy-keys stack gap-4">
     <header class="top">
       <div class="row wrap spread gap-2">
-        <p class="quiet">{{ t('busyKeys.question') }}</p>
+        <p class="quiet">{{ t('heatMap.question') }}</p>
         <WriteLoadMenu />
       </div>
       <HeatVerdict :map :is-zoomed="shownZoom.keys !== undefined" />
     </header>
     <div class="map shrinkable">
-      <TableTwin :label="t('busyKeys.title')">
+      <TableTwin :label="t('heatMap.title')">
         <template #title>
           <div class="tools row wrap grow gap-2">
             <SegmentedControl
               v-if="map.source === 'own'"
               v-model="measure"
-              :label="t('busyKeys.measure.label')"
+              :label="t('heatMap.measure.label')"
               :options="measures"
             />
             <span class="row">
               <IconButton
                 v-for="{ id, icon, next } in buttons"
                 :key="id"
-                :label="t(`busyKeys.move.${id}`)"
+                :label="t(`heatMap.move.${id}`)"
                 :icon
                 :size="16"
                 :aria-disabled="!next"
                 @click="next && zoomTo(next)"
               />
             </span>
-            <ActionButton v-if="isZoomed" @click="zoomTo({})">{{ t('busyKeys.everything') }}</ActionButton>
+            <ActionButton v-if="isZoomed" @click="zoomTo({})">{{ t('heatMap.everything') }}</ActionButton>
           </div>
         </template>
         <template #picture>
@@ -112,8 +112,8 @@ const age = (ms: number) => formatAge(ms, locale.value)
             <EmptyState
               v-if="emptiness"
               class="invitation"
-              :title="t(`busyKeys.empty.${emptiness}.title`)"
-              :text="t(`busyKeys.empty.${emptiness}.text`, { interval: age(map.intervalMs) })"
+              :title="t(`heatMap.empty.${emptiness}.title`)"
+              :text="t(`heatMap.empty.${emptiness}.text`, { interval: age(map.intervalMs) })"
             >
               <WriteLoadMenu v-if="emptiness === 'writes'" />
             </EmptyState>
@@ -127,12 +127,12 @@ const age = (ms: number) => formatAge(ms, locale.value)
     </div>
     <HeatAside :layout :selected="spot?.query" :spot="spotError ? undefined : spot?.figures" @select="select">
       <p v-if="map.source === 'remote'" class="note small">
-        {{ t('busyKeys.remote', { interval: age(map.intervalMs) }) }}
-        {{ map.ageMs === undefined ? '' : t('busyKeys.age', { age: age(map.ageMs) }) }}
+        {{ t('heatMap.remote', { interval: age(map.intervalMs) }) }}
+        {{ map.ageMs === undefined ? '' : t('heatMap.age', { age: age(map.ageMs) }) }}
       </p>
       <p v-if="map.rows.some(({ regionCount }) => regionCount > 1)" class="small quiet">
-        {{ t('busyKeys.sharedRows') }}
-        {{ map.groups.some(({ tableCount }) => tableCount > 1) ? t('busyKeys.sharedTables') : '' }}
+        {{ t('heatMap.sharedRows') }}
+        {{ map.groups.some(({ tableCount }) => tableCount > 1) ? t('heatMap.sharedTables') : '' }}
       </p>
     </HeatAside>
   </div>
