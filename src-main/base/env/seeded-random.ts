@@ -1,5 +1,5 @@
 import { SandboxError } from '../errors/sandbox-error'
-import { murmurHash } from './murmur-hash'
+import { murmurHash } from '../bytes/murmur-hash'
 import { RandomBase } from './random-base'
 
 /** Seeds of different kinds are unrelated. */

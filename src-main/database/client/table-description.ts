@@ -19,7 +19,7 @@ import type { KeyRange } from '../model/key-range'
 import { compareBytes, endOfPrefix, noBytes, concatBytes } from '../../base/bytes/bytes'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/database/text'
-import { murmurHash } from '../../base/env/murmur-hash'
+import { murmurHash } from '../../base/bytes/murmur-hash'
 import { messageOf } from '../rpc/messages/plain'
 import { HashRing } from './regions/hash-ring'
 

@@ -1,4 +1,4 @@
-import { mixBits } from '../../base/env/murmur-hash'
+import { mixBits } from '../../base/bytes/murmur-hash'
 import { assert } from '../../base/errors/assert'
 import type { VectorIndexDefinition } from '../model/vector-index'
 import { preparedLength, prepareVector } from './distance'

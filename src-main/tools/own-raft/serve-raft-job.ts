@@ -1,4 +1,4 @@
-import { murmurHash } from '../../base/env/murmur-hash'
+import { murmurHash } from '../../base/bytes/murmur-hash'
 import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import type { NodeFailure, RaftNodes } from './node-interface'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { murmurHash } from '../../../src-main/base/env/murmur-hash'
+import { murmurHash } from '../../../src-main/base/bytes/murmur-hash'
 import { SeededRandom } from '../../../src-main/base/env/seeded-random'
 
 const take = (random: SeededRandom, count: number): number[] => Array.from({ length: count }, () => random.uint32())

@@ -1,5 +1,5 @@
 import type { Clock } from '../time/clock'
-import { mixBits, murmurHash } from '../murmur-hash'
+import { mixBits, murmurHash } from '../../bytes/murmur-hash'
 import { RandomBase } from '../random-base'
 
 /** Longer than most messages take, so that one that is a little early or late still gets the same numbers. */

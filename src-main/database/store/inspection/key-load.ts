@@ -1,5 +1,5 @@
 import { copyBytes, noBytes } from '../../../base/bytes/bytes'
-import { mixBits } from '../../../base/env/murmur-hash'
+import { mixBits } from '../../../base/bytes/murmur-hash'
 import { crc32c } from '../../../base/bytes/crc32c'
 import { LONGEST_SAMPLED_KEY } from '../../model/heat-map'
 import type { KeyRange } from '../../model/key-range'

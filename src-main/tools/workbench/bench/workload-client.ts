@@ -1,5 +1,5 @@
 import type { Random } from '../../../base/env'
-import { mixBits } from '../../../base/env/murmur-hash'
+import { mixBits } from '../../../base/bytes/murmur-hash'
 import type { RawEngine } from '../../../database/raw-engines/raw-engine'
 import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
 import { recordChooser } from './choose-record'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Env } from '../../../../src-main/base/env'
-import { murmurHash } from '../../../../src-main/base/env/murmur-hash'
+import { murmurHash } from '../../../../src-main/base/bytes/murmur-hash'
 import type { Simulation, SimulationEvent, SimulationOptions } from '../../../../src-main/base/env/simulated'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 

@@ -1,4 +1,4 @@
-import { mixBits } from '../../../../../src-main/base/env/murmur-hash'
+import { mixBits } from '../../../../../src-main/base/bytes/murmur-hash'
 import { illegal } from '../../../../../src-main/tools/simulation/linearizability/model'
 import type { SequentialModel } from '../../../../../src-main/tools/simulation/linearizability/model'
 import {
