@@ -3,8 +3,10 @@ import { checkNames } from '../../../src-main/tools/lab/common/lab-rules'
 import { riskOf, verdictNameOf } from '../../../src-main/tools/lab/common/lab-verdicts'
 import { verdictsEn } from '../../../src-main/words/tools/lab/verdicts-en'
 import { verdictsZhCN } from '../../../src-main/words/tools/lab/verdicts-zh-cn'
+import type { TextId } from '../../../src-main/words/text'
+import { en as messages } from '../../../src-main/words/tools/violations/en'
 import { english } from '../../../src-main/words/page/text'
-import { unsupportedWords } from './lab/verdict-facts'
+import { couldFollow, unsupportedWords } from './lab/verdict-facts'
 
 it.each([verdictsEn, verdictsZhCN])('no two checks share a verdict (language %#)', ({ broken }) => {
   const verdicts = checkNames.map((check) => broken[verdictNameOf({ check, text: '' })])
@@ -29,6 +31,18 @@ it('possible harm goes in a second sentence with "could"', () => {
   expect(riskOf({ check: 'leader-completeness', text: '', isWriteLost: true })).toBeUndefined()
   expect(Object.values(verdictsEn.could).filter((sentence) => !sentence.includes('could'))).toEqual([])
   expect(Object.values(verdictsZhCN.could).filter((sentence) => !sentence.includes('可能'))).toEqual([])
+})
+
+it.each([verdictsEn, verdictsZhCN])('each harm could follow from its verdict (language %#)', ({ could }) => {
+  const texts = Object.keys(messages).map((name) => ({ id: `violations.${name}` as TextId, parameters: {} }))
+  const violations = checkNames.flatMap((check) => texts.map((text) => ({ check, text })))
+  const wrong = new Set<string>()
+  for (const violation of violations) {
+    const harm = riskOf(violation)?.id.replace('lab.could.', '') as keyof typeof could | undefined
+    const verdict = verdictNameOf(violation)
+    if (harm !== undefined && !couldFollow(could[harm], verdict)) wrong.add(`${verdict}: ${could[harm]}`)
+  }
+  expect([...wrong]).toEqual([])
 })
 
 it('a write that was refused does not support "A confirmed write is lost"', () => {

@@ -10,7 +10,7 @@ import { rowOf } from './action-claims'
 import type { LabClaim, LabTruth } from './lab-truth'
 import { claimsFor, inLab } from './lab-truth'
 import type { TrueBranch } from './true-branch'
-import { unsupportedWords } from './verdict-facts'
+import { couldFollow, unsupportedWords } from './verdict-facts'
 
 /** The requests for single rows. */
 export const requestsOf = ({ statements, run }: TrueBranch) =>
@@ -101,6 +101,10 @@ const verdictClaim =
     return name === verdictNameOf(violation) && isBroken(ruleOf(violation), truth)
   }
 
+/** The harm could follow from the check that has failed. */
+const harmClaim: LabClaim = (_said, { branch: { violation } }, { english }) =>
+  violation !== undefined && couldFollow(english, verdictNameOf(violation))
+
 /** The checker reports the results of applying an entry, as JSON. */
 const result =
   (test: (json: string, said: Said) => boolean): LabClaim =>
@@ -139,13 +143,7 @@ export const ruleClaims = inLab({
     return mark === 'held' && holds(rule, truth)
   }),
   ...claimsFor('lab.broken', Object.keys(en.lab.broken) as VerdictName[], verdictClaim),
-  ...claimsFor(
-    'lab.could',
-    Object.keys(en.lab.could),
-    () =>
-      (_said, { branch }) =>
-        branch.violation !== undefined,
-  ),
+  ...claimsFor('lab.could', Object.keys(en.lab.could), () => harmClaim),
   'lab.answer.wrong': (_said, truth) => isBroken('reads', truth),
   'lab.allHold': (_said, truth) => ruleNames.every((rule) => holds(rule, truth)),
   'lab.noneFound': (_said, truth) => brokenRule(truth) === undefined && !hasFinished(truth),
