@@ -164,3 +164,17 @@ it('does not say that a store is cut off from itself', async () => {
   expect(lines.filter((line) => /(S\d).*\1/.test(line))).toEqual([])
   expect(lines.filter((line) => line.startsWith('Nothing happens'))).toHaveLength(3)
 })
+
+it('does not say that a transaction got no answer if the run ends between two of its calls', async () => {
+  const { story } = await record(`${begin('double-writes')}@0/1000ms table people
+@0/1000ms transactional-table l
+@0/3000ms read l/a and l/b again after 30000
+@0/3100ms disconnect store-3
+@0/8000ms put people/ada London
+@0/8100ms put people/ada Paris if London
+@0/8200ms insert people/bob Rome
+@0/9000ms finish`)
+  expect(story.map(({ text }) => english(text))).toContain(
+    'A transaction reads l/a and l/b twice, 30 s apart. It has not finished yet.',
+  )
+})

@@ -20,6 +20,8 @@ const MOST_VALUES = 3
 /** The actions whose clients wait for an answer. */
 const requests =
   /^(put|get|get-many|insert|delete|delete-range|scan|batch|append|read|read-all|table|transactional-table|drop|vector-table|put-vector|delete-vector|search) /
+/** The requests that take several calls, so a client may have answers before such a request ends. */
+const longRequests = /^(scan|append|read|read-all) /
 
 /** How an action has ended. */
 export interface ActionEnd {
@@ -106,7 +108,8 @@ export class ActionJournal {
 
   /** Returns how an action ended. If it has not ended, the event is 0. */
   endOf(action: Action): ActionEnd {
-    const words = requests.test(action.form) ? text('story.answer.none') : undefined
+    const missing = text(longRequests.test(action.form) ? 'story.answer.unfinished' : 'story.answer.none')
+    const words = requests.test(action.form) ? missing : undefined
     return this.#ends.get(action) ?? { event: 0, words }
   }
 

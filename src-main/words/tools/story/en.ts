@@ -171,6 +171,7 @@ export const en = {
     seesNothing: 'It sees no rows',
     more: '{count} more',
     none: 'No answer',
+    unfinished: 'It has not finished yet',
     conflict: 'It hits a conflict',
     failed: 'That fails',
     diskKept: 'That is skipped: the cluster might not survive it',

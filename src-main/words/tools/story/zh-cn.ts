@@ -169,6 +169,7 @@ export const zhCN: Texts<typeof en> = {
     seesNothing: '没有读到任何行',
     more: '另外 {count} 行',
     none: '没有应答',
+    unfinished: '尚未结束',
     conflict: '发生冲突',
     failed: '操作失败',
     diskKept: '此步被跳过：集群可能无法承受',
