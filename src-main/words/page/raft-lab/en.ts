@@ -37,7 +37,7 @@ export const en = {
   linksCut: '{count} link is cut | {count} links are cut',
   noSteps: 'Nothing has happened yet.',
   whatToChange: 'What to change',
-  tried: 'The program has tried it.',
+  tried: 'The program has checked this by replaying the run, without changing your code.',
   openLine: 'Open line {line}',
   runAgain: 'Run it again',
   runWith: 'Run it with {title}',

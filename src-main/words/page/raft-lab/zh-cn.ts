@@ -39,7 +39,7 @@ export const zhCN: Texts<typeof en> = {
   linksCut: '{count} 条链路已切断',
   noSteps: '还没有发生任何事。',
   whatToChange: '如何修改',
-  tried: '程序已经试过这个修改。',
+  tried: '程序通过重放这次运行做了验证，没有修改你的代码。',
   openLine: '打开第 {line} 行',
   runAgain: '重新运行',
   runWith: '用 {title} 运行',

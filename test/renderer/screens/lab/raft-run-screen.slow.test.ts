@@ -78,7 +78,7 @@ describe('a finding', () => {
     expect(screen.get('.cause code').text()).toMatch(
       new RegExp(`^${line}this.node.send.*power cut${line + 1}if \\(granted\\) this.save`),
     )
-    expect(screen.get('.advice').text()).toMatch(/Save before you send “vote”.*The program has tried it/)
+    expect(screen.get('.advice').text()).toMatch(/Save before you send “vote”.*by replaying the run, without changing/)
     await click('Open line')
     expect(openLine).toHaveBeenCalledWith(line)
   })
