@@ -63,6 +63,17 @@ export function decodeRecord(
   return { entries, number: view.getUint32(start + 8), end }
 }
 
+/** Searches the bytes after `position` for an intact record whose number is between `position` and its own position. */
+export function hasRecordPointingAfter(bytes: Uint8Array, position: number): boolean {
+  const view = new DataView(bytes.buffer, bytes.byteOffset)
+  for (let at = position + 1; at + HEADER_BYTES <= bytes.length; at += 1) {
+    // The number comes first, because a checksum at each byte takes long.
+    const number = view.getUint32(at + 8)
+    if (number > position && number <= at && decodeRecord(bytes, at, at) !== undefined) return true
+  }
+  return false
+}
+
 export function damaged(path: string): Error {
   return Object.assign(new Error(`The file ${path} is damaged.`), { code: 'ENGINE_CORRUPTION' })
 }

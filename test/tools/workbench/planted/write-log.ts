@@ -1,6 +1,6 @@
 import type { Disk, DiskFile } from '../../../../src-main/base/env'
 import type { KeyValue } from '../../../../src-main/base/bytes/bytes'
-import { damaged, decodeRecord, encodeRecord } from './entries'
+import { damaged, decodeRecord, encodeRecord, hasRecordPointingAfter } from './entries'
 
 /** The batches since the last flush. */
 export class WriteLog {
@@ -29,7 +29,7 @@ export class WriteLog {
     for (let at = 0; at < bytes.length;) {
       const record = decodeRecord(bytes, at, at)
       if (record === undefined) {
-        if (!ignoresDamage && wasSynced(bytes, at)) throw damaged(path)
+        if (!ignoresDamage && hasRecordPointingAfter(bytes, at)) throw damaged(path)
         break
       }
       batches.push(record.entries)
@@ -72,11 +72,4 @@ export class WriteLog {
   async close(): Promise<void> {
     await this.#file.close()
   }
-}
-
-function wasSynced(bytes: Uint8Array, position: number): boolean {
-  for (let at = position + 1; at < bytes.length; at += 1) {
-    if ((decodeRecord(bytes, at, at)?.number ?? 0) > position) return true
-  }
-  return false
 }
