@@ -4,7 +4,7 @@ const POLYNOMIAL = 0x82f63b78
 
 /**
  * CRC-32C of `bytes[start..end)`, unsigned. To continue a checksum, pass it as `previous`: `crc32c(b, crc32c(a))`
- * covers `a` and `b`. Fastest if `start` is 4-byte aligned in the buffer.
+ * covers `a` and `b`.
  */
 export const crc32c = makeCrc32c()
 
@@ -49,12 +49,10 @@ function shift(table: Int32Array, crc: number): number {
 function makeCrc32c() {
   const SLICES = 8
   /** Two halves in parallel, because steps within one half depend on each other. */
-  const HALF_BLOCK_WORDS = 128
-  const BLOCK_BYTES = 2 * 4 * HALF_BLOCK_WORDS
+  const HALF_BLOCK_BYTES = 512
+  const BLOCK_BYTES = 2 * HALF_BLOCK_BYTES
   /** Advances the checksum of the first half past the second half. */
-  const halfBlockShift = makeShiftTable(BLOCK_BYTES / 2)
-  /** The block loop reads native words, but the checksum needs little-endian ones. */
-  const isLittleEndian = new Uint8Array(Uint32Array.of(1).buffer)[0] === 1
+  const halfBlockShift = makeShiftTable(HALF_BLOCK_BYTES)
 
   /** `[s * 256 + b]`: the effect of byte `b`, `s` bytes before the end of a step (slicing-by-8). */
   const table = new Int32Array(SLICES * 256)
@@ -72,13 +70,13 @@ function makeCrc32c() {
     (table[256 + ((two >>> 16) & 0xff)] as number) ^
     (table[two >>> 24] as number)
 
-  const crcOfBlock = (words: Int32Array, from: number, initial: number): number => {
+  const crcOfBlock = (view: DataView, from: number, initial: number): number => {
     let crc = initial
     let secondCrc = 0
-    let second = from + HALF_BLOCK_WORDS
-    for (let first = from, end = second; first < end; first += 2, second += 2) {
-      crc = crcOfTwoWords((words[first] as number) ^ crc, words[first + 1] as number)
-      secondCrc = crcOfTwoWords((words[second] as number) ^ secondCrc, words[second + 1] as number)
+    let second = from + HALF_BLOCK_BYTES
+    for (let first = from, end = second; first < end; first += 8, second += 8) {
+      crc = crcOfTwoWords(view.getInt32(first, true) ^ crc, view.getInt32(first + 4, true))
+      secondCrc = crcOfTwoWords(view.getInt32(second, true) ^ secondCrc, view.getInt32(second + 4, true))
     }
     return shift(halfBlockShift, crc) ^ secondCrc
   }
@@ -102,12 +100,9 @@ function makeCrc32c() {
   return (bytes: Uint8Array, previous = 0, start = 0, end = bytes.length): number => {
     let crc = ~previous
     let at = start
-    const firstByte = bytes.byteOffset + start
-    if (end - start >= BLOCK_BYTES && (firstByte & 3) === 0 && isLittleEndian) {
-      const blocks = Math.floor((end - start) / BLOCK_BYTES)
-      const words = new Int32Array(bytes.buffer, firstByte, blocks * 2 * HALF_BLOCK_WORDS)
-      for (let word = 0; word < words.length; word += 2 * HALF_BLOCK_WORDS) crc = crcOfBlock(words, word, crc)
-      at += blocks * BLOCK_BYTES
+    if (end - start >= BLOCK_BYTES) {
+      const view = new DataView(bytes.buffer, bytes.byteOffset, end)
+      for (; at + BLOCK_BYTES <= end; at += BLOCK_BYTES) crc = crcOfBlock(view, at, crc)
     }
     return ~crcOfBytes(bytes, crc, at, end) >>> 0
   }

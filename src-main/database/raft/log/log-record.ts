@@ -145,7 +145,6 @@ export function encodeRecord(
   const payloadEnd = payloadAt + payload.length
   target.set(payload, payloadAt)
   for (let padding = payloadEnd; padding < at + recordBytes(payload.length); padding += 1) target[padding] = 0
-  // The copy is aligned.
   writeUint32(target, at + PAYLOAD_CHECKSUM_AT, crc32c(target, 0, payloadAt, payloadEnd))
   const headerChecksum = crc32c(target, fields.sequence >>> 0, at, at + HEADER_CHECKSUM_AT)
   writeUint32(target, at + HEADER_CHECKSUM_AT, headerChecksum)
