@@ -77,6 +77,8 @@ type RegionMethodName = {
     : never
 }[keyof StoreMethods]
 
+const methods = { ...IndexService.method, ...StoreService.method }
+
 type Request<Name extends RegionMethodName> = MessageShape<StoreMethods[Name]['input']>
 type Response<Name extends RegionMethodName> = MessageInitShape<StoreMethods[Name]['output']>
 
@@ -99,7 +101,7 @@ export function regionHandler<Name extends RegionMethodName>(
   const { regions, server, clock, requests, reads, settings, probe, lockWaits } = context
   const metrics = context.metrics.method(name)
   const countKeys = usedKeysCounter(name, context.metrics.keyLoads[kind])
-  const method = { ...IndexService.method, ...StoreService.method }[name]
+  const method = methods[name]
 
   return async function handle(request: Request<Name>, signal: CallContext): Promise<Response<Name>> {
     const isTraced = probe.isOn || signal.traceId !== undefined
