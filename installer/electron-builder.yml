@@ -13,8 +13,6 @@ files:
   - resources/{engines,lab,lessons,raft}/**
   - resources/icon.png
   - '!**/*.map'
-  # Compiled by commands that ran on the building machine.
-  - '!out/main/code-cache'
   # They run a cluster in a browser tab. The course needs raft-worker in the window, too.
   - '!out/renderer/assets/{worker,engine-worker}-*.js'
   # For links to the website.

@@ -5,11 +5,6 @@ import { fileEndings } from '../../src-main/app/session/common/file-kind'
 import { LINK_SCHEME } from '../../src-main/tools/lab/common/links'
 import { projectDirectory } from '../support/capabilities'
 
-it('leaves the compiled code of the building machine out of the installers', () => {
-  const config = readFileSync(join(projectDirectory, 'installer/electron-builder.yml'), 'utf8')
-  expect(config).toContain("- '!out/main/code-cache'")
-})
-
 it('registers the installed program for all files and links that it opens', () => {
   const config = readFileSync(join(projectDirectory, 'installer/electron-builder.yml'), 'utf8')
   const endings = Array.from(config.matchAll(/^ {2}- ext: (\S+)$/gm), ([, ending]) => `.${String(ending)}`)

@@ -63,7 +63,8 @@ export interface CommandWorld extends EngineRunner {
   readStandardInput(): Promise<Uint8Array>
   /** Yields the lines of standard input as they come. Ends at the signal. */
   readLines(): AsyncIterable<string>
-  connect(options: ConnectionOptions): ClusterClient
+  /** Loads the client, which takes most of the time of a short command, and opens one. */
+  connect(options: ConnectionOptions): Promise<ClusterClient>
   /** Opens connections to remote machines. Without it, there is no SSH. */
   readonly access: RemoteAccess | undefined
   /** The connections that the window has saved. @throws SandboxError DISK_IO */

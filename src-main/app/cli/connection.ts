@@ -95,7 +95,7 @@ async function runWithClient<Result>(
     const connection = { ...connectionOptions(options, world.environment, saved, tunnel), readOnly }
     const savedFile = options.text('saved')
     const opened = savedFile === undefined ? undefined : await openSavedFile(world, savedFile)
-    const client = opened?.client ?? world.connect(connection)
+    const client = opened?.client ?? (await world.connect(connection))
     const waitNotice = world.clock.setTimer(WAIT_NOTICE_AFTER_MS, () => {
       if (!client.isConnected) world.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
     })

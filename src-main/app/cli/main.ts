@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs'
+import Module from 'node:module'
 import { join } from 'node:path'
 import { helpOrVersion } from './help'
 import { programName } from './program-name'
@@ -16,11 +17,25 @@ function tryToPrint(text: string): boolean {
   }
 }
 
+/**
+ * Lets Node keep compiled code for the next command, which it can from version 22.8 on.
+ * Its default folder is in the shared temporary folder, where another account could put code first.
+ */
+function enableCompileCache(): void {
+  const { HOME, LOCALAPPDATA, XDG_CACHE_HOME } = process.env
+  const caches = XDG_CACHE_HOME || LOCALAPPDATA || (HOME && join(HOME, '.cache'))
+  if (!caches) return
+  // Worker threads find the folder only in this variable.
+  process.env['NODE_COMPILE_CACHE'] ||= join(caches, 'dingodb-store-sandbox', 'compiled')
+  // The types of Node 20 lack the function.
+  const { enableCompileCache: enable } = Module as { readonly enableCompileCache?: () => unknown }
+  enable?.()
+}
+
 async function main(args: readonly string[]): Promise<void> {
   const text = helpOrVersion(args, programName(process.env, join(__dirname, '..', '..'), process.cwd()))
   if (text !== undefined && tryToPrint(text)) return
-  const { useCodeCache } = await import('./code-cache')
-  useCodeCache(__dirname)
+  enableCompileCache()
   const { runInProcess } = await import('./run-in-process')
   process.exitCode = await runInProcess(args)
 }

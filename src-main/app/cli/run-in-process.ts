@@ -3,7 +3,6 @@ import { createReadStream } from 'node:fs'
 import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { connectToCluster } from '../../database/client/connect'
 import { joinDiskPath, toDiskPath } from '../../database/cluster/workspace/disk-path'
 import { hostEnv, userDataPath } from '../../database/cluster/host-env'
 import { escapeOutput, watchCode } from '../../base/env/real'
@@ -68,7 +67,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     startProgram: (args) => startProgram(args, signal),
     readStandardInput: () => readWhole(process.stdin, signal),
     readLines: () => readLines(process.stdin, signal),
-    connect: (options) => connectToCluster(hostEnv(), options),
+    connect: async (options) => (await import('../../database/client/connect')).connectToCluster(hostEnv(), options),
     access: hostEnv().remoteAccess,
     savedConnections,
     openStepping: async (options) => {

@@ -33,43 +33,6 @@ export function generateCode(protoFolder, targetFolder) {
   for (const { name, content } of file) {
     const path = join(targetFolder, name)
     mkdirSync(dirname(path), { recursive: true })
-    const proto = protoFile.find((each) => name === each.name.replace(/\.proto$/, '_pb.js'))
-    writeFileSync(path, proto === undefined ? content : withLazyDescriptors(content, proto))
+    writeFileSync(path, content)
   }
-}
-
-/**
- * Replaces the call of `fileDesc` by one of database/rpc/lazy-descriptors.ts.
- *
- * @param {string} code
- * @param {import('@bufbuild/protobuf/wkt').FileDescriptorProto} proto
- */
-function withLazyDescriptors(code, proto) {
-  /** @type {object[]} */
-  const rests = []
-  /** @returns {object} @param {import('@bufbuild/protobuf/wkt').DescriptorProto} message */
-  const outline = ({ name, options, enumType, nestedType, ...rest }) => {
-    const line = rests.push(withoutEmptyLists(rest))
-    return withoutEmptyLists({ name, line, options, enumType, nestedType: nestedType.map(outline) })
-  }
-  const head = { ...proto, messageType: proto.messageType.map(outline) }
-  const lines = [head, ...rests].map((line) => JSON.stringify(line, plainValue))
-  return code
-    .replace(' fileDesc,', '')
-    .replace(/^import /m, 'import { lazyFileDesc } from "../../lazy-descriptors";\nimport ')
-    .replace(/fileDesc\("[^"]*"/, `lazyFileDesc('${lines.join('\\n')}'`)
-}
-
-/** Empty lists would add 100 kB to each command. @param {object} message */
-const withoutEmptyLists = (message) =>
-  Object.fromEntries(Object.entries(message).filter(([, value]) => !Array.isArray(value) || value.length > 0))
-
-/** @param {string} key @param {any} value */
-function plainValue(key, value) {
-  if (key === '$typeName') return undefined
-  if (value?.$typeName !== 'google.protobuf.FieldDescriptorProto') return value
-  // With property names, the fields would be twice as long.
-  const { name, number, label, type, ...rest } = value
-  delete rest.$typeName
-  return [name, number, label, type, ...(Object.keys(rest).length > 0 ? [rest] : [])]
 }

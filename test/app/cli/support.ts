@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import type { ClusterClientOptions } from '../../../src-main/database/client/cluster-client'
+import type { ClusterClient, ClusterClientOptions } from '../../../src-main/database/client/cluster-client'
 import { SeededRandom, RealClock } from '../../../src-main/base/env'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { rawEngineLimits } from '../../../src-main/database/raw-engines/limits'
@@ -39,7 +39,7 @@ export interface Outcome {
 export class CommandLine {
   readonly cluster = new FakeCluster()
   /** Replaces the fake cluster. */
-  connect: CommandWorld['connect'] | undefined
+  connect: ((options: ConnectionOptions) => ClusterClient) | undefined
   openStepping: CommandWorld['openStepping'] = () => Promise.reject(new Error('The fake cluster cannot be traced.'))
   clock: CommandWorld['clock'] = { setTimer: (_delayMs, callback) => this.#later(callback) }
   readonly envClock = new RealClock()
@@ -162,9 +162,9 @@ export class CommandLine {
       readStandardInput: () => Promise.resolve(this.standardInput),
       connect: (options) => {
         this.connections.push(options)
-        if (this.connect !== undefined) return this.connect(options)
+        if (this.connect !== undefined) return Promise.resolve(this.connect(options))
         const { readOnly, retryUnknown, timeoutMs } = options
-        return this.cluster.client({ readOnly, retryUnknown, timeoutMs, ...this.clientOptions })
+        return Promise.resolve(this.cluster.client({ readOnly, retryUnknown, timeoutMs, ...this.clientOptions }))
       },
       access: this.access,
       savedConnections: () => Promise.resolve(this.savedConnections),

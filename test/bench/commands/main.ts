@@ -34,7 +34,7 @@ function measure(coordinators: readonly string[]): void {
     return performance.now() - startedMs
   }
   timedMs([BIN, 'table', 'create', 'PEOPLE'], 'Created')
-  // In turns, because the speed of a machine changes. The first turn fills the code cache.
+  // In turns, because the speed of a machine changes. The first turn fills Node's compile cache.
   const [first = [], ...turns] = upTo(1 + RUNS).map(() => subjects.map(([, args, expected]) => timedMs(args, expected)))
   const sorted = subjects.map((_, index) => turns.map((turn) => turn[index] ?? NaN).sort((one, other) => one - other))
   const median = (index: number) => sorted[index]?.[(RUNS - 1) / 2] ?? NaN

@@ -21,9 +21,17 @@ export function lookUpNames(
 ): Promise<readonly Candidate[]> {
   const late = new AbortController()
   const { signal } = late
-  const timer = world.clock.setTimer(MOST_WAIT_MS, () => late.abort())
+  const startTimer = () => world.clock.setTimer(MOST_WAIT_MS, () => late.abort())
+  let timer = startTimer()
+  const connect: CommandWorld['connect'] = async (connection) => {
+    const client = await world.connect(connection)
+    // Loading the client must not use up the time that the cluster has for its answer.
+    timer.cancel()
+    timer = startTimer()
+    return client
+  }
   const output = { write: () => Promise.resolve(), note: () => undefined, progress: () => undefined }
-  const names = withClient({ ...world, output, signal }, options, 'reads', (_client, { reader }) =>
+  const names = withClient({ ...world, connect, output, signal }, options, 'reads', (_client, { reader }) =>
     clusterNames(reader, question, signal),
   )
   return unlessInterrupted(unlessInterrupted(names, signal), world.signal).finally(() => timer.cancel())

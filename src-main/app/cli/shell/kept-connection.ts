@@ -8,7 +8,7 @@ export class KeptConnection {
   #route: string | undefined
   #tunnel: Tunnel | undefined
   /** One client for each set of the options that a client cannot change later. */
-  readonly #clients = new Map<string, ClusterClient>()
+  readonly #clients = new Map<string, Promise<ClusterClient>>()
 
   constructor(world: CommandWorld) {
     this.#world = world
@@ -21,10 +21,11 @@ export class KeptConnection {
     const { access } = this.#world
     return {
       keepsConnection: true,
-      connect: (options) => {
+      connect: async (options) => {
         const key = JSON.stringify([options.coordinators, options.timeoutMs, options.retryUnknown])
-        const client = this.#clients.get(key) ?? this.#world.connect(options)
-        this.#clients.set(key, client)
+        const connecting = this.#clients.get(key) ?? this.#world.connect(options)
+        this.#clients.set(key, connecting)
+        const client = await connecting
         client.isReadOnly = options.readOnly
         return client
       },
@@ -41,9 +42,13 @@ export class KeptConnection {
    * command connects again.
    */
   async close(): Promise<void> {
-    const open = [...this.#clients.values(), ...(this.#tunnel === undefined ? [] : [this.#tunnel])]
+    const connecting = Promise.allSettled(this.#clients.values())
+    const tunnel = this.#tunnel
     this.#clients.clear()
     this.#tunnel = undefined
-    for (const each of open) await each.close()
+    for (const client of await connecting) {
+      if (client.status === 'fulfilled') await client.value.close()
+    }
+    await tunnel?.close()
   }
 }

@@ -1,5 +1,5 @@
 import type { DescFile, DescService } from '@bufbuild/protobuf'
-import { create, toBinary } from '@bufbuild/protobuf'
+import { toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import type { Server } from '@grpc/grpc-js'
 import { asBuffer } from './byte-view'
@@ -56,9 +56,6 @@ export function addInspectionServices(server: Server, services: readonly DescSer
 /** Adds the descriptor of a .proto file and those of its imports. */
 function collectFiles(file: DescFile, files: Map<string, Buffer>): void {
   if (files.has(file.proto.name)) return
-  files.set(
-    file.proto.name,
-    asBuffer(toBinary(FileDescriptorProtoSchema, create(FileDescriptorProtoSchema, file.proto))),
-  )
+  files.set(file.proto.name, asBuffer(toBinary(FileDescriptorProtoSchema, file.proto)))
   for (const dependency of file.dependencies) collectFiles(dependency, files)
 }

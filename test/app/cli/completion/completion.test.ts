@@ -71,6 +71,29 @@ describe('names from a cluster', () => {
     }
     expect(await line.run(...ask('drain '))).toEqual({ status: 0, stdout: 'words\n', stderr: '' })
   })
+
+  it('does not count the time in which the client loads', async () => {
+    const line = withKeys(['wb'])
+    const deadlines = new Set<() => void>()
+    line.clock = {
+      setTimer: (_delayMs, callback) => {
+        deadlines.add(callback)
+        return { cancel: () => deadlines.delete(callback) }
+      },
+    }
+    line.connect = () => {
+      // Loading blocks the thread, so timers that expire meanwhile run at the first call.
+      const expired = [...deadlines]
+      const client = line.cluster.client()
+      const node = client.inspection.node.bind(client.inspection)
+      vi.spyOn(client.inspection, 'node').mockImplementation((...args) => {
+        for (const callback of expired) if (deadlines.has(callback)) callback()
+        return node(...args)
+      })
+      return client
+    }
+    expect(wordsOf(await line.run(...ask('get w')))).toEqual(['wb'])
+  })
 })
 
 describe('quoting', () => {
