@@ -134,8 +134,14 @@ export default defineConfig({
     worker: {
       format: 'es',
       plugins: () => [replaceNodeModules()],
-      // Only the website's worker has further files. The npm package leaves them out by this name.
-      rolldownOptions: { output: { chunkFileNames: 'assets/worker-[name]-[hash].js' } },
+      rolldownOptions: {
+        output: {
+          // Only the website's worker has further files. The npm package leaves them out by this name.
+          chunkFileNames: 'assets/worker-[name]-[hash].js',
+          // All that a worker needs at its start stays in its own file, which saves a round trip.
+          codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] },
+        },
+      },
     },
   },
 })

@@ -1,3 +1,4 @@
+import { posix } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { Plugin } from 'vite'
 
@@ -5,6 +6,15 @@ import type { Plugin } from 'vite'
 const MOST_BYTES = 1_200_000
 /** All that they import is loaded with them, also the file of the worker. */
 const starts = ['index.html', 'index', 'open-page', 'LearnScreen']
+
+/** The bundle has the files of a worker as assets, for which it lists no imports. */
+function importsOfWorker(fileName: string, source: string | Uint8Array): readonly string[] {
+  if (!fileName.endsWith('.js')) return []
+  const statements = Buffer.from(source)
+    .toString()
+    .matchAll(/\b(?:from|import) ?"(\.\/[^"]+)"/g)
+  return Array.from(statements, ([, path = '']) => posix.join(fileName, '..', path))
+}
 
 /** Fails the build if a first visit of the website downloads too much. */
 export const limitFirstDownload: Plugin = {
@@ -20,7 +30,10 @@ export const limitFirstDownload: Plugin = {
         if (file === undefined || loaded.has(fileName)) return
         loaded.add(fileName)
         bytes += gzipSync(file.type === 'chunk' ? file.code : file.source).length
-        if (file.type === 'asset') return
+        if (file.type === 'asset') {
+          for (const each of importsOfWorker(fileName, file.source)) load(each)
+          return
+        }
         const { importedCss = [], importedAssets = [] } = file.viteMetadata ?? {}
         for (const each of [...file.imports, ...importedCss, ...importedAssets]) load(each)
       }

@@ -1,9 +1,8 @@
 import './node/globals'
-import { serveLab } from '../../tools/lab/serve-lab'
 import { serveCluster, serveTemporary } from './cluster-thread'
 import { LAB, TEMPORARY } from './messages'
 
-// One file for all threads: most of it is for both, and a second one would cost the first visit another round trip.
+// All threads start with this file. Only the Lab's thread loads the simulation, so that a first visit does not download it.
 
 /** The global scope of a dedicated worker. */
 interface WorkerScope {
@@ -16,7 +15,7 @@ const scope = self as unknown as WorkerScope
 
 const receive: Promise<(message: never) => void> =
   scope.name === LAB
-    ? Promise.resolve(serveLab((message) => scope.postMessage(message)))
+    ? import('../../tools/lab/serve-lab').then(({ serveLab }) => serveLab((message) => scope.postMessage(message)))
     : scope.name === TEMPORARY
       ? serveTemporary()
       : serveCluster()

@@ -22,7 +22,6 @@ import { expectChangeable } from '../tables/catalogue'
 import { checkMayChange } from './changeable-key'
 import type { ClusterReader } from '../cluster-reader'
 import type { RowFilePart } from '../row-files/export-rows'
-import { exportRows } from '../row-files/export-rows'
 import { findKeys } from './find-keys'
 import type { ImportOptions } from '../row-files/import-rows'
 import { importRows } from '../row-files/import-rows'
@@ -194,6 +193,8 @@ export class ClusterKeyspaceViews {
 
   /** @param from `next` of the part before; undefined for the beginning of the file */
   async exportRows(tableId: number, format: RowFileFormat, from: Uint8Array | undefined): Promise<RowFilePart> {
+    // It needs the CSV library, which a first visit of the website should not download.
+    const { exportRows } = await import('../row-files/export-rows')
     const table = await tableOf(tableId, this.#reader)
     return exportRows(this.#client(), await this.#reader.catalogue(), table, format, from)
   }

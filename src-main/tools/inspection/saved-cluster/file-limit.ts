@@ -3,3 +3,6 @@
  * it, but not the codec.
  */
 export const MOST_FILE_BYTES = 512 * 1024 * 1024
+
+/** The most rows of one region that can be saved with their values. */
+export const MOST_KEYS_PER_REGION = 1_000

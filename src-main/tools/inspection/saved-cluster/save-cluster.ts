@@ -48,7 +48,7 @@ import { mayHavePasswords } from '../keys/passwords'
 export interface SaveOptions {
   /** The name that is shown when the cluster is opened. */
   readonly name: string
-  /** Rows of each region to save with their values: 0 to {@link MOST_KEYS_PER_REGION}. */
+  /** Rows of each region to save with their values: 0 to `MOST_KEYS_PER_REGION`. */
   readonly keysPerRegion: number
   /** Replaces the boundaries of regions by their order. */
   readonly hideKeys: boolean
@@ -74,7 +74,6 @@ export interface MissingParts {
   readonly sqlTables: boolean
 }
 
-export const MOST_KEYS_PER_REGION = 1_000
 const MOST_SAMPLE_BYTES = 1024 * 1024
 const AT_ONCE = 8
 /** The time limit for all regions of a store. */

@@ -4,6 +4,8 @@ import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-rea
 import { ClusterKeyspaceViews } from '../../../../src-main/tools/inspection/keys/keyspace'
 import { wrapChannels } from '../../../../src-main/database/rpc/rpc-channel'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+// A simulated clock would not wait while the export loads its code.
+import '../../../../src-main/tools/inspection/row-files/export-rows'
 import { TestCluster } from '../../../support/test-cluster'
 
 const WRITES = new Set(['KvBatchPut', 'KvBatchPutIfAbsent', 'TxnPrewrite'])

@@ -6,6 +6,8 @@ import { ClusterKeyspaceViews } from '../../../../src-main/tools/inspection/keys
 import type { RowFilePart } from '../../../../src-main/tools/inspection/row-files/export-rows'
 import { noBytes } from '../../../../src-main/base/bytes/bytes'
 import type { TableDescription } from '../../../../src-main/database/model/rows/table-description'
+// A simulated clock would not wait while the export loads its code.
+import '../../../../src-main/tools/inspection/row-files/export-rows'
 import { TestCluster } from '../../../support/test-cluster'
 
 const columns = [
