@@ -58,7 +58,7 @@ export default defineConfig({
     build: {
       outDir: at('out/main'),
       license,
-      target: 'node18',
+      target: 'node20.19',
       sourcemap: true,
       // gRPC imports the loader but never calls it here.
       externalizeDeps: { exclude: ['@grpc/grpc-js'], include: ['@grpc/proto-loader'] },
@@ -84,7 +84,7 @@ export default defineConfig({
           minify: {
             // It also drops unused code.
             compress: {
-              target: 'node18',
+              target: 'node20.19',
               joinVars: false,
               sequences: false,
               keepNames: { function: true, class: true },
@@ -100,7 +100,7 @@ export default defineConfig({
   preload: {
     build: {
       outDir: at('out/preload'),
-      target: 'node18',
+      target: 'node20.19',
       // A sandboxed preload script can only `require` electron.
       externalizeDeps: false,
       rolldownOptions: {

@@ -1,6 +1,6 @@
 // Lints scripts. Components and style sheets are left to ESLint, because oxlint reads neither templates nor CSS.
 import { fileURLToPath } from 'node:url'
-import { commonRules, electron25Rules, envRules, nodeRules, pageRules } from './test/lint/rules.js'
+import { commonRules, envRules, nodeRules, oldestNodeRules, pageRules } from './test/lint/rules.js'
 
 /** Only these may use the real clock, randomness, disk and network (docs/contributing/architecture.md, rule 2). */
 const REAL_ENVIRONMENT_FILES = [
@@ -47,7 +47,7 @@ export default {
         'src-main/app/electron/**/*.ts',
         'src-main/app/{cli,server,launcher}/**/*.{ts,mjs,cjs}',
       ],
-      rules: electron25Rules,
+      rules: oldestNodeRules,
     },
     {
       files: ['test/**', './*.{js,ts,cjs,mjs}'],

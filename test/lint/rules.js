@@ -66,17 +66,17 @@ const varyingProperties = [
 ]
 const varyingImports = modules(['os'], `${VARYING}. Use Env.memory.`)
 
-/** Missing in Electron 25 (Node 18.15, Chrome 114), and not converted by any compiler. */
-const LACKING = 'Electron 25 lacks it, and the build converts syntax only.'
+const LACKING = 'Node 20.19 lacks it, and the build converts syntax only.'
+const LACKING_IN_TESTS = 'The Electron of the tests lacks it (docs/contributing/tests.md).'
 const lackingEverywhere = [
   { object: 'Promise', property: 'withResolvers', message: LACKING },
   { object: 'Promise', property: 'try', message: LACKING },
   { object: 'Object', property: 'groupBy', message: LACKING },
   { object: 'Map', property: 'groupBy', message: LACKING },
   { object: 'Array', property: 'fromAsync', message: LACKING },
-  { object: 'Symbol', property: 'dispose', message: LACKING },
-  { object: 'Symbol', property: 'asyncDispose', message: LACKING },
-  { object: 'AbortSignal', property: 'any', message: LACKING },
+  { object: 'Symbol', property: 'dispose', message: LACKING_IN_TESTS },
+  { object: 'Symbol', property: 'asyncDispose', message: LACKING_IN_TESTS },
+  { object: 'AbortSignal', property: 'any', message: 'It leaks memory in Node 20.19. Use LinkedAbortController.' },
 ]
 /** Also of mistakes in the program and in lessons, whose errors are plain strings. */
 const plainCodes = '/^(INTERNAL|INVALID_ARGUMENT|CANCELLED|LESSON_SYNTAX)$/'
@@ -103,12 +103,10 @@ const lackingSyntax = [
   },
 ]
 const lackingInMain = [
-  ...['crypto', 'WebSocket', 'File', 'CustomEvent', 'navigator'].map((name) => ({
-    name,
-    message: `As a global: ${LACKING}`,
-  })),
+  ...['WebSocket', 'navigator'].map((name) => ({ name, message: `As a global: ${LACKING}` })),
+  ...['crypto', 'File', 'CustomEvent'].map((name) => ({ name, message: `As a global: ${LACKING_IN_TESTS}` })),
 ]
-const lackingImports = modules(['sqlite', 'test', 'sea'], LACKING)
+const lackingImports = [...modules(['sqlite'], LACKING), ...modules(['test', 'sea'], LACKING_IN_TESTS)]
 
 /** Time, randomness, disk and network come in through Env. */
 export const envRules = {
@@ -126,11 +124,11 @@ export const nodeRules = {
   'no-restricted-imports': ['error', { paths: [...forbiddenImports, ...lackingImports, ...varyingImports] }],
 }
 
-/** The page has globals that the main process of Electron 25 lacks. */
+/** The page has globals that Node lacks. */
 export const pageRules = { ...envRules, 'no-restricted-globals': ['error', ...forbiddenGlobals] }
 
-/** Code that may use the real clock runs on Electron 25, too. */
-export const electron25Rules = {
+/** Code that may use the real clock runs on the oldest supported Node, too. */
+export const oldestNodeRules = {
   'no-restricted-globals': ['error', ...lackingInMain],
   'no-restricted-properties': ['error', ...lackingEverywhere],
   'no-restricted-imports': ['error', { paths: lackingImports }],

@@ -136,7 +136,7 @@ describe('users get errors in their language, and no output on the console', () 
   testScript(USES_ENV, 'console.log(1)', 'no-console')
 })
 
-describe('shipped code runs on Electron 25', () => {
+describe('shipped code runs on Node 20.19 and on the Electron of the tests', () => {
   testScript(USES_ENV, 'export const pair = Promise.withResolvers()', 'no-restricted-properties')
   testScript(USES_ENV, 'export const groups = Object.groupBy([1], String)', 'no-restricted-properties')
   testScript(USES_ENV, 'export const list = Array.fromAsync([])', 'no-restricted-properties')

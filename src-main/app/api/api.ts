@@ -1,5 +1,6 @@
 import { fetchRequestHandler } from '@trpc/server/adapters/fetch'
 import { SandboxError } from '../../base/errors/sandbox-error'
+import { LinkedAbortController } from '../../base/linked-abort-controller'
 import { CODE_FRAME } from '../browser/common/website'
 import type { Sandbox } from '../session/open-sandbox'
 import type { Assets } from './assets'
@@ -94,16 +95,12 @@ export function createApi(options: ApiOptions): Api {
 
   /** Lets {@link Api.endStreams} abort the request. */
   function startStream(request: Request): { readonly request: Request; readonly ended: () => void } {
-    const ending = new AbortController()
-    const abort = () => ending.abort()
-    if (request.signal.aborted) abort()
-    request.signal.addEventListener('abort', abort)
+    const ending = new LinkedAbortController(request.signal)
     streams.add(ending)
     return {
       request: new Request(request, { signal: ending.signal }),
       ended: () => {
         streams.delete(ending)
-        request.signal.removeEventListener('abort', abort)
         ending.abort()
       },
     }

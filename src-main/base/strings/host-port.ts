@@ -65,7 +65,6 @@ function canonicalHost(host: string): string | undefined {
   const text = host.includes(':') ? `[${host}]` : host
   if (!/^[\w.:[\]-]+$/.test(text)) return undefined
   try {
-    // Electron 25 has no URL.canParse.
     return new URL(`http://${text}`).hostname
   } catch {
     return undefined

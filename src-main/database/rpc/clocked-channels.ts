@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/env'
+import { LinkedAbortController } from '../../base/linked-abort-controller'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { DEFAULT_CALL_TIMEOUT_MS, deadlineExceeded, methodName } from './errors/call-errors'
 import type { RpcChannels } from './rpc-channel'
@@ -9,17 +10,12 @@ export function withClock(channels: RpcChannels, clock: Clock): RpcChannels {
   return wrapChannels(channels, (channel) => async (method, request, options = {}) => {
     const { timeoutMs = DEFAULT_CALL_TIMEOUT_MS, untimed = false, signal } = options
     if (untimed) return channel.unary(method, request, options)
-    const ending = new AbortController()
+    const ending = new LinkedAbortController(signal)
     let isTimeUp = false
     const timer = clock.setTimer(timeoutMs, () => {
       isTimeUp = true
       ending.abort()
     })
-    const giveUp = () => {
-      ending.abort(signal?.reason)
-    }
-    signal?.addEventListener('abort', giveUp)
-    if (signal?.aborted === true) giveUp()
     try {
       return await channel.unary(method, request, { ...options, untimed: true, signal: ending.signal })
     } catch (thrown) {
@@ -27,7 +23,7 @@ export function withClock(channels: RpcChannels, clock: Clock): RpcChannels {
       throw deadlineExceeded(channel.address, methodName(method), timeoutMs, thrown)
     } finally {
       timer.cancel()
-      signal?.removeEventListener('abort', giveUp)
+      ending.unlink()
     }
   })
 }

@@ -1,5 +1,6 @@
 import type { DescMethod } from '@bufbuild/protobuf'
 import { SandboxError } from '../../base/errors/sandbox-error'
+import { LinkedAbortController } from '../../base/linked-abort-controller'
 import type { Clock, Timer } from '../../base/env'
 import { methodName, nodeUnavailable } from './errors/call-errors'
 import { errnoOf } from './errors/dingo-error'
@@ -78,7 +79,7 @@ export class LeaderSearch {
     send: (signal: AbortSignal) => Promise<Response>,
   ): Promise<Response> {
     const { address, method, signal } = call
-    const ending = new AbortController()
+    const ending = new LinkedAbortController(signal)
     let replaced: SandboxError | undefined
     let isOver = false
     let timer: Timer | undefined
@@ -96,11 +97,6 @@ export class LeaderSearch {
       replaced = nodeUnavailable(address, methodName(method), true, `${leader} leads now`)
       ending.abort()
     }
-    const cancel = () => {
-      ending.abort(signal?.reason)
-    }
-    signal?.addEventListener('abort', cancel, { once: true })
-    if (signal?.aborted === true) cancel()
     checkLater(ROUND_MS)
     try {
       return await send(ending.signal)
@@ -109,7 +105,7 @@ export class LeaderSearch {
     } finally {
       isOver = true
       timer?.cancel()
-      signal?.removeEventListener('abort', cancel)
+      ending.unlink()
     }
   }
 

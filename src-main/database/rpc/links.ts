@@ -1,5 +1,6 @@
 import { text } from '../../words/database/text'
 import type { Clock } from '../../base/env'
+import { LinkedAbortController } from '../../base/linked-abort-controller'
 import { callCancelled, methodName, nodeUnavailable } from './errors/call-errors'
 import type { LinkFaults } from './directed-link'
 import { DirectedLink } from './directed-link'
@@ -74,7 +75,7 @@ export function withLinks(
     if (peer === undefined) return channel.unary(method, request, options)
     const outgoing = links.link(peer, 'outgoing')
     const incoming = links.link(peer, 'incoming')
-    const abort = new AbortController()
+    const abort = new LinkedAbortController(options.signal)
     let isSent = false
     let cut: Error | undefined
     const onCut = (): void => {
@@ -86,11 +87,7 @@ export function withLinks(
       )
       abort.abort()
     }
-    const onCancelled = (): void => {
-      abort.abort()
-    }
     const unwatch = [outgoing.watch(onCut), incoming.watch(onCut)]
-    options.signal?.addEventListener('abort', onCancelled, { once: true })
     try {
       if (options.signal?.aborted === true) throw callCancelled(channel.address, methodName(method))
       if (outgoing.isCut) onCut()
@@ -106,7 +103,7 @@ export function withLinks(
       throw cut ?? thrown
     } finally {
       for (const stop of unwatch) stop()
-      options.signal?.removeEventListener('abort', onCancelled)
+      abort.unlink()
     }
   })
 }

@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import type { z } from 'zod'
 import type { CommandWorld } from '../command'
 import type { NamedEngine } from '../engine/engine-command'
@@ -45,17 +46,14 @@ export async function withTimeLimit<Result>(
   limitMs: number,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
-  const stop = new AbortController()
+  const stop = new LinkedAbortController(signal)
   // One listener per call is not a leak.
   setMaxListeners(0, stop.signal)
-  const abort = () => stop.abort()
-  const timer = clock.setTimer(limitMs, abort)
-  signal.addEventListener('abort', abort)
-  if (signal.aborted) abort()
+  const timer = clock.setTimer(limitMs, () => stop.abort())
   try {
     return await work(stop.signal)
   } finally {
     timer.cancel()
-    signal.removeEventListener('abort', abort)
+    stop.unlink()
   }
 }

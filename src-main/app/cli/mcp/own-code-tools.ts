@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { counted } from '../../../base/strings/counted'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { fileSystems } from '../../../base/env/common/file-systems'
 import { linkedAddress } from '../../../tools/lab/common/links'
 import { raftChecks } from '../../../tools/own-raft/common/raft-checks'
@@ -49,8 +50,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
     async answer({ only, seconds, fileSystem }, world) {
       const runs = runNames.filter((run) => only?.includes(run) !== false)
       const results = new Map<RunName, TestResult<Finding>>()
-      const search = new AbortController()
-      let hasEnough = false
+      const enough = new AbortController()
       let ignored: readonly string[] = []
       const tests = new EngineTests<Finding>(world, {
         engine: spec,
@@ -63,17 +63,15 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
           if (event.kind === 'ended' || event.kind === 'shortened') results.set(event.run, event.result)
           // One defect with its operations is enough to work on, and the other runs would mostly find it again.
           if (event.kind === 'ended' && event.result.findings.some(({ operations }) => operations !== undefined)) {
-            hasEnough = true
-            search.abort()
+            enough.abort()
           }
           if (event.kind === 'begun' || event.kind === 'progress') world.output.progress(`testing: ${event.run}`)
         },
       })
       await withTimeLimit(world, 1000 * seconds, async (signal) => {
-        signal.addEventListener('abort', () => search.abort())
-        if (signal.aborted) search.abort()
+        const search = new LinkedAbortController(signal, enough.signal)
         await tests.run(search.signal).catch((thrown: unknown) => {
-          if (!hasEnough || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
+          if (!enough.signal.aborted || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
         })
         await tests.shorten(signal)
       }).catch((thrown: unknown) => {

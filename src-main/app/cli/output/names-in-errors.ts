@@ -2,6 +2,7 @@ import type { ClusterClient } from '../../../database/client/cluster-client'
 import { isSandboxVersion } from '../../../database/client/inspection-client'
 import { mentionsNodes, ownNodeNames } from '../../../database/model/node-names'
 import { SandboxError } from '../../../base/errors/sandbox-error'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { mentionsStoreKeys, withTableNames } from '../../../database/model/keys/store-key'
 import { tableLabel } from '../../../tools/inspection/common/table-label'
 import type { TableReader } from '../tables/find-table'
@@ -24,10 +25,8 @@ export async function withReadableNames(
 ): Promise<SandboxError> {
   const { client, tag = '', tables } = cluster
   const { code, details } = error
-  const ended = new AbortController()
+  const ended = new LinkedAbortController(signal)
   const waiting = ended.signal
-  if (signal.aborted) ended.abort()
-  signal.addEventListener('abort', () => ended.abort(), { signal: waiting })
   // Ids are correct, too, so a failure to read the names must not replace the error.
   const soon = <Value>(answer: Promise<Value>) =>
     Promise.race([answer, client.clock.sleep(PATIENCE_MS, waiting)]).catch(() => undefined)

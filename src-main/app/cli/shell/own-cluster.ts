@@ -1,4 +1,5 @@
 import { exitStatus } from '../command'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { run } from '../run'
 import type { ShellWorld } from './shell-world'
 
@@ -17,13 +18,9 @@ export interface ShellCluster {
  * @returns the exit status if the cluster has not become ready
  */
 export async function startShellCluster(args: readonly string[], world: ShellWorld): Promise<ShellCluster | number> {
-  const stopped = new AbortController()
-  const abort = () => {
-    stopped.abort()
-  }
+  const stopped = new LinkedAbortController(world.signal)
   let onReady: (line: string) => void = () => undefined
   const ready = new Promise<string>((resolve) => (onReady = resolve))
-  world.signal.addEventListener('abort', abort)
   const ended = run(args, {
     ...world.withSignal(stopped.signal),
     output: {
@@ -33,14 +30,14 @@ export async function startShellCluster(args: readonly string[], world: ShellWor
     },
   })
   const first = await Promise.race([ready, ended])
-  world.signal.removeEventListener('abort', abort)
+  stopped.unlink()
   world.output.progress(undefined)
   if (typeof first === 'number') return first === exitStatus.ok ? exitStatus.failed : first
   const { coordinators } = JSON.parse(first) as { readonly coordinators: readonly string[] }
   return {
     coordinators: coordinators.join(','),
     stop: () => {
-      abort()
+      stopped.abort()
       return ended
     },
   }

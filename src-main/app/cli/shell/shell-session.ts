@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { untilAborted } from '../../../base/env/until-aborted'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { printableLine } from '../../../base/strings/visible-text'
 import { typedWords } from '../../../base/strings/shell-words'
 import type { CommandWorld, Output } from '../command'
@@ -91,19 +92,18 @@ export class ShellSession {
 
   /** Runs one command, which Ctrl+C can end. Prints its errors. @returns its exit status */
   async execute(words: Words, output = this.#world.output): Promise<number> {
-    const interrupt = new AbortController()
+    const interrupt = new LinkedAbortController(this.#world.signal)
     const abandon = new AbortController()
     setMaxListeners(0, interrupt.signal)
     const abort = () => {
       interrupt.abort()
     }
-    this.#world.signal.addEventListener('abort', abort)
     if (this.#terminal) this.#terminal.onInterrupt = () => (interrupt.signal.aborted ? abandon : interrupt).abort()
     const abandoned = untilAborted(abandon.signal).then(() => exitStatus.interrupted)
     const running = this.#dispatch(words, { ...this.#world.withSignal(interrupt.signal), output }, abort)
     const status = await Promise.race([running.catch((thrown: unknown) => this.#report(thrown)), abandoned])
     if (this.#terminal) this.#terminal.onInterrupt = undefined
-    this.#world.signal.removeEventListener('abort', abort)
+    interrupt.unlink()
     if (interrupt.signal.aborted || reconnectAfter.includes(status)) await this.#connection.close()
     return status
   }
@@ -121,18 +121,13 @@ export class ShellSession {
 
   /** @param work its signal aborts at Ctrl+C, and with that of the shell */
   async #interruptible<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
-    const interrupt = new AbortController()
-    const abort = () => {
-      interrupt.abort()
-    }
-    this.#world.signal.addEventListener('abort', abort)
-    if (this.#world.signal.aborted) abort()
-    if (this.#terminal) this.#terminal.onInterrupt = abort
+    const interrupt = new LinkedAbortController(this.#world.signal)
+    if (this.#terminal) this.#terminal.onInterrupt = () => interrupt.abort()
     try {
       return await work(interrupt.signal)
     } finally {
       if (this.#terminal) this.#terminal.onInterrupt = undefined
-      this.#world.signal.removeEventListener('abort', abort)
+      interrupt.unlink()
     }
   }
 

@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { PassThrough } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { WriteStream } from 'node:tty'
@@ -80,7 +81,7 @@ class ProcessTerminal implements ShellTerminal {
         })
       },
     })
-    const ended = new AbortController()
+    const ended = new LinkedAbortController(signal)
     const end = () => {
       ended.abort()
     }
@@ -105,9 +106,7 @@ class ProcessTerminal implements ShellTerminal {
       this.#listen(true)
       editor.prompt(true)
     })
-    signal.addEventListener('abort', end, { signal: ended.signal })
-    if (signal.aborted) end()
-    else editor.prompt()
+    if (!signal.aborted) editor.prompt()
     while (await this.#hasInput(ended.signal)) {
       // Not through `input`: Node 20 appends characters that arrive together to the line, regardless of the cursor position.
       const next = this.#typed.shift() ?? ''
@@ -154,13 +153,12 @@ class ProcessTerminal implements ShellTerminal {
   openPager(): Pager {
     const command = pagerCommand(process.env)
     if (command === undefined) {
-      const interrupted = new AbortController()
+      const interrupted = new LinkedAbortController(this.#signal)
       const { onInterrupt } = this
       this.onInterrupt = () => {
         interrupted.abort()
         onInterrupt?.()
       }
-      this.#signal.addEventListener('abort', () => interrupted.abort(), { signal: interrupted.signal })
       return simplePager(this, interrupted.signal)
     }
     this.#listen(false)

@@ -1,4 +1,5 @@
 import { counted } from '../../../base/strings/counted'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { atEachChange } from '../../../tools/workbench/engine-tests'
 import type { Command, CommandWorld, Output } from '../command'
@@ -88,8 +89,7 @@ export async function testAtEachChange(
       }),
     signal,
     async (change) => {
-      const stop = new AbortController()
-      for (const each of [change, signal]) each.addEventListener('abort', () => stop.abort(), { signal: stop.signal })
+      const stop = new LinkedAbortController(change, signal)
       try {
         await test(stop.signal)
       } catch (thrown) {

@@ -3,6 +3,7 @@ import type { RawEngineName } from '../../../database/cluster/engines/raw-engine
 import type { RawEngineSpec, UserEngine } from '../../../database/cluster/engines/user-engine'
 import { codeFilesOf, isSameRawEngine, rawEngineTitle } from '../../../database/cluster/engines/user-engine'
 import { Emitter } from '../../../base/emitter'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import type { FileSystem } from '../../../base/env/common/file-systems'
 import { SerialQueue } from '../../../base/queues'
 import { SandboxError } from '../../../base/errors/sandbox-error'
@@ -295,11 +296,7 @@ export class Workbench {
     }
     const ended = atEachChange(watch, stop.signal, async (change) => {
       // `stop` ends the work, too.
-      const interrupt = new AbortController()
-      const onAbort = () => {
-        interrupt.abort()
-      }
-      for (const signal of [change, stop.signal]) signal.addEventListener('abort', onAbort, { once: true })
+      const interrupt = new LinkedAbortController(change, stop.signal)
       this.#change({ error: undefined })
       const show = (thrown: unknown) => {
         if (!interrupt.signal.aborted) this.#change({ error: SandboxError.from(thrown).serialize() })

@@ -1,6 +1,7 @@
 import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
 import { isSameRawEngine, rawEngineTitle } from '../../../database/cluster/engines/user-engine'
 import { SandboxError } from '../../../base/errors/sandbox-error'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import type { EngineRunner } from '../process/run-engine-work'
 import type { Finding, Measurement } from '../run-events'
 import { Turns } from './turns'
@@ -45,12 +46,7 @@ export async function benchEngines(
   { onProgress, onMeasured, signal }: BenchListener,
 ): Promise<readonly Finding[]> {
   const turns = new Turns(engines.length)
-  const stop = new AbortController()
-  const onAbort = () => {
-    stop.abort()
-  }
-  signal?.addEventListener('abort', onAbort)
-  if (signal?.aborted === true) onAbort()
+  const stop = new LinkedAbortController(signal)
   const runs = engines.map(async (engine, index) => {
     let shown = Promise.resolve()
     try {
@@ -76,7 +72,7 @@ export async function benchEngines(
     }
   })
   const results = await Promise.allSettled(runs)
-  signal?.removeEventListener('abort', onAbort)
+  stop.unlink()
   const findings = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []))
   const first = errors.find((error) => !SandboxError.is(error, 'CANCELLED')) ?? errors[0]

@@ -1,4 +1,5 @@
 import { tmpdir } from 'node:os'
+import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { joinDiskPath, toDiskPath } from '../../../database/cluster/workspace/disk-path'
 import { hostEnv } from '../../../database/cluster/host-env'
 import type { RunResult, TestedEngineView } from '../run-events'
@@ -60,17 +61,11 @@ async function withDirectory<Result>(
   const directory = joinDiskPath(root, 'work')
   await disk.makeDirectory(directory)
   await disk.makePrivate(root)
-  const stop = new AbortController()
-  const onAbort = () => {
-    stop.abort()
-  }
-  const signals = given.filter((signal) => signal !== undefined)
-  for (const each of signals) each.addEventListener('abort', onAbort)
-  if (signals.some(({ aborted }) => aborted)) onAbort()
+  const stop = new LinkedAbortController(...given)
   try {
     return await work(directory, stop.signal)
   } finally {
-    for (const each of signals) each.removeEventListener('abort', onAbort)
+    stop.unlink()
     // The engine may have removed it.
     await disk.remove(root).catch(() => undefined)
   }
