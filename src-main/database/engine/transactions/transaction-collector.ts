@@ -13,6 +13,8 @@ import type { RegionTransactions } from './region-transactions'
 import { decodeWrite, transactionFamilies } from './transaction-records'
 
 const RECORDS_PER_REQUEST = 1_000
+/** A slice ends with the key at which it has this many records. */
+const SLICE_RECORDS = 1_024
 
 export interface CollectedTransactions {
   readonly rawEngine: RawEngine
@@ -48,9 +50,11 @@ export class TransactionCollector implements Collector {
     let found = await garbage.next()
     for (; found.done !== true; found = await garbage.next()) {
       const records = found.value
-      const value = create(RemoveRecordsRequestSchema, { safePoint, records })
-      await transactions.run(context, { case: 'removeRecords', value })
-      removals += 1
+      if (records.length > 0) {
+        const value = create(RemoveRecordsRequestSchema, { safePoint, records })
+        await transactions.run(context, { case: 'removeRecords', value })
+        removals += 1
+      }
       await pause({ versions: records.length, bytes: records.reduce((sum, { key }) => sum + key.length, 0) })
     }
     this.#last = { removableAt: found.value, appliedIndex: appliedIndex + removals }
@@ -58,7 +62,8 @@ export class TransactionCollector implements Collector {
 }
 
 /**
- * Records that can be removed, in an order in which removal can stop at any time.
+ * Yields the records that can be removed, in an order in which removal can stop at any time. Reads the range in slices, and
+ * keeps no iterator open between them. After a slice without garbage it yields an empty list, so that the caller can pause.
  *
  * @param range with encoded bounds
  * @param atOnce most records of a result
@@ -70,20 +75,23 @@ export async function* findGarbage(
   safePoint: bigint,
   atOnce: number,
 ): AsyncGenerator<RecordKey[], bigint | undefined> {
-  let garbage: RecordKey[] = []
   let oldestAbove: bigint | undefined
-  for await (const { key, records } of recordsByKey(reader, range)) {
-    const above = records.findLast(({ commitTs }) => commitTs > safePoint)?.commitTs
-    if (above !== undefined && (oldestAbove === undefined || above < oldestAbove)) oldestAbove = above
-    for (const { commitTs, info } of removable(records, safePoint)) {
-      const hasValue = info.op === Op.Put && info.shortValue.length === 0
-      garbage.push(create(RecordKeySchema, { key, commitTs, valueStartTs: hasValue ? info.startTs : 0n }))
-      if (garbage.length < atOnce) continue
-      yield garbage
-      garbage = []
+  let start: Uint8Array | undefined = range.start
+  while (start !== undefined) {
+    const { keys, next }: RecordSlice = await readSlice(reader, { start, end: range.end })
+    const garbage: RecordKey[] = []
+    for (const { version, records } of keys) {
+      const above = records.findLast(({ commitTs }) => commitTs > safePoint)?.commitTs
+      if (above !== undefined && (oldestAbove === undefined || above < oldestAbove)) oldestAbove = above
+      for (const { commitTs, info } of removable(records, safePoint)) {
+        const valueStartTs = info.op === Op.Put && info.shortValue.length === 0 ? info.startTs : 0n
+        garbage.push(create(RecordKeySchema, { key: decodeVersionKey(version), commitTs, valueStartTs }))
+      }
     }
+    if (garbage.length === 0 && next !== undefined) yield []
+    for (let from = 0; from < garbage.length; from += atOnce) yield garbage.slice(from, from + atOnce)
+    start = next
   }
-  if (garbage.length > 0) yield garbage
   return oldestAbove
 }
 
@@ -95,21 +103,25 @@ function removable(records: readonly CommitRecord[], safePoint: bigint): readonl
   return newest?.info.op === Op.Delete ? [...others, newest] : others
 }
 
-/** The records of each key, newest first. */
-async function* recordsByKey(
-  reader: RawReader,
-  range: KeyRange,
-): AsyncGenerator<{ readonly key: Uint8Array; readonly records: readonly CommitRecord[] }, void> {
-  let first: Uint8Array | undefined
-  let records: CommitRecord[] = []
-  for await (const { key, value } of reader.iterate({ columnFamily: transactionFamilies.write, range })) {
-    if (first !== undefined && !isSameKey(first, key)) {
-      yield { key: decodeVersionKey(first), records }
-      records = []
-      first = undefined
+interface RecordSlice {
+  /** Each key as its newest record is stored, with all its records, newest first. */
+  readonly keys: ReadonlyArray<{ readonly version: Uint8Array; readonly records: readonly CommitRecord[] }>
+  /** Where the next slice begins. Undefined at the end of the range. */
+  readonly next?: Uint8Array
+}
+
+async function readSlice(reader: RawReader, range: KeyRange): Promise<RecordSlice> {
+  const keys: Array<{ readonly version: Uint8Array; readonly records: CommitRecord[] }> = []
+  let count = 0
+  for await (const { key: version, value } of reader.iterate({ columnFamily: transactionFamilies.write, range })) {
+    let current = keys.at(-1)
+    if (current === undefined || !isSameKey(current.version, version)) {
+      if (count >= SLICE_RECORDS) return { keys, next: version }
+      current = { version, records: [] }
+      keys.push(current)
     }
-    first ??= key
-    records.push({ commitTs: versionTimestamp(key), info: decodeWrite(value) })
+    current.records.push({ commitTs: versionTimestamp(version), info: decodeWrite(value) })
+    count += 1
   }
-  if (first !== undefined) yield { key: decodeVersionKey(first), records }
+  return { keys }
 }

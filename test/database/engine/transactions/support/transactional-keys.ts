@@ -38,6 +38,10 @@ export class TransactionalKeys {
     this.#engine = engine
   }
 
+  get rawEngine(): RawEngine {
+    return this.#engine
+  }
+
   static async open(): Promise<TransactionalKeys> {
     return new TransactionalKeys(await RawMemEngine.open({ columnFamilies: Object.values(transactionFamilies) }))
   }
