@@ -51,7 +51,8 @@ export function createApi(options: ApiOptions): Api {
   const { sandbox, assets, report } = options
   const hub = new EventHub(sandbox.env)
   const headers = securityHeaders(options.contentSecurityPolicy)
-  const streams = new Set<AbortController>()
+  // The requests are kept because, in Node 20, the signal of a request that was collected as garbage never aborts.
+  const streams = new Map<AbortController, readonly Request[]>()
   const stopListening = publishSandbox(sandbox, hub)
 
   async function answer(request: Request): Promise<Response> {
@@ -96,9 +97,10 @@ export function createApi(options: ApiOptions): Api {
   /** Lets {@link Api.endStreams} abort the request. */
   function startStream(request: Request): { readonly request: Request; readonly ended: () => void } {
     const ending = new LinkedAbortController(request.signal)
-    streams.add(ending)
+    const linked = new Request(request, { signal: ending.signal })
+    streams.set(ending, [request, linked])
     return {
-      request: new Request(request, { signal: ending.signal }),
+      request: linked,
       ended: () => {
         streams.delete(ending)
         ending.abort()
@@ -116,7 +118,7 @@ export function createApi(options: ApiOptions): Api {
   }
 
   function endStreams(): void {
-    for (const stream of streams) stream.abort()
+    for (const stream of streams.keys()) stream.abort()
     streams.clear()
   }
 

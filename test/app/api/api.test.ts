@@ -1,3 +1,6 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { assetsOnDisk } from '../../../src-main/app/api/assets'
 import type { Api } from '../../../src-main/app/api/api'
@@ -249,6 +252,18 @@ describe('the event stream', () => {
     const leaving = new AbortController()
     const stream = await openStream({ topics: ['host'] }, { signal: leaving.signal })
     await until(() => stream.text.includes('connected'))
+    leaving.abort()
+    await until(() => stream.ended)
+  })
+
+  it('notices that the page disconnects, even if the garbage collector has run since its request', async () => {
+    setFlagsFromString('--expose-gc')
+    const collectGarbage = runInNewContext('gc') as () => void
+    const leaving = new AbortController()
+    const stream = await openStream({ topics: ['host'] }, { signal: leaving.signal })
+    await until(() => stream.text.includes('connected'))
+    await nextTurn()
+    collectGarbage()
     leaving.abort()
     await until(() => stream.ended)
   })
