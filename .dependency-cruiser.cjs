@@ -149,7 +149,7 @@ const entryPoints = [
   '^src-main/tools/own-raft/process/raft-process\\.ts$',
   '^src-renderer/shell/main\\.ts$',
   '^src-renderer/public/frame-notice\\.js$',
-  '^src-main/app/(cli/dingo-sandbox\\.[cm]js|launcher/(start|generate|website)\\.mjs)$',
+  '^src-main/app/(cli/dingo-sandbox\\.cjs|launcher/(start|generate|website)\\.mjs)$',
 ]
 
 module.exports = {

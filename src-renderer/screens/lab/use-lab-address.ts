@@ -47,7 +47,7 @@ export function useLabAddress(): () => Promise<boolean> {
 
   /** The menu leads back to the run before. @throws API errors */
   async function follow({ query, fullPath }: typeof router.currentRoute.value): Promise<void> {
-    const { run, long, example, branch = 'main', event } = query
+    const { run, long, example, event } = query
     // Here, the menu shows the open cluster again. Opening a link does that, too.
     const isLooking = session.remote?.lab !== undefined
     if ((run ?? long ?? example) !== undefined) {
@@ -55,11 +55,7 @@ export function useLabAddress(): () => Promise<boolean> {
       return
     }
     if (isLooking) await runAction(t('screen.lab'), lab.leave)
-    if (event === undefined) return
-    // Earlier versions wrote addresses without the run.
-    await lab.load()
-    if (lab.view?.run === undefined) throw runNotInLink()
-    lab.aim({ runId: lab.view.runId, position: { branch: String(branch), event: Number(event) || 0 } })
+    if (event !== undefined) throw runNotInLink()
   }
 
   async function write(): Promise<void> {

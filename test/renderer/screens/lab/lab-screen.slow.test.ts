@@ -96,6 +96,10 @@ beforeEach(() => {
   api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas, messages: [] }))
   api.answers.set('lab.act', () => 'kill store-2')
   api.answers.set('lab.search', () => undefined)
+  api.answers.set('lab.open', ({ text: link }: { text: string }) => {
+    const query = new URLSearchParams(link.split('?')[1])
+    return { runId: view.runId, position: { branch: query.get('branch'), event: Number(query.get('event')) } }
+  })
   api.answers.set('lab.address', ({ position: { branch, event, sight } }: { position: LinkedPosition }) => {
     const parameters = {
       run: `run${String(view.runId)}`,
@@ -228,7 +232,7 @@ describe('lab screen', () => {
     const entries = ['bob', 'ada'].map((key, at) => ({ index: at + 2, term: 2, kind: 'put' as const, key, value: 'x' }))
     const lost = replica(30, { role: 'leader', lastIndex: 3, savedIndex: 2, entries })
     api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: [...replicas, lost], messages: [] }))
-    const screen = await open('en', '/lab?branch=main&event=30')
+    const screen = await open('en', '/lab?run=run1&branch=main&event=30')
     const [card] = screen.findAll('article').filter((each) => each.text().includes('No power'))
     expect(card?.text()).toContain('ada was not on its disk')
     expect(card?.findAll('.entry').map((entry) => entry.text())).toEqual(['bob = x', ''])
@@ -243,7 +247,7 @@ describe('lab screen', () => {
       { ...sent, to: 20_001, entry: entries[0], lastIndex: 5 },
     ]
     api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: [...replicas, early], messages }))
-    const screen = await open('en', '/lab?branch=main&event=20')
+    const screen = await open('en', '/lab?run=run1&branch=main&event=20')
     expect(screen.text()).toContain('Entry 3 is only in memory')
     expect(screen.findAll('.stage .message').map((each) => each.text())).toEqual(['entries 3–5', '3: new term'])
     useLabStore(api.pinia).goTo({ event: 30 })
@@ -253,7 +257,7 @@ describe('lab screen', () => {
   })
 
   it('marks a slow or hanging disk on its card, and offers to repair it', async () => {
-    const screen = await open('en', '/lab?branch=main&event=20')
+    const screen = await open('en', '/lab?run=run1&branch=main&event=20')
     expect(screen.find('.slow-disk').exists()).toBe(false)
     useLabStore(api.pinia).goTo({ event: 30 })
     await flushPromises()
@@ -268,7 +272,7 @@ describe('lab screen', () => {
     const kill = { event: 15, atMs: 5, text: 'kill store-3', answer: undefined }
     const tried = { ...run, name: 'try', parent: 'main', fromEvent: 15, actions: [kill, ...run.actions] }
     view = { ...view, exampleId: '3-figure-8', run: { ...view.run!, branches: [run, tried] } }
-    const card = (await open('en', '/lab?branch=try&event=30')).get('.challenge')
+    const card = (await open('en', '/lab?run=run1&branch=try&event=30')).get('.challenge')
     expect(card.get('[role=status]').text()).toMatch(/reads “London”, not “Paris”.*1 used, 1 allowed/)
     await card.get('button').trigger('click')
     expect(useLabStore(api.pinia).position).toEqual({ branch: 'main', event: 15 })
@@ -298,7 +302,7 @@ describe('lab screen', () => {
     const [put, cut] = main.actions
     const actions = [put!, { ...cut!, text: 'power-loss leader of people/ada keeps none' }]
     view = { ...view, run: { ...view.run!, branches: [{ ...main, actions }] } }
-    const screen = await open('en', '/lab?branch=main&event=30')
+    const screen = await open('en', '/lab?run=run1&branch=main&event=30')
     expect(screen.findAll('article').filter((each) => each.text().includes('No power'))).toHaveLength(1)
   })
 
@@ -314,7 +318,7 @@ describe('lab screen', () => {
       JSON.stringify({ regionId: 1001, replicas: [...replicas.slice(0, 3), ...vote], messages: [] }),
     )
     const cardsAt = async (event: number) => {
-      const screen = await open('en', `/lab?branch=main&event=${String(event)}`)
+      const screen = await open('en', `/lab?run=run1&branch=main&event=${String(event)}`)
       return screen.findAll('article').map((each) => each.text())
     }
     expect((await cardsAt(12)).join()).toContain('Votes for S1')
@@ -330,7 +334,7 @@ describe('lab screen', () => {
     }
     const put = { event: 20, atMs: 10, text: 'put people/ada 5', answer: undefined, failure: { event: 21, error } }
     view = { ...view, run: { ...view.run!, branches: [{ ...main, actions: [put as LabBranch['actions'][number]] }] } }
-    const text = (await open('en', '/lab?branch=main&event=30')).text()
+    const text = (await open('en', '/lab?run=run1&branch=main&event=30')).text()
     expect(text).toContain('got no answer')
     expect(text).not.toContain('127.0.0.1')
   })
@@ -344,7 +348,9 @@ describe('lab screen', () => {
     }
     const put = { event: 20, atMs: 10, text: 'put peple/ada 5', answer: undefined, failure: { event: 21, error } }
     view = { ...view, run: { ...view.run!, branches: [{ ...main, actions: [put] }] } }
-    expect((await open('en', '/lab?branch=main&event=30')).text()).toContain('no answer: There is no table peple.')
+    expect((await open('en', '/lab?run=run1&branch=main&event=30')).text()).toContain(
+      'no answer: There is no table peple.',
+    )
   })
 
   it('compares two branches until one of them is gone', async () => {
@@ -367,7 +373,7 @@ describe('lab screen', () => {
     const kill = { event: 16, atMs: 6, text: 'kill store-3', answer: undefined }
     const other: LabBranch = { ...main, name: 'kill store-3', parent: 'main', fromEvent: 15, actions: [kill] }
     view = { ...view, run: { ...view.run!, branches: [main, other] } }
-    const screen = await open('en', '/lab?branch=main&event=30')
+    const screen = await open('en', '/lab?run=run1&branch=main&event=30')
     const lost = replica(30, { role: 'leader', lastIndex: 9, entries: [] })
     api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: [...replicas, lost], messages: [] }))
     await useLabStore(api.pinia).compare(other.name)
@@ -402,7 +408,7 @@ describe('lab screen', () => {
     })
     const messages = [sent(18, 25, 'ask'), sent(20, 25), sent(20, 30), sent(25, 30)]
     api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas, messages }))
-    const screen = await open('en', '/lab?branch=main&event=20')
+    const screen = await open('en', '/lab?run=run1&branch=main&event=20')
     expect(screen.findAll('.stage .message')).toHaveLength(3)
     // An action would change the first of the two.
     expect(screen.findAll('.stage .message button')).toHaveLength(2)
@@ -460,7 +466,7 @@ describe('lab screen', () => {
   it('keeps the cursor if the answer to an action arrives before the event about its branch', async () => {
     const longer: LabBranch = { ...main, name: 'reconnect', parent: 'main', fromEvent: 15, lastEvent: 60 }
     view = { ...view, run: { ...view.run!, branches: [main, longer] } }
-    await open('en', '/lab?branch=reconnect&event=50')
+    await open('en', '/lab?run=run1&branch=reconnect&event=50')
     const lab = useLabStore(api.pinia)
     await lab.act(['kill store-2'])
     await flushPromises()
@@ -495,8 +501,14 @@ describe('lab screen', () => {
   })
 
   it('opens at the event in the address', async () => {
-    const screen = await open('en', '/lab?branch=main&event=30')
+    const screen = await open('en', '/lab?run=run1&branch=main&event=30')
     expect(screen.get('[role=slider]').attributes('aria-valuenow')).toBe('30')
+  })
+
+  it('does not take the event of an address without a run for one of the open run', async () => {
+    const screen = await open('en', '/lab?event=30')
+    expect(screen.get('[role=slider]').attributes('aria-valuenow')).toBe('40')
+    expect(screen.get('[role=status]').text()).toContain('The link does not contain the run')
   })
 
   it('opens the run of a link, and goes to its event once that is recorded', async () => {
@@ -584,10 +596,10 @@ describe('lab screen', () => {
 
   it('opens at the nearest event if the address has none of the run', async () => {
     const at = async (event: string) => {
-      const screen = await open('en', `/lab?branch=main&event=${event}`)
+      const screen = await open('en', `/lab?run=run1&branch=main&event=${event}`)
       return screen.get('[role=slider]').attributes('aria-valuenow')
     }
-    expect([await at('20000'), await at('3'), await at('x')]).toEqual(['40', '10', '10'])
+    expect([await at('20000'), await at('3'), await at('0')]).toEqual(['40', '10', '10'])
   })
 
   it('explains in the language of the user why the text of a run is not valid', async () => {
@@ -609,7 +621,6 @@ describe('lab screen', () => {
       view = opened
       useLabStore(api.pinia).receive(opened)
     })
-    // The address of a run that was open before the program was started again.
     const screen = await open('en', '/lab?branch=main&event=20')
     expect(called('lab.openExample')).toEqual([{ exampleId: 'power-cut' }])
     expect(screen.get('[role=slider]').attributes('aria-valuenow')).toBe('40')
