@@ -147,4 +147,4 @@ function confirm(): void {
   </ModalDialog>
 </template>
 
-<style scoped src="../../screens/regions/change/change-form.css"></style>
+<style scoped src="./change-form.css"></style>

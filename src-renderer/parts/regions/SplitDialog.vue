@@ -108,4 +108,4 @@ function split(isStepped = false): void {
   </ModalDialog>
 </template>
 
-<style scoped src="../../screens/regions/change/change-form.css"></style>
+<style scoped src="./change-form.css"></style>

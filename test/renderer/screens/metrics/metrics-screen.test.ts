@@ -8,7 +8,7 @@ import { useSessionStore } from '../../../../src-renderer/services/stores/sessio
 import MetricsScreen from '../../../../src-renderer/screens/metrics/MetricsScreen.vue'
 import { useTracingStore } from '../../../../src-renderer/services/stores/tracing-store'
 import DropdownMenu from '../../../../src-renderer/ui/overlays/DropdownMenu.vue'
-import { someTracing } from '../debugger/some-trace'
+import { someTracing } from '../../support/some-trace'
 import { someOverview, someTile } from '../../support/cluster-scene'
 import { closedSession, FakeApi } from '../../support/fake-api'
 import { someSplit } from '../../support/region-changes'

@@ -4,7 +4,7 @@ import { stageNames } from '../../../../src-main/database/tracing/common/stages'
 import { text } from '../../../../src-main/words/page/text'
 import { axisTicks, formatStageMs, longestGap, stageSpans } from '../../../../src-renderer/parts/debugger/stage-times'
 import { branchesBelow, stageTree } from '../../../../src-renderer/screens/live/stages/stage-tree'
-import { FOLLOWERS, LEADER, SomeTrace, someSummary } from './some-trace'
+import { FOLLOWERS, LEADER, SomeTrace, someSummary } from '../../support/some-trace'
 
 const branchesOf = ({ stages }: SomeTrace) => stageTree(stages).flatMap((root) => [root, ...branchesBelow(root)])
 

@@ -15,8 +15,16 @@ import { useSessionStore } from '../../../../src-renderer/services/stores/sessio
 import LiveScreen from '../../../../src-renderer/screens/live/LiveScreen.vue'
 import { someOverview, someSession, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
-import type { SomeTrace } from './some-trace'
-import { FOLLOWERS, LEADER, replicatedPut, someTracing, someHold, someSummary, TRACE_ID } from './some-trace'
+import type { SomeTrace } from '../../support/some-trace'
+import {
+  FOLLOWERS,
+  LEADER,
+  replicatedPut,
+  someTracing,
+  someHold,
+  someSummary,
+  TRACE_ID,
+} from '../../support/some-trace'
 
 let door: FakeApi
 let scene: SomeTrace

@@ -21,7 +21,7 @@ import { jsonTree } from '../../../../src-renderer/ui/values/json-tree'
 import { keyMarks, storedForm } from '../../../../src-renderer/parts/debugger/variables/key-marks'
 import { tracedKey } from '../../../../src-renderer/parts/debugger/variables/traced-key'
 import { inputOfBytes } from '../../../../src-renderer/ui/fields/typed-bytes'
-import { datum, SomeTrace } from './some-trace'
+import { datum, SomeTrace } from '../../support/some-trace'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 const text = (typed: string) => ({ form: 'text', text: typed }) as const

@@ -3,11 +3,11 @@ import type {
   PausedOperation,
   TraceSummary,
   TraceView,
-} from '../../../../src-main/database/tracing/tracing-views'
-import type { StageDatum, StageEvent } from '../../../../src-main/database/tracing/stage-event'
-import type { StageName } from '../../../../src-main/database/tracing/common/stages'
-import { stageEvent } from '../../../database/tracing/stage-event'
-import { text } from '../../../../src-main/words/page/text'
+} from '../../../src-main/database/tracing/tracing-views'
+import type { StageDatum, StageEvent } from '../../../src-main/database/tracing/stage-event'
+import type { StageName } from '../../../src-main/database/tracing/common/stages'
+import { stageEvent } from '../../database/tracing/stage-event'
+import { text } from '../../../src-main/words/page/text'
 
 export const TRACE_ID = 'abcd'
 export const LEADER = 20_002
