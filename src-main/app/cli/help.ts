@@ -54,7 +54,8 @@ ${wrapHelp(commonExitStatus, 'Exit status: ')}
 ${pageToRead(DOCUMENT_INDEX)}`
 }
 
-const pageToRead = (path: DocumentPath): string =>
+/** The line that names a page, at the end of a help or an error. */
+export const pageToRead = (path: DocumentPath): string =>
   wrapHelp(documentUrl(path) ?? `${path} in the source of this program`, 'More: ')
 
 /** Returns the help for commands with the same first word. */

@@ -3,8 +3,10 @@ import { COMPLETE, exitStatus, exitStatusOf, errorLine } from './command'
 import type { ListedCommand } from './command-list'
 import { commands } from './command-list'
 import { fittedOutput } from './output/fit-lines'
-import { commandHelp, commandGroup, helpOrVersion } from './help'
+import { commandHelp, commandGroup, helpOrVersion, pageToRead } from './help'
 import { nearestName, helpOption, ParsedOptions, refused } from './options'
+import { pageOfError } from '../session/common/error-pages'
+import { SandboxError } from '../../base/errors/sandbox-error'
 import { isWellFormed } from '../../base/strings/well-formed-text'
 
 /** Prints errors to standard error. @returns the exit status */
@@ -13,7 +15,11 @@ export async function run(args: readonly string[], given: CommandWorld): Promise
   try {
     return await runCommand(args, world)
   } catch (thrown) {
-    world.output.note(errorLine(thrown, args.includes('--json')))
+    const json = args.includes('--json')
+    world.output.note(errorLine(thrown, json))
+    const page = pageOfError(SandboxError.from(thrown).serialize())
+    // Scripts get only the error.
+    if (page !== undefined && !json && world.terminalColumns() !== undefined) world.output.note(pageToRead(page))
     return exitStatusOf(thrown)
   }
 }

@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { errorWords, isLesson } from '../../services/words/error-words'
 import ErrorCard from '../notices/ErrorCard.vue'
+import ErrorDocument from '../notices/ErrorDocument.vue'
 import { useOverviewStore } from '../../services/stores/overview-store'
 
 /** Normal protocol errors look less alarming. */
@@ -19,6 +20,7 @@ const words = computed(() => errorWords(t, error, overview.names))
     <strong>{{ words.what }}</strong> <code class="small quiet">{{ error.code }}</code>
     <p>{{ words.why }}</p>
     <p>{{ words.next }}</p>
+    <ErrorDocument :error />
     <slot />
   </article>
   <ErrorCard v-else class="tracing-error" :error><slot /></ErrorCard>

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import AdviceText from './AdviceText.vue'
+import ErrorDocument from './ErrorDocument.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import CopyButton from '../../ui/CopyButton.vue'
 import { errorAsText } from '../../ui/error-text'
@@ -38,7 +39,10 @@ const shown = computed(() => words ?? errorWords(t, error, overview.names))
     <dl>
       <div v-for="part in ['where', 'why', 'next'] as const" :key="part" class="stack gap-3">
         <dt class="quiet">{{ t(`error.${part}`) }}</dt>
-        <dd class="breaks copyable"><AdviceText :text="shown[part]" /></dd>
+        <dd class="breaks copyable">
+          <AdviceText :text="shown[part]" />
+          <ErrorDocument v-if="part === 'next'" :error />
+        </dd>
       </div>
     </dl>
     <footer v-if="retry || $slots['default']" class="flex gap-2">

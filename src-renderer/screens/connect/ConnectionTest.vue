@@ -10,6 +10,7 @@ import type {
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { errorWords } from '../../services/words/error-words'
 import AdviceText from '../../parts/notices/AdviceText.vue'
+import ErrorDocument from '../../parts/notices/ErrorDocument.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import TextField from '../../ui/fields/TextField.vue'
@@ -154,6 +155,7 @@ function useAddress(): void {
             <template v-if="details.address"><span class="mono small">{{ details.address }}</span>, </template
             ><AdviceText :text="details.text" />
           </p>
+          <ErrorDocument v-if="step?.error" :error="step.error" />
           <template v-if="name === 'stores' && step">
             <p v-for="problem in step.problems.slice(0, MOST_PROBLEMS)" :key="problem.nodeId">
               {{ problemText(problem) }}

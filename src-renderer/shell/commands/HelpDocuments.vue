@@ -2,28 +2,24 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { documentUrl, REPOSITORY_URL } from '../../../src-main/app/session/common/documents'
+import { REPOSITORY_URL } from '../../../src-main/app/session/common/documents'
+import DocumentLink from '../../parts/notices/DocumentLink.vue'
 import { helpPages } from './help-pages'
 
 const { repository = REPOSITORY_URL } = defineProps<{ repository?: string }>()
 
 const { t, locale } = useI18n()
 const route = useRoute()
-const pages = computed(() =>
-  helpPages(route.path, locale.value).map(({ name, path }) => ({ name, path, url: documentUrl(path, repository) })),
-)
+const pages = computed(() => helpPages(route.path, locale.value))
 </script>
 
 <template>
   <section class="help-documents">
     <h3 class="small">{{ t('documents.title') }}</h3>
     <dl>
-      <div v-for="{ name, path, url } in pages" :key="name" class="row gap-4 spread">
+      <div v-for="{ name, path } in pages" :key="name" class="row gap-4 spread">
         <dt>{{ t(`documents.${name}`) }}</dt>
-        <dd class="mono">
-          <a v-if="url" :href="url" target="_blank" rel="noopener">{{ path }}</a>
-          <template v-else>{{ path }}</template>
-        </dd>
+        <dd><DocumentLink :path :repository /></dd>
       </div>
     </dl>
     <p v-if="repository === undefined" class="quiet">{{ t('documents.inSource') }}</p>
@@ -42,13 +38,5 @@ h3 {
 
 dl div {
   min-height: 26px;
-}
-
-a {
-  text-decoration: underline;
-}
-
-dd {
-  overflow-wrap: anywhere;
 }
 </style>

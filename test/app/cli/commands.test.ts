@@ -97,6 +97,20 @@ describe('commands put, get and delete', () => {
     expect([status, stderr]).toEqual([3, expect.stringMatching(/^CLIENT_NO_REGION: .* the key ada\..* --table NAME/)])
   })
 
+  it('names the page that helps with an error in a terminal, but not in a pipe or in JSON', async () => {
+    const line = setUp()
+    const lostPut = async (...options: readonly string[]) => {
+      const error = dingoError(Errno.ERAFT_COMMITLOG, 'Leadership changed.')
+      line.cluster.stores[0]?.failures.push({ error, after: true })
+      return (await line.run('put', 'wb', '1', ...options)).stderr
+    }
+    expect(await lostPut()).not.toContain('More:')
+    line.columns = 100
+    expect(await lostPut()).toContain('\nMore: docs/guide/06-a-put-and-a-get.md#when-a-put-fails in the source')
+    expect(await lostPut('--json')).not.toContain('More:')
+    expect((await line.run('get', '-5')).stderr).not.toContain('More:')
+  })
+
   it('exits with 4 for an unknown outcome, 1 for a rejected write and 2 for an invalid one', async () => {
     const line = setUp()
     const failures = line.cluster.stores[0]?.failures

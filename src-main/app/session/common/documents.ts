@@ -4,7 +4,7 @@ declare const BUILT_REPOSITORY_URL: string | null | undefined
 /** The address of the program's repository on GitHub. It is undefined until the program is published. */
 export const REPOSITORY_URL = typeof BUILT_REPOSITORY_URL === 'string' ? BUILT_REPOSITORY_URL : undefined
 
-/** The path of a page in the repository. Write it in full, so that test/docs/links.test.ts checks it. */
+/** The path of a page in the repository, perhaps with `#section`. Write it in full, so that test/docs/links.test.ts checks it. */
 export type DocumentPath = `docs/${string}`
 
 /** The page that leads to all others. */

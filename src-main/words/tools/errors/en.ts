@@ -12,6 +12,8 @@ export const en = {
   where: 'Where',
   why: 'Why',
   next: 'What to do',
+  more: 'More:',
+  moreInSource: 'More in the source of this program:',
   copyDetails: 'Copy details',
   onHost: 'This program',
   betweenPageAndHost: 'Connection between this page and the program',

@@ -12,6 +12,8 @@ export const zhCN: Texts<typeof en> = {
   where: '位置',
   why: '原因',
   next: '处理方法',
+  more: '详见（英文）：',
+  moreInSource: '详见本程序源代码中的文档（英文）：',
   copyDetails: '复制详情',
   onHost: '本程序',
   betweenPageAndHost: '本页面与程序之间的连接',

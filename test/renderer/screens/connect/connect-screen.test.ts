@@ -103,6 +103,14 @@ describe('screen Connect', () => {
     expect(api.subscriptions.at(-1)?.input).toMatchObject({ coordinators: ['127.0.0.1:42971'] })
   })
 
+  it('names the page that helps with a failed step', async () => {
+    const { page, type, report } = await open('/connect')
+    await type('Coordinators', '10.20.0.11:22001')
+    const error = { code: 'COORDINATOR_NOT_REACHED', message: 'Nothing answers.', details: {} } as const
+    await report(step('coordinator', { state: 'failed', error }))
+    expect(page.get('li.failed').text()).toContain('docs/use/inspect-a-cluster.md')
+  })
+
   it('offers to go to the cluster of this program instead of connecting to it', async () => {
     const { page, button, type, report } = await open('/connect')
     expect(button('Test again')).toBeUndefined()
