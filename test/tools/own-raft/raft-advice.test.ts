@@ -92,6 +92,33 @@ describe('advice', () => {
     )
   })
 
+  it('names a repeated message on which a node fails', async () => {
+    const fails: CodeChange = [
+      'if (ok) {\n',
+      "if (ok) {\n      if (index > 0 && index === this.matchIndex[from]) throw new Error('confirmed already')\n",
+    ]
+    const steps = `${written}S2 -> S1 entries-answer {"term":1,"ok":true,"index":1}`
+
+    expect((await replay([fails], steps)).advice).toContain('the second copy of “entries-answer” changes on S1')
+  })
+
+  it('names a repeated message that makes a node answer a client', async () => {
+    const countsAnswers: readonly CodeChange[] = [
+      [
+        '    this.log.push({ term',
+        "    if (command.op === 'get') return (this.read = { command, answers: 0 })\n    this.log.push({ term",
+      ],
+      [
+        'if (ok) {\n',
+        "if (ok) {\n      if (this.read && ++this.read.answers === 2) this.node.reply(this.read.command.id, 'old')\n",
+      ],
+    ]
+    const answer = 'S2 -> S1 entries-answer {"term":1,"ok":true,"index":0}\n'
+    const steps = `${elect('S1', 'S2')}S1 request get "x"\nS1 -> S2 entries {}\n${answer}${answer}`
+
+    expect((await replay(countsAnswers, steps)).advice).toContain('the second copy of “entries-answer” changes on S1')
+  })
+
   it('says that a majority must be enough', async () => {
     const needsAll: CodeChange = ['this.isMajority(others.length + 1)', 'others.length === this.node.peers.length']
 
@@ -119,6 +146,31 @@ describe('advice does not blame', () => {
       S3 -> S2 ask-vote {"term":2,"lastIndex":0,"lastTerm":0}\nS2 -> S3 vote {}`,
       'leader-completeness',
     ))
+
+  // In a solution of MIT 6.5840 that did not check the term of a reply, a second copy only changed the timing.
+  describe('a second copy, if the mistake is a missing check of the term:', () => {
+    const countsMessages = (then: string): readonly CodeChange[] => [
+      ...classicMistakes['counts votes of an older term'],
+      ['this.node = node //', 'this.heard = 0\n    this.node = node //'],
+      ['this.entriesAnswer(from, message)\n', `this.entriesAnswer(from, message)\n    this.heard += 1\n${then}\n`],
+    ]
+    const ask = 'S1 -> S2 ask-vote {"term":1,"lastIndex":0,"lastTerm":0}\n'
+    const askedTwice = `S1 timer election\n${ask}${ask}S1 timer election\n`
+
+    it('one that only changes the timing', async () => {
+      const waits: CodeChange = ["name === 'election'", "name === 'election' && this.heard !== 1"]
+      const steps = `${askedTwice}${elect('S2', 'S3')}S2 -> S1 vote {}`
+
+      expect((await replay([...countsMessages(''), waits], steps)).advice).toContain('Check the term of “vote”')
+    })
+
+    it('one that only starts an election', async () => {
+      const campaigns = countsMessages('if (this.heard === 2) this.campaign()')
+      const steps = `${askedTwice}${votes('S3', 'S2')}S2 -> S1 vote {}`
+
+      await blamesNothing(campaigns, steps, 'election-safety')
+    })
+  })
 
   it('a power cut that only ends the term of a leader', () =>
     blamesNothing(

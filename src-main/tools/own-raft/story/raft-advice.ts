@@ -174,11 +174,26 @@ const movedUp = (run: RaftRun, at: number, count: number): readonly RaftStep[] =
 
 const messageNamed = ({ label, to }: SentMessage, at: number) => ({ message: messageText(label), node: to, step: at })
 
+/** Whether the node fails, answers a client, or changes what it shows. Starting an election is always allowed. */
+function hasEffect(
+  { violation, taken }: Inquiry,
+  { step, outputs, before, after }: RaftStepWithStates,
+  at: number,
+): boolean {
+  if (violation.check === 'node-failed' && at === taken.length) return true
+  if (outputs.some(({ type }) => type === 'reply')) return true
+  return after.term === before.term && shownChanges(step.node, before, after).length > 0
+}
+
 /** Right after the first copy, a second one changes nothing in a correct node. The run must fail with it even there. */
-const repeated: Suspicion = async ({ run, violation, taken, experiments }, { step, arrived }, at) => {
+const repeated: Suspicion = async (inquiry, copy, at) => {
+  const { run, violation, taken, experiments } = inquiry
+  const { step, arrived } = copy
   const firstAt = arrived?.arrivedAt.findLast((each) => each < at)
   if (arrived === undefined || firstAt === undefined || taken[firstAt - 1]?.step.cutAfter !== undefined)
     return undefined
+  // Even a copy that the node ignores can change its timing, so that the run passes without it by luck.
+  if (!hasEffect(inquiry, copy, at)) return undefined
   // Many leaders go back one entry for each rejection, which does no harm.
   if (messageVerdict(arrived.json) === 'no' && violation.check !== 'node-failed') return undefined
   if (step.cutAfter !== undefined || !(await experiments.passes({ steps: withoutStep(run, at) }))) return undefined

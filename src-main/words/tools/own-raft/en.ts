@@ -177,7 +177,7 @@ export const en = {
     savedField:
       'Look at how a node saves {field}, and how it uses it at the start. If {node} had started without it, the nodes would send the same messages, and this run would break no rule.',
     repeated:
-      'Any message can arrive twice. Look at what the second copy of {message} changes on {node} (number {step} in the run). It does harm even if it arrives right after the first copy. Without it, this run would break no rule.',
+      'Any message can arrive twice. Look at what the second copy of {message} changes on {node} (number {step} in the run). The run fails even if that copy arrives right after the first. Without it, this run would break no rule.',
     outdated:
       'Check the term of {message} before you act on it. {node} is in term {term} and gets one that was sent in term {old} (number {step} in the run): it {effects}. Without that message, this run would break no rule.',
     overtaken:
