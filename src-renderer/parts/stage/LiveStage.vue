@@ -11,8 +11,8 @@ import StageLinkMenu from './StageLinkMenu.vue'
 import StageMessage from './StageMessage.vue'
 import StoreCard from './StoreCard.vue'
 import { logColumns } from './log-columns'
+import { placeMessages } from './message-places'
 import {
-  hasRoomForText,
   layOutCompactStage,
   layOutFittedStage,
   layOutStage,
@@ -114,17 +114,20 @@ const shownLinks = computed(() =>
   }),
 )
 const shownMessages = computed(() => {
-  const placed = messages.flatMap((message) => {
+  const linked = messages.flatMap((message) => {
     const from = outlineOf(message.from)
     const to = outlineOf(message.to)
-    if (from === undefined || to === undefined) return []
-    const { path, at } = shapeOf.value(from, to, message.lane)
-    return [{ ...message, path, at: at(message.share), colour: colourOf(message.from) }]
+    return from === undefined || to === undefined ? [] : [{ ...message, link: shapeOf.value(from, to, message.lane) }]
   })
-  // With full rows, all messages share the space between them.
-  if (places.value[0]?.linkSide === undefined) return placed
-  const points = placed.map(({ at }) => at)
-  return placed.map((message) => (hasRoomForText(message.at, points) ? message : { ...message, text: '' }))
+  return placeMessages(linked, width.value).map(({ message, text, share, at }) => ({
+    ...message,
+    text,
+    share,
+    at,
+    hint: message.hint ?? (text === message.text ? undefined : message.text),
+    path: message.link.path,
+    colour: colourOf(message.from),
+  }))
 })
 /** Messages have the colour of their sender. */
 const colourOf = (storeId: number) =>

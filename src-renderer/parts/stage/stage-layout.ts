@@ -217,15 +217,6 @@ export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
   return shapeOf([start, end, firstTurn, secondTurn], nearest)
 }
 
-/** The size of a message with a short text. */
-const LABEL = { width: 110, height: 28 }
-
-/** Whether the text of a message would cover no other message. @param all the places of all messages */
-export const hasRoomForText = (own: Point, all: readonly Point[]): boolean =>
-  all.every(
-    (other) => other === own || Math.abs(other.x - own.x) >= LABEL.width || Math.abs(other.y - own.y) >= LABEL.height,
-  )
-
 /** Cards of neighbouring rows count as stacked if they overlap by this much from left to right. */
 const LEAST_OVERLAP = 100
 

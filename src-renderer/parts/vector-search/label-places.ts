@@ -1,11 +1,7 @@
+import type { LabelBox } from '../../ui/label-box'
+import { labelBoxOf, labelsOverlap } from '../../ui/label-box'
 import type { PicturePoint } from './search-layout'
 import { cheapestOf } from './search-layout'
-
-/** A rectangle, given by its centre. */
-export interface LabelBox extends PicturePoint {
-  readonly width: number
-  readonly height: number
-}
 
 /** A text that belongs to a dot. */
 export interface WantedLabel extends PicturePoint {
@@ -39,35 +35,15 @@ const SIDES = [
 /** A label that is farther from its dot gets a line to it. */
 const GAPS = [2, 16, 32, 52]
 
-/** The size of a text in 12 px Inter. It is estimated, because measuring would be slow. */
-export function labelBoxOf(text: string, { x, y }: PicturePoint): LabelBox {
-  const widthOf = (character: string) =>
-    /[^ -ɏ]/.test(character)
-      ? 12.5
-      : /[mwMW@%]/.test(character)
-        ? 11.5
-        : /[A-Z]/.test(character)
-          ? 9
-          : /[ijl.,:' ]/.test(character)
-            ? 3.6
-            : /[frt]/.test(character)
-              ? 5
-              : 7.6
-  return { x, y, width: Array.from(text).reduce((sum, character) => sum + widthOf(character), 4), height: 15 }
-}
-
-const overlap = (a: LabelBox, b: LabelBox) =>
-  Math.abs(a.x - b.x) * 2 < a.width + b.width && Math.abs(a.y - b.y) * 2 < a.height + b.height
-
 const touches = (box: LabelBox, { x, y }: PicturePoint, radius: number) =>
-  overlap(box, { x, y, width: 2 * radius, height: 2 * radius })
+  labelsOverlap(box, { x, y, width: 2 * radius, height: 2 * radius })
 
 function crosses(box: LabelBox, [a, b]: readonly [PicturePoint, PicturePoint]): boolean {
   const dx = b.x - a.x
   const dy = b.y - a.y
   const bounds = { x: a.x + dx / 2, y: a.y + dy / 2, width: Math.abs(dx), height: Math.abs(dy) }
   const reach = (box.width * bounds.height + box.height * bounds.width) / 2
-  return overlap(box, bounds) && Math.abs((box.x - a.x) * dy - (box.y - a.y) * dx) < reach
+  return labelsOverlap(box, bounds) && Math.abs((box.x - a.x) * dy - (box.y - a.y) * dx) < reach
 }
 
 /**
@@ -84,7 +60,7 @@ export function placeLabels<Label extends WantedLabel>(
   const isFree = (box: LabelBox) =>
     Math.min(box.x, width - box.x) * 2 >= box.width &&
     Math.min(box.y, height - box.y) * 2 >= box.height &&
-    !taken.some((other) => overlap(box, other))
+    !taken.some((other) => labelsOverlap(box, other))
 
   return wanted.flatMap((label) => {
     const size = labelBoxOf(label.text, label)

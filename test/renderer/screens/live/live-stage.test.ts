@@ -2,7 +2,7 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it, vi } from 'vitest'
 import type { ReplicaMoment } from '../../../../src-main/tools/inspection/regions/live-region'
 import LiveStage from '../../../../src-renderer/parts/stage/LiveStage.vue'
-import type { StageStore } from '../../../../src-renderer/parts/stage/stage-view'
+import type { StageMessageView, StageStore } from '../../../../src-renderer/parts/stage/stage-view'
 import { FakeApi } from '../../support/fake-api'
 
 const store = (ordinal: number): StageStore => ({
@@ -20,7 +20,7 @@ const store = (ordinal: number): StageStore => ({
 })
 
 const cut = vi.fn()
-function mountStage() {
+function mountStage(messages: readonly StageMessageView[] = []) {
   cut.mockClear()
   const actions = [{ id: 'cut', label: 'Cut', run: cut }]
   const link = { from: 20_001, to: 20_002, state: 'idle' as const, label: 'S1 to S2', actions }
@@ -29,7 +29,7 @@ function mountStage() {
       stores: [store(1), store(2)],
       replicas: [],
       links: [link],
-      messages: [],
+      messages,
       request: undefined,
       ownIndex: undefined,
       isSplitting: false,
@@ -84,3 +84,14 @@ it.each(['killed', 'starting'] as const)(
     stage.unmount()
   },
 )
+
+it('draws no two texts of messages at one place, and keeps a text that has no room as the tooltip', () => {
+  const ask = { from: 20_001, to: 20_002, share: 0.2, text: 'Vote for me?', mark: 'request', isKept: false } as const
+  const stage = mountStage(['a', 'b', 'c', 'd', 'e', 'f'].map((id) => ({ ...ask, id, actions: [] })))
+  const messages = stage.findAll('.message')
+  const withText = messages.filter((each) => each.text() !== '').map((each) => each.attributes('style'))
+
+  expect(new Set(withText).size).toBe(withText.length)
+  expect(messages.map((each) => each.attributes('title') ?? each.text())).toEqual(Array(6).fill(ask.text))
+  stage.unmount()
+})

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import {
-  hasRoomForText,
   layOutFittedStage,
   layOutStage,
   linkBetween,
@@ -50,15 +49,6 @@ describe('the stage', () => {
         places.some((card) => x > card.x && x < card.x + card.width && y > card.y && y < card.y + card.height)
       expect(points.filter(isBehind)).toEqual([])
     }
-  })
-
-  it('has room for the text of a message only away from other messages', () => {
-    const points = [
-      { x: 100, y: 160 },
-      { x: 300, y: 160 },
-      { x: 350, y: 170 },
-    ]
-    expect(points.map((each) => hasRoomForText(each, points))).toEqual([true, false, false])
   })
 
   it.each([1, 3, 4, 5, 7, 9])('places %i stores without overlap in windows of any size', (count) => {

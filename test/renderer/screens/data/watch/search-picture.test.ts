@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { distanceScale } from '../../../../../src-renderer/parts/vector-search/distance-scale'
-import { labelBoxOf, placeLabels } from '../../../../../src-renderer/parts/vector-search/label-places'
+import { placeLabels } from '../../../../../src-renderer/parts/vector-search/label-places'
+import { labelBoxOf } from '../../../../../src-renderer/ui/label-box'
 import { layOutSearch, pixelsBetween } from '../../../../../src-renderer/parts/vector-search/search-layout'
 import { momentsOfSearch, phasesOfSearch } from '../../../../../src-renderer/parts/vector-search/search-moments'
 import { sceneOfSearch } from '../../../../../src-renderer/parts/vector-search/search-scene'
