@@ -44,7 +44,7 @@ export const en = {
   lost: { region: '{node} no longer leads region {region}', coordinators: '{node} no longer leads the coordinators' },
   change: {
     create: 'Region {region} was created on {to}',
-    delete: 'Region {region} was deleted',
+    delete: 'Region {region} was deleted from {from}',
     split: 'Region {region} was split at {key}',
     splitInto: 'Region {region} was split at {key} into {regions}',
     merge: 'Region {region} was merged with its neighbour',
@@ -59,7 +59,7 @@ export const en = {
   },
   attempt: {
     create: 'Create region {region} on {to}',
-    delete: 'Delete region {region}',
+    delete: 'Delete region {region} from {from}',
     split: 'Split region {region} at {key}',
     merge: 'Merge region {region} into region {regions}',
     move: 'Move a replica of region {region} from {from} to {to}',

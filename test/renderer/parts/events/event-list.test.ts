@@ -48,6 +48,13 @@ it('lists faults, elections and changes of regions together, newest first', asyn
   expect(list.findAll('li.user')).toHaveLength(2)
 })
 
+it('tells the jobs apart that delete a region, one for each store', async () => {
+  const deletion = (jobId: number, storeId: number) =>
+    someChange({ kind: 'delete', jobId, atMs: 1000 * jobId, before: { regionIds: [], storeIds: [storeId] } })
+  changes = [deletion(2, 20_002), deletion(1, 20_001)]
+  expect(sentences(await open([]))).toEqual(['Region 80001 was deleted from S2', 'Region 80001 was deleted from S1'])
+})
+
 it('shows only the last step of an election', async () => {
   const lost = { kind: 'leader-lost', nodeId: 20_001, regions: regions(80_001, 80_002) } as const
   const list = await open([lost, { kind: 'election-started', regions: regions(80_001) }, { regions: regions(80_001) }])
