@@ -1,3 +1,4 @@
+import { nodeOfMember } from './member-id'
 import { roleOfStore, storeRoleNouns } from './store'
 import { shortNodeName } from './node-number'
 
@@ -46,7 +47,7 @@ export class NodeNames {
   readonly inText = (words: string): string =>
     words.replace(MENTION, (mention, noun: string, ids: string) => {
       if (!this.#isOwn) return `${this.#nounFor(noun, ids, /\p{Script=Han}/u.test(words))} ${ids}`
-      const named = ids.replace(/\d+/g, (id) => shortNodeName(Number(id)))
+      const named = ids.replace(/\d+/g, (id) => shortNodeName(nodeOfMember(Number(id))))
       return /^\d/.test(named) ? mention : named
     })
 

@@ -22,6 +22,8 @@ describe('the names of nodes', () => {
     ['Store 20002 has no replica of region 20001.', 'S2 has no replica of region 20001.'],
     ['Ask store 20001 (127.0.0.1:20001).', 'Ask S1 (127.0.0.1:20001).'],
     ['Ask coordinator 22003.', 'Ask C3.'],
+    // The third replica that this store has had in a Raft group.
+    ['Node 8589954594 applies index 11.', 'S2 applies index 11.'],
     ['Store 20001、20002和20003 没有响应', 'S1、S2和S3 没有响应'],
   ])('names our own nodes in "%s"', (said, shown) => {
     expect(ownNodeNames.inText(said)).toBe(shown)
