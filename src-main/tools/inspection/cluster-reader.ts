@@ -123,8 +123,8 @@ export class ClusterReader {
   #catalogue: Cached<Promise<Catalogue>> | undefined
   #sqlTables: Cached<SqlTables> | undefined
   #sqlTimeZone: Cached<string | undefined> | undefined
-  /** Tables of regions that no list has, for instance because they were dropped. */
-  #unlisted: ReadonlySet<number> = new Set()
+  /** Tables of regions that the catalogue lacks, with the time at which they were first missed. They are new or dropped. */
+  #unlisted: ReadonlyMap<number, number> = new Map()
   /**
    * The SQL layer's vector regions in the last map. They name their indexes if the cluster has no list of SQL tables.
    */
@@ -216,7 +216,7 @@ export class ClusterReader {
     this.forgetTables()
     this.#sqlTables = undefined
     this.#sqlTimeZone = undefined
-    this.#unlisted = new Set()
+    this.#unlisted = new Map()
     this.#sqlVectors = undefined
     this.#lastMaps = undefined
     this.#coordinators = undefined
@@ -336,11 +336,12 @@ export class ClusterReader {
     const before = this.#sqlVectors?.regions.length ?? 0
     this.#sqlVectors = { client, regions: regions.map(({ entry }) => entry).filter(isOfSqlVectors) }
     let current = before === this.#sqlVectors.regions.length ? names : await this.catalogue(0)
-    const missing = missingTables(current, regions)
-    if ([...missing].some((tableId) => !this.#unlisted.has(tableId))) {
-      current = await this.catalogue(UNKNOWN_TABLES_TTL_MS)
-      this.#unlisted = missingTables(current, regions)
-    }
+    const nowMs = this.clock.monotonicMs()
+    const missing = [...missingTables(current, regions)]
+    this.#unlisted = new Map(missing.map((tableId) => [tableId, this.#unlisted.get(tableId) ?? nowMs]))
+    // A table can be new until a catalogue lacks it that was read well after its region appeared.
+    const mayBeNew = (sinceMs: number) => (this.#catalogue?.atMs ?? -Infinity) < sinceMs + UNKNOWN_TABLES_TTL_MS
+    if ([...this.#unlisted.values()].some(mayBeNew)) current = await this.catalogue(UNKNOWN_TABLES_TTL_MS)
     return {
       takenAtMs: this.nowMs,
       coordinators,
