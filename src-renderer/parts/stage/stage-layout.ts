@@ -213,7 +213,7 @@ export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
   const away = isAbove
     ? (from.width < WIDE.card ? MESSAGE_HEIGHT / 2 : 0) / Math.abs(end.y - start.y)
     : MESSAGE_WIDTH / 2 / Math.abs(end.x - start.x)
-  const nearest = Math.min(isClose ? 0.3 : 0.5, away)
+  const nearest = Math.min(isClose || curve === above ? 0.3 : 0.5, away)
   return shapeOf([start, end, firstTurn, secondTurn], nearest)
 }
 

@@ -102,6 +102,12 @@ describe('the stage', () => {
     for (const share of [0, 0.5, 1]) expect(linkBetween(left!, right!).at(share).y).toBeLessThan(left!.y - 14)
   })
 
+  it('has room for two messages above such cards', () => {
+    const [, left, right] = layOutStage(ids(3), { width: 640, height: 440 }).places
+    const { at } = linkBetween(left!, right!, 1)
+    expect(at(1).x - at(0).x).toBeGreaterThan(80)
+  })
+
   it('splits the stores by a drawn line, and none if all are on one side', () => {
     const places = layOutStage(ids(3), { width: 900, height: 600 }).places
     const downwards = (x: number) =>
