@@ -84,6 +84,7 @@ async function showLesson(page: Page, shoot: () => Promise<void>): Promise<void>
   await page.getByText('Time is paused before').waitFor()
   await page.getByRole('button', { name: 'Continue' }).click()
   await page.getByRole('button', { name: 'After two' }).waitFor()
+  await page.getByText('lesson, all keys').first().waitFor()
   await shoot()
 }
 
