@@ -15,7 +15,7 @@ export interface Said {
 /** Ways to ask whether the cluster is healthy, by name. A question may begin before the previous one is answered. */
 export type Questions = Readonly<Record<string, () => Promise<Said>>>
 
-/** CI has no time for the whole minute of the long outages. With `THOROUGH=1`, they are played in full. */
+/** The long outages last a minute, so they are repaired early. With `THOROUGH=1`, they are played in full. */
 const earlyRepairs: Partial<Record<Outage, number>> = {
   'store-killed': 16,
   'store-suspended': 16,
