@@ -74,6 +74,8 @@ export default defineConfig({
         test: {
           ...inNode,
           name: 'node',
+          // V8 stops optimising regular expressions once a process has many. Some then overflow the stack on long texts.
+          execArgv: [...shared.execArgv, '--no-regexp-optimization'],
           include: ['test/**/*.test.ts'],
           exclude: ['test/renderer/**', 'test/window/**', slowTests],
         },

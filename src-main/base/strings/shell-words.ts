@@ -20,9 +20,9 @@ export interface SplitOptions {
   readonly keepsBackslashes?: boolean
 }
 
-// Neither pattern repeats a group: that would take stack space for each character.
-const piecesWithEscapes = /[^ \t\r\n'"\\|<>;]+|[ \t\r\n]+|\\?[^]/g
-const piecesWithoutEscapes = /[^ \t\r\n'"|<>;]+|[ \t\r\n]+|[^]/g
+// The loops are bounded, because V8 may need stack space for each character that they match.
+const piecesWithEscapes = /[^ \t\r\n'"\\|<>;]{1,65536}|[ \t\r\n]{1,65536}|\\?[^]/g
+const piecesWithoutEscapes = /[^ \t\r\n'"|<>;]{1,65536}|[ \t\r\n]{1,65536}|[^]/g
 
 /**
  * Splits a line as a POSIX shell does, in linear time. It expands only `~/`, and ignores semicolons at the end.

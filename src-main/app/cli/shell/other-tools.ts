@@ -88,6 +88,8 @@ export const watchPrefix = /^\s*watch\s+(?:-n\s*\S+\s+)?/
  * @throws SandboxError INVALID_ARGUMENT, which names our command
  */
 export function ourLine(line: string): string {
+  // The patterns can overflow V8's stack on megabytes, and the commands of other tools are short.
+  if (line.length > 100_000) return line
   const [watch = ''] = watchPrefix.exec(line) ?? []
   return watch + ourCommand(line.slice(watch.length))
 }

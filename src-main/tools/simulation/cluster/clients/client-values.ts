@@ -2,7 +2,9 @@
 
 const FILLER = '.'
 const longValue = /^(\S+) of (\d{1,9}) bytes$/
-const filled = /^([^.\s]+)\.{30,}$/
+// No loop here may match all fillers: V8 sometimes keeps each step of a loop on a stack, which megabytes overflow.
+const filled = /^([^.\s]{1,1000})\.{30}/
+const notFiller = /[^.]/
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
@@ -16,7 +18,8 @@ export function encodeClientValue(value: string): Uint8Array {
 export function decodeClientValue(bytes: Uint8Array): string {
   const text = decoder.decode(bytes)
   const [, beginning] = filled.exec(text) ?? []
-  return beginning === undefined ? text : `${beginning} of ${String(text.length)} bytes`
+  if (beginning === undefined || notFiller.test(text.slice(beginning.length))) return text
+  return `${beginning} of ${String(text.length)} bytes`
 }
 
 /** The two parts of `"v1 of 5000 bytes"`; 0 for a short value. */
