@@ -11,7 +11,7 @@ import StageLinkMenu from './StageLinkMenu.vue'
 import StageMessage from './StageMessage.vue'
 import StoreCard from './StoreCard.vue'
 import { logColumns } from './log-columns'
-import { placeMessages } from './message-places'
+import { placeMessages, wrapsMessages } from './message-places'
 import {
   layOutCompactStage,
   layOutFittedStage,
@@ -195,7 +195,7 @@ function endLine(): void {
         class="scroller relative scroll"
         :tabindex="hasNoControls ? 0 : undefined"
         :style="{ '--least': `${layout.leastHeight}px` }"
-        :class="{ splitting: isSplitting || line }"
+        :class="{ splitting: isSplitting || line, 'wraps-messages': wrapsMessages(width) }"
         @pointerdown="beginLine"
         @pointermove="moveLine"
         @pointerup="endLine"

@@ -60,15 +60,13 @@ const { t } = useI18n()
 }
 
 /* Two of them fit side by side. */
-@container (max-width: 440px) {
-  .message :is(.menu-button, :deep(.menu-button)) {
-    width: max-content;
-    max-width: 122px;
-    height: auto;
-    min-height: 28px;
-    line-height: 14px;
-    white-space: normal;
-  }
+:where(.wraps-messages) .message :is(.menu-button, :deep(.menu-button)) {
+  width: max-content;
+  max-width: 122px;
+  height: auto;
+  min-height: 28px;
+  line-height: 14px;
+  white-space: normal;
 }
 
 .message :deep(.menu-button:is(:hover, [data-state='open'])) {

@@ -91,6 +91,7 @@ it('draws no two texts of messages at one place, and keeps a text that has no ro
   const messages = stage.findAll('.message')
   const withText = messages.filter((each) => each.text() !== '').map((each) => each.attributes('style'))
 
+  expect(withText).not.toEqual([])
   expect(new Set(withText).size).toBe(withText.length)
   expect(messages.map((each) => each.attributes('title') ?? each.text())).toEqual(Array(6).fill(ask.text))
   stage.unmount()
