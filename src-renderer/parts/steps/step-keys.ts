@@ -2,7 +2,7 @@ import { useEventListener } from '@vueuse/core'
 import { inject } from 'vue'
 import { screenInViewKey } from '../../services/screen-in-view'
 
-/** What the keys do in a series of steps. A key without an action keeps its usual meaning. */
+/** The actions of the keys in a series of steps. A key without an action keeps its usual meaning. */
 export interface StepActions {
   /** Runs for the left arrow key with -1, and for the right one with 1. */
   readonly move: (by: -1 | 1) => void

@@ -13,7 +13,7 @@ import type { RegionTransactions } from './region-transactions'
 import { decodeWrite, transactionFamilies } from './transaction-records'
 
 const RECORDS_PER_REQUEST = 1_000
-/** A slice ends with the key at which it has this many records. */
+/** A slice ends after this many records, but never within the records of one key. */
 const SLICE_RECORDS = 1_024
 
 export interface CollectedTransactions {
@@ -104,7 +104,7 @@ function removable(records: readonly CommitRecord[], safePoint: bigint): readonl
 }
 
 interface RecordSlice {
-  /** Each key as its newest record is stored, with all its records, newest first. */
+  /** For each key: the encoded key of its newest record, and all its records, newest first. */
   readonly keys: ReadonlyArray<{ readonly version: Uint8Array; readonly records: readonly CommitRecord[] }>
   /** Where the next slice begins. Undefined at the end of the range. */
   readonly next?: Uint8Array

@@ -174,7 +174,7 @@ const movedUp = (run: RaftRun, at: number, count: number): readonly RaftStep[] =
 
 const messageNamed = ({ label, to }: SentMessage, at: number) => ({ message: messageText(label), node: to, step: at })
 
-/** Whether the node fails, answers a client, or changes what it shows. Starting an election is always allowed. */
+/** Whether the node fails, answers a client, or changes what it shows. A new term does not count: a node may start an election at any time. */
 function hasEffect(
   { violation, taken }: Inquiry,
   { step, outputs, before, after }: RaftStepWithStates,

@@ -38,7 +38,7 @@ export const zhCN: Texts<typeof en> = {
   lost: { region: '{node} 不再是 Region {region} 的 leader', coordinators: '{node} 不再是 Coordinator 的 leader' },
   change: {
     create: 'Region {region} 已在 {to} 上创建',
-    delete: 'Region {region} 已从 {from} 删除',
+    delete: 'Region {region} 已从 {from} 上删除',
     split: 'Region {region} 在 {key} 处分裂',
     splitInto: 'Region {region} 在 {key} 处分裂为 {regions}',
     merge: 'Region {region} 已与相邻的 Region 合并',
@@ -53,7 +53,7 @@ export const zhCN: Texts<typeof en> = {
   },
   attempt: {
     create: '在 {to} 上创建 Region {region}',
-    delete: '从 {from} 删除 Region {region}',
+    delete: '删除 {from} 上的 Region {region}',
     split: '在 {key} 处分裂 Region {region}',
     merge: '把 Region {region} 合并到 Region {regions}',
     move: '把 Region {region} 的一个副本从 {from} 迁移到 {to}',

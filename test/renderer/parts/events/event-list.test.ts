@@ -48,7 +48,7 @@ it('lists faults, elections and changes of regions together, newest first', asyn
   expect(list.findAll('li.user')).toHaveLength(2)
 })
 
-it('tells the jobs apart that delete a region, one for each store', async () => {
+it('names the store in each job that deletes a region', async () => {
   const deletion = (jobId: number, storeId: number) =>
     someChange({ kind: 'delete', jobId, atMs: 1000 * jobId, before: { regionIds: [], storeIds: [storeId] } })
   changes = [deletion(2, 20_002), deletion(1, 20_001)]
