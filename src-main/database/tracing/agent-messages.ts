@@ -11,6 +11,8 @@ export interface StepTarget {
   readonly at: 'stage' | 'part' | 'commit' | 'apply' | 'response' | 'each'
   /** Undefined for any node. */
   readonly nodeId: number | undefined
+  /** Whether the request has ended. Followers that are late still stop, but the schedulers no longer wait. */
+  readonly isAnswered?: boolean | undefined
 }
 
 /** The stops that remain after a traced operation has stopped. */

@@ -91,7 +91,7 @@ export class TraceAgent implements TraceProbe {
   }
 
   get isStepping(): boolean {
-    return this.#breakpoints.isArmed || this.#stops.length > 0 || this.#stopsAll
+    return this.#breakpoints.isArmed || this.#stops.some((stop) => stop.isAnswered !== true) || this.#stopsAll
   }
 
   receive(command: AgentCommand): void {

@@ -67,6 +67,8 @@ export class TraceController implements TracingControl {
   #mode: StopMode = 'all-stop'
   #rule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
   #stops: readonly StepTarget[] = []
+  /** The running requests for which nodes may have a stop, even one that another node has used up. */
+  readonly #steppedIds = new Set<string>()
   #stopsAll = false
   #isClosed = false
 
@@ -136,6 +138,7 @@ export class TraceController implements TracingControl {
     switch (report.kind) {
       case 'stages':
         for (const event of report.events) this.#addStage(this.#restarted.continued(event))
+        this.#announceAnswers()
         break
       case 'held': {
         const event = this.#restarted.continued(report.held.event)
@@ -237,6 +240,7 @@ export class TraceController implements TracingControl {
       trace.error = error === undefined ? undefined : SandboxError.from(error).serialize()
       // The followers may still be at work, step by step.
       this.#stops = remainingStops(this.#stops, traceId)
+      this.#announceAnswers()
       this.#publisher.changed()
     }
     const routed: OnRouted = ({ regionId, key, times }) => {
@@ -349,6 +353,8 @@ export class TraceController implements TracingControl {
 
   #configuration(): AgentCommand {
     const isAttached = this.#debuggers.hasAny
+    const stops = this.#stops.map((stop) => ({ ...stop, isAnswered: !this.#isRunning(stop.traceId) }))
+    for (const { traceId, isAnswered } of stops) if (!isAnswered) this.#steppedIds.add(traceId)
     return {
       kind: 'configure',
       // Disabled, not removed, so that nodes keep their hit counts.
@@ -357,7 +363,7 @@ export class TraceController implements TracingControl {
         : this.#breakpoints.all.map((breakpoint) => ({ ...breakpoint, isEnabled: false })),
       rule: this.#rule,
       mode: this.#mode,
-      stops: isAttached ? this.#stops : [],
+      stops: isAttached ? stops : [],
       stopsAll: isAttached && this.#stopsAll,
     }
   }
@@ -365,6 +371,13 @@ export class TraceController implements TracingControl {
   async #configure(): Promise<void> {
     this.#publisher.changed()
     await this.#nodes.broadcast(this.#configuration())
+  }
+
+  /** The schedulers pause until their node learns that the stepped requests have ended. */
+  #announceAnswers(): void {
+    const answered = [...this.#steppedIds].filter((traceId) => !this.#isRunning(traceId))
+    for (const traceId of answered) this.#steppedIds.delete(traceId)
+    if (answered.length > 0) void this.#configure()
   }
 
   #resumeClocksIfNothingIsPaused(): void {

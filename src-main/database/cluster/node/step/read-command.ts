@@ -88,6 +88,7 @@ function readStop(data: PlainData): StepTarget {
     traceId: data.field('traceId').text(),
     at: data.field('at').oneOf(stopPlaces),
     nodeId: optional(data.field('nodeId'), (field) => field.wholeNumber(0)),
+    isAnswered: optional(data.field('isAnswered'), (field) => field.truth()),
   }
 }
 
