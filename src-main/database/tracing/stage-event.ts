@@ -51,7 +51,7 @@ export interface StageEvent {
   readonly heldMs: number
   readonly before: readonly StageDatum[]
   readonly after: readonly StageDatum[]
-  /** Why the stage happened: a text of `words/causes`. */
+  /** Why the stage happened: a text of `words/database/causes`. */
   readonly cause: Text
   readonly error: SerializedSandboxError | undefined
 }
