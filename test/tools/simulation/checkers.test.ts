@@ -92,6 +92,7 @@ describe('checkers', () => {
     const checker = new CommittedOnQuorum(group)
     checker.commits(one, 1)
     expect(found(checker)).toBe(true)
+    expect(group.violation?.message).toContain('The voters are nodes 1, 2, 3.')
   })
 
   it('CommittedOnQuorum requires an entry of the term that the node leads', async () => {
@@ -163,6 +164,7 @@ describe('checkers', () => {
     const checker = new DurableRecovery(group)
     checker.nodeRecovers(node)
     expect(found(checker)).toBe(true)
+    expect(group.violation?.message).toContain('(term 2, vote 0, commit index 0), but (term 2, vote 3, commit index 0)')
   })
 
   it('DurableRecovery accepts that a member begins again that had not taken part', async () => {

@@ -41,11 +41,8 @@ export class CommittedOnQuorum implements GroupChecker {
       leader.confState.voters.length === 0 ||
       !isQuorum(leader.confState, (id) => this.#group.node(id).holdsDurably(index, term))
     ) {
-      const isReported = this.#group.report(
-        this.name,
-        leader.id,
-        text('violations.notOnQuorum', { ...place, members: JSON.stringify(leader.confState) }),
-      )
+      const voters = [...new Set([...leader.confState.voters, ...leader.confState.votersOutgoing])].join(', ')
+      const isReported = this.#group.report(this.name, leader.id, text('violations.notOnQuorum', { ...place, voters }))
       if (isReported) return
     }
     const entries = leader.log?.cachedEntries(history.lastIndex + 1, index + 1, Number.POSITIVE_INFINITY)

@@ -43,8 +43,12 @@ export class DurableRecovery implements GroupChecker {
       node.id,
       text('violations.restartsWith', {
         node: node.id,
-        found: JSON.stringify(found),
-        durable: JSON.stringify(durable),
+        term: found.term,
+        vote: found.vote,
+        commit: found.commit,
+        durableTerm: durable.term,
+        durableVote: durable.vote,
+        durableCommit: durable.commit,
       }),
     )
   }

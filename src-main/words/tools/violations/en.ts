@@ -5,7 +5,8 @@ export const en = {
   replacesCommitted: 'Node {node} replaces its log from index {index}, but knows that {committed} is committed.',
   otherTermCommitted:
     'Node {node} considers an entry of term {term} committed at index {index}, but term {committed} was committed there.',
-  restartsWith: 'Node {node} restarts with {found}, but {durable} was durable.',
+  restartsWith:
+    'Node {node} restarts with (term {term}, vote {vote}, commit index {commit}), but (term {durableTerm}, vote {durableVote}, commit index {durableCommit}) was durable.',
   restartsWithout: 'Node {node} restarts without the durable entry (index {index}, term {term}).',
   leaderReplaces:
     'Node {node} replaces its log from index {index} in term {term}, which it leads; the log ends at {last}.',
@@ -20,7 +21,7 @@ export const en = {
   snapshotNotCommitted: 'Node {node} installed a snapshot up to (index {index}, term {term}), which is not committed.',
   commitsOtherTerm: 'Node {node} commits the entry (index {index}, term {term}) first, but did not lead that term.',
   notOnQuorum:
-    'Node {node} commits the entry (index {index}, term {term}), which is not durable on a quorum of {members}.',
+    'Node {node} commits the entry (index {index}, term {term}), which is not durable on a quorum. The voters are nodes {voters}.',
   commitsWithGap: 'Node {node} commits the entry (index {index}, term {term}), but lacks entries before it.',
   appliesOutOfOrder: 'Node {node} applies (index {index}, term {term}), but the next index is {next}.',
   appliesOther: 'Node {node} applies (index {index}, term {term}), which is not the committed entry.',

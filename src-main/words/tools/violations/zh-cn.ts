@@ -5,7 +5,8 @@ export const zhCN: Texts<typeof en> = {
   secondLeader: '节点 {node} 领导 term {term}，而节点 {peer} 已领导过它。',
   replacesCommitted: '节点 {node} 从 index {index} 起替换日志，但它知道 {committed} 已提交。',
   otherTermCommitted: '节点 {node} 认为 index {index} 处已提交 term {term} 的条目，但那里提交的是 term {committed}。',
-  restartsWith: '节点 {node} 重启后是 {found}，但已持久化的是 {durable}。',
+  restartsWith:
+    '节点 {node} 重启后是（term {term}，vote {vote}，commit index {commit}），但已持久化的是（term {durableTerm}，vote {durableVote}，commit index {durableCommit}）。',
   restartsWithout: '节点 {node} 重启后缺少已持久化的条目（index {index}，term {term}）。',
   leaderReplaces: '节点 {node} 在自己领导的 term {term} 中从 index {index} 起替换日志，而日志到 {last} 为止。',
   oldTerm: '节点 {node} 进入 term {term}，但已持久化的是 {durable}。',
@@ -17,7 +18,8 @@ export const zhCN: Texts<typeof en> = {
     '节点 {node} 的条目（index {index}，term {term}）之前是 term {previous} 的条目，而在另一份日志中是 term {known} 的条目。',
   snapshotNotCommitted: '节点 {node} 安装了到（index {index}，term {term}）为止的快照，但它尚未提交。',
   commitsOtherTerm: '节点 {node} 首先提交了条目（index {index}，term {term}），但它没有领导过该 term。',
-  notOnQuorum: '节点 {node} 提交了条目（index {index}，term {term}），但它没有在多数派上持久化：{members}。',
+  notOnQuorum:
+    '节点 {node} 提交了条目（index {index}，term {term}），但它没有在多数派上持久化。有投票权的是节点 {voters}。',
   commitsWithGap: '节点 {node} 提交了条目（index {index}，term {term}），但缺少它之前的条目。',
   appliesOutOfOrder: '节点 {node} 应用了（index {index}，term {term}），但下一个 index 是 {next}。',
   appliesOther: '节点 {node} 应用了（index {index}，term {term}），但它不是已提交的条目。',
