@@ -15,6 +15,9 @@ export interface StepTarget {
   readonly isAnswered?: boolean | undefined
 }
 
+/** Whether the request of the stop has no answer yet. */
+export const isUnanswered = (stop: StepTarget): boolean => stop.isAnswered !== true
+
 /** The stops that remain after a traced operation has stopped. */
 export function remainingStops(
   stops: readonly StepTarget[],

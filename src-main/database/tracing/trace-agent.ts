@@ -3,7 +3,7 @@ import { SandboxError } from '../../base/errors/sandbox-error'
 import type { Clock, Random, Timer } from '../../base/env'
 import type { Freezer } from '../../base/env/time/freezable-clock'
 import type { AgentCommand, AgentReport, StepTarget } from './agent-messages'
-import { remainingStops } from './agent-messages'
+import { isUnanswered, remainingStops } from './agent-messages'
 import type { TraceProbe, OpenStage, RequestTrace, StageDescription, StageOutcome } from './trace-probe'
 import { RESUMED_TRACE_ID } from './trace-probe'
 import type { TracedEntry, TracedOperation } from './traced-entries'
@@ -91,7 +91,11 @@ export class TraceAgent implements TraceProbe {
   }
 
   get isStepping(): boolean {
-    return this.#breakpoints.isArmed || this.#stops.some((stop) => stop.isAnswered !== true) || this.#stopsAll
+    return this.#breakpoints.isArmed || this.#stops.length > 0 || this.#stopsAll
+  }
+
+  get pausesSchedulers(): boolean {
+    return this.#breakpoints.isArmed || this.#stops.some(isUnanswered) || this.#stopsAll
   }
 
   receive(command: AgentCommand): void {

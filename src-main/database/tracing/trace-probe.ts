@@ -54,6 +54,8 @@ export interface TraceProbe {
   readonly isOn: boolean
   /** Whether a user steps through operations: breakpoints, or requests that pause at stages. */
   readonly isStepping: boolean
+  /** Like {@link isStepping}, but a stepped request counts only until it has its answer. */
+  readonly pausesSchedulers: boolean
   /** Starts to trace a request if the sender, a rule or a breakpoint asks for it. */
   begin(request: {
     readonly operation: OperationName
@@ -81,6 +83,7 @@ export interface TraceProbe {
 export const noProbe: TraceProbe = {
   isOn: false,
   isStepping: false,
+  pausesSchedulers: false,
   begin: () => undefined,
   entries: () => [],
   follow: () => undefined,

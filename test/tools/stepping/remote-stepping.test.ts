@@ -89,6 +89,13 @@ describe('tracing through StepService', () => {
     expect((await cluster.nextPause(traceId)).stage).toBe('service.respond')
   })
 
+  it('accepts a remote client after the last step of a request in the program of the nodes', async () => {
+    const request = { operation: 'KvPut', json: putJson('ada', '1815') } as const
+    const { traceId } = await cluster.run(cluster.stepping.run(request, { step: 'each' }))
+    while ((await cluster.nextStage(traceId)) !== undefined) await cluster.run(cluster.controller.advance(traceId, []))
+    await expect(openRemote()).resolves.toBeDefined()
+  })
+
   it('resumes paused requests when the stream ends', async () => {
     const { stepping, close } = await openRemote()
     stepping.controller.watch()

@@ -69,7 +69,7 @@ interface SchedulerOptions {
   readonly context: ControlContext
   readonly reports: RegionReports
   readonly liveness: Liveness<number>
-  readonly probe: Pick<TraceProbe, 'isStepping'>
+  readonly probe: Pick<TraceProbe, 'pausesSchedulers'>
   readonly onWarning: (error: SandboxError) => void
 }
 
@@ -129,7 +129,7 @@ export class Scheduler {
   /** Moves would hit the user's breakpoints, and change what a lesson explains. */
   get isResting(): boolean {
     const { probe, context } = this.#options
-    return probe.isStepping || this.settings.restUntilMs > context.wallTimeMs()
+    return probe.pausesSchedulers || this.settings.restUntilMs > context.wallTimeMs()
   }
 
   load(): ClusterLoad {

@@ -67,8 +67,10 @@ export class TraceController implements TracingControl {
   #mode: StopMode = 'all-stop'
   #rule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
   #stops: readonly StepTarget[] = []
-  /** The running requests for which nodes may have a stop, even one that another node has used up. */
+  /** Running requests whose stops were sent to the nodes. A node keeps its stop even after another node has used it. */
   readonly #steppedIds = new Set<string>()
+  /** Requests of other clients whose store has stopped. No stage will show that they have ended. */
+  readonly #orphans = new WeakSet<Trace>()
   #stopsAll = false
   #isClosed = false
 
@@ -129,6 +131,10 @@ export class TraceController implements TracingControl {
 
   detach(nodeId: number): void {
     this.#nodes.detach(nodeId)
+    for (const trace of this.#store.traces) {
+      if (trace.endWatch !== undefined && askedLeader(trace) === nodeId) this.#orphans.add(trace)
+    }
+    this.#announceAnswers()
     this.#resumeClocksIfNothingIsPaused()
     this.#publisher.changed()
   }
@@ -238,8 +244,7 @@ export class TraceController implements TracingControl {
       this.#client.flush()
       trace.endedAtMs = this.#client.wallTimeMs
       trace.error = error === undefined ? undefined : SandboxError.from(error).serialize()
-      // The followers may still be at work, step by step.
-      this.#stops = remainingStops(this.#stops, traceId)
+      // The stops stay, because the followers may still be at work.
       this.#announceAnswers()
       this.#publisher.changed()
     }
@@ -373,11 +378,11 @@ export class TraceController implements TracingControl {
     await this.#nodes.broadcast(this.#configuration())
   }
 
-  /** The schedulers pause until their node learns that the stepped requests have ended. */
+  /** Notifies the nodes when a stepped request has ended, so that the schedulers resume. */
   #announceAnswers(): void {
     const answered = [...this.#steppedIds].filter((traceId) => !this.#isRunning(traceId))
     for (const traceId of answered) this.#steppedIds.delete(traceId)
-    if (answered.length > 0) void this.#configure()
+    if (answered.length > 0 && !this.#isClosed) void this.#configure()
   }
 
   #resumeClocksIfNothingIsPaused(): void {
@@ -386,7 +391,7 @@ export class TraceController implements TracingControl {
 
   #isRunning(traceId: string): boolean {
     const trace = this.#store.find(traceId)
-    return trace !== undefined && trace.endedAtMs === undefined
+    return trace !== undefined && trace.endedAtMs === undefined && !this.#orphans.has(trace)
   }
 
   #isPaused(traceId: string): boolean {

@@ -2,6 +2,7 @@ import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { text } from '../../../../words/database/text'
 import type { TraceAgent } from '../../../tracing/trace-agent'
 import type { AgentCommand, AgentReport } from '../../../tracing/agent-messages'
+import { isUnanswered } from '../../../tracing/agent-messages'
 
 type Configuration = Extract<AgentCommand, { readonly kind: 'configure' }>
 
@@ -72,6 +73,6 @@ export class TracingLock {
     if (this.#isFrozen || this.#pausedIds.size > 0) return true
     if (this.#configuration === undefined) return false
     const { breakpoints, rule, stops, stopsAll } = this.#configuration
-    return breakpoints.some(({ isEnabled }) => isEnabled) || rule.oneIn > 0 || stops.length > 0 || stopsAll
+    return breakpoints.some(({ isEnabled }) => isEnabled) || rule.oneIn > 0 || stops.some(isUnanswered) || stopsAll
   }
 }

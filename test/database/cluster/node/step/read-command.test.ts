@@ -25,7 +25,7 @@ const commands: readonly AgentCommand[] = [
     ],
     rule: { oneIn: 3, regionId: 7, keys: ofTable, operation: 'KvGet' },
     mode: 'non-stop',
-    stops: [{ traceId: 'a1', at: 'each', nodeId: undefined, isAnswered: true }],
+    stops: [{ traceId: 'a1', at: 'stage', nodeId: 1, isAnswered: true }],
     stopsAll: true,
   },
   { kind: 'release', pauseId: '1.2', action: { kind: 'delay', delayMs: 5 } },
