@@ -339,7 +339,7 @@ export class ClusterReader {
     const nowMs = this.clock.monotonicMs()
     const missing = [...missingTables(current, regions)]
     this.#unlisted = new Map(missing.map((tableId) => [tableId, this.#unlisted.get(tableId) ?? nowMs]))
-    // A missing table may be new, so read the catalogue again until one read began well after the table was first missed.
+    // A missing table may be new. Reread the catalogue until it is clearly newer than the first miss.
     const mayBeNew = (sinceMs: number) => (this.#catalogue?.atMs ?? -Infinity) < sinceMs + UNKNOWN_TABLES_TTL_MS
     if ([...this.#unlisted.values()].some(mayBeNew)) current = await this.catalogue(UNKNOWN_TABLES_TTL_MS)
     return {

@@ -2,7 +2,7 @@
 
 const FILLER = '.'
 const longValue = /^(\S+) of (\d{1,9}) bytes$/
-// No loop here may match all fillers: V8 sometimes keeps each step of a loop on a stack, which megabytes overflow.
+// Keep these loops bounded: V8 may use stack space for each character, and a value can have megabytes.
 const filled = /^([^.\s]{1,1000})\.{30}/
 const notFiller = /[^.]/
 
