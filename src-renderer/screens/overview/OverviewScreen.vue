@@ -168,7 +168,7 @@ function refresh(): void {
     <template v-else>
       <header>
         <p>{{ facts }}</p>
-        <h2 class="headline" aria-live="polite">{{ headline }}</h2>
+        <h2 v-if="headline || !error" class="headline" aria-live="polite">{{ headline || t('overview.loading') }}</h2>
         <ActionButton v-if="session.view?.needsRepair" class="repair" primary @click="repair">{{
           t('live.tool.repairAll')
         }}</ActionButton>

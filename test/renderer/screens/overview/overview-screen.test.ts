@@ -445,6 +445,18 @@ describe('Overview of our own cluster', () => {
     expect(api.calls.at(-1)?.procedure).toBe('nodes.repairAll')
   })
 
+  it('has no empty headline before the regions arrive, or if they cannot be read', async () => {
+    const { api, page } = await openOwn()
+    const store = useRemoteOverviewStore(api.pinia)
+    store.regions = undefined
+    await flushPromises()
+    expect(page.get('h2').text()).toMatch(/^Reading/)
+    api.answers.set('inspection.remoteOverview', () => Promise.reject(new Error('No answer.')))
+    await store.load()
+    await flushPromises()
+    expect(page.find('h2.headline').exists()).toBe(false)
+  })
+
   it('keeps the menus of the nodes while nothing is known about the regions', async () => {
     const { api, page } = await openOwn(someSession({ 22_001: 'killed', 22_002: 'killed' }))
     useRemoteOverviewStore(api.pinia).regions = undefined
