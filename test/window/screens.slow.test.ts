@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core'
 import { screens, visitScreens } from './support/all-screens'
 import { apiOfPage } from './support/api-of-page'
 import { brokenRules, choose, followConsole, reportPage } from './support/page-checks'
-import { goToAddress, horizontalOverflow, verticalOverflow } from './support/page-scripts.js'
+import { capitalisedTexts, goToAddress, horizontalOverflow, verticalOverflow } from './support/page-scripts.js'
 import type { PeopleTable } from './support/people-table'
 import { peopleTable } from './support/people-table'
 import { temporaryDirectory } from './support/temporary-directory'
@@ -75,6 +75,8 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
         const high = await page.evaluate(verticalOverflow)
         const found = await brokenRules(page)
         if (wide > 0 || high > 0) found.push(`The window scrolls by ${String(wide)} × ${String(high)} px.`)
+        // A Chinese sentence can begin with a key, and G is another key than g.
+        if (language === 'zh-CN') found.push(...(await page.evaluate(capitalisedTexts)))
         if (found.length > 0) problems[name] = found
       })
       expect(problems).toEqual({})

@@ -57,7 +57,7 @@ strong {
   display: inline-block;
 }
 
-strong::first-letter {
+strong:lang(en)::first-letter {
   text-transform: uppercase;
 }
 </style>

@@ -84,7 +84,7 @@ header p {
   margin-bottom: 3px;
 }
 
-header p::first-letter {
+header p:lang(en)::first-letter {
   text-transform: uppercase;
 }
 

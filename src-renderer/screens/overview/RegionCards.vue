@@ -34,6 +34,7 @@ function cardOf({ tile, roles }: PictureRegion) {
   return {
     regionId: tile.regionId,
     keys: tile.keys === undefined ? tile.name : keysText(tile.keys, 'sentence'),
+    isSentence: tile.keys !== undefined,
     problems: tile.concerns.map((concern) => t(`problem.${concern}.label`)).join(', '),
     leader: picture.stores.find(({ nodeId, isStale }) => nodeId === tile.leaderStoreId && !isStale)?.mark,
     isElsewhere: storeId !== undefined && !roles.has(storeId),
@@ -68,7 +69,9 @@ const tables = computed(() =>
       <ul>
         <li v-for="card in cards" :key="card.regionId" :class="{ elsewhere: card.isElsewhere }">
           <RouterLink :to="`/regions/${card.regionId}`">
-            <span class="keys bold one-line" :title="card.keys">{{ card.keys }}</span>
+            <span class="keys bold one-line" :class="{ sentence: card.isSentence }" :title="card.keys">{{
+              card.keys
+            }}</span>
             <span class="row spread gap-2 small">
               <span class="quiet numbers nowrap">{{ t('overview.region', { region: String(card.regionId) }) }}</span>
               <span class="problems medium one-line" :title="card.problems">{{ card.problems }}</span>
@@ -138,7 +141,8 @@ a:hover {
   box-shadow: 0 0 0 1.5px var(--color-accent);
 }
 
-.keys::first-letter {
+/* Names keep their case, and so do Chinese sentences, which can begin with a key. */
+.sentence:lang(en)::first-letter {
   text-transform: uppercase;
 }
 

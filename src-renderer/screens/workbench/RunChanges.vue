@@ -63,7 +63,7 @@ li {
   padding: 5px 0;
 }
 
-li > :first-child::first-letter {
+li > :first-child:lang(en)::first-letter {
   text-transform: uppercase;
 }
 </style>

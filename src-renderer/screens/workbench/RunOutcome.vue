@@ -81,7 +81,7 @@ p {
   color: var(--color-text-muted);
 }
 
-p::first-letter {
+p:lang(en)::first-letter {
   text-transform: uppercase;
 }
 

@@ -28,6 +28,7 @@ export function hasAxe(): boolean
 export function horizontalOverflow(): number
 export function screenOverflow(): number
 export function verticalOverflow(): number
+export function capitalisedTexts(): string[]
 export function focusedText(): string
 export function postFromPage(request: {
   readonly address: string

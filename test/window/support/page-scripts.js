@@ -279,3 +279,10 @@ export function focusOnBusyPage(element) {
   const untilMs = Date.now() + 300
   while (Date.now() < untilMs);
 }
+
+/** The texts whose first letter a style rule turns into a capital. */
+export function capitalisedTexts() {
+  return [...document.querySelectorAll('main *')]
+    .filter((element) => getComputedStyle(element, '::first-letter').textTransform === 'uppercase')
+    .map((element) => element.textContent)
+}
