@@ -23,5 +23,6 @@ export function labelBoxOf(text: string, { x, y }: Pick<LabelBox, 'x' | 'y'>): L
   return { x, y, width: Array.from(text).reduce((sum, character) => sum + widthOf(character), 4), height: 15 }
 }
 
+/** Whether two boxes overlap. Boxes that only touch do not. */
 export const labelsOverlap = (a: LabelBox, b: LabelBox) =>
   Math.abs(a.x - b.x) * 2 < a.width + b.width && Math.abs(a.y - b.y) * 2 < a.height + b.height

@@ -54,7 +54,7 @@ export interface TraceProbe {
   readonly isOn: boolean
   /** Whether a user steps through operations: breakpoints, or requests that pause at stages. */
   readonly isStepping: boolean
-  /** Like {@link isStepping}, but a stepped request counts only until it has its answer. */
+  /** Whether the schedulers must wait: a breakpoint is set, all requests pause, or a stepped request has no answer yet. */
   readonly pausesSchedulers: boolean
   /** Starts to trace a request if the sender, a rule or a breakpoint asks for it. */
   begin(request: {
