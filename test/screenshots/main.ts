@@ -8,12 +8,11 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { chromium } from 'playwright-core'
 import type { Page } from 'playwright-core'
 import { screens, visitScreens } from '../window/support/all-screens'
 import type { Api } from '../window/support/api-of-page'
 import { apiOfPage } from '../window/support/api-of-page'
-import { chromiumArgs, chromiumPath } from '../window/support/chromium-path'
+import { launchChromium } from '../window/support/chromium'
 import { startHeadless } from '../window/support/headless-program'
 import { addRows, peopleTable } from '../window/support/people-table'
 import { temporaryDirectory } from '../window/support/temporary-directory'
@@ -57,9 +56,9 @@ export async function main(args: readonly string[]): Promise<number> {
     return 0
   }
   const wanted = screens.filter(isWanted)
+  const browser = await launchChromium()
   const userData = temporaryDirectory()
   const host = await startHeadless(userData.path, ['--base-port', '0'])
-  const browser = await chromium.launch({ executablePath: chromiumPath(), args: chromiumArgs() })
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
     await page.goto(await host.nextAddress())

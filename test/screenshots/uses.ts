@@ -2,7 +2,6 @@ import { execFile, execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { chromium } from 'playwright-core'
 import type { Page } from 'playwright-core'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 import { troubles } from '../support/fake-dingodb/troubles'
@@ -10,7 +9,7 @@ import { classicMistakes } from '../tools/own-raft/classic-mistakes'
 import { changedCode } from '../tools/own-raft/template'
 import { visit } from '../window/support/all-screens'
 import { apiOfPage } from '../window/support/api-of-page'
-import { chromiumArgs, chromiumPath } from '../window/support/chromium-path'
+import { launchChromium } from '../window/support/chromium'
 import { startHeadless } from '../window/support/headless-program'
 import { peopleTable } from '../window/support/people-table'
 import { temporaryDirectory } from '../window/support/temporary-directory'
@@ -48,7 +47,7 @@ export const uses: readonly Use[] = [
  * @param imageMagick its command
  */
 export async function takeUse(use: Use, imageMagick: string): Promise<void> {
-  const browser = await chromium.launch({ executablePath: chromiumPath(), args: chromiumArgs() })
+  const browser = await launchChromium()
   const folder = temporaryDirectory()
   const program = await startHeadless(join(folder.path, '.user'), use.prepare(folder.path))
   try {

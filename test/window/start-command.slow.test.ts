@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { afterEach, describe, expect, it } from 'vitest'
 import { projectDirectory } from '../support/capabilities'
+import { killGroup } from './support/kill-group'
 import { temporaryDirectory } from './support/temporary-directory'
 
 /** The first command of the README, without a display. */
@@ -11,12 +12,7 @@ let started: ChildProcess | undefined
 let userData: ReturnType<typeof temporaryDirectory> | undefined
 
 afterEach(() => {
-  try {
-    if (started?.pid !== undefined) process.kill(-started.pid, 'SIGKILL')
-  } catch (error) {
-    // ESRCH: all processes have ended by themselves.
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
-  }
+  killGroup(started)
   userData?.remove()
 })
 

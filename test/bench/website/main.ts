@@ -9,7 +9,7 @@ import type { Page } from 'playwright-core'
 import { serveWebsite } from '../../../src-main/app/launcher/serve-website.mjs'
 import { transformer } from '../../../src-main/app/api/common/transformer'
 import { apiOfPage } from '../../window/support/api-of-page'
-import { chromiumArgs, chromiumPath } from '../../window/support/chromium-path'
+import { chromiumOptions } from '../../window/support/chromium'
 import { goToAddress } from '../../window/support/page-scripts.js'
 import { peopleTable } from '../../window/support/people-table'
 import { temporaryDirectory } from '../../window/support/temporary-directory'
@@ -73,8 +73,8 @@ interface Start {
 
 /** Not a private window, where Chromium writes files more slowly. */
 async function inNewBrowser<T>(work: (page: Page) => Promise<T>): Promise<T> {
+  const options = { ...chromiumOptions(), locale: 'en-GB' }
   const profile = temporaryDirectory()
-  const options = { executablePath: chromiumPath(), args: chromiumArgs(), locale: 'en-GB' }
   const tabs = await chromium.launchPersistentContext(profile.path, options)
   try {
     const page = await tabs.newPage()

@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs'
-import { chromium } from 'playwright-core'
 import type { Locator, Page } from 'playwright-core'
+import { launchChromium } from '../../window/support/chromium'
 import { temporaryDirectory } from '../../window/support/temporary-directory'
 import { FRAME_MARK, frameWork, frameWorkCategories } from './frame-work'
 import { startHostOfRegions } from './host-of-regions'
@@ -38,13 +37,9 @@ export interface ScrollReport {
  * @throws Error if Chromium is not installed
  */
 export async function measureGridScroll(): Promise<Readonly<Record<string, ScrollReport>>> {
-  const executablePath = [process.env['CHROMIUM_PATH'], '/usr/bin/chromium', '/usr/bin/chromium-browser'].find(
-    (path) => path !== undefined && existsSync(path),
-  )
-  if (executablePath === undefined) throw new Error('There is no Chromium; CHROMIUM_PATH names one.')
+  const browser = await launchChromium()
   const userData = temporaryDirectory()
   const host = await startHostOfRegions(REGIONS, userData.path)
-  const browser = await chromium.launch({ executablePath, args: process.getuid?.() === 0 ? ['--no-sandbox'] : [] })
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
     const report: Record<string, ScrollReport> = {}

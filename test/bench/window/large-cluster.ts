@@ -1,7 +1,6 @@
-import { chromium } from 'playwright-core'
 import type { Page } from 'playwright-core'
 import { apiOfPage } from '../../window/support/api-of-page'
-import { chromiumArgs, chromiumPath } from '../../window/support/chromium-path'
+import { launchChromium } from '../../window/support/chromium'
 import { goToAddress } from '../../window/support/page-scripts.js'
 import { temporaryDirectory } from '../../window/support/temporary-directory'
 import { withServer } from '../inspection/server-thread'
@@ -87,9 +86,9 @@ const looks: Readonly<Record<string, (page: Page) => Promise<unknown>>> = {
  */
 export function measureLargeCluster(regions: number): Promise<Readonly<Record<string, LookReport>>> {
   return withServer('distant', regions, async ({ coordinators, addressRules }) => {
+    const browser = await launchChromium()
     const userData = temporaryDirectory()
     const host = await startHostOfRegions(undefined, userData.path)
-    const browser = await chromium.launch({ executablePath: chromiumPath(), args: chromiumArgs() })
     try {
       const page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
       page.setDefaultTimeout(TIMEOUT_MS)

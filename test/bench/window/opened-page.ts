@@ -1,6 +1,5 @@
-import { chromium } from 'playwright-core'
 import type { Page } from 'playwright-core'
-import { chromiumArgs, chromiumPath } from '../../window/support/chromium-path'
+import { launchChromium } from '../../window/support/chromium'
 import type { Api } from '../../window/support/api-of-page'
 import { apiOfPage } from '../../window/support/api-of-page'
 import { startHeadless } from '../../window/support/headless-program'
@@ -15,9 +14,9 @@ import { temporaryDirectory } from '../../window/support/temporary-directory'
 export async function inOpenedPage<Result>(
   measure: (opened: { readonly page: Page; readonly api: Api; readonly tableId: number }) => Promise<Result>,
 ): Promise<Result> {
+  const browser = await launchChromium()
   const userData = temporaryDirectory()
   const host = await startHeadless(userData.path, ['--base-port', '0'])
-  const browser = await chromium.launch({ executablePath: chromiumPath(), args: chromiumArgs() })
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
     await page.goto(await host.nextAddress())

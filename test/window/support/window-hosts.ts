@@ -3,7 +3,7 @@ import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playw
 import type { TestContext } from 'vitest'
 import { serveWebsite } from '../../../src-main/app/launcher/serve-website.mjs'
 import { requireCapability } from '../../support/capabilities'
-import { chromiumArgs } from './chromium-path'
+import { chromiumArgs } from './chromium'
 import { startHeadless } from './headless-program'
 import { startWindow } from './window-program'
 
