@@ -1,5 +1,7 @@
+import { create } from '@bufbuild/protobuf'
 import { expect, it } from 'vitest'
 import { ClusterClient } from '../../../src-main/database/client/cluster-client'
+import { Errno, ErrorSchema } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
 import type { RpcChannels } from '../../../src-main/database/rpc/rpc-channel'
 import { wrapChannels } from '../../../src-main/database/rpc/rpc-channel'
 import { keyOf } from '../../support/raft-region'
@@ -66,4 +68,21 @@ it('shares the search for the leader of the coordinators among all calls', async
   expect(count('GetCoordinatorMap') + count('ScanRegions')).toBeLessThan(150)
   for (const nodeId of killed) await cluster.run(cluster.host.startNode(nodeId))
   await cluster.run(gets)
+})
+
+it("names the store's refusal, not the last call that the deadline has cut short", async () => {
+  const cluster = await TestCluster.start()
+  await cluster.createRegion()
+  const error = create(ErrorSchema, { errcode: Errno.EREGION_NOT_FOUND, errmsg: 'The region is lost.' })
+  const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => async (method, request, options) => {
+    const response = await channel.unary(method, request, options)
+    return method.name === 'KvGet' ? { ...response, error } : response
+  })
+  const client = new ClusterClient({ ...cluster.env, channels, coordinators: cluster.host.addresses().coordinators })
+
+  // Some of these deadlines pass during a call to the coordinators, and some during a call to the store.
+  for (let timeoutMs = 100; timeoutMs < 400; timeoutMs++) {
+    const get = cluster.run(client.kv.get(keyOf('ada'), { timeoutMs }))
+    await expect(get).rejects.toThrow(/timed out.*The region is lost/)
+  }
 })

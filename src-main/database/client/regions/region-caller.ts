@@ -65,6 +65,8 @@ const REDIRECTS_WITHOUT_PAUSE = 2
  * store's wait for its index together.
  */
 const LAST_ATTEMPT_MS = 1_500
+/** Even a healthy node may not answer a call that has less time than this. */
+const SHORT_CALL_MS = 100
 
 /** Finds the leader, uses the hints in errors, and retries until the deadline. */
 export class RegionCaller {
@@ -269,8 +271,9 @@ class Attempts {
   readonly #key: Uint8Array
   readonly #random: Random
   #pauses = 0
-  /** A store waits for its index before it refuses. If the deadline ends this wait, the last refusal explains more. */
-  #lateRefusal: unknown
+  #lastRefusal: unknown
+  /** A store waits for its index before it refuses, so the deadline may end that wait. */
+  #isLastWait = false
   readonly #isRead: boolean
 
   constructor(
@@ -301,14 +304,14 @@ class Attempts {
 
   /** A store can ask for a retry each time, so every attempt checks the time. */
   checkTime(): void {
-    if (this.deadline.remainingMs <= 0) throw this.final(this.deadline.timedOut(this.lastFailure, this.#what))
+    if (this.deadline.remainingMs <= 0) throw this.final(this.#timedOut(this.lastFailure))
   }
 
   refused(error: ErrorMessage): void {
     this.failures++
     this.lastFailure = responseError({ error })
-    const isLate = error.errcode === Errno.EVECTOR_INDEX_NOT_READY && this.deadline.remainingMs < LAST_ATTEMPT_MS
-    this.#lateRefusal = isLate ? this.lastFailure : undefined
+    this.#lastRefusal = this.lastFailure
+    this.#isLastWait = error.errcode === Errno.EVECTOR_INDEX_NOT_READY && this.deadline.remainingMs < LAST_ATTEMPT_MS
   }
 
   /** @throws SandboxError if another attempt cannot help or could write twice */
@@ -335,10 +338,8 @@ class Attempts {
 
   async pause(): Promise<void> {
     this.redirects = 0
-    if (SandboxError.is(this.lastFailure, 'RPC_DEADLINE_EXCEEDED'))
-      this.lastFailure = this.#lateRefusal ?? this.lastFailure
     const pauseMs = retryPauseMs(++this.#pauses, this.#random)
-    await this.guard(() => this.deadline.pause(pauseMs, this.lastFailure, this.#what))
+    await this.guard(() => this.deadline.pause(pauseMs, this.#reason(this.lastFailure), this.#what))
   }
 
   async guard<Result>(step: () => Promise<Result>): Promise<Result> {
@@ -347,8 +348,19 @@ class Attempts {
     } catch (thrown) {
       // The deadline may pass while the coordinators are asked.
       const isOver = SandboxError.is(thrown, 'RPC_DEADLINE_EXCEEDED')
-      throw this.final(isOver ? this.deadline.timedOut(thrown, this.#what) : thrown)
+      throw this.final(isOver ? this.#timedOut(thrown) : thrown)
     }
+  }
+
+  #timedOut(failure: unknown): SandboxError {
+    return this.deadline.timedOut(this.#reason(failure), this.#what)
+  }
+
+  /** If the deadline has cut the last call short, the refusal before it explains more than the missing answer. */
+  #reason(failure: unknown): unknown {
+    if (!SandboxError.is(failure, 'RPC_DEADLINE_EXCEEDED')) return failure
+    const isCutShort = this.#isLastWait || Number(failure.details.timeoutMs) < SHORT_CALL_MS
+    return isCutShort ? (this.#lastRefusal ?? failure) : failure
   }
 
   /** An earlier attempt may have written. */
