@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { expect, it } from 'vitest'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { ClusterClient } from '../../../src-main/database/client/cluster-client'
 import { Errno, ErrorSchema } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
 import type { RpcChannels } from '../../../src-main/database/rpc/rpc-channel'
@@ -70,19 +71,29 @@ it('shares the search for the leader of the coordinators among all calls', async
   await cluster.run(gets)
 })
 
-it("names the store's refusal, not the last call that the deadline has cut short", async () => {
-  const cluster = await TestCluster.start()
-  await cluster.createRegion()
-  const error = create(ErrorSchema, { errcode: Errno.EREGION_NOT_FOUND, errmsg: 'The region is lost.' })
-  const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => async (method, request, options) => {
-    const response = await channel.unary(method, request, options)
-    return method.name === 'KvGet' ? { ...response, error } : response
-  })
-  const client = new ClusterClient({ ...cluster.env, channels, coordinators: cluster.host.addresses().coordinators })
+it.each([
+  { store: 'keeps refusing', refusals: Infinity, reason: 'The region is lost.' },
+  { store: 'refuses once, and then fails', refusals: 1, reason: 'The store is down.' },
+])(
+  'names the failure before the call that the deadline cuts short, if the store $store',
+  async ({ refusals, reason }) => {
+    const cluster = await TestCluster.start()
+    await cluster.createRegion()
+    const error = create(ErrorSchema, { errcode: Errno.EREGION_NOT_FOUND, errmsg: 'The region is lost.' })
+    let gets = 0
+    const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => async (method, request, options) => {
+      const response = await channel.unary(method, request, options)
+      if (method.name !== 'KvGet') return response
+      if (++gets > refusals) throw new SandboxError('RPC_UNAVAILABLE', 'The store is down.')
+      return { ...response, error }
+    })
+    const client = new ClusterClient({ ...cluster.env, channels, coordinators: cluster.host.addresses().coordinators })
 
-  // Some of these deadlines pass during a call to the coordinators, and some during a call to the store.
-  for (let timeoutMs = 100; timeoutMs < 400; timeoutMs++) {
-    const get = cluster.run(client.kv.get(keyOf('ada'), { timeoutMs }))
-    await expect(get).rejects.toThrow(/timed out.*The region is lost/)
-  }
-})
+    // Some of these deadlines pass during a call to the coordinators, and some during a call to the store.
+    for (let timeoutMs = 100; timeoutMs < 400; timeoutMs++) {
+      gets = 0
+      const get = cluster.run(client.kv.get(keyOf('ada'), { timeoutMs }))
+      await expect(get).rejects.toThrow(`timed out after ${String(timeoutMs)} ms. Last error: ${reason}`)
+    }
+  },
+)

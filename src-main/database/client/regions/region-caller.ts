@@ -165,7 +165,7 @@ export class RegionCaller {
       this.#router.cache.setLeader(route, leader)
       return
     }
-    attempt.lastFailure = failure ?? attempt.lastFailure
+    if (failure !== undefined) attempt.record(failure)
     if (isHopeless !== true) return
     if (failure !== undefined && failure.code !== 'DINGODB_ERROR') throw attempt.final(failure)
     // None of these stores has the region any longer.
@@ -271,7 +271,8 @@ class Attempts {
   readonly #key: Uint8Array
   readonly #random: Random
   #pauses = 0
-  #lastRefusal: unknown
+  /** The last failure of a call that had enough time. A timeout names it. */
+  #lastReason: unknown
   /** A store waits for its index before it refuses, so the deadline may end that wait. */
   #isLastWait = false
   readonly #isRead: boolean
@@ -307,17 +308,21 @@ class Attempts {
     if (this.deadline.remainingMs <= 0) throw this.final(this.#timedOut(this.lastFailure))
   }
 
+  record(failure: unknown): void {
+    this.lastFailure = failure
+    this.#lastReason = this.#reason(failure)
+  }
+
   refused(error: ErrorMessage): void {
     this.failures++
-    this.lastFailure = responseError({ error })
-    this.#lastRefusal = this.lastFailure
+    this.record(responseError({ error }))
     this.#isLastWait = error.errcode === Errno.EVECTOR_INDEX_NOT_READY && this.deadline.remainingMs < LAST_ATTEMPT_MS
   }
 
   /** @throws SandboxError if another attempt cannot help or could write twice */
   noAnswer(thrown: unknown): void {
     this.failures++
-    this.lastFailure = thrown
+    this.record(thrown)
     const failure = SandboxError.from(thrown)
     const mayHaveHappened = failure.code === 'RPC_DEADLINE_EXCEEDED' || failure.code === 'CANCELLED'
     if (mayHaveHappened || (failure.code === 'RPC_UNAVAILABLE' && failure.details.sent !== false)) {
@@ -339,7 +344,7 @@ class Attempts {
   async pause(): Promise<void> {
     this.redirects = 0
     const pauseMs = retryPauseMs(++this.#pauses, this.#random)
-    await this.guard(() => this.deadline.pause(pauseMs, this.#reason(this.lastFailure), this.#what))
+    await this.guard(() => this.deadline.pause(pauseMs, this.#lastReason, this.#what))
   }
 
   async guard<Result>(step: () => Promise<Result>): Promise<Result> {
@@ -356,11 +361,11 @@ class Attempts {
     return this.deadline.timedOut(this.#reason(failure), this.#what)
   }
 
-  /** If the deadline has cut the last call short, the refusal before it explains more than the missing answer. */
+  /** If the deadline has cut the last call short, the failure before it explains more than the missing answer. */
   #reason(failure: unknown): unknown {
     if (!SandboxError.is(failure, 'RPC_DEADLINE_EXCEEDED')) return failure
     const isCutShort = this.#isLastWait || Number(failure.details.timeoutMs) < SHORT_CALL_MS
-    return isCutShort ? (this.#lastRefusal ?? failure) : failure
+    return isCutShort ? (this.#lastReason ?? failure) : failure
   }
 
   /** An earlier attempt may have written. */
