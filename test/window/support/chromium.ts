@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { chromium } from 'playwright-core'
 import type { Browser, LaunchOptions } from 'playwright-core'
 
-/** On Linux. CHROMIUM_PATH overrides them. Pictures and benchmarks prefer a whole browser, because users have one. */
+/** On Linux. CHROMIUM_PATH overrides them. Screenshots and benchmarks prefer a full browser, because users have one. */
 const places = [
   '/usr/bin/chromium',
   '/usr/bin/chromium-browser',
