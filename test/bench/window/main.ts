@@ -11,7 +11,7 @@
 //   --changes         the time from a change of the cluster to its picture
 //   --stepping        the time from F10 to the next stage
 //   --lab             frames while the cursor is dragged through a run
-//   --regions N       frames of the screens of a distant cluster with as many regions
+//   --regions N       frames of the screens of a distant cluster; its steps are written for 100000 regions
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
