@@ -12,7 +12,7 @@ import type { Page } from 'playwright-core'
 import { screens, visitScreens } from '../window/support/all-screens'
 import type { Api } from '../window/support/api-of-page'
 import { apiOfPage } from '../window/support/api-of-page'
-import { launchChromium } from '../window/support/chromium'
+import { launchChromiumForScript } from '../window/support/chromium'
 import { startHeadless } from '../window/support/headless-program'
 import { addRows, peopleTable } from '../window/support/people-table'
 import { temporaryDirectory } from '../window/support/temporary-directory'
@@ -56,7 +56,7 @@ export async function main(args: readonly string[]): Promise<number> {
     return 0
   }
   const wanted = screens.filter(isWanted)
-  const browser = await launchChromium()
+  const browser = await launchChromiumForScript()
   const userData = temporaryDirectory()
   const host = await startHeadless(userData.path, ['--base-port', '0'])
   try {

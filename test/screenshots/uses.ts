@@ -9,7 +9,7 @@ import { classicMistakes } from '../tools/own-raft/classic-mistakes'
 import { changedCode } from '../tools/own-raft/template'
 import { visit } from '../window/support/all-screens'
 import { apiOfPage } from '../window/support/api-of-page'
-import { launchChromium } from '../window/support/chromium'
+import { launchChromiumForScript } from '../window/support/chromium'
 import { startHeadless } from '../window/support/headless-program'
 import { peopleTable } from '../window/support/people-table'
 import { temporaryDirectory } from '../window/support/temporary-directory'
@@ -47,7 +47,7 @@ export const uses: readonly Use[] = [
  * @param imageMagick its command
  */
 export async function takeUse(use: Use, imageMagick: string): Promise<void> {
-  const browser = await launchChromium()
+  const browser = await launchChromiumForScript()
   const folder = temporaryDirectory()
   const program = await startHeadless(join(folder.path, '.user'), use.prepare(folder.path))
   try {

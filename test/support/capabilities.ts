@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process'
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeEach } from 'vitest'
 import type { TestContext } from 'vitest'
 import { findElectron, hasDisplay } from '../../src-main/app/launcher/electron.mjs'
 import { findCarriedElectron } from '../carried-electron/carried-electron.mjs'
+import { findChromium } from './find-chromium'
 import { LEFT_OUT } from './left-out'
 
 /** Not available on every machine. */
@@ -19,14 +19,6 @@ export const pythonWithDingoSdk = process.env['DINGOSDK_PYTHON'] ?? 'python3'
 
 export const projectDirectory = join(import.meta.dirname, '..', '..')
 
-/** On Linux. CHROMIUM_PATH overrides them. The first is Chromium without its user interface, which needs less time. */
-const chromiumPaths = [
-  '/usr/bin/chromium-headless-shell',
-  '/usr/bin/chromium',
-  '/usr/bin/chromium-browser',
-  '/usr/bin/google-chrome',
-]
-
 /** Each runs once; undefined if the capability is missing. */
 const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> = {
   electron: once(() =>
@@ -34,9 +26,7 @@ const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> =
       .catch(() => findCarriedElectron())
       .catch(() => undefined),
   ),
-  chromium: once(() =>
-    Promise.resolve([process.env['CHROMIUM_PATH'], ...chromiumPaths].find((path) => path && existsSync(path))),
-  ),
+  chromium: once(() => Promise.resolve(findChromium('shell'))),
   display: once(() => Promise.resolve(hasDisplay() ? 'display' : undefined)),
   rocksdb: once(() =>
     import('rocksdb-native').then(

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core'
-import { launchChromium } from '../../window/support/chromium'
+import { launchChromiumForScript } from '../../window/support/chromium'
 import { temporaryDirectory } from '../../window/support/temporary-directory'
 import { FRAME_MARK, frameWork, frameWorkCategories } from './frame-work'
 import { startHostOfRegions } from './host-of-regions'
@@ -37,7 +37,7 @@ export interface ScrollReport {
  * @throws Error if Chromium is not installed
  */
 export async function measureGridScroll(): Promise<Readonly<Record<string, ScrollReport>>> {
-  const browser = await launchChromium()
+  const browser = await launchChromiumForScript()
   const userData = temporaryDirectory()
   const host = await startHostOfRegions(REGIONS, userData.path)
   try {

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
 import { apiOfPage } from '../../window/support/api-of-page'
-import { launchChromium } from '../../window/support/chromium'
+import { launchChromiumForScript } from '../../window/support/chromium'
 import { goToAddress } from '../../window/support/page-scripts.js'
 import { temporaryDirectory } from '../../window/support/temporary-directory'
 import { withServer } from '../inspection/server-thread'
@@ -86,7 +86,7 @@ const looks: Readonly<Record<string, (page: Page) => Promise<unknown>>> = {
  */
 export function measureLargeCluster(regions: number): Promise<Readonly<Record<string, LookReport>>> {
   return withServer('distant', regions, async ({ coordinators, addressRules }) => {
-    const browser = await launchChromium()
+    const browser = await launchChromiumForScript()
     const userData = temporaryDirectory()
     const host = await startHostOfRegions(undefined, userData.path)
     try {

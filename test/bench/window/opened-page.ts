@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core'
-import { launchChromium } from '../../window/support/chromium'
+import { launchChromiumForScript } from '../../window/support/chromium'
 import type { Api } from '../../window/support/api-of-page'
 import { apiOfPage } from '../../window/support/api-of-page'
 import { startHeadless } from '../../window/support/headless-program'
@@ -14,7 +14,7 @@ import { temporaryDirectory } from '../../window/support/temporary-directory'
 export async function inOpenedPage<Result>(
   measure: (opened: { readonly page: Page; readonly api: Api; readonly tableId: number }) => Promise<Result>,
 ): Promise<Result> {
-  const browser = await launchChromium()
+  const browser = await launchChromiumForScript()
   const userData = temporaryDirectory()
   const host = await startHeadless(userData.path, ['--base-port', '0'])
   try {

@@ -1,14 +1,6 @@
-import { existsSync } from 'node:fs'
 import { chromium } from 'playwright-core'
 import type { Browser, LaunchOptions } from 'playwright-core'
-
-/** On Linux. CHROMIUM_PATH overrides them. Screenshots and benchmarks prefer a full browser, because users have one. */
-const places = [
-  '/usr/bin/chromium',
-  '/usr/bin/chromium-browser',
-  '/usr/bin/google-chrome',
-  '/usr/bin/chromium-headless-shell',
-]
+import { findChromium } from '../../support/find-chromium'
 
 /**
  * Returns the path and the arguments that start the installed Chromium.
@@ -16,7 +8,7 @@ const places = [
  * @throws Error that explains how to install Chromium
  */
 export function chromiumOptions(): LaunchOptions {
-  const executablePath = [process.env['CHROMIUM_PATH'], ...places].find((path) => path && existsSync(path))
+  const executablePath = findChromium('full')
   if (executablePath === undefined) {
     throw new Error(
       'There is no Chromium; on Debian and Ubuntu: sudo apt-get install chromium. CHROMIUM_PATH names one.',
@@ -36,6 +28,6 @@ export function chromiumArgs(): string[] {
  *
  * @throws Error if Chromium is missing or does not start
  */
-export function launchChromium(): Promise<Browser> {
+export function launchChromiumForScript(): Promise<Browser> {
   return chromium.launch(chromiumOptions())
 }
