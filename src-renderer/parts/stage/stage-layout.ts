@@ -21,6 +21,8 @@ export interface Box extends Point {
   readonly hasCorners?: boolean
   /** Links between rows are so flat that two messages fit only side by side, in the middle. */
   readonly hasFlatLinks?: boolean
+  /** A message to the card beside this one fits above both. */
+  readonly hasRoomAbove?: boolean
   /** The card's row is full, so all links leave on this side. */
   readonly linkSide?: 'top' | 'bottom'
 }
@@ -98,6 +100,7 @@ export function layOutStage(storeIds: readonly number[], available: StageSize): 
   )
   const card = { width: cardWidth, height: cardWidth < LEAST_LARGE ? CARD.smallHeight : CARD.height }
   const rowHeight = rows === 1 ? 0 : (height - least.bottom - card.height - least.top) / (rows - 1)
+  const hasRoomAbove = cardWidth >= LEAST_LARGE || (rows === 2 && least === WIDE)
   /** The last of three rows is narrower, so that all links remain visible. */
   function xOf(column: number, row: number): number {
     const margin = clamp((width - columns * cardWidth - gaps) / 2, least.margin, MOST_MARGIN)
@@ -110,7 +113,7 @@ export function layOutStage(storeIds: readonly number[], available: StageSize): 
     const besideYou = you.x + you.width + least.gap
     if (at === 0) return { storeId, ...card, x: Math.max((width - cardWidth) / 2, besideYou), y: least.top }
     const row = Math.ceil(at / columns)
-    return { storeId, ...card, x: xOf((at - 1) % columns, row), y: least.top + rowHeight * row }
+    return { storeId, ...card, x: xOf((at - 1) % columns, row), y: least.top + rowHeight * row, hasRoomAbove }
   })
   const y = Math.max(ABOVE_YOU, least.top + (card.height - you.height) / 2)
   return { width, height, leastHeight, scale, places, you: { ...you, y } }
@@ -205,8 +208,7 @@ export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
   if (isAbove && from.hasFlatLinks === true && lane !== 0) return shapeOf(vertical(from, to, lane), 0.5)
   const gap = Math.abs(from.x - to.x) - from.width
   const isClose = !isAbove && (gap <= TIGHT.gap || from.linkSide !== undefined)
-  // Only large cards have room above them.
-  const beside = gap < MESSAGE_WIDTH && from.width >= LEAST_LARGE ? above : horizontal
+  const beside = gap < MESSAGE_WIDTH && from.hasRoomAbove === true ? above : horizontal
   const curve = isAbove ? vertical : isClose ? around : beside
   const [start, end, firstTurn, secondTurn] = curve(from, to, lane)
   // Between cards that are side by side, a message would cover the nearer one. Small cards have no room for it either.

@@ -102,6 +102,11 @@ describe('the stage', () => {
     for (const share of [0, 0.5, 1]) expect(linkBetween(left!, right!).at(share).y).toBeLessThan(left!.y - 14)
   })
 
+  it('lets messages pass above the small cards of three stores, as in the Lab', () => {
+    const [, left, right] = layOutStage(ids(3), { width: 534, height: 484 }).places
+    for (const share of [0, 0.5, 1]) expect(linkBetween(left!, right!).at(share).y).toBeLessThan(left!.y - 14)
+  })
+
   it('has room for two messages above such cards', () => {
     const [, left, right] = layOutStage(ids(3), { width: 640, height: 440 }).places
     const { at } = linkBetween(left!, right!, 1)
