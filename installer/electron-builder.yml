@@ -23,7 +23,7 @@ files:
 asarUnpack: '**/*.node'
 # The native packages bring their code for every version of Electron.
 npmRebuild: false
-extraResources: LICENSE
+extraResources: [LICENSE, NOTICE]
 # The others, 30 MB, are for texts that this program does not show.
 electronLanguages: [en, zh]
 

@@ -87,7 +87,7 @@ describe('the npm package', () => {
     expect(packed.size).toBeLessThan(3_000_000)
     const paths = packed.files.map(({ path }) => path)
     expect(paths.filter((path) => /\.(?:map|ts|vue)$|^(?:test|docs)\/|screenshots/.test(path))).toEqual([])
-    expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'proto/dingodb/store.proto']))
+    expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'proto/dingodb/store.proto']))
   })
 
   it('has the worker of the Raft course, but not those that only the website needs', () => {
