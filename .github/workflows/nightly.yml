@@ -1,0 +1,32 @@
+# Runs the slow tests with all their cases, and longer searches than CI has time for.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  checks:
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    # .ci/run installs Debian's packages, and a few tests need root.
+    container:
+      image: node:20-bookworm
+      # Tests wait until killed processes are gone, and trace engines with strace. Chromium needs shared memory.
+      options: --init --cap-add SYS_PTRACE --shm-size 1g
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - name: Let git read the clone, which belongs to another account
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install pip, for DingoDB's Python SDK
+        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends python3-pip
+      - run: .ci/run
+        env:
+          THOROUGH: '1'
+      - run: npm run sim -- --cluster --seed 46 --seeds 300 --events 20000
