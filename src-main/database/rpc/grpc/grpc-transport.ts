@@ -1,10 +1,10 @@
 import type { RpcTransport } from '../rpc-transport'
 import { GrpcChannels } from './grpc-channels'
-import { GrpcServer } from './grpc-server'
 import { openGrpcStream } from './grpc-stream'
 
 export const grpcTransport: RpcTransport = {
-  serve: (options) => GrpcServer.start(options),
+  // Commands that only call nodes need not load the libraries of a server.
+  serve: async (options) => (await import('./grpc-server')).GrpcServer.start(options),
   createChannels: (options) => new GrpcChannels(options),
   openStream: openGrpcStream,
 }
