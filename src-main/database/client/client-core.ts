@@ -53,8 +53,12 @@ export class ClientCore {
   readonly caller: RegionCaller
   /** The caller for reads that must not burden a cluster of others. */
   readonly throttledCaller: RegionCaller
-  /** Scans use version 1 as soon as a store has refused version 2. */
-  readonly learned: { scanVersion: 1 | 2 }
+  readonly learned: {
+    /** Scans use version 1 as soon as a store has refused version 2. */
+    scanVersion: 1 | 2
+    /** The last answer of `InspectionClient.isSandbox`, and its monotonic time. */
+    program?: { readonly isSandbox: boolean; readonly askedAtMs: number }
+  }
   /** Refusals of InspectionService, by address and method: DingoDB's own nodes will never know it. */
   readonly unknownInspections: Map<string, SandboxError>
   readonly #options: ClientCoreOptions

@@ -62,6 +62,9 @@ import { DocumentService } from '../rpc/generated/dingodb/document_pb'
 import type { StoreRole } from '../model/store'
 import { NodeNames, ownNodeNames } from '../model/node-names'
 
+/** A user can stop a cluster of this program, and start DingoDB at the same addresses. */
+const MAX_VERSION_AGE_MS = 5_000
+
 const MAX_FINISHED_JOBS = 1_000
 
 /** Adds a small budget to the options, for answers that are collected from all nodes. */
@@ -121,6 +124,16 @@ export class InspectionClient {
     const request = { isJustVersionInfo: true }
     const { versionInfo } = await this.#core.ask(CoordinatorService.method.hello, request, this.#core.deadline(options))
     return versionInfo?.gitTagName ?? ''
+  }
+
+  /** Returns whether the nodes are those of this program, and not DingoDB's. The answer is cached for a few seconds. */
+  async isSandbox(options: OperationOptions = {}): Promise<boolean> {
+    const { learned, clock } = this.#core
+    const askedAtMs = clock.monotonicMs()
+    if (learned.program === undefined || askedAtMs - learned.program.askedAtMs > MAX_VERSION_AGE_MS) {
+      learned.program = { isSandbox: isSandboxVersion(await this.versionTag(options)), askedAtMs }
+    }
+    return learned.program.isSandbox
   }
 
   /** Returns the names that users see for the nodes of this cluster. */

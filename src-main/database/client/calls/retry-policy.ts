@@ -39,6 +39,7 @@ const reactions: ReadonlyMap<Errno, Reaction> = new Map([
   [Errno.ETSO_NOT_AVAILABLE, 'wait'],
   [Errno.ERETRY_LATER, 'wait'],
   [Errno.EVECTOR_INDEX_NOT_READY, 'wait'],
+  [Errno.ETXN_MEMORY_LOCK_CONFLICT, 'wait'],
   [Errno.ERAFT_COMMITLOG, 'unknown'],
 ])
 

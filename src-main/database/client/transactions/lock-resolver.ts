@@ -6,24 +6,27 @@
 
 import { create } from '@bufbuild/protobuf'
 import type { LockInfo, TxnCheckTxnStatusResponse } from '../../rpc/generated/dingodb/store_pb'
-import { Action, Op, StoreService, TxnCheckTxnStatusResponseSchema } from '../../rpc/generated/dingodb/store_pb'
+import { Action, StoreService, TxnCheckTxnStatusResponseSchema } from '../../rpc/generated/dingodb/store_pb'
 import { keyAfter } from '../../../base/bytes/bytes'
-import { pushAll } from '../../../base/collections'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { groupBy, pushAll } from '../../../base/collections'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
 import type { ClientCore } from '../client-core'
 import type { Deadline } from '../calls/deadline'
-import type { CallForItems } from '../kv-client'
-import { forEachRegion } from '../kv-client'
-import type { RegionRoute } from '../regions/region-route'
 import { retryPauseMs } from '../calls/retry-policy'
-import type { isolated } from './transaction-calls'
-import { callRegion, newTimestamp, physicalMs } from './transaction-calls'
+import type { TransactionalReads } from '../transactional-reads'
+import { isOnlyLocked, releaseLocks, resolveKeys, rollBackKeys } from './remove-locks'
+import { callRegion, callRegions, newTimestamp, physicalMs } from './transaction-calls'
 
 /** The locks of a smaller transaction are resolved key by key, as in TiKV's client. */
 const MANY_KEYS = 16n
-/** Stores accept at most 4,096. */
-const KEYS_PER_CALL = 1_000
+/** A request that meets a lock removes at most this many further ones, so that it keeps time for its own work. */
+const MAX_FURTHER_LOCKS = 4_096
+const LOCKS_PER_PAGE = 1_000
+
+/** Locks of one transaction. */
+type Locks = readonly [LockInfo, ...LockInfo[]]
 
 interface Question {
   readonly callerStartTs: bigint
@@ -39,21 +42,27 @@ interface Ended {
 /** Removes locks of transactions that have ended, or whose client is gone. */
 export class LockResolver {
   readonly #core: ClientCore
+  readonly #reads: TransactionalReads
 
-  constructor(core: ClientCore) {
+  constructor(core: ClientCore, reads: TransactionalReads) {
+    this.#reads = reads
     this.#core = core
   }
 
   /**
-   * Finds out about the transaction that holds a lock, and removes the lock if it has ended.
+   * Finds out about the transaction that holds some locks, and removes them if it has ended.
    *
-   * @param callerStartTs of the transaction that has met the lock
+   * @param locks all name the same transaction and primary key; see {@link byTransaction}
+   * @param callerStartTs a timestamp from the coordinators. A transaction that is alive can only commit after it.
    * @returns `gone`: repeat the request. `passed`: the transaction will commit above `callerStartTs`, so a read may ignore it.
    * `alive`: wait
    */
-  async resolve(lock: LockInfo, callerStartTs: bigint, deadline: Deadline): Promise<'gone' | 'passed' | 'alive'> {
+  async resolve(locks: Locks, callerStartTs: bigint, deadline: Deadline): Promise<'gone' | 'passed' | 'alive'> {
     try {
-      return await this.#resolve(lock, callerStartTs, deadline)
+      const { ended, action } = await this.#askPrimary(locks[0], { callerStartTs, mustEnd: false }, deadline)
+      if (ended === undefined) return action === Action.MinCommitTSPushed ? 'passed' : 'alive'
+      await this.#remove([...locks, ...(await this.#furtherLocks(locks, deadline))], ended, deadline)
+      return 'gone'
     } catch (thrown) {
       // A region of the transaction has just been dropped: look again.
       if (SandboxError.is(thrown, 'CLIENT_NO_REGION')) return 'alive'
@@ -68,31 +77,29 @@ export class LockResolver {
    * @param locks of one transaction, at least one
    * @returns when it committed; 0 if it was rolled back
    */
-  async end(locks: readonly [LockInfo, ...LockInfo[]], deadline: Deadline): Promise<bigint> {
-    const [lock] = locks
+  async end(locks: Locks, deadline: Deadline): Promise<bigint> {
+    // A row that was only locked can name a primary key that the transaction has given up.
+    const lock = locks.find((each) => !isOnlyLocked(each)) ?? locks[0]
     const { lockTs } = lock
     for (let attempts = 1; ; attempts += 1) {
       // The check moves the transaction's commit after `callerStartTs`, so pass its own start.
       const { primary, ended } = await this.#askPrimary(lock, { callerStartTs: lockTs, mustEnd: true }, deadline)
       if (ended !== undefined) {
-        await this.#removeAll(locks, ended, deadline)
+        await this.#remove(locks, ended, deadline)
         return ended.commitTs
       }
       // The transaction may commit first. So check the primary key again: it decides about the other keys.
-      await this.#rollBack(primary, deadline)
+      await rollBackKeys(this.#core, lockTs, [primary.primaryLock], deadline)
       const pauseMs = retryPauseMs(attempts, this.#core.random)
       if (attempts > 1)
         await deadline.pause(pauseMs, undefined, text('requestErrors.ending', { transaction: String(lockTs) }))
     }
   }
 
-  async #resolve(lock: LockInfo, callerStartTs: bigint, deadline: Deadline): Promise<'gone' | 'passed' | 'alive'> {
-    const { ended, action } = await this.#askPrimary(lock, { callerStartTs, mustEnd: false }, deadline)
-    if (ended !== undefined) {
-      await this.#remove(lock, ended, deadline)
-      return 'gone'
-    }
-    return action === Action.MinCommitTSPushed ? 'passed' : 'alive'
+  /** Returns the lock of a key, or undefined if it has none. */
+  async lockOf(key: Uint8Array, deadline: Deadline): Promise<LockInfo | undefined> {
+    const found = await this.#reads.locks({ start: key, end: keyAfter(key) }, deadline.callOptions()).next()
+    return found.done === true ? undefined : found.value
   }
 
   /** @returns `primary`: a lock that names the primary key */
@@ -150,87 +157,42 @@ export class LockResolver {
     const locks = [primary]
     let committedAt = 0n
     const { txnCheckSecondaryLocks } = StoreService.method
-    await forEachRegion(this.#core, secondaries, keyItself, deadline.callOptions(), async (take, first) => {
-      const request = (context: Parameters<typeof isolated>[0], route: Parameters<typeof take>[0]) => {
-        return { context, startTs, keys: take(route) }
-      }
-      const found = await callRegion(this.#core, txnCheckSecondaryLocks, first, request, deadline)
+    const onlyLocked: LockInfo[] = []
+    await callRegions(this.#core, txnCheckSecondaryLocks, { startTs, keys: secondaries }, deadline, (found) => {
       pushAll(locks, found.locks)
       if (found.commitTs > 0n) committedAt = found.commitTs
+      if (found.txnResult?.locked !== undefined) onlyLocked.push(found.txnResult.locked)
     })
     if (committedAt > 0n) return { commitTs: committedAt }
+    if (onlyLocked.length > 0) {
+      // The store has decided nothing: the prewrite of these rows could still arrive, and complete the commit.
+      await releaseLocks(this.#core, startTs, onlyLocked, deadline)
+      return this.#endOfAsyncCommit(primary, deadline)
+    }
     if (locks.length <= secondaries.length) return { commitTs: 0n }
     if (locks.some(({ useAsyncCommit }) => !useAsyncCommit)) return 'ordinary'
     return { commitTs: locks.reduce((greatest, { minCommitTs: ts }) => (ts > greatest ? ts : greatest), 0n) }
   }
 
-  async #rollBack({ primaryLock: key, lockTs: startTs }: LockInfo, deadline: Deadline): Promise<void> {
-    const { txnBatchRollback, txnPessimisticRollback } = StoreService.method
-    const keys = [key]
-    const rollback = { startTs, keys }
-    const answer = await callRegion(
-      this.#core,
-      txnBatchRollback,
-      key,
-      (context) => ({ context, ...rollback }),
-      deadline,
-    )
-    const held = answer.txnResult?.locked
-    if (held?.lockTs !== startTs) return
-    // DingoDB refuses to roll back a row that was only locked.
-    const release = { startTs, forUpdateTs: held.forUpdateTs, keys }
-    await callRegion(this.#core, txnPessimisticRollback, key, (context) => ({ context, ...release }), deadline)
+  async #remove(locks: Locks, { commitTs }: Ended, deadline: Deadline): Promise<void> {
+    const startTs = locks[0].lockTs
+    const keys = locks.filter((lock) => !isOnlyLocked(lock)).map(({ key }) => key)
+    await resolveKeys(this.#core, { startTs, commitTs, keys }, deadline)
+    await releaseLocks(this.#core, startTs, locks.filter(isOnlyLocked), deadline)
   }
 
-  async #removeAll(locks: readonly LockInfo[], { commitTs }: Ended, deadline: Deadline): Promise<void> {
-    const { txnResolveLock, txnPessimisticRollback } = StoreService.method
-    const startTs = locks[0]?.lockTs ?? 0n
-    const reserved = locks.filter(isReserved)
-    const forUpdateTs = reserved.reduce((latest, lock) => (lock.forUpdateTs > latest ? lock.forUpdateTs : latest), 0n)
-    const written = locks.filter((lock) => !isReserved(lock))
-    const core = this.#core
-    const options = deadline.callOptions()
-    const resolve: CallForItems<LockInfo> = async (take, first) => {
-      const keysIn = (route: RegionRoute) => take(route).map(keyOf)
-      const request = { startTs, commitTs }
-      await callRegion(
-        core,
-        txnResolveLock,
-        first,
-        (context, at) => ({ context, ...request, keys: keysIn(at) }),
-        deadline,
-      )
+  /** Returns other locks that a large transaction has in the same region. Meeting them one by one would take long. */
+  async #furtherLocks(locks: Locks, deadline: Deadline): Promise<readonly LockInfo[]> {
+    const [{ key, lockTs, txnSize }] = locks
+    if (txnSize < MANY_KEYS) return []
+    const known = new Set(locks.map((lock) => bytesToHex(lock.key)))
+    const { range } = await this.#core.routeOf(key, deadline)
+    const found = []
+    for await (const lock of this.#reads.locks(range, { ...deadline.callOptions(), pageSize: LOCKS_PER_PAGE })) {
+      if (lock.lockTs === lockTs && !known.has(bytesToHex(lock.key))) found.push(lock)
+      if (found.length === MAX_FURTHER_LOCKS) break
     }
-    const release: CallForItems<LockInfo> = async (take, first) => {
-      const keysIn = (route: RegionRoute) => take(route).map(keyOf)
-      const request = { startTs, forUpdateTs }
-      await callRegion(
-        core,
-        txnPessimisticRollback,
-        first,
-        (context, at) => ({ context, ...request, keys: keysIn(at) }),
-        deadline,
-      )
-    }
-    await forEachRegion(core, written, keyOf, options, resolve, KEYS_PER_CALL)
-    await forEachRegion(core, reserved, keyOf, options, release, KEYS_PER_CALL)
-  }
-
-  async #remove(
-    { key, lockTs: startTs, lockType, forUpdateTs, txnSize }: LockInfo,
-    { commitTs }: Ended,
-    deadline: Deadline,
-  ): Promise<void> {
-    const { txnResolveLock, txnPessimisticRollback } = StoreService.method
-    if (lockType === Op.Lock) {
-      // It has no value to commit.
-      const release = { startTs, forUpdateTs, keys: [key] }
-      await callRegion(this.#core, txnPessimisticRollback, key, (context) => ({ context, ...release }), deadline)
-      return
-    }
-    // Without keys, the store looks for all locks of the transaction in the region.
-    const resolved = { startTs, commitTs, keys: txnSize < MANY_KEYS ? [key] : [] }
-    await callRegion(this.#core, txnResolveLock, key, (context) => ({ context, ...resolved }), deadline) // @stage client.resolveLock
+    return found
   }
 
   /** Returns the keys that still have a region, which leaves out those whose table was dropped. */
@@ -243,7 +205,8 @@ export class LockResolver {
   }
 }
 
-const keyOf = ({ key }: LockInfo): Uint8Array => key
-/** Whether a pessimistic transaction has locked the row, but not written it yet. */
-const isReserved = ({ lockType }: LockInfo): boolean => lockType === Op.Lock
-const keyItself = (key: Uint8Array): Uint8Array => key
+/** Groups locks by their transaction and its primary key. One check of the status decides about a whole group. */
+export function byTransaction(locks: readonly LockInfo[]): readonly Locks[] {
+  const groups = groupBy(locks, ({ lockTs, primaryLock }) => `${String(lockTs)} ${bytesToHex(primaryLock)}`)
+  return [...groups.values()] as Array<[LockInfo, ...LockInfo[]]>
+}

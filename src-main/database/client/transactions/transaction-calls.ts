@@ -6,6 +6,9 @@ import type { StageName } from '../../tracing/common/stages'
 import { LOGICAL_BITS } from '../../model/keys/timestamp'
 import type { ClientCore } from '../client-core'
 import type { Deadline } from '../calls/deadline'
+import { MOST_KEYS_OF_CALL } from '../calls/call-sizes'
+import type { CallForItems } from '../kv-client'
+import { forEachRegion } from '../kv-client'
 import type { RegionAnswer } from '../regions/region-caller'
 import type { RegionRoute } from '../regions/region-route'
 import { serviceOf } from '../transactional-reads'
@@ -45,7 +48,7 @@ const stageOf: Readonly<Record<string, StageName>> = {
 const committing: ReadonlySet<string> = new Set(['TxnPrewrite', 'TxnCommit'])
 
 /**
- * Calls the region of a key. All calls of transactions can be repeated: the store returns the first answer again.
+ * Calls the region of a key. It repeats a call whose answer was lost.
  *
  * @throws SandboxError as `RegionCaller.call`
  */
@@ -71,4 +74,29 @@ export function askRegion<Input extends DescMessage, Output extends DescMessage>
     return (methods[method.localName] as typeof method | undefined) ?? method
   }
   return core.caller.call({ method, methodIn, key, stage, effect, request }, deadline)
+}
+
+/**
+ * Sends a request with a list of keys. Each region gets its own keys, in as many calls as they need.
+ *
+ * @param onAnswer gets each answer, with the keys of its call
+ * @throws SandboxError the first error of {@link callRegion}, after all calls have ended
+ */
+export function callRegions<Input extends DescMessage, Output extends DescMessage>(
+  core: ClientCore,
+  method: DescMethodUnary<Input, Output>,
+  request: Omit<MessageInitShape<Input>, 'keys'> & { readonly keys: readonly Uint8Array[] },
+  deadline: Deadline,
+  onAnswer: (answer: MessageShape<Output>, sent: readonly Uint8Array[]) => Promise<void> | void,
+): Promise<void> {
+  const call: CallForItems<Uint8Array> = async (take, first) => {
+    let keys: readonly Uint8Array[] = []
+    const inRegion = (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => {
+      keys = take(route)
+      return { ...request, context, keys } as object as MessageInitShape<Input>
+    }
+    const answer = await callRegion(core, method, first, inRegion, deadline)
+    await onAnswer(answer, keys)
+  }
+  return forEachRegion(core, request.keys, (key) => key, deadline.callOptions(), call, MOST_KEYS_OF_CALL)
 }

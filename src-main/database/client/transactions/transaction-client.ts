@@ -10,7 +10,6 @@ import { newTimestamp } from './transaction-calls'
 import type { TransactionOptions } from './transaction'
 import { Transaction } from './transaction'
 
-const MAX_TS = 2n ** 63n - 1n
 /** All keys that can have transactions: `t` for DingoDB's SQL layer, `x` for others. */
 const namespaces = ['t', 'x'].map((name) => {
   const start = new TextEncoder().encode(name)
@@ -26,7 +25,7 @@ export class TransactionClient {
   constructor(core: ClientCore, reads: TransactionalReads) {
     this.#core = core
     this.#reads = reads
-    this.#resolver = new LockResolver(core)
+    this.#resolver = new LockResolver(core, reads)
   }
 
   /** @throws SandboxError as `KvClient`. Commit or roll back the transaction. */
@@ -45,7 +44,8 @@ export class TransactionClient {
     for (const range of namespaces) {
       for await (const lock of this.#reads.locks(range, options)) {
         if (lock.lockTs > reached) continue
-        const outcome = await this.#resolver.resolve(lock, MAX_TS, this.#core.deadline(options))
+        // Its own start timestamp does not delay its commit.
+        const outcome = await this.#resolver.resolve([lock], lock.lockTs, this.#core.deadline(options))
         if (outcome !== 'gone') reached = lock.lockTs - 1n
       }
     }

@@ -1,26 +1,37 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import type { ContextSchema, Mutation, TxnPrewriteResponse, TxnResultInfo } from '../../rpc/generated/dingodb/store_pb'
+import { create } from '@bufbuild/protobuf'
+import type {
+  ContextSchema,
+  LockInfo,
+  Mutation,
+  TxnPrewriteResponse,
+  TxnResultInfo,
+} from '../../rpc/generated/dingodb/store_pb'
 import {
+  LockInfoSchema,
   StoreService,
   TxnPrewriteRequest_PessimisticCheck as PessimisticCheck,
-  WriteConflict_Reason,
 } from '../../rpc/generated/dingodb/store_pb'
 import { compareBytes } from '../../../base/bytes/bytes'
 import { bytesToHex } from '../../../base/bytes/hex'
 import { rangeContains } from '../../model/key-range'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { storeKeyText } from '../../model/keys/store-key'
-import type { Text } from '../../../words/text'
 import { text } from '../../../words/database/text'
-import type { CallObserver } from '../calls/call-observer'
 import { MOST_KEYS_OF_CALL } from '../calls/call-sizes'
 import type { ClientCore } from '../client-core'
 import type { Deadline } from '../calls/deadline'
 import { PollPace } from '../calls/deadline'
+import type { CallForItems } from '../kv-client'
 import { forEachRegion } from '../kv-client'
+import { InspectionClient } from '../inspection-client'
 import { outcomeUnknown } from '../regions/region-caller'
 import type { RegionRoute } from '../regions/region-route'
 import type { LockResolver } from './lock-resolver'
+import { byTransaction } from './lock-resolver'
+import type { PessimisticLock } from './remove-locks'
+import { releaseLocks, rollBackKeys } from './remove-locks'
+import { alreadyExists, conflictAt, conflictWith, lateRequestConflict, lockedByAnother } from './transaction-errors'
 import { askRegion, callRegion, isolated, newTimestamp } from './transaction-calls'
 import { markCovered } from '../../../base/coverage-points'
 
@@ -35,7 +46,7 @@ export interface CommittedWrites {
   readonly primaryKey: Uint8Array
   readonly writes: readonly Mutation[]
   /** The pessimistic locks of the transaction, by key in hex. */
-  readonly locked: ReadonlyMap<string, { readonly forUpdateTs: bigint }>
+  readonly locked: ReadonlyMap<string, PessimisticLock>
   readonly lockTtl: () => bigint
   /** Called each time that rows are locked, first with the primary key. */
   readonly keepAlive: (primaryKey: Uint8Array) => void
@@ -44,14 +55,17 @@ export interface CommittedWrites {
 
 /**
  * Commits the writes of a transaction: locks all keys (prewrite), then commits the primary key, and with it the transaction.
- * If all keys are in one region, that needs one request. With asynchronous commit, the transaction is committed as soon as all
- * keys are locked.
+ *
+ * With the stores of this program, it can commit early: in one request if all keys are in one region, or else as soon as
+ * all keys are locked (asynchronous commit). With DingoDB it never does. Its stores would choose the commit timestamp
+ * without the coordinators, and the rollback of a transaction that began at that timestamp would erase the commit.
  */
 export class TransactionCommit {
   readonly #core: ClientCore
   readonly #resolver: LockResolver
   readonly #parts: CommittedWrites
   readonly #primaryKey: Uint8Array
+  #commitsEarly = false
   /** Whether a call has been sent whose answer, if it gets lost, could have said that the transaction is committed. */
   #mayBeCommitted = false
   /** A prewrite whose response was lost may have locked these keys. If a split moves some to a later call, that call's failure proves nothing. */
@@ -75,6 +89,7 @@ export class TransactionCommit {
   /** @returns the timestamp of the commit @throws SandboxError see `Transaction.commit` */
   async run(deadline: Deadline): Promise<bigint> {
     try {
+      this.#commitsEarly = this.#parts.mayCommitEarly && (await this.#isSandbox(deadline))
       await this.#prewriteAll(deadline)
       if (this.#onePcCommitTs > 0n) return this.#onePcCommitTs
       const asyncCommitTs = this.#asyncCommitTs ?? 0n
@@ -94,6 +109,10 @@ export class TransactionCommit {
       this.finished = this.#rollBack(deadline)
       throw isUnknown ? deadline.timedOut(reason.cause, text('requestErrors.rolledBackBecause')) : reason
     }
+  }
+
+  #isSandbox(deadline: Deadline): Promise<boolean> {
+    return new InspectionClient(this.#core).isSandbox(deadline.callOptions())
   }
 
   readonly #isSecondary = ({ key }: Mutation): boolean => compareBytes(key, this.#primaryKey) !== 0
@@ -145,16 +164,30 @@ export class TransactionCommit {
         return
       }
       const met = txnResult.flatMap(({ locked }) => locked ?? [])
-      const outcomes = await Promise.all(met.map((lock) => this.#resolver.resolve(lock, startTs, deadline)))
-      const held = met.filter((_lock, position) => outcomes[position] !== 'gone')
-      // Only newer transactions wait for older ones, or two could wait for each other.
-      const newer = held.find(({ lockTs }) => lockTs > startTs)
-      if (newer !== undefined) {
-        markCovered('a transaction gives way to a newer one')
-        throw conflictAt(newer.key, text('requestErrors.newerLock', { key: storeKeyText(newer.key) }))
-      }
-      if (held.length > 0) await pace.pause(lockedByAnother())
+      await this.#waitFor(met, pace, deadline).catch((thrown: unknown) => {
+        throw this.#mayBeCommitted ? this.#inDoubt(key, thrown) : thrown
+      })
     }
+  }
+
+  /** Removes the locks of ended transactions, and pauses if others remain. */
+  async #waitFor(met: readonly LockInfo[], pace: PollPace, deadline: Deadline): Promise<void> {
+    const { startTs } = this.#parts
+    const holders = byTransaction(met)
+    const outcomes = await Promise.all(holders.map((locks) => this.#resolver.resolve(locks, startTs, deadline)))
+    const held = holders.filter((_locks, position) => outcomes[position] !== 'gone').flat()
+    // Only newer transactions wait for older ones, or two could wait for each other.
+    const newer = held.find(({ lockTs }) => lockTs > startTs)
+    if (newer !== undefined) {
+      markCovered('a transaction gives way to a newer one')
+      throw conflictAt(newer.key, text('requestErrors.newerLock', { key: storeKeyText(newer.key) }))
+    }
+    if (held.length > 0) await pace.pause(lockedByAnother())
+  }
+
+  /** Turns a failure into an unknown outcome if an earlier prewrite of the key may have arrived, or may still arrive. */
+  #inDoubt(key: Uint8Array, failure: unknown): unknown {
+    return this.#keysInDoubt.has(key) ? outcomeUnknown(StoreService.method.txnPrewrite.name, key, failure) : failure
   }
 
   async #sendPrewrite(
@@ -174,14 +207,14 @@ export class TransactionCommit {
       if (isRepeated) for (const each of sent) this.#keysInDoubt.add(each)
       return response
     } catch (thrown) {
-      throw this.#keysInDoubt.has(key) ? outcomeUnknown(txnPrewrite.name, key, thrown) : thrown
+      throw this.#inDoubt(key, thrown)
     }
   }
 
   #prewriteOf(mutations: readonly Mutation[]) {
-    const { startTs, writes, locked, lockTtl, mayCommitEarly } = this.#parts
-    const tryOnePc = mayCommitEarly && mutations.length === writes.length
-    const useAsyncCommit = mayCommitEarly && writes.length > 1 && writes.length < MOST_KEYS_OF_ASYNC_COMMIT
+    const { startTs, writes, locked, lockTtl } = this.#parts
+    const tryOnePc = this.#commitsEarly && mutations.length === writes.length
+    const useAsyncCommit = this.#commitsEarly && writes.length > 1 && writes.length < MOST_KEYS_OF_ASYNC_COMMIT
     if (tryOnePc || useAsyncCommit) this.#mayBeCommitted = true
     const locks = mutations.map(({ key }) => locked.get(bytesToHex(key)))
     return {
@@ -204,62 +237,86 @@ export class TransactionCommit {
     }
   }
 
+  /** DingoDB prewrites a row without any check if the client says that it has locked the row. So the client checks. */
+  async #checkPessimisticLocks(deadline: Deadline): Promise<void> {
+    const { locked, startTs } = this.#parts
+    if (locked.size === 0 || (await this.#isSandbox(deadline))) return
+    // After the commit, a late prewrite would lock its row again, and the rollback of that lock would undo the commit.
+    const late = [...this.#keysInDoubt].find((key) => locked.has(bytesToHex(key)))
+    if (late !== undefined) throw lateRequestConflict(late)
+    // Others remove the lock of the primary key first. A prewrite keeps its `for_update_ts` only if it was still there.
+    const primary = await this.#resolver.lockOf(this.#primaryKey, deadline)
+    if (primary?.lockTs !== startTs || primary.forUpdateTs === 0n) {
+      throw conflictAt(this.#primaryKey, text('requestErrors.rolledBack'))
+    }
+  }
+
   /** @returns the timestamp of the commit */
   async #commitPrimary(deadline: Deadline): Promise<bigint> {
     const { startTs } = this.#parts
     const { txnCommit } = StoreService.method
     const key = this.#primaryKey
+    await this.#checkPessimisticLocks(deadline)
     for (;;) {
       const asked = { startTs, commitTs: await newTimestamp(this.#core, deadline), keys: [key] }
       this.#mayBeCommitted = true
       const answer = await callRegion(this.#core, txnCommit, key, (context) => ({ context, ...asked }), deadline) // @stage client.commitPrimary
       const { txnResult, commitTs } = answer
       if (!isConflict(txnResult)) return commitTs > 0n ? commitTs : asked.commitTs
-      // A reader has passed the lock meanwhile.
-      if (txnResult.commitTsExpired === undefined) throw conflictWith(txnResult)
+      // If a reader has passed the lock meanwhile, the commit needs a later timestamp.
+      if (txnResult.commitTsExpired === undefined) return this.#settle(txnResult, deadline)
     }
   }
 
-  async #commitOthers(writes: readonly Mutation[], commitTs: bigint, { observer }: Deadline): Promise<void> {
+  /**
+   * DingoDB can refuse to commit a key that is committed already, so only the status of the transaction counts.
+   *
+   * @returns the timestamp of the commit
+   */
+  async #settle(refusal: TxnResultInfo, deadline: Deadline): Promise<bigint> {
+    const key = this.#primaryKey
+    const lock = create(LockInfoSchema, { key, primaryLock: key, lockTs: this.#parts.startTs })
+    const commitTs = await this.#resolver.end([lock], deadline).catch((thrown: unknown) => {
+      throw outcomeUnknown(StoreService.method.txnCommit.name, key, thrown)
+    })
+    if (commitTs === 0n) throw conflictWith(refusal)
+    return commitTs
+  }
+
+  #commitOthers(writes: readonly Mutation[], commitTs: bigint, ofCommit: Deadline): Promise<void> {
     const { startTs } = this.#parts
     const { txnCommit } = StoreService.method
-    await this.#finish(writes, observer, (take, key, deadline) =>
-      callRegion(
+    const commit: CallForItems<Mutation> = async (take, key, deadline) => {
+      await callRegion(
         this.#core,
         txnCommit,
         key,
         (context, route) => ({ context, startTs, commitTs, keys: take(route).map(keyOf) }), // @stage client.commitSecondaries
         deadline,
         'client.commitSecondaries',
-      ),
-    )
-  }
-
-  async #rollBack({ observer }: Deadline): Promise<void> {
-    const { startTs, writes } = this.#parts
-    const { txnBatchRollback } = StoreService.method
-    await this.#finish(writes, observer, (take, key, deadline) =>
-      callRegion(
-        this.#core,
-        txnBatchRollback,
-        key,
-        (context, route) => ({ context, startTs, keys: take(route).map(keyOf) }), // @stage client.rollback
-        deadline,
-      ),
-    )
-  }
-
-  /** Never rejects: readers remove the locks that remain. */
-  async #finish(
-    writes: readonly Mutation[],
-    observer: CallObserver | undefined,
-    call: (take: (route: RegionRoute) => Mutation[], key: Uint8Array, deadline: Deadline) => Promise<unknown>,
-  ): Promise<void> {
-    const finish = async (...region: Parameters<typeof call>) => {
-      await call(...region)
+      )
     }
-    const options = { timeoutMs: FINISH_WITHIN_MS, observer, stopwatch: undefined }
-    await forEachRegion(this.#core, writes, keyOf, options, finish, MOST_KEYS_OF_CALL).catch(() => undefined)
+    return this.#finish(ofCommit, (deadline) =>
+      forEachRegion(this.#core, writes, keyOf, deadline.callOptions(), commit, MOST_KEYS_OF_CALL),
+    )
+  }
+
+  async #rollBack(ofCommit: Deadline): Promise<void> {
+    const { startTs, writes, locked } = this.#parts
+    await Promise.all([
+      // The rollback would find these locks, too, but only one with each call.
+      this.#finish(ofCommit, (deadline) => releaseLocks(this.#core, startTs, [...locked.values()], deadline)),
+      this.#finish(ofCommit, (deadline) => rollBackKeys(this.#core, startTs, writes.map(keyOf), deadline)),
+    ])
+  }
+
+  /** Does work that remains after the user has the answer, with a time limit of its own. */
+  async #finish({ observer }: Deadline, work: (deadline: Deadline) => Promise<void>): Promise<void> {
+    try {
+      await work(this.#core.deadline({ timeoutMs: FINISH_WITHIN_MS, observer, stopwatch: undefined }))
+    } catch {
+      // The outcome is decided, and other transactions remove the locks that remain.
+    }
   }
 }
 
@@ -271,26 +328,3 @@ const isConflict = (result: TxnResultInfo | undefined): result is TxnResultInfo 
   [result.locked, result.writeConflict, result.txnNotFound, result.primaryMismatch, result.commitTsExpired].some(
     (reason) => reason !== undefined,
   )
-
-/** Returns the error for a transaction that reaches its time limit while it waits for a lock. */
-export const lockedByAnother = (): SandboxError => new SandboxError('CLIENT_CONFLICT', text('requestErrors.rowLocked'))
-
-export function conflictWith({ writeConflict, txnNotFound }: TxnResultInfo): SandboxError {
-  const key = writeConflict?.key ?? txnNotFound?.key ?? new Uint8Array()
-  const isOwnEnd = writeConflict === undefined || writeConflict.reason === WriteConflict_Reason.SelfRolledBack
-  if (isOwnEnd) return conflictAt(key, text('requestErrors.rolledBack'))
-  return conflictAt(key, text('requestErrors.keyChanged', { key: storeKeyText(key) }))
-}
-
-const conflictAt = (key: Uint8Array, reason: Text): SandboxError =>
-  new SandboxError('CLIENT_CONFLICT', [reason, text('requestErrors.nothingWritten')], {
-    advice: text('advice.beginAgain'),
-    details: { key: bytesToHex(key) },
-  })
-
-export function alreadyExists(key: Uint8Array): SandboxError {
-  const exists = text('requestErrors.keyExists', { key: storeKeyText(key) })
-  return new SandboxError('CLIENT_KEY_EXISTS', [exists, text('requestErrors.nothingWritten')], {
-    details: { key: bytesToHex(key) },
-  })
-}

@@ -1,52 +1,39 @@
 import { create } from '@bufbuild/protobuf'
-import type { LockInfo, Mutation } from '../../rpc/generated/dingodb/store_pb'
-import { MutationSchema, Op, StoreService, WriteConflict_Reason } from '../../rpc/generated/dingodb/store_pb'
-import { wireRangeOf } from '../../rpc/messages/region'
-import { compareBytes, keyAfter, smallerKey } from '../../../base/bytes/bytes'
+import type { Mutation } from '../../rpc/generated/dingodb/store_pb'
+import { MutationSchema, Op, StoreService } from '../../rpc/generated/dingodb/store_pb'
+import { compareBytes, keyAfter } from '../../../base/bytes/bytes'
 import type { KeyValue } from '../../../base/bytes/bytes'
 import { pushAll } from '../../../base/collections'
 import { bytesToHex } from '../../../base/bytes/hex'
 import { rangeContains } from '../../model/key-range'
 import type { KeyRange } from '../../model/key-range'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { storeKeyText } from '../../model/keys/store-key'
 import { text } from '../../../words/database/text'
 import type { Timer } from '../../../base/env'
-import { MOST_KEYS_OF_CALL } from '../calls/call-sizes'
 import type { ClientCore } from '../client-core'
 import { checkClientRange } from '../client-core'
 import type { Deadline, OperationOptions } from '../calls/deadline'
-import { PollPace } from '../calls/deadline'
-import type { CallForItems } from '../kv-client'
-import { forEachRegion } from '../kv-client'
-import type { RegionRoute } from '../regions/region-route'
-import { ScanProgress } from '../scan-progress'
-import { keysAfterAnswer } from '../transactional-reads'
 import type { LockResolver } from './lock-resolver'
-import { askRegion, callRegion, isolated, newTimestamp, physicalMs } from './transaction-calls'
-import { alreadyExists, conflictWith, lockedByAnother, TransactionCommit } from './transaction-commit'
+import { PessimisticLocks } from './pessimistic-locks'
+import type { PessimisticLock } from './remove-locks'
+import { releaseLocks } from './remove-locks'
+import { TimestampReader } from './timestamp-reader'
+import { callRegion, physicalMs } from './transaction-calls'
+import { TransactionCommit } from './transaction-commit'
+import { alreadyExists } from './transaction-errors'
 
 const LOCK_LIFE_MS = 20_000
 const HEARTBEATS_PER_LIFE = 4
-const PAGE_ROWS = 1_000
 /** The time limit for releasing the locks of a cancelled transaction, whose user no longer waits for anything else. */
 const RELEASE_WITHIN_MS = 3_000
 
 export interface TransactionOptions extends OperationOptions {
   /** Locks keys when they are written, instead of at the end. Default false. */
   readonly isPessimistic?: boolean | undefined
-  /** Default true: one round trip less, where possible. */
+  /** Saves a round trip where possible, but only with the stores of this program. Default true. */
   readonly mayCommitEarly?: boolean | undefined
   /** Others remove its locks if its client has been silent for this long. Default 20,000: longer than any pause of a client. */
   readonly lockLifeMs?: number | undefined
-}
-
-interface PessimisticLock {
-  readonly key: Uint8Array
-  /** When the transaction looked at the key. */
-  readonly forUpdateTs: bigint
-  /** The newest one; undefined if there is no such row. */
-  readonly value: Uint8Array | undefined
 }
 
 /**
@@ -63,16 +50,13 @@ export class Transaction {
   readonly #startedMs: number
   /** The buffered writes, by key in hex. */
   readonly #writes = new Map<string, Mutation>()
-  /** The locks that it holds, by key in hex. */
-  readonly #locked = new Map<string, PessimisticLock>()
-  readonly #resolved = new Set<bigint>()
+  readonly #locks: PessimisticLocks
+  readonly #snapshot: TimestampReader
   /** The ranges that the transaction has read in the state at its beginning, not in the newest one. */
   readonly #read: KeyRange[] = []
-  /** Named by its locks. Rows that are locked at the same time can name several. */
-  readonly #primaryKeys = new Map<string, Uint8Array>()
   #heartbeat: Timer | undefined
   #finished: Promise<void> = Promise.resolve()
-  #state: 'open' | 'committed' | 'rolled back' = 'open'
+  #state: 'open' | 'committing' | 'committed' | 'rolled back' = 'open'
 
   constructor(core: ClientCore, resolver: LockResolver, startTs: bigint, options: TransactionOptions) {
     this.#core = core
@@ -80,6 +64,8 @@ export class Transaction {
     this.startTs = startTs
     this.#options = options
     this.#startedMs = core.clock.monotonicMs()
+    this.#locks = new PessimisticLocks(core, resolver, this)
+    this.#snapshot = new TimestampReader(core, resolver, startTs, () => this.#begin())
   }
 
   /** Undefined if there is no such row. */
@@ -88,14 +74,14 @@ export class Transaction {
     const own = this.#writes.get(bytesToHex(key))
     if (own !== undefined) return own.op === Op.Delete ? undefined : own.value
     this.#read.push({ start: key, end: keyAfter(key) })
-    return this.#getStored(key)
+    return this.#snapshot.get(key)
   }
 
   /** Works like {@link get}, with one call for each region. It returns the rows that exist, in any order. */
   async batchGet(keys: readonly Uint8Array[]): Promise<KeyValue[]> {
     this.#begin()
     const found: KeyValue[] = []
-    let pending: Uint8Array[] = []
+    const pending: Uint8Array[] = []
     for (const key of keys) {
       const own = this.#writes.size === 0 ? undefined : this.#writes.get(bytesToHex(key))
       if (own === undefined) {
@@ -103,55 +89,7 @@ export class Transaction {
         this.#read.push({ start: key, end: keyAfter(key) })
       } else pushAll(found, rowsOf(own))
     }
-    while (pending.length > 0) {
-      const unanswered: Uint8Array[] = []
-      const ask: CallForItems<Uint8Array> = async (take, key, deadline) => {
-        const { sent, kvs } = await this.#batchGetInRegion(take, key, deadline)
-        for (const row of kvs) if (row.value.length > 0) found.push({ key: row.key, value: row.value })
-        pushAll(unanswered, keysAfterAnswer(sent, kvs))
-      }
-      await forEachRegion(this.#core, pending, (key) => key, this.#options, ask, MOST_KEYS_OF_CALL)
-      pending = unanswered
-    }
-    return found
-  }
-
-  async #batchGetInRegion(take: (route: RegionRoute) => Uint8Array[], key: Uint8Array, deadline: Deadline) {
-    const { txnBatchGet } = StoreService.method
-    const pace = new PollPace(deadline, text('requestErrors.reading', { key: storeKeyText(key) }))
-    for (;;) {
-      let sent: Uint8Array[] = []
-      const { kvs, txnResult } = await callRegion(
-        this.#core,
-        txnBatchGet,
-        key,
-        (context, route) => {
-          sent = take(route)
-          return { context: isolated(context, this.#resolved), keys: sent, startTs: this.startTs }
-        },
-        deadline,
-      )
-      if (txnResult?.locked === undefined) return { sent, kvs }
-      await this.#pass(txnResult.locked, pace, deadline)
-    }
-  }
-
-  async #getStored(key: Uint8Array): Promise<Uint8Array | undefined> {
-    const deadline = this.#begin()
-    const { txnGet } = StoreService.method
-    const { startTs } = this
-    const pace = new PollPace(deadline, text('requestErrors.reading', { key: storeKeyText(key) }))
-    for (;;) {
-      const { value, txnResult } = await callRegion(
-        this.#core,
-        txnGet,
-        key,
-        (context) => ({ context: isolated(context, this.#resolved), key, startTs }), // @stage client.txnGet
-        deadline,
-      )
-      if (txnResult?.locked === undefined) return value.length === 0 ? undefined : value
-      await this.#pass(txnResult.locked, pace, deadline)
-    }
+    return found.concat(await this.#snapshot.batchGet(pending))
   }
 
   /** Yields the rows of a range in key order, including the transaction's own writes. */
@@ -164,7 +102,7 @@ export class Transaction {
       .sort((left, right) => compareBytes(left.key, right.key))
       .values()
     let write = own.next().value
-    for await (const row of this.#scanStored(range)) {
+    for await (const row of this.#snapshot.scan(range)) {
       let isReplaced = false
       for (; write !== undefined && compareBytes(write.key, row.key) <= 0; write = own.next().value) {
         isReplaced = compareBytes(write.key, row.key) === 0
@@ -195,55 +133,26 @@ export class Transaction {
    * @returns its newest value, which can be newer than what {@link get} returns
    * @throws SandboxError CLIENT_CONFLICT if others have rolled back the transaction, or have changed a row that it had written
    */
-  lock(key: Uint8Array): Promise<Uint8Array | undefined> {
-    const name = bytesToHex(key)
-    return this.#lock(key, this.#writes.has(name) && !this.#locked.has(name))
+  async lock(key: Uint8Array): Promise<Uint8Array | undefined> {
+    const lock = await this.#lock(key, this.#writes.has(bytesToHex(key)))
+    return this.#lockedValue(lock, this.#begin())
   }
 
-  /** @param mustBeUnchanged throws CLIENT_CONFLICT if others have changed the row since the transaction began */
-  async #lock(key: Uint8Array, mustBeUnchanged: boolean): Promise<Uint8Array | undefined> {
-    const deadline = this.#begin()
-    const { txnPessimisticLock } = StoreService.method
-    const primaryLock = this.#primaryKey ?? key
-    const pace = new PollPace(deadline, text('requestErrors.locking', { key: storeKeyText(key) }))
-    for (;;) {
-      const forUpdateTs = mustBeUnchanged ? this.startTs : await newTimestamp(this.#core, deadline)
-      const mutations = [create(MutationSchema, { op: Op.Lock, key })]
-      const lock = {
-        mutations,
-        primaryLock,
-        startTs: this.startTs,
-        lockTtl: this.lockTtl,
-        forUpdateTs,
-        returnValues: true,
-      }
-      const response = await callRegion(
-        this.#core,
-        txnPessimisticLock,
-        key,
-        (context) => ({ context: isolated(context), ...lock }), // @stage client.lockKeys
-        deadline,
-      )
-      const [conflict] = response.txnResult
-      if (conflict === undefined) {
-        const found = response.kvs[0]?.value
-        const value = found?.length === 0 ? undefined : found
-        const locked = { key, forUpdateTs, value }
-        // The transaction may have ended meanwhile.
-        if (this.#state !== 'open') await this.#release([locked])
-        this.#begin()
-        this.#locked.set(bytesToHex(key), locked)
-        this.#keepAlive(primaryLock)
-        return value
-      }
-      if (conflict.locked === undefined) {
-        // The key has changed since the timestamp.
-        if (conflict.writeConflict?.reason === WriteConflict_Reason.PessimisticRetry && !mustBeUnchanged) continue
-        throw conflictWith(conflict)
-      }
-      if ((await this.#resolver.resolve(conflict.locked, this.startTs, deadline)) !== 'gone')
-        await pace.pause(lockedByAnother())
+  async #lock(key: Uint8Array, mustBeUnchanged: boolean): Promise<PessimisticLock> {
+    const lock = await this.#locks.acquire(key, mustBeUnchanged, () => this.#begin())
+    if (this.#state !== 'open') {
+      // The transaction has ended meanwhile. A commit in flight may rely on the lock.
+      await this.#finished
+      await this.#release([lock])
     }
+    this.#begin()
+    this.#keepAlive(this.#locks.primary?.key ?? key)
+    return lock
+  }
+
+  /** The lock request could return the value, but DingoDB answers a repeated one with the value at `startTs`. */
+  #lockedValue({ key, forUpdateTs }: PessimisticLock, deadline: Deadline): Promise<Uint8Array | undefined> {
+    return new TimestampReader(this.#core, this.#resolver, forUpdateTs, () => deadline).get(key)
   }
 
   /**
@@ -255,55 +164,56 @@ export class Transaction {
    */
   async commit(): Promise<bigint | undefined> {
     const deadline = this.#begin()
-    const own = [...this.#writes.values()]
-    const writes = own.length === 0 ? own : [...own, ...this.#keptRows()]
-    const written = new Set(writes.map(({ key }) => bytesToHex(key)))
-    const [first] = writes
-    try {
-      const commitTs = first && (await this.#commitWrites(writes, first.key, deadline))
-      this.#state = 'committed'
-      return commitTs
-    } catch (thrown) {
-      this.#state = 'rolled back'
-      throw thrown
-    } finally {
-      this.#heartbeat?.cancel()
-      const released = this.#release([...this.#locked.values()].filter(({ key }) => !written.has(bytesToHex(key))))
-      this.#finished = Promise.all([this.#finished, released]).then(() => undefined)
+    this.#state = 'committing'
+    const writes = new Map(this.#writes)
+    let commit: TransactionCommit | undefined
+    const run = async (): Promise<bigint | undefined> => {
+      try {
+        commit = await this.#prepareCommit(writes, deadline)
+        const commitTs = await commit?.run(deadline)
+        this.#state = 'committed'
+        return commitTs
+      } catch (thrown) {
+        this.#state = 'rolled back'
+        throw thrown
+      }
     }
+    const finish = async (): Promise<void> => {
+      this.#heartbeat?.cancel()
+      const others = this.#locks.requested.filter(({ key }) => commit === undefined || !writes.has(bytesToHex(key)))
+      await Promise.all([commit?.finished, this.#release(others)])
+    }
+    const committed = run()
+    this.#finished = committed.then(finish, finish)
+    return committed
   }
 
   /**
-   * Rows that decide whether the transaction still has its locks, but that it has not changed. They are written again: otherwise it could
-   * commit although others have ended its locks and changed these rows.
+   * Returns undefined if there is nothing to commit. If the transaction has only locked its primary key, this adds that
+   * row to the writes, unchanged. Otherwise it could commit although others have ended its locks.
    */
-  #keptRows(): readonly Mutation[] {
-    return [...this.#primaryKeys.keys()].flatMap((name) => {
-      const lock = this.#writes.has(name) ? undefined : this.#locked.get(name)
-      if (lock === undefined) return []
-      const { key, value } = lock
-      return create(MutationSchema, value === undefined ? { op: Op.Delete, key } : { op: Op.Put, key, value })
-    })
-  }
-
-  async #commitWrites(writes: readonly Mutation[], first: Uint8Array, deadline: Deadline): Promise<bigint> {
-    const commit = new TransactionCommit(this.#core, this.#resolver, {
+  async #prepareCommit(writes: Map<string, Mutation>, deadline: Deadline): Promise<TransactionCommit | undefined> {
+    const [first] = writes.values()
+    if (first === undefined) return undefined
+    const { primary } = this.#locks
+    const locked = new Map(this.#locks.held)
+    const { key } = primary ?? first
+    if (primary !== undefined && !writes.has(bytesToHex(key))) {
+      const value = await this.#lockedValue(primary, deadline)
+      const unchanged = value === undefined ? { op: Op.Delete, key } : { op: Op.Put, key, value }
+      writes.set(bytesToHex(key), create(MutationSchema, unchanged))
+    }
+    return new TransactionCommit(this.#core, this.#resolver, {
       startTs: this.startTs,
-      // Other locks name it already.
-      primaryKey: this.#primaryKey ?? first,
-      writes,
-      locked: this.#locked,
+      primaryKey: key,
+      writes: [...writes.values()],
+      locked,
       lockTtl: () => this.lockTtl,
       keepAlive: (primaryKey) => {
         this.#keepAlive(primaryKey)
       },
       mayCommitEarly: this.#options.mayCommitEarly ?? true,
     })
-    try {
-      return await commit.run(deadline)
-    } finally {
-      this.#finished = commit.finished
-    }
   }
 
   /** Resolves when its locks are removed. Others can see its writes before. */
@@ -319,7 +229,7 @@ export class Transaction {
     if (this.#state !== 'open') return true
     this.#state = 'rolled back'
     this.#heartbeat?.cancel()
-    return this.#release([...this.#locked.values()])
+    return this.#release(this.#locks.requested)
   }
 
   /** The time until which others must leave the locks alone, in ms of the coordinators' clock. */
@@ -330,11 +240,6 @@ export class Transaction {
 
   get #lockLifeMs(): number {
     return this.#options.lockLifeMs ?? LOCK_LIFE_MS
-  }
-
-  /** The first key with a pessimistic lock. */
-  get #primaryKey(): Uint8Array | undefined {
-    return [...this.#locked.values()][0]?.key
   }
 
   #begin(): Deadline {
@@ -352,12 +257,12 @@ export class Transaction {
     const name = bytesToHex(key)
     // The new value can depend on what the transaction has read.
     const wasRead = () => this.#read.some((range) => rangeContains(range, key))
-    if (this.#options.isPessimistic === true && !this.#locked.has(name)) await this.#lock(key, wasRead())
+    if (this.#options.isPessimistic === true && !this.#locks.held.has(name)) await this.#lock(key, wasRead())
     const before = this.#writes.get(name)?.op
     const isInserted = before === Op.PutIfAbsent
     if (op === Op.PutIfAbsent && (isInserted || before === Op.Put)) throw alreadyExists(key)
     if (op === Op.Delete && isInserted) {
-      if ((await this.#getStored(key)) !== undefined) throw alreadyExists(key)
+      if ((await this.#snapshot.get(key)) !== undefined) throw alreadyExists(key)
       this.#writes.delete(name)
       return
     }
@@ -366,52 +271,11 @@ export class Transaction {
     this.#writes.set(name, create(MutationSchema, { op: combined, key, ...(value && { value }) }))
   }
 
-  async *#scanStored(range: KeyRange): AsyncGenerator<KeyValue, void, undefined> {
-    const { txnScan } = StoreService.method
-    const progress = new ScanProgress()
-    for (let { start } = range; rangeContains(range, start);) {
-      const deadline = this.#begin()
-      const first = await this.#core.firstHeldKey({ start, end: range.end }, deadline)
-      if (first === undefined) return
-      let { end } = range
-      const { response: page, ...store } = await askRegion(
-        this.#core,
-        txnScan,
-        first,
-        (context, route) => {
-          end = smallerKey(range.end, route.range.end)
-          const part = { range: wireRangeOf({ start: first, end }), withStart: true, withEnd: false }
-          return { context: isolated(context, this.#resolved), range: part, startTs: this.startTs, limit: PAGE_ROWS }
-        },
-        deadline,
-      )
-      const lock = page.txnResult?.locked
-      // A lock comes after the rows of this page.
-      const found =
-        lock === undefined
-          ? { items: page.kvs, hasMore: page.hasMore, lastKey: page.endKey }
-          : { items: [...page.kvs, lock], hasMore: true }
-      start = progress.next({ ...store, range: { start: first, end }, ...found })
-      yield* page.kvs
-      if (lock === undefined) continue
-      const { key } = lock
-      const value = await this.#getStored(key)
-      if (value !== undefined) yield { key, value }
-    }
-  }
-
-  async #pass(lock: LockInfo, pace: PollPace, deadline: Deadline): Promise<void> {
-    const outcome = await this.#resolver.resolve(lock, this.startTs, deadline)
-    if (outcome === 'passed') this.#resolved.add(lock.lockTs)
-    else if (outcome === 'alive') await pace.pause(lockedByAnother())
-  }
-
   #keepAlive(primaryKey: Uint8Array): void {
-    this.#primaryKeys.set(bytesToHex(primaryKey), primaryKey)
     const intervalMs = this.#lockLifeMs / HEARTBEATS_PER_LIFE
     // Not restarted by later locks, or the first heartbeat might never come.
     this.#heartbeat ??= this.#core.clock.setRepeatingTimer(intervalMs, () => {
-      for (const key of this.#primaryKeys.values()) void this.#beat(key, intervalMs)
+      void this.#beat(primaryKey, intervalMs)
     })
   }
 
@@ -432,16 +296,16 @@ export class Transaction {
    * @returns whether all are removed; others end by themselves
    */
   async #release(locks: readonly PessimisticLock[]): Promise<boolean> {
-    const { txnPessimisticRollback } = StoreService.method
-    const { startTs } = this
+    if (locks.length === 0) return true
     const { signal, ...options } = this.#options
     const limit = signal?.aborted === true ? { timeoutMs: RELEASE_WITHIN_MS } : {}
-    const released = locks.map(async ({ key, forUpdateTs }) => {
-      const deadline = this.#core.deadline({ ...options, ...limit })
-      const request = { startTs, forUpdateTs, keys: [key] }
-      await callRegion(this.#core, txnPessimisticRollback, key, (context) => ({ context, ...request }), deadline)
-    })
-    return (await Promise.allSettled(released)).every(({ status }) => status === 'fulfilled')
+    try {
+      await releaseLocks(this.#core, this.startTs, locks, this.#core.deadline({ ...options, ...limit }))
+      return true
+    } catch {
+      // Without heartbeats, the locks expire.
+      return false
+    }
   }
 }
 

@@ -68,6 +68,7 @@ export const en = {
   findingRegion: 'Finding the region of key {key}',
   ending: 'Ending the transaction {transaction}',
   waitingForDeletion: 'Waiting for the deletion',
+  lateRequest: 'An earlier request for the key {key} may still arrive, so a commit would not be safe.',
   newerLock: 'A newer transaction has locked the key {key}.',
   notSent: '{method} was not sent. {reason}',
   mayChange: 'It may change the cluster, but this client is read-only. Allow writing first.',

@@ -68,6 +68,7 @@ export const zhCN: Texts<typeof en> = {
   findingRegion: '查找 key {key} 所属的 Region',
   ending: '结束事务 {transaction}',
   waitingForDeletion: '等待删除完成',
+  lateRequest: '之前针对 key {key} 的请求仍可能到达，因此无法安全提交。',
   newerLock: '一个较新的事务锁定了 key {key}。',
   notSent: '没有发送 {method}。{reason}',
   mayChange: '它可能更改集群，而此客户端是只读的。请先允许写入。',

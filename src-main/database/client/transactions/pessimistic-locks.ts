@@ -1,0 +1,101 @@
+// DingoDB trusts a client about its pessimistic locks. It accepts a prewrite although the lock is gone, and it lets a
+// late request with a greater `for_update_ts` replace a prewritten row. Two rules make that safe:
+//
+// - All locks that the transaction holds name one primary key. Other clients roll that key back before they remove any
+//   of the locks, and then the commit fails.
+// - A lock that it holds has the greatest `for_update_ts` that it has ever sent for that key.
+
+import { bytesToHex } from '../../../base/bytes/hex'
+import { SerialQueue } from '../../../base/queues'
+import { text } from '../../../words/database/text'
+import { storeKeyText } from '../../model/keys/store-key'
+import { Op, StoreService, WriteConflict_Reason } from '../../rpc/generated/dingodb/store_pb'
+import type { Deadline } from '../calls/deadline'
+import { PollPace } from '../calls/deadline'
+import type { ClientCore } from '../client-core'
+import type { LockResolver } from './lock-resolver'
+import type { PessimisticLock } from './remove-locks'
+import { callRegion, isolated, newTimestamp } from './transaction-calls'
+import { conflictWith, lateRequestConflict, lockedByAnother } from './transaction-errors'
+
+interface LockOwner {
+  readonly startTs: bigint
+  readonly lockTtl: bigint
+}
+
+/** The rows that one transaction locks before its commit. */
+export class PessimisticLocks {
+  readonly #core: ClientCore
+  readonly #resolver: LockResolver
+  readonly #owner: LockOwner
+  readonly #held = new Map<string, PessimisticLock>()
+  readonly #requested = new Map<string, PessimisticLock>()
+  readonly #queue = new SerialQueue()
+
+  constructor(core: ClientCore, resolver: LockResolver, owner: LockOwner) {
+    this.#core = core
+    this.#resolver = resolver
+    this.#owner = owner
+  }
+
+  /** The locks that stores have granted, by key in hex. */
+  get held(): ReadonlyMap<string, PessimisticLock> {
+    return this.#held
+  }
+
+  /** The last request for each key. A request that has failed may have locked its row all the same. */
+  get requested(): readonly PessimisticLock[] {
+    return [...this.#requested.values()]
+  }
+
+  /** The first lock that was granted. */
+  get primary(): PessimisticLock | undefined {
+    return this.#held.values().next().value
+  }
+
+  /**
+   * Locks a row, and waits while another transaction has it. Calls run one after the other.
+   *
+   * @param mustBeUnchanged fails if others have changed the row since the transaction began
+   * @param begin starts the time limit when it is this call's turn
+   * @throws SandboxError CLIENT_CONFLICT, and the errors of `KvClient`
+   */
+  acquire(key: Uint8Array, mustBeUnchanged: boolean, begin: () => Deadline): Promise<PessimisticLock> {
+    return this.#queue.run(async () => {
+      const deadline = begin()
+      const { startTs } = this.#owner
+      const name = bytesToHex(key)
+      const unchangedSince = this.#held.get(name)?.forUpdateTs ?? (mustBeUnchanged ? startTs : undefined)
+      const pace = new PollPace(deadline, text('requestErrors.locking', { key: storeKeyText(key) }))
+      for (;;) {
+        const lock = { key, forUpdateTs: unchangedSince ?? (await newTimestamp(this.#core, deadline)) }
+        if (lock.forUpdateTs < (this.#requested.get(name)?.forUpdateTs ?? 0n)) throw lateRequestConflict(key)
+        this.#requested.set(name, lock)
+        const [conflict] = (await this.#send(lock, deadline)).txnResult
+        if (conflict === undefined) {
+          this.#held.set(name, lock)
+          return lock
+        }
+        if (conflict.locked === undefined) {
+          const hasChanged = conflict.writeConflict?.reason === WriteConflict_Reason.PessimisticRetry
+          if (!hasChanged || unchangedSince !== undefined) throw conflictWith(conflict)
+        } else if ((await this.#resolver.resolve([conflict.locked], startTs, deadline)) !== 'gone') {
+          await pace.pause(lockedByAnother())
+        }
+      }
+    })
+  }
+
+  #send({ key, forUpdateTs }: PessimisticLock, deadline: Deadline) {
+    const { startTs, lockTtl } = this.#owner
+    const primaryLock = this.primary?.key ?? key
+    const request = { mutations: [{ op: Op.Lock, key }], primaryLock, startTs, lockTtl, forUpdateTs }
+    return callRegion(
+      this.#core,
+      StoreService.method.txnPessimisticLock,
+      key,
+      (context) => ({ context: isolated(context), ...request }), // @stage client.lockKeys
+      deadline,
+    )
+  }
+}

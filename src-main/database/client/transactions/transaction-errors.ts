@@ -1,0 +1,37 @@
+import { bytesToHex } from '../../../base/bytes/hex'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/database/text'
+import type { Text } from '../../../words/text'
+import { storeKeyText } from '../../model/keys/store-key'
+import type { TxnResultInfo } from '../../rpc/generated/dingodb/store_pb'
+import { WriteConflict_Reason } from '../../rpc/generated/dingodb/store_pb'
+
+/** Returns the error for a transaction that reaches its time limit while it waits for a lock. */
+export const lockedByAnother = (): SandboxError => new SandboxError('CLIENT_CONFLICT', text('requestErrors.rowLocked'))
+
+/** Returns the CLIENT_CONFLICT for a store's refusal. */
+export function conflictWith({ writeConflict, txnNotFound }: TxnResultInfo): SandboxError {
+  const key = writeConflict?.key ?? txnNotFound?.key ?? new Uint8Array()
+  const isOwnEnd = writeConflict === undefined || writeConflict.reason === WriteConflict_Reason.SelfRolledBack
+  if (isOwnEnd) return conflictAt(key, text('requestErrors.rolledBack'))
+  return conflictAt(key, text('requestErrors.keyChanged', { key: storeKeyText(key) }))
+}
+
+/** Returns a CLIENT_CONFLICT, which says that nothing was written. */
+export const conflictAt = (key: Uint8Array, reason: Text): SandboxError =>
+  new SandboxError('CLIENT_CONFLICT', [reason, text('requestErrors.nothingWritten')], {
+    advice: text('advice.beginAgain'),
+    details: { key: bytesToHex(key) },
+  })
+
+/** Returns the CLIENT_KEY_EXISTS for an insertion that has found a row. */
+export function alreadyExists(key: Uint8Array): SandboxError {
+  const exists = text('requestErrors.keyExists', { key: storeKeyText(key) })
+  return new SandboxError('CLIENT_KEY_EXISTS', [exists, text('requestErrors.nothingWritten')], {
+    details: { key: bytesToHex(key) },
+  })
+}
+
+/** Returns the CLIENT_CONFLICT for a transaction that gives up, because a late request could damage its commit. */
+export const lateRequestConflict = (key: Uint8Array): SandboxError =>
+  conflictAt(key, text('requestErrors.lateRequest', { key: storeKeyText(key) }))
