@@ -20,8 +20,19 @@ import { lockName, locksAfter, locksBefore, pairsAfter, pairsBefore } from './st
 const EARLIER = 1n
 /** Has the tables without transactions. */
 const RAW_REGION_ID = 1002
-/** Texts, times and ids of scans may differ. `end_key` is only a hint. */
-const IGNORED = new Set(['response_info', 'stream_meta', 'scan_id', 'end_key', 'ts', 'errmsg'])
+/** Texts, times and ids of scans may differ. `end_key` is only a hint. The recording's gateway described locks differently. */
+const IGNORED = new Set([
+  'response_info',
+  'stream_meta',
+  'scan_id',
+  'end_key',
+  'ts',
+  'errmsg',
+  'short_value',
+  'min_commit_ts',
+])
+/** Unlike DingoDB, the gateway also repeated the timestamp of a commit. */
+const IGNORED_IN_COMMIT = new Set([...IGNORED, 'commit_ts'])
 
 /**
  * Repeats the calls to stores and compares the answers.
@@ -77,12 +88,24 @@ class StoreReplay {
     await this.#load(call)
     const commitTs = answer['one_pc_commit_ts'] as string | undefined
     if (commitTs !== undefined) this.#store.timestamps.nextFresh = BigInt(commitTs)
-    const response = await this.#store.call(method, fromJson(method.input, this.#withOwnIds(call)))
-    const found = toJson(method.output, response, { useProtoFieldName: true }) as JsonObject
+    const found = await this.#send(call, this.#withOwnIds(call))
     const scanId = scanIdOf(answer)
     if (scanId !== undefined) this.#scanIds.set(scanId, scanIdOf(found))
     for (const pair of pairsAfter(call)) this.#known.add(pair)
-    return differenceInAnswer(call, found, IGNORED)
+    return differenceInAnswer(call, found, method.name === 'TxnCommit' ? IGNORED_IN_COMMIT : IGNORED)
+  }
+
+  /** The gateway let reads pass pessimistic locks. On DingoDB and here, the SQL layer repeats such a read with `resolved_locks`. */
+  async #send(call: RecordedCall, request: JsonObject): Promise<JsonObject> {
+    const { method, answer } = call
+    const response = await this.#store.call(method, fromJson(method.input, request))
+    const found = toJson(method.output, response, { useProtoFieldName: true }) as JsonObject
+    const lockTs = pessimisticLockIn(found)
+    if (lockTs === undefined || lockTs === pessimisticLockIn(answer)) return found
+    const context = request['context'] as JsonObject
+    const resolved = (context['resolved_locks'] ?? []) as JsonValue[]
+    if (!/Get|Scan/.test(method.name) || resolved.includes(lockTs)) return found
+    return this.#send(call, { ...request, context: { ...context, resolved_locks: [...resolved, lockTs] } })
   }
 
   #withOwnIds({ method, request }: RecordedCall): JsonObject {
@@ -142,6 +165,12 @@ function latestTimestamp(request: JsonObject): bigint {
   const names = ['start_ts', 'for_update_ts', 'commit_ts', 'current_ts']
   const timestamps = names.map((name) => BigInt((request[name] ?? 0) as string))
   return timestamps.reduce((one, other) => (one > other ? one : other))
+}
+
+/** Returns the start timestamp of the pessimistic lock that an answer reports. */
+function pessimisticLockIn(answer: JsonObject): JsonValue | undefined {
+  const lock = (answer['txn_result'] as JsonObject | undefined)?.['locked'] as JsonObject | undefined
+  return lock?.['lock_type'] === 'Lock' ? lock['lock_ts'] : undefined
 }
 
 const isTransactional = (method: string) => method.startsWith('Txn')

@@ -258,7 +258,7 @@ export class StoreNode {
     this.#timestamps.close()
     try {
       // Close both, even if one fails.
-      await this.#scans.close().finally(() => this.storage.close())
+      await Promise.all([this.#scans.close(), this.#streams.close()]).finally(() => this.storage.close())
     } finally {
       // The caller of start() gets the error.
       await this.#starting?.catch(() => undefined)

@@ -94,7 +94,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
 
     async txnDump({ context, startKey, endKey, startTs, endTs }) {
       store.regionFor(context, [startKey])
-      const found = await reader().records({ key: startKey, ts: startTs }, { key: endKey, ts: endTs })
+      const found = await reader().records({ key: startKey, ts: endTs }, { key: endKey, ts: startTs })
       return {
         dataKeys: found.values.map(({ key, startTs: ts }) => ({ key, startTs: ts })),
         dataValues: found.values.map(({ value }) => ({ value })),

@@ -12,6 +12,7 @@ import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { mayBeForgotten } from '../transactions/decide-commit'
 import type { TransactionAnswer } from '../transactions/decide-transaction'
 import { decideTransaction, wantedKeys } from '../transactions/decide-transaction'
+import { applyEarlierRules } from '../transactions/earlier-rules'
 import { KeyStates } from '../transactions/key-states'
 import { applyRequest, keysRead } from './apply-request'
 import { PendingChanges } from './pending-changes'
@@ -103,7 +104,7 @@ export async function applyCommands(
 }
 
 function applyTransaction(
-  { request, leaderTs, leaderTerm }: LoggedTransaction,
+  { request, leaderTs, leaderTerm, hasEarlierRules }: LoggedTransaction,
   keys: KeyStates,
   changes: PendingChanges,
   { id: regionId }: Replica,
@@ -128,6 +129,10 @@ function applyTransaction(
   }
   if (request.case === 'commit' && mayBeForgotten(request.value, keys, changes.safePoint)) {
     return { kind: 'refused', error: commitForgotten(request.value.startTs, changes.safePoint) }
+  }
+  if (hasEarlierRules) {
+    applyEarlierRules(request, keys, leaderTs)
+    return { kind: 'answered', answer: {} }
   }
   return { kind: 'answered', answer: decideTransaction(request, keys, leaderTs) }
 }

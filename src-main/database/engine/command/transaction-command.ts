@@ -8,6 +8,9 @@ import type { Epoch } from '../../model/epoch'
 import { epochMessage } from '../../rpc/messages/region'
 import type { TransactionRequest } from '../transactions/transaction-request'
 
+/** Raise it if a request writes something else than before, and keep the old behaviour for the old entries. */
+const RULES = 1
+
 /** A request of a transaction in the log. */
 export interface LoggedTransaction {
   readonly request: TransactionRequest
@@ -15,12 +18,14 @@ export interface LoggedTransaction {
   readonly leaderTs: bigint
   /** The entry has no effect in another term; 0 for any. */
   readonly leaderTerm: number
+  /** Whether an earlier version of this program has logged it, and may have applied it on other replicas. */
+  readonly hasEarlierRules: boolean
 }
 
 export function encodeTransaction(
   regionId: number,
   epoch: Epoch,
-  { request, leaderTs, leaderTerm }: LoggedTransaction,
+  { request, leaderTs, leaderTerm }: Omit<LoggedTransaction, 'hasEarlierRules'>,
 ): Uint8Array {
   // The command has its own epoch.
   const value = { ...request.value, context: undefined, requestInfo: undefined }
@@ -31,17 +36,24 @@ export function encodeTransaction(
       request: { case: request.case, value } as TransactionRequest,
       leaderTs,
       leaderTerm: BigInt(leaderTerm),
+      rules: RULES,
     },
   })
   return toBinary(TransactionCommandSchema, command)
 }
 
-/** @throws SandboxError RAFT_STATE_MACHINE_FAILED if it is another command */
+/** @throws SandboxError RAFT_STATE_MACHINE_FAILED if it is another command, or has the rules of a later version */
 export function decodeTransaction(bytes: Uint8Array): Pick<TransactionCommand, 'header'> & LoggedTransaction {
   const { header, request } = fromBinary(TransactionCommandSchema, bytes)
-  if (request?.request.case === undefined) {
+  if (request?.request.case === undefined || request.rules > RULES) {
     throw new SandboxError('RAFT_STATE_MACHINE_FAILED', text('dataErrors.entryNewer', { what: 'transaction' }))
   }
   const { leaderTs, leaderTerm } = request
-  return { ...(header && { header }), request: request.request, leaderTs, leaderTerm: Number(leaderTerm) }
+  return {
+    ...(header && { header }),
+    request: request.request,
+    leaderTs,
+    leaderTerm: Number(leaderTerm),
+    hasEarlierRules: request.rules < RULES,
+  }
 }

@@ -1,66 +1,77 @@
 import { create } from '@bufbuild/protobuf'
-import type { TxnPessimisticLockRequest, TxnPessimisticRollbackRequest } from '../../rpc/generated/dingodb/store_pb'
+import type {
+  LockInfo,
+  TxnPessimisticLockRequest,
+  TxnPessimisticRollbackRequest,
+} from '../../rpc/generated/dingodb/store_pb'
 import { LockInfoSchema, Op, WriteConflict_Reason as Reason } from '../../rpc/generated/dingodb/store_pb'
 import type { KeyState, KeyStates } from './key-states'
 import { newestCommit } from './key-states'
 import type { Conflict } from './outcomes'
-import { commitRecordOf, isPessimistic, lockedBy, rolledBack, writeConflict } from './outcomes'
+import { isPessimistic, lockedBy, writeConflict } from './outcomes'
 import type { TransactionAnswers } from './transaction-request'
 
-/** Locks keys before their new values are known. */
+/** Locks keys before their new values are known. After a conflict it locks none, but still returns the values of the others. */
 export function decidePessimisticLock(
   request: TxnPessimisticLockRequest,
   keys: KeyStates,
 ): TransactionAnswers['pessimisticLock'] {
   const { mutations, primaryLock, startTs, lockTtl, forUpdateTs, returnValues } = request
-  const conflicts = mutations.flatMap(({ key }) => conflictOf(keys.of(key), request) ?? [])
-  if (conflicts.length > 0) return { txnResult: conflicts }
-  for (const { key, value } of mutations) {
-    const before = keys.of(key).lock
-    // A repeated request, or an earlier statement of the transaction.
-    if (before !== undefined && before.forUpdateTs >= forUpdateTs) continue
-    keys.lock(
-      create(LockInfoSchema, {
-        primaryLock,
-        key,
-        lockTs: startTs,
-        forUpdateTs,
-        lockType: Op.Lock,
-        extraData: value,
-        lockTtl: before !== undefined && before.lockTtl > lockTtl ? before.lockTtl : lockTtl,
-        minCommitTs: before?.minCommitTs ?? 0n,
-      }),
-    )
+  const conflicts: Conflict[] = []
+  const locks: LockInfo[] = []
+  const kvs = []
+  for (const { key, value: extraData } of mutations) {
+    const state = keys.of(key)
+    const conflict = conflictOf(state, request)
+    if (conflict !== undefined) {
+      conflicts.push(conflict)
+      continue
+    }
+    if (returnValues) {
+      // If the key was locked before, DingoDB returns its value at start_ts, with which the client would undo later commits.
+      const value = keys.valueOf(key)
+      kvs.push(value === undefined ? { key } : { key, value })
+    }
+    if (state.lock?.forUpdateTs === forUpdateTs) continue
+    const minCommitTs = state.lock?.minCommitTs ?? 0n
+    const lock = { primaryLock, key, lockTs: startTs, forUpdateTs, lockType: Op.Lock, extraData, lockTtl, minCommitTs }
+    locks.push(create(LockInfoSchema, lock))
   }
-  if (!returnValues) return {}
-  const kvs = mutations.map(({ key }) => {
-    const value = keys.valueOf(key)
-    return value === undefined ? { key } : { key, value }
-  })
-  return { kvs }
+  if (conflicts.length > 0) return { txnResult: conflicts, kvs }
+  for (const lock of locks) keys.lock(lock)
+  return returnValues ? { kvs } : {}
 }
 
+/** A transaction can also lock a key after its end. It cannot write the key then, and others remove the lock. */
 function conflictOf(
   state: KeyState,
-  { startTs, forUpdateTs, primaryLock }: TxnPessimisticLockRequest,
+  { startTs, forUpdateTs, returnValues }: TxnPessimisticLockRequest,
 ): Conflict | undefined {
   const { key, lock, records } = state
-  if (lock !== undefined) return lock.lockTs === startTs && isPessimistic(lock) ? undefined : lockedBy(lock)
-  // The transaction has ended here, so this request is late.
-  if (commitRecordOf(state, startTs) !== undefined) return rolledBack(key, startTs)
-  const newest = newestCommit(records)
-  if (newest === undefined || newest.commitTs <= forUpdateTs) return undefined
-  return writeConflict(Reason.PessimisticRetry, { key, startTs, primaryKey: primaryLock }, newest.commitTs)
+  if (lock !== undefined) {
+    if (lock.lockTs !== startTs || lock.forUpdateTs === 0n || lock.forUpdateTs > forUpdateTs) return lockedBy(lock)
+    // DingoDB makes a prewritten lock pessimistic again, which loses the write.
+    if (!isPessimistic(lock) && lock.forUpdateTs < forUpdateTs) return lockedBy(lock)
+    return undefined
+  }
+  const newestTs = newestCommit(records)?.commitTs ?? 0n
+  const isChanged = newestTs >= forUpdateTs && (returnValues || newestTs > startTs)
+  return isChanged ? writeConflict(Reason.PessimisticRetry, key, startTs, newestTs) : undefined
 }
 
-/** Removes pessimistic locks of a statement that failed. The transaction may lock the keys again. */
+/**
+ * Removes pessimistic locks of a statement that failed. The transaction may lock the keys again. It removes none if a key has
+ * any other lock.
+ */
 export function decidePessimisticRollback(
   { startTs, forUpdateTs, keys: asked }: TxnPessimisticRollbackRequest,
   keys: KeyStates,
 ): TransactionAnswers['pessimisticRollback'] {
-  for (const key of asked) {
-    const { lock } = keys.of(key)
-    if (lock?.lockTs === startTs && isPessimistic(lock) && lock.forUpdateTs <= forUpdateTs) keys.unlock(key)
-  }
+  const locks = keys.locksOf(asked)
+  const others = locks.filter(
+    (lock) => lock.lockTs !== startTs || !isPessimistic(lock) || lock.forUpdateTs > forUpdateTs,
+  )
+  if (others.length > 0) return { txnResult: others.map(lockedBy) }
+  for (const { key } of locks) keys.unlock(key)
   return {}
 }

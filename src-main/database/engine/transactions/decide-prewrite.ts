@@ -1,4 +1,5 @@
 import { create } from '@bufbuild/protobuf'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { LockInfo, Mutation, TxnPrewriteRequest } from '../../rpc/generated/dingodb/store_pb'
 import {
   LockInfoSchema,
@@ -8,12 +9,10 @@ import {
   WriteInfoSchema,
 } from '../../rpc/generated/dingodb/store_pb'
 import { compareBytes, noBytes } from '../../../base/bytes/bytes'
-import { nameOfKey } from '../mvcc/newest-timestamps'
 import type { KeyState, KeyStates } from './key-states'
 import { MAX_SHORT_VALUE_BYTES, newestCommit } from './key-states'
 import type { Conflict } from './outcomes'
-import { commitRecordOf, isPessimistic, isRollback, lockedBy, rolledBack, writeConflict } from './outcomes'
-import type { CommitRecord } from './read-commits'
+import { commitRecordOf, commitTsOf, isPessimistic, lockedBy, rolledBack, writeConflict } from './outcomes'
 import type { TransactionAnswers } from './transaction-request'
 import { markCovered } from '../../../base/coverage-points'
 
@@ -24,10 +23,14 @@ export type CommitMode = 'ordinary' | 'async' | 'one-phase'
  * Returns how a prewrite commits. Without secondaries, the transaction has one key, and nothing to commit
  * asynchronously.
  */
-export function commitModeOf({ tryOnePc, useAsyncCommit, secondaries }: TxnPrewriteRequest): CommitMode {
-  if (tryOnePc) return 'one-phase'
-  return useAsyncCommit && secondaries.length > 0 ? 'async' : 'ordinary'
+export function commitModeOf(request: TxnPrewriteRequest): CommitMode {
+  if (request.tryOnePc) return 'one-phase'
+  return allowsAsync(request) ? 'async' : 'ordinary'
 }
+
+const allowsAsync = ({ useAsyncCommit, secondaries }: TxnPrewriteRequest) => useAsyncCommit && secondaries.length > 0
+
+type Answer = TransactionAnswers['prewrite']
 
 interface AskedMutation {
   readonly mutation: Mutation
@@ -47,106 +50,157 @@ interface PlannedMutation {
   readonly isRepeated: boolean
 }
 
+interface Plan {
+  /** If a key occurs twice, its last write counts. */
+  readonly writes: Map<KeyState, PlannedMutation>
+  readonly conflicts: Conflict[]
+  readonly existing: Array<{ readonly key: Uint8Array }>
+  /** Whether the existence of a key was checked without a write. */
+  hasChecks: boolean
+  /** When the transaction has committed, if this request comes after that. */
+  committedTs?: bigint | undefined
+  error?: Answer['error']
+}
+
 /**
- * Locks all keys of a request and stores their new values, or does nothing.
+ * Locks all keys of a request and stores their new values, or does nothing. The answer has an `error` if the request reaches an
+ * invalid mutation.
  *
  * @param leaderTs for a commit that is not ordinary; 0 if the leader got no timestamp
  */
-export function decidePrewrite(
-  request: TxnPrewriteRequest,
-  keys: KeyStates,
-  leaderTs: bigint,
-): TransactionAnswers['prewrite'] {
+export function decidePrewrite(request: TxnPrewriteRequest, keys: KeyStates, leaderTs: bigint): Answer {
   const { startTs } = request
-  const asked = commitModeOf(request)
-  const conflicts: Conflict[] = []
-  const existing: Array<{ readonly key: Uint8Array }> = []
-  const planned: PlannedMutation[] = []
-  for (const each of lastOfEachKey(request)) {
-    const { key, op } = each.mutation
-    const state = keys.of(key)
-    const end = commitRecordOf(state, startTs)
-    if (end !== undefined && !isRollback(end)) return answerOf(asked, end.commitTs)
-    const conflict = conflictOf(request, each, state, end)
-    if (conflict !== undefined) conflicts.push(conflict)
-    else {
-      const isRepeated = state.lock !== undefined && !isPessimistic(state.lock)
-      const mustBeNew = op === Op.PutIfAbsent || op === Op.CheckNotExists
-      if (mustBeNew && !isRepeated && newestCommit(state.records)?.info.op === Op.Put) existing.push({ key })
-      else if (op !== Op.CheckNotExists) planned.push({ asked: each, state, isRepeated })
-    }
-  }
-  if (conflicts.length > 0 || existing.length > 0) return { txnResult: conflicts, keysAlreadyExist: existing }
+  const { writes, conflicts, existing, hasChecks, committedTs, error } = planPrewrite(request, keys)
+  if (error !== undefined) return { error }
+  const refusal =
+    conflicts.length + existing.length > 0 ? { txnResult: conflicts, keysAlreadyExist: existing } : undefined
+  if (committedTs !== undefined) return { ...refusal, ...committedAt(request, committedTs) }
 
+  const planned = [...writes.values()]
+  const asked = commitModeOf(request)
   const isTooEarly = request.minCommitTs > leaderTs || planned.some((each) => mustWait(each, asked, leaderTs))
   const mode = isTooEarly || leaderTs === 0n ? 'ordinary' : asked
+  // Keys that are only checked allow any commit. 0 would mean that the transaction must commit in two phases.
+  const checkedTs = hasChecks ? startTs + 1n : 0n
+  if (refusal !== undefined) {
+    if (mode === 'ordinary' || !allowsAsync(request) || planned.some((each) => each.isRepeated)) return refusal
+    return { ...refusal, minCommitTs: planned.length > 0 ? leaderTs : checkedTs }
+  }
+  if (planned.length === 0) return committedAt(request, checkedTs)
   if (isTooEarly && asked !== 'ordinary')
     markCovered('a transaction cannot commit early, because a reader has passed it')
-  for (const each of planned) {
-    const { state } = each
-    const { mutation } = each.asked
-    if (each.isRepeated) {
-      markCovered('a lock is set twice')
-      continue
-    }
-    if (mode === 'one-phase') commitAtOnce(mutation, state, startTs, leaderTs, keys)
-    else keys.lock(newLock(request, each.asked, state.lock, mode === 'async' ? leaderTs : 0n), valueOf(mutation))
+  for (const { asked: each, state, isRepeated } of planned) {
+    if (isRepeated) markCovered('a lock is set twice')
+    else if (mode === 'one-phase') commitAtOnce(each.mutation, state, startTs, leaderTs, keys)
+    else keys.lock(newLock(request, each, state.lock, mode === 'async' ? leaderTs : 0n), valueOf(each.mutation))
   }
-  if (mode === 'one-phase') return { onePcCommitTs: leaderTs }
-  // Keys that are only checked allow any commit. 0 would mean that the transaction must commit in two phases.
-  if (planned.length === 0) return answerOf(asked, startTs + 1n)
+  return mode === 'one-phase' ? committedAt(request, leaderTs) : lockedAnswer(planned)
+}
+
+const committedAt = (request: TxnPrewriteRequest, commitTs: bigint): Answer => ({
+  ...(request.tryOnePc && { onePcCommitTs: commitTs }),
+  ...(allowsAsync(request) && { minCommitTs: commitTs }),
+})
+
+/**
+ * As soon as all locks of the transaction are asynchronous, others may commit it at the greatest of their timestamps. DingoDB
+ * leaves that timestamp out if the request is repeated, so the client would commit some keys at another one.
+ */
+function lockedAnswer(planned: readonly PlannedMutation[]): Answer {
   const locks = planned.map(({ state }) => state.lock)
-  // As soon as all locks of the transaction are asynchronous, others may commit it at the greatest of these timestamps.
   if (locks.some((lock) => lock?.useAsyncCommit !== true)) return {}
   return { minCommitTs: locks.reduce((greatest, lock) => greater(greatest, lock?.minCommitTs ?? 0n), 0n) }
 }
 
-function answerOf(mode: CommitMode, commitTs: bigint): TransactionAnswers['prewrite'] {
-  if (mode === 'one-phase') return { onePcCommitTs: commitTs }
-  return mode === 'async' ? { minCommitTs: commitTs } : {}
+/** Checks the mutations in order. It collects all locks, so that the client can resolve them at once, but stops at a write that can never succeed. */
+function planPrewrite(request: TxnPrewriteRequest, keys: KeyStates): Plan {
+  const { startTs } = request
+  const plan: Plan = { writes: new Map(), conflicts: [], existing: [], hasChecks: false }
+  for (const asked of mutationsOf(request, keys)) {
+    const { key, op } = asked.mutation
+    const state = keys.of(key)
+    // DingoDB skips this for a key that was locked pessimistically, and would write it again over later commits.
+    plan.committedTs = commitTsOf(state, startTs)
+    if (plan.committedTs !== undefined) break
+    const conflict = lockConflictOf(startTs, asked, state) ?? writeConflictOf(startTs, asked, state)
+    if (conflict !== undefined) {
+      plan.conflicts.push(conflict)
+      if (conflict.locked === undefined) break
+      continue
+    }
+    const mustBeNew = op === Op.PutIfAbsent || op === Op.CheckNotExists
+    if (mustBeNew && newestCommit(state.records)?.info.op === Op.Put) {
+      plan.existing.push({ key })
+      if (op === Op.PutIfAbsent) break
+    }
+    const isRepeated = state.lock !== undefined && !isPessimistic(state.lock)
+    plan.error = errorOf(asked, isRepeated)
+    if (plan.error !== undefined) break
+    if (op === Op.CheckNotExists && !isRepeated) plan.hasChecks = true
+    else plan.writes.set(state, { asked, state, isRepeated })
+  }
+  return plan
 }
 
-/** If a key occurs twice, its last mutation counts. */
-function lastOfEachKey(request: TxnPrewriteRequest): Iterable<AskedMutation> {
+function mutationsOf(request: TxnPrewriteRequest, keys: KeyStates): readonly AskedMutation[] {
   const checks = byPosition(request.forUpdateTsChecks)
-  const extras = byPosition(request.lockExtraDatas)
-  const last = new Map<string, AskedMutation>()
-  for (const [position, mutation] of request.mutations.entries()) {
-    last.set(nameOfKey(mutation.key), {
-      mutation,
-      wasLocked: request.pessimisticChecks[position] === PessimisticCheck.DO_PESSIMISTIC_CHECK,
-      expectedForUpdateTs: checks.get(position)?.expectedForUpdateTs,
-      extraData: extras.get(position)?.extraData,
-    })
-  }
-  return last.values()
+  const extras = byPosition(request.lockExtraDatas.filter(({ extraData }) => extraData.length > 0))
+  const all = request.mutations.map((mutation, position) => ({
+    mutation,
+    wasLocked: request.pessimisticChecks[position] === PessimisticCheck.DO_PESSIMISTIC_CHECK,
+    expectedForUpdateTs: checks.get(position)?.expectedForUpdateTs,
+    extraData: extras.get(position)?.extraData,
+  }))
+  const writes = all.filter(({ mutation }) => mutation.op !== Op.CheckNotExists)
+  const isCommitted = ({ mutation }: AskedMutation) => commitTsOf(keys.of(mutation.key), request.startTs) !== undefined
+  // A check leaves no record. DingoDB repeats it after the commit, and can then report that the transaction has failed.
+  return writes.length < all.length && writes.some(isCommitted) ? writes : all
 }
 
-/** If a position occurs twice, the first item counts. */
 const byPosition = <Item extends { readonly index: bigint }>(items: readonly Item[]): Map<number, Item> =>
-  new Map(items.toReversed().map((item) => [Number(item.index), item]))
+  new Map(items.map((item) => [Number(item.index), item]))
 
-/** @param end of the transaction on the key */
-function conflictOf(
-  { startTs, primaryLock: primaryKey }: TxnPrewriteRequest,
+function lockConflictOf(
+  startTs: bigint,
   { wasLocked, expectedForUpdateTs: expected }: AskedMutation,
-  { key, lock, records }: KeyState,
-  end: CommitRecord | undefined,
+  { lock }: KeyState,
 ): Conflict | undefined {
-  if (lock !== undefined) {
-    if (lock.lockTs !== startTs) return lockedBy(lock)
-    if (!isPessimistic(lock)) return undefined
-    return wasLocked && (expected === undefined || expected === lock.forUpdateTs) ? undefined : lockedBy(lock)
-  }
-  if (end !== undefined) {
+  if (lock === undefined) return undefined
+  const isExpected = wasLocked && (expected === undefined || expected === lock.forUpdateTs)
+  return lock.lockTs === startTs && (isExpected || !isPessimistic(lock)) ? undefined : lockedBy(lock)
+}
+
+/** The transaction must not have committed the key. */
+function writeConflictOf(
+  startTs: bigint,
+  { wasLocked, expectedForUpdateTs = startTs }: AskedMutation,
+  state: KeyState,
+): Conflict | undefined {
+  const { key, lock, records } = state
+  if (commitRecordOf(state, startTs) !== undefined) {
     markCovered('a lock comes after the end of its transaction')
     return rolledBack(key, startTs)
   }
-  const newest = newestCommit(records)
-  if (newest === undefined || newest.commitTs < startTs) return undefined
-  // A pessimistic lock that was lost protects nothing anymore.
-  const reason = wasLocked ? Reason.PessimisticRetry : Reason.Optimistic
-  return writeConflict(reason, { key, startTs, primaryKey }, newest.commitTs)
+  const newestTs = newestCommit(records)?.commitTs ?? 0n
+  if (newestTs < startTs) return undefined
+  if (!wasLocked) return writeConflict(Reason.Optimistic, key, startTs, newestTs)
+  // DingoDB trusts a pessimistic lock that is gone, and overwrites what others have committed since.
+  const isUnprotected = lock === undefined && newestTs >= expectedForUpdateTs
+  return isUnprotected ? writeConflict(Reason.PessimisticRetry, key, startTs, newestTs) : undefined
+}
+
+function errorOf({ mutation: { op, value }, wasLocked }: AskedMutation, isRepeated: boolean): Answer['error'] {
+  if (op === Op.CheckNotExists) {
+    const errmsg = 'A mutation only checks its key, so it cannot have a pessimistic lock. Skip its pessimistic check.'
+    return wasLocked ? { errcode: Errno.EILLEGAL_PARAMTETERS, errmsg } : undefined
+  }
+  if (isRepeated || op === Op.Delete) return undefined
+  if (op !== Op.Put && op !== Op.PutIfAbsent) {
+    const errmsg = `A mutation has the operation ${Op[op] ?? String(op)}. Use Put, PutIfAbsent, Delete or CheckNotExists.`
+    return { errcode: Errno.EINTERNAL, errmsg }
+  }
+  const errmsg = 'A mutation puts an empty value. Use at least one byte, or delete the key.'
+  return value.length === 0 ? { errcode: Errno.EVALUE_EMPTY, errmsg } : undefined
 }
 
 /**
@@ -173,7 +227,7 @@ function newLock(
     lockTs: startTs,
     txnSize,
     lockType: op === Op.Delete ? Op.Delete : Op.Put,
-    lockTtl: greater(before?.lockTtl ?? 0n, lockTtl),
+    lockTtl,
     forUpdateTs: before?.forUpdateTs ?? 0n,
     minCommitTs: greater(greater(before?.minCommitTs ?? 0n, minCommitTs), commitTs),
     extraData: extraData ?? before?.extraData ?? noBytes,

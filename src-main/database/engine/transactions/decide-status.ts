@@ -7,7 +7,7 @@ import { Action } from '../../rpc/generated/dingodb/store_pb'
 import { compareBytes } from '../../../base/bytes/bytes'
 import { LOGICAL_BITS } from '../../model/keys/timestamp'
 import type { KeyStates } from './key-states'
-import { commitRecordOf, isPessimistic, isRollback, lockedBy } from './outcomes'
+import { commitRecordOf, commitTsOf, isPessimistic, isRollback, lockedBy } from './outcomes'
 import type { TransactionAnswers } from './transaction-request'
 import { markCovered } from '../../../base/coverage-points'
 
@@ -16,9 +16,11 @@ export function decideStatus(request: TxnCheckTxnStatusRequest, keys: KeyStates)
   const { primaryKey: key, lockTs: startTs, callerStartTs, currentTs, forceSyncCommit, rollbackIfNotExist } = request
   const state = keys.of(key)
   const { lock } = state
+  // DingoDB looks at the lock first. If one was set after the commit and expires, others roll back the remaining keys.
+  const commitTs = commitTsOf(state, startTs)
+  if (commitTs !== undefined) return { commitTs, action: Action.LockNotExistDoNothing }
   if (lock?.lockTs !== startTs) {
     const end = commitRecordOf(state, startTs)
-    if (end !== undefined && !isRollback(end)) return { commitTs: end.commitTs, action: Action.LockNotExistDoNothing }
     if (end === undefined && !rollbackIfNotExist) return { txnResult: { txnNotFound: { startTs, primaryKey: key } } }
     // A late prewrite must fail.
     if (end === undefined) {
@@ -31,15 +33,17 @@ export function decideStatus(request: TxnCheckTxnStatusRequest, keys: KeyStates)
   // Its secondary keys may already say that it is committed.
   if (lock.useAsyncCommit && !forceSyncCommit) return { txnResult: lockedBy(lock) }
   const { lockTtl } = lock
+  const found = isPessimistic(lock) ? { txnResult: lockedBy(lock) } : {}
   if (lockTtl < currentTs >> LOGICAL_BITS) {
     markCovered('the lock of a client that is gone expires')
     keys.rollBack(key, startTs)
-    return { action: Action.TTLExpireRollback }
+    return { ...found, action: Action.TTLExpireRollback }
   }
-  // It reads the latest data, so the transaction cannot commit above it.
-  if (callerStartTs > currentTs) return { lockTtl }
-  if (lock.minCommitTs <= callerStartTs) keys.lock({ ...lock, minCommitTs: callerStartTs + 1n })
-  return { lockTtl, action: Action.MinCommitTSPushed }
+  // DingoDB also moves the commit behind a reader from the far future. The writer then keeps its locks and tries for ever.
+  const isFromFuture = callerStartTs > currentTs && callerStartTs >> LOGICAL_BITS > lockTtl
+  if (isFromFuture || lock.minCommitTs >= callerStartTs) return { ...found, lockTtl }
+  keys.lock({ ...lock, minCommitTs: callerStartTs })
+  return { ...found, lockTtl, action: Action.MinCommitTSPushed }
 }
 
 /** Prolongs a lock. */
@@ -48,7 +52,7 @@ export function decideHeartBeat(
   keys: KeyStates,
 ): TransactionAnswers['heartBeat'] {
   const { lock } = keys.of(key)
-  if (lock?.lockTs !== startTs) return { txnResult: { txnNotFound: { startTs, key } } }
+  if (lock?.lockTs !== startTs) return { txnResult: { txnNotFound: { startTs } } }
   if (adviseLockTtl <= lock.lockTtl) return { lockTtl: lock.lockTtl }
   keys.lock({ ...lock, lockTtl: adviseLockTtl })
   return { lockTtl: adviseLockTtl }
@@ -56,7 +60,7 @@ export function decideHeartBeat(
 
 /**
  * Whether a transaction with asynchronous commit has locked all its keys, and so is committed. If it has not, it can no
- * longer do it.
+ * longer do it, unless the answer names a pessimistic lock. The answer has the locks up to the first key that is not prewritten.
  */
 export function decideSecondaryLocks(
   { keys: asked, startTs }: TxnCheckSecondaryLocksRequest,
@@ -65,14 +69,17 @@ export function decideSecondaryLocks(
   const locks = []
   for (const key of asked) {
     const state = keys.of(key)
-    const end = commitRecordOf(state, startTs)
-    if (end !== undefined) return isRollback(end) ? {} : { commitTs: end.commitTs }
-    if (state.lock?.lockTs !== startTs || isPessimistic(state.lock)) {
-      markCovered('an asynchronous commit is ended before its last lock')
-      keys.rollBack(key, startTs)
-      return {}
+    const { lock } = state
+    if (lock?.lockTs === startTs) {
+      if (isPessimistic(lock)) return { locks, txnResult: lockedBy(lock) }
+      locks.push(lock)
+      continue
     }
-    locks.push(state.lock)
+    const end = commitRecordOf(state, startTs)
+    if (end !== undefined) return isRollback(end) ? { locks } : { locks, commitTs: end.commitTs }
+    markCovered('an asynchronous commit is ended before its last lock')
+    keys.rollBack(key, startTs)
+    return { locks, txnResult: { txnNotFound: { startTs, primaryKey: key } } }
   }
   markCovered('the locks of an asynchronous commit decide about it')
   return { locks }

@@ -1,4 +1,3 @@
-import { Op } from '../../rpc/generated/dingodb/store_pb'
 import { decideCommit, decideResolve, decideRollback } from './decide-commit'
 import { decidePessimisticLock, decidePessimisticRollback } from './decide-pessimistic'
 import { decidePrewrite } from './decide-prewrite'
@@ -12,9 +11,7 @@ export type TransactionAnswer = TransactionAnswers[TransactionKind]
 export function wantedKeys({ case: kind, value: request }: TransactionRequest): readonly WantedKey[] {
   switch (kind) {
     case 'prewrite':
-      return request.mutations.map(({ key, op }) => {
-        return { key, startTs: request.startTs, ownLockDecides: op === Op.Put || op === Op.Delete }
-      })
+      return request.mutations.map(({ key }) => ({ key, startTs: request.startTs }))
     case 'commit':
       return request.keys.map((key) => ({ key, startTs: request.startTs, ownLockDecides: true }))
     case 'pessimisticLock':
@@ -33,7 +30,8 @@ export function wantedKeys({ case: kind, value: request }: TransactionRequest): 
 
 /**
  * Decides about a request when it is applied. The result depends only on the request and the state of its keys, so it is the
- * same on all replicas.
+ * same on all replicas. The rules are DingoDB's (txn_engine_helper.cc), except where a comment says what harm that would do.
+ * If you change what a request writes, see `applyEarlierRules`.
  *
  * @param leaderTs see {@link decidePrewrite}
  */

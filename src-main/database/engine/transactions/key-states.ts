@@ -33,8 +33,7 @@ export interface KeyState {
   readonly key: Uint8Array
   readonly lock: LockInfo | undefined
   /**
-   * Newest first: all since the transaction began, and the newest commit before. Without these if its own lock decides: it
-   * has not ended here then, and locking has checked for conflicts.
+   * Newest first: all since the transaction began, and the newest commit before. Without these if its own lock decides.
    */
   readonly records: readonly CommitRecord[]
 }
@@ -120,6 +119,11 @@ export class KeyStates {
     return this.#of(key)
   }
 
+  /** Returns the locks of those keys that have one, in the order of the keys. */
+  locksOf(keys: readonly Uint8Array[]): readonly LockInfo[] {
+    return keys.flatMap((key) => this.#of(key).lock ?? [])
+  }
+
   /** The newest committed value, for a key that was opened `withValue`. */
   valueOf(key: Uint8Array): Uint8Array | undefined {
     const state = this.#of(key)
@@ -161,7 +165,8 @@ export class KeyStates {
       }
       this.unlock(key)
     }
-    // Another transaction may have committed at this timestamp. A late prewrite conflicts with that, too.
+    // Another transaction may have committed at this timestamp, and DingoDB overwrites that commit. We keep it: a late
+    // prewrite conflicts with it, too.
     if (records.some(({ commitTs }) => commitTs === startTs)) return
     this.record(key, startTs, create(WriteInfoSchema, { startTs, op: Op.Rollback }))
   }

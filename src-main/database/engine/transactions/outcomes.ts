@@ -1,7 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { LockInfo, TxnResultInfoSchema } from '../../rpc/generated/dingodb/store_pb'
 import { Op, WriteConflict_Reason as Reason } from '../../rpc/generated/dingodb/store_pb'
-import { noBytes } from '../../../base/bytes/bytes'
 import type { KeyState } from './key-states'
 import type { CommitRecord } from './read-commits'
 
@@ -13,25 +12,21 @@ export function commitRecordOf({ records }: KeyState, startTs: bigint): CommitRe
   return records.find(({ commitTs, info }) => info.startTs === startTs && commitTs >= startTs)
 }
 
+/** Returns when a transaction has committed a key, or undefined if it has not. */
+export function commitTsOf(state: KeyState, startTs: bigint): bigint | undefined {
+  const end = commitRecordOf(state, startTs)
+  return end === undefined || isRollback(end) ? undefined : end.commitTs
+}
+
 export const isRollback = ({ info }: CommitRecord): boolean => info.op === Op.Rollback
 /** A pessimistic lock has no value yet. */
 export const isPessimistic = ({ lockType }: LockInfo): boolean => lockType === Op.Lock
 
-/** Returns the conflict with a lock. It leaves out the lock's value, which is not committed. */
-export const lockedBy = (lock: LockInfo): Conflict => ({ locked: { ...lock, shortValue: noBytes } })
+export const lockedBy = (lock: LockInfo): Conflict => ({ locked: lock })
 
-export function writeConflict(
-  reason: Reason,
-  {
-    key,
-    startTs,
-    primaryKey,
-  }: { readonly key: Uint8Array; readonly startTs: bigint; readonly primaryKey?: Uint8Array },
-  conflictTs: bigint,
-): Conflict {
-  const primary = primaryKey === undefined ? {} : { primaryKey }
-  return { writeConflict: { reason, startTs, conflictTs, conflictCommitTs: conflictTs, key, ...primary } }
-}
+export const writeConflict = (reason: Reason, key: Uint8Array, startTs: bigint, conflictTs: bigint): Conflict => ({
+  writeConflict: { reason, startTs, conflictTs, key },
+})
 
 export const rolledBack = (key: Uint8Array, startTs: bigint): Conflict =>
-  writeConflict(Reason.SelfRolledBack, { key, startTs }, startTs)
+  writeConflict(Reason.SelfRolledBack, key, startTs, startTs)

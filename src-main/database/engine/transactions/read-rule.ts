@@ -7,19 +7,23 @@ export interface TransactionalRead {
   readonly startTs: bigint
   /**
    * `snapshot`: the versions that were committed at `startTs`, if no older transaction can still commit below it.
-   * `read-committed`: the newest versions, for any `startTs`.
+   * `read-committed`: the newest versions, for any `startTs`. Only the prewrite of an older pessimistic transaction blocks it.
    */
   readonly isolation: 'snapshot' | 'read-committed'
   /** Transactions, by start_ts, that the client has checked: they have ended, or will commit above `startTs`. */
   readonly resolvedLocks: ReadonlySet<bigint>
 }
 
-/** Whether the transaction that holds the lock could still commit a version that this read must return. */
+/**
+ * Whether a read gets the lock instead of a value, because its transaction could still commit below the read. As in DingoDB
+ * (CheckLockConflict in txn_engine_helper.cc), a snapshot read also stops at a pessimistic lock, which has no value yet.
+ */
 export function isBlockedBy(lock: LockInfo, { startTs, isolation, resolvedLocks }: TransactionalRead): boolean {
-  if (isolation === 'read-committed' || resolvedLocks.has(lock.lockTs)) return false
-  // A pessimistic lock has no value yet. Its transaction commits only after a prewrite, which gets a later timestamp.
-  if (lock.lockType === Op.Lock) return false
-  return lock.lockTs < startTs && lock.minCommitTs <= startTs
+  if (resolvedLocks.has(lock.lockTs) || lock.minCommitTs > startTs) return false
+  const isSnapshot = isolation === 'snapshot'
+  if (lock.forUpdateTs === 0n) return isSnapshot && lock.lockTs < startTs
+  // A pessimistic transaction commits above the time at which it locked the key.
+  return lock.forUpdateTs < startTs && (isSnapshot || lock.lockType !== Op.Lock)
 }
 
 /** The newest commit timestamp that a read sees. */

@@ -7,7 +7,7 @@ import { text } from '../../../words/database/text'
 import { TransactionReader } from './transaction-reader'
 
 /**
- * Reads from one snapshot, and closes it.
+ * Reads from one snapshot, and closes it unless `read` has retained it.
  *
  * @param safePoint of the region; it rises before records are removed
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if records of the time may be missing
@@ -19,13 +19,13 @@ export async function readSnapshot<Result>(
   read: (reader: TransactionReader) => Promise<Result>,
   trace?: RequestTrace,
 ): Promise<Result> {
-  const snapshot = rawEngine.snapshot()
+  const reader = new TransactionReader(rawEngine.snapshot())
   try {
     const removedUntil = safePoint()
     if (startTs !== undefined && startTs < removedUntil) throw versionsRemoved(startTs, removedUntil)
     const describe = () => ({ before: [], cause: text('causes.engine.getTransactional') })
-    return await stage(trace, 'rawEngine.get', describe, () => read(new TransactionReader(snapshot)))
+    return await stage(trace, 'rawEngine.get', describe, () => read(reader))
   } finally {
-    await snapshot.close()
+    await reader.release()
   }
 }

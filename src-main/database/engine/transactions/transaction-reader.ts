@@ -1,6 +1,6 @@
 import { decodeVersionKey, encodeRange, encodeVersionKey, isSameKey, versionTimestamp } from '../mvcc/version-codec'
 import { nameOfKey } from '../mvcc/newest-timestamps'
-import type { RawIterator, RawReader } from '../../raw-engines/raw-engine'
+import type { RawIterator, RawReader, RawSnapshot } from '../../raw-engines/raw-engine'
 import type { LockInfo, WriteInfo } from '../../rpc/generated/dingodb/store_pb'
 import { Op } from '../../rpc/generated/dingodb/store_pb'
 import { MEBIBYTE } from '../../../base/budget'
@@ -33,15 +33,18 @@ export interface ScannedRows {
   readonly rows: readonly KeyValue[]
   /** The lock at which the scan has stopped, if there is one. */
   readonly lock: LockInfo | undefined
-  /** Whether there may be more keys after `endKey`. */
+  /** Whether a limit or a lock has stopped the scan. As in DingoDB, it is also true if the last row has filled the page. */
   readonly hasMore: boolean
-  /** The last row that was read; undefined if there was none, as in DingoDB: its C++ client aborts otherwise. */
+  /** The last row that was read, if it has filled the page. */
   readonly endKey: Uint8Array | undefined
 }
 
 export interface ScannedLocks {
   readonly locks: readonly LockInfo[]
+  /** Whether the limit was reached. */
   readonly hasMore: boolean
+  /** The key of the last lock that was read, even if that is too new for `locks`. */
+  readonly endKey: Uint8Array | undefined
 }
 
 /** Everything that is stored for some keys, in the order of each column family. */
@@ -58,10 +61,23 @@ export interface TransactionRecords {
  * Every method throws SandboxError ENGINE_CORRUPTION for damaged records, and the errors of the engine.
  */
 export class TransactionReader {
-  readonly #reader: RawReader
+  readonly #reader: RawSnapshot
+  #users = 1
 
-  constructor(reader: RawReader) {
-    this.#reader = reader
+  constructor(snapshot: RawSnapshot) {
+    this.#reader = snapshot
+  }
+
+  /** Keeps the snapshot open until one more call of {@link release}. */
+  retain(): this {
+    this.#users += 1
+    return this
+  }
+
+  /** Closes the snapshot, unless it is still retained. */
+  async release(): Promise<void> {
+    this.#users -= 1
+    if (this.#users === 0) await this.#reader.close()
   }
 
   async get(key: Uint8Array, read: TransactionalRead): Promise<RowOrLock> {
@@ -110,21 +126,21 @@ export class TransactionReader {
     let readRows = 0
     try {
       for (let found = await walk.next(); found !== undefined; found = await walk.next()) {
-        const isFull = rows.length >= limits.rows || readRows >= limits.read || bytes >= limits.bytes
-        if (isFull) return { rows, lock: undefined, hasMore: true, endKey }
         const { key, lock } = found
         if (lock !== undefined && isBlockedBy(lock, read)) return { rows, lock, hasMore: true, endKey }
         const info = found.writes.find(({ commitTs, info: each }) => commitTs <= newestTs && decidesValue(each))?.info
         if (info === undefined || info.op === Op.Delete) continue
+        // Like DingoDB, a full page still reports a lock that comes before the next row.
+        if (endKey !== undefined) break
         const value = limits.keysOnly ? noBytes : ((await this.#valueOf(key, info)) ?? noBytes)
         const row = process(key, value)
         if (row !== undefined) rows.push(row)
-        endKey = key
         readRows += 1
         // A coprocessor can return more than it reads.
         bytes += key.length + Math.max(value.length, row?.value.length ?? 0)
+        if (rows.length >= limits.rows || readRows >= limits.read || bytes >= limits.bytes) endKey = key
       }
-      return { rows, lock: undefined, hasMore: false, endKey }
+      return { rows, lock: undefined, hasMore: endKey !== undefined, endKey }
     } finally {
       await walk.close()
     }
@@ -133,17 +149,19 @@ export class TransactionReader {
   /** Returns the locks of a range in key order, without those of transactions that began at or after `maxTs`. */
   async locks(range: KeyRange, maxTs: bigint, limit: number): Promise<ScannedLocks> {
     const locks: LockInfo[] = []
+    let endKey: Uint8Array | undefined
     for await (const { value } of this.#reader.iterate({ columnFamily: families.lock, range: encodeRange(range) })) {
       const lock = decodeLock(value)
-      if (lock.lockTs >= maxTs) continue
-      if (locks.length === limit) return { locks, hasMore: true }
-      locks.push(lock)
+      endKey = lock.key
+      if (lock.lockTs < maxTs) locks.push(lock)
+      if (locks.length === limit) return { locks, hasMore: true, endKey }
     }
-    return { locks, hasMore: false }
+    return { locks, hasMore: false, endKey }
   }
 
   /**
-   * Reads from one version of a key up to another of the same or a later key. Newer versions come first.
+   * Reads from one version of a key up to another of the same or a later key. Newer versions come first. Locks are
+   * chosen by their keys alone.
    *
    * @throws SandboxError INVALID_ARGUMENT if the records would not fit into an answer
    */
@@ -151,10 +169,11 @@ export class TransactionReader {
     start: { readonly key: Uint8Array; readonly ts: bigint },
     end: { readonly key: Uint8Array; readonly ts: bigint },
   ): Promise<TransactionRecords> {
-    const range = { start: encodeVersionKey(start.key, start.ts), end: encodeVersionKey(end.key, end.ts) }
+    const versions = { start: encodeVersionKey(start.key, start.ts), end: encodeVersionKey(end.key, end.ts) }
     let bytes = 0
     const read = async <Record>(columnFamily: string, decode: (entry: KeyValue) => Record): Promise<Record[]> => {
       const records: Record[] = []
+      const range = columnFamily === families.lock ? { start: lockKey(start.key), end: lockKey(end.key) } : versions
       for await (const entry of this.#reader.iterate({ columnFamily, range })) {
         bytes += entry.key.length + entry.value.length + BYTES_PER_RECORD
         if (bytes > MOST_RECORD_MEBIBYTES * MEBIBYTE) {

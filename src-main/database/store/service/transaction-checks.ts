@@ -1,15 +1,13 @@
 import { dingoError } from '../../rpc/errors/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { Context, TxnPessimisticLockRequest, TxnPrewriteRequest } from '../../rpc/generated/dingodb/store_pb'
-import {
-  IsolationLevel,
-  Op,
-  TxnPrewriteRequest_PessimisticCheck as PessimisticCheck,
-} from '../../rpc/generated/dingodb/store_pb'
+import { IsolationLevel, Op } from '../../rpc/generated/dingodb/store_pb'
+import { isEmptyRange } from '../../model/key-range'
+import type { KeyRange } from '../../model/key-range'
 import type { TransactionalRead } from '../../engine/transactions/read-rule'
 import { MAX_TS } from '../../engine/transactions/transaction-records'
 import { isTransactionalKey } from '../../model/keys/store-key'
-import { checkRequestKey, describeBytes } from './request-checks'
+import { checkRequestKey, describeBytes, describeRange } from './request-checks'
 
 /** Keys or mutations of a request. */
 export const MAX_KEYS = 4_096
@@ -31,6 +29,18 @@ export function checkSet(values: Readonly<Record<string, bigint | Uint8Array>>):
   }
 }
 
+/** Checks numbers that DingoDB also accepts if they are negative. */
+export function checkNotZero(values: Readonly<Record<string, bigint>>): void {
+  for (const [name, value] of Object.entries(values)) if (value === 0n) throw illegal(`The request has no ${name}.`)
+}
+
+/** @throws SandboxError DINGODB_ERROR with `errno`, if the range has both bounds but no keys */
+export function checkRangeOrder(range: KeyRange, errno: Errno): void {
+  checkSet({ start_key: range.start, end_key: range.end })
+  if (isEmptyRange(range))
+    throw dingoError(errno, `The range ${describeRange(range)} is empty. Use an end after its start.`)
+}
+
 export function checkCount(count: number, what: string): void {
   if (count === 0) throw illegal(`The request has no ${what}.`)
   if (count > MAX_KEYS) throw illegal(`The request has ${String(count)} ${what}. Use at most ${String(MAX_KEYS)}.`)
@@ -38,7 +48,7 @@ export function checkCount(count: number, what: string): void {
 
 /** @returns the rows of a response */
 export function checkRowLimit(limit: number, streamLimit = 0): number {
-  const rows = limit > 0 ? limit : streamLimit
+  const rows = streamLimit > 0 ? streamLimit : limit
   if (rows > 0 && limit <= MAX_ROWS && streamLimit <= MAX_ROWS) return rows
   throw illegal(`The request has the limit ${String(rows)}. Use 1 to ${String(MAX_ROWS)}.`)
 }
@@ -59,26 +69,12 @@ function checkNamedKeys(keys: readonly Uint8Array[]): void {
   }
 }
 
-/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVALUE_EMPTY, EKEY_INVALID */
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_INVALID */
 export function checkPrewrite({ mutations, pessimisticChecks, primaryLock, secondaries }: TxnPrewriteRequest): void {
   checkNamedKeys([primaryLock, ...secondaries])
   if (pessimisticChecks.length > 0 && pessimisticChecks.length !== mutations.length) {
     const counts = `${String(pessimisticChecks.length)} pessimistic_checks and ${String(mutations.length)} mutations`
     throw illegal(`The request has ${counts}. Send one check for each mutation, or none.`)
-  }
-  for (const [position, { op, value }] of mutations.entries()) {
-    if (op !== Op.Put && op !== Op.Delete && op !== Op.PutIfAbsent && op !== Op.CheckNotExists) {
-      throw illegal(
-        `Mutation ${String(position + 1)} has the operation ${Op[op] ?? String(op)}, which a prewrite cannot do.`,
-      )
-    }
-    if ((op === Op.Put || op === Op.PutIfAbsent) && value.length === 0) {
-      const message = `Mutation ${String(position + 1)} puts an empty value. Use at least one byte, or delete the key.`
-      throw dingoError(Errno.EVALUE_EMPTY, message)
-    }
-    if (op === Op.CheckNotExists && pessimisticChecks[position] === PessimisticCheck.DO_PESSIMISTIC_CHECK) {
-      throw illegal(`Mutation ${String(position + 1)} only checks a key, so it cannot have a pessimistic lock.`)
-    }
   }
 }
 

@@ -1,8 +1,10 @@
 import type { ReadScope } from '../../engine/transactions/memory-locks'
 import { lockedBy } from '../../engine/transactions/outcomes'
 import type { TransactionalRead } from '../../engine/transactions/read-rule'
-import type { TransactionReader } from '../../engine/transactions/transaction-reader'
+import type { ScannedRows, TransactionReader } from '../../engine/transactions/transaction-reader'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { Context } from '../../rpc/generated/dingodb/store_pb'
+import type { StreamRequestMeta } from '../../rpc/generated/dingodb/stream_pb'
 import { noBytes } from '../../../base/bytes/bytes'
 import { intersectRanges } from '../../model/key-range'
 import type { KeyRange } from '../../model/key-range'
@@ -19,10 +21,20 @@ import {
   checkState,
   plainRangeOf,
 } from './request-checks'
-import { checkCount, checkRowLimit, checkSet, MAX_RESPONSE_BYTES, MAX_ROWS, readOf } from './transaction-checks'
+import {
+  checkCount,
+  checkRangeOrder,
+  checkRowLimit,
+  checkSet,
+  MAX_RESPONSE_BYTES,
+  MAX_ROWS,
+  readOf,
+} from './transaction-checks'
+import type { StreamPage, StreamPosition } from './transaction-streams'
 
 interface RegionRequest {
   readonly context?: Context | undefined
+  readonly streamMeta?: StreamRequestMeta | undefined
 }
 
 /** Reads rows, locks and versions of transactions. Answers a lock that prevents a read as `txn_result.locked`. */
@@ -52,10 +64,32 @@ export function transactionReadHandlers(context: StoreServiceContext) {
     const { region } = call
     call.serviceTrace?.validated(region)
     const result = await storage.engineOf(region).readTransactions(call, scope, work)
-    // The data of a region that was split, moved or deleted meanwhile may be gone.
+    checkUnchanged(call, request)
+    return result
+  }
+
+  function readStream<Page extends StreamPage>(
+    call: RegionRequestContext,
+    request: RegionRequest,
+    { limit, ...scope }: ReadScope & { readonly range: KeyRange; readonly limit: number },
+    readPage: (position: StreamPosition) => Promise<Page>,
+  ) {
+    const { region } = call
+    call.serviceTrace?.validated(region)
+    return storage.engineOf(region).readTransactions(call, scope, (reader) =>
+      streams.read(region, { reader, rest: scope.range, limit }, request.streamMeta, async (position) => {
+        const page = await readPage(position)
+        // The stream must not advance past a page that the client does not get.
+        checkUnchanged(call, request)
+        return page
+      }),
+    )
+  }
+
+  /** The data of a region that was split, moved or deleted during a read may be gone. */
+  function checkUnchanged({ region }: RegionRequestContext, request: RegionRequest): void {
     checkEpoch(region, request.context?.regionEpoch, server)
     checkState(region)
-    return result
   }
 
   /** Reads of the latest data do not depend on a timestamp. */
@@ -67,8 +101,8 @@ export function transactionReadHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const { key } = request
         checkEpoch(call.region, request.context?.regionEpoch, server)
-        const asked = readOf(request.context, request.startTs)
         checkKeys(call, [key])
+        const asked = readOf(request.context, request.startTs)
         const found = await read(call, request, { keys: [key], ...timeOf(asked) }, (reader) => reader.get(key, asked))
         if (found.lock !== undefined) return { txnResult: lockedBy(found.lock) }
         return found.value === undefined ? {} : { value: found.value }
@@ -80,10 +114,10 @@ export function transactionReadHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const { keys, startTs } = request
         checkEpoch(call.region, request.context?.regionEpoch, server)
-        const asked = readOf(request.context, startTs)
         checkCount(keys.length, 'keys')
         checkSet({ start_ts: startTs })
         checkKeys(call, keys)
+        const asked = readOf(request.context, startTs)
         return read(call, request, { keys, ...timeOf(asked) }, async (reader) => {
           const kvs = []
           let bytes = 0
@@ -103,20 +137,20 @@ export function transactionReadHandlers(context: StoreServiceContext) {
       kind: 'read',
       async answer(request, call) {
         const { startTs, keyOnly: keysOnly, streamMeta: meta } = request
-        const rows = checkRowLimit(request.limit, meta?.limit)
+        const limit = checkRowLimit(request.limit, meta?.limit)
         checkNotNegative(startTs, 'start_ts')
         checkEpoch(call.region, request.context?.regionEpoch, server)
-        const asked = readOf(request.context, startTs)
         const range = checkWithin(call, plainRangeOf(request.range))
         if (range === undefined) return {}
+        const asked = readOf(request.context, startTs)
         const coprocessor = request.coprocessor && openCoprocessor(request.coprocessor)
         const needsValues = !keysOnly || coprocessor !== undefined
-        const limits = { rows, read: MAX_ROWS, bytes: MAX_RESPONSE_BYTES, keysOnly: !needsValues }
-        const { page, streamMeta } = await streams.read(call.region, range, meta, (rest) =>
-          read(call, request, { range: rest, ...timeOf(asked) }, (reader) =>
-            reader.scan(rest, asked, limits, coprocessor?.put),
-          ),
-        )
+        const limits = { read: MAX_ROWS, bytes: MAX_RESPONSE_BYTES, keysOnly: !needsValues }
+        const readPage = async ({ reader, rest, limit: rows, lock }: StreamPosition): Promise<ScannedRows> => {
+          if (lock !== undefined) return { rows: [], lock, hasMore: false, endKey: undefined }
+          return reader.scan(rest, asked, { ...limits, rows }, coprocessor?.put)
+        }
+        const { page, streamMeta } = await readStream(call, request, { range, limit, ...timeOf(asked) }, readPage)
         // Without aggregates if a lock was met: the client repeats the scan.
         const aggregates = page.lock === undefined ? coprocessor?.finish() : undefined
         return {
@@ -124,7 +158,7 @@ export function transactionReadHandlers(context: StoreServiceContext) {
           hasMore: page.hasMore,
           endKey: page.endKey ?? noBytes,
           ...(page.lock && { txnResult: lockedBy(page.lock) }),
-          ...(streamMeta && { streamMeta }),
+          streamMeta,
         }
       },
     }),
@@ -134,18 +168,15 @@ export function transactionReadHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const { startKey: start, endKey: end, maxTs, streamMeta: meta } = request
         checkEpoch(call.region, request.context?.regionEpoch, server)
-        checkSet({ max_ts: maxTs, start_key: start, end_key: end })
+        checkSet({ max_ts: maxTs })
+        checkRangeOrder({ start, end }, Errno.EILLEGAL_PARAMTETERS)
         const limit = checkRowLimit(request.limit, meta?.limit)
         const range = checkWithin(call, { start, end })
         if (range === undefined) return {}
-        const { page, streamMeta } = await streams.read(call.region, range, meta, async (rest) => {
-          const { locks, hasMore } = await read(call, request, { range: rest }, (reader) =>
-            reader.locks(rest, maxTs, limit),
-          )
-          return { locks, hasMore, endKey: locks.at(-1)?.key }
-        })
+        const readPage = (position: StreamPosition) => position.reader.locks(position.rest, maxTs, position.limit)
+        const { page, streamMeta } = await readStream(call, request, { range, limit }, readPage)
         const { locks, hasMore, endKey = noBytes } = page
-        return { locks: [...locks], hasMore, endKey, ...(streamMeta && { streamMeta }) }
+        return { locks: [...locks], hasMore, endKey, streamMeta }
       },
     }),
 
@@ -154,12 +185,13 @@ export function transactionReadHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const { startKey: start, endKey: end, startTs, endTs } = request
         checkEpoch(call.region, request.context?.regionEpoch, server)
-        checkSet({ start_key: start, end_key: end, end_ts: endTs })
+        checkSet({ end_ts: endTs })
+        checkRangeOrder({ start, end }, Errno.EILLEGAL_PARAMTETERS)
         const range = checkWithin(call, { start, end })
         if (range === undefined) return {}
         const found = await read(call, request, { range }, (reader) =>
-          // As in DingoDB, the timestamps belong to the bounds: start with the greatest for all versions of the first key.
-          reader.records({ key: range.start, ts: startTs }, { key: range.end, ts: endTs }),
+          // As in DingoDB, the timestamps belong to the bounds: `end_ts` to the first key, and `start_ts` to the last.
+          reader.records({ key: range.start, ts: endTs }, { key: range.end, ts: startTs }),
         )
         const { values, writes } = found
         return {

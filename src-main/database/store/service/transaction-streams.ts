@@ -1,7 +1,9 @@
-import type { Clock } from '../../../base/env/time/clock'
+import type { Clock, Timer } from '../../../base/env/time/clock'
 import type { Random } from '../../../base/env/random'
+import type { TransactionReader } from '../../engine/transactions/transaction-reader'
 import { dingoError } from '../../rpc/errors/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { LockInfo } from '../../rpc/generated/dingodb/store_pb'
 import type { StreamRequestMeta, StreamResponseMetaSchema } from '../../rpc/generated/dingodb/stream_pb'
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { keyAfter } from '../../../base/bytes/bytes'
@@ -10,97 +12,124 @@ import type { KeyRange } from '../../model/key-range'
 import type { Replica } from '../../model/replica'
 
 const IDLE_MS = 60_000
-const MOST_PAGES = 10_000
+const MAX_STREAMS = 10_000
 const ID_BYTES = 16
 
-interface NextPage {
+/** Says where the next page of a stream begins. */
+export interface StreamPosition {
+  readonly reader: TransactionReader
+  /** The rest of the range. */
+  readonly rest: KeyRange
+  /** The most rows or locks of a page. The first request sets it. */
+  readonly limit: number
+  /** The lock that came after the rows of the last page. The stream cannot pass it. */
+  readonly lock?: LockInfo | undefined
+}
+
+interface OpenStream {
   readonly regionId: number
   /** The version in the region's epoch. */
   readonly version: number
-  readonly lastUseMs: number
-  /** The rest of the range. */
-  readonly rest: KeyRange
-  /** The id of the previous page. */
-  readonly previousId: string
+  readonly expiry: Timer
+  readonly position: Omit<StreamPosition, 'reader'>
+  /** The snapshot of the earlier pages; undefined if the next page takes a new one. */
+  readonly reader: TransactionReader | undefined
 }
 
 export interface StreamPage {
   readonly hasMore: boolean
-  /** The last row or lock that was read; undefined if there was none. */
+  /** The next page begins after this key; undefined if it begins where this one did. */
   readonly endKey: Uint8Array | undefined
+  readonly rows?: readonly unknown[]
+  /** The lock that has ended the page. */
+  readonly lock?: LockInfo | undefined
 }
 
 /**
- * Remembers how far clients have read. A new snapshot at the same start_ts has the same rows, so no snapshot is kept
- * (common/stream.cc in dingo-store). Each answer has another id, with which the client can ask for the next page more than
- * once: DingoDB's clients do so if the answer was lost, and if the page met a lock, whose earlier rows they drop.
+ * Remembers how far clients have read, and from which snapshot. As in DingoDB (common/stream.cc), a stream keeps its id, and
+ * each request advances it: a client that has lost an answer must open a new one.
  */
 export class TransactionStreams {
-  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #clock: Clock
   readonly #random: Random
-  /** How to read the next page of each stream, by its id. */
-  readonly #pages = new Map<string, NextPage>()
+  /** The streams by their ids. The least recently used comes first. */
+  readonly #streams = new Map<string, OpenStream>()
+  #isClosed = false
 
-  constructor({ clock, random }: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly random: Random }) {
+  constructor({ clock, random }: { readonly clock: Clock; readonly random: Random }) {
     this.#clock = clock
     this.#random = random
   }
 
-  get size(): number {
-    return this.#pages.size
-  }
-
   /**
-   * Reads the next page. A request without `stream_meta` has only one; one without an id opens a stream if there is more.
+   * Reads the next page. A request without an id begins at `first`, and opens a stream if there is more. An error ends the stream.
    *
-   * @throws SandboxError DINGODB_ERROR ESTREAM_EXPIRED
+   * @throws SandboxError DINGODB_ERROR ESTREAM_EXPIRED, and the errors of `readPage`
    */
   async read<Page extends StreamPage>(
-    region: Replica,
-    range: KeyRange,
+    { id: regionId, epoch: { version } }: Replica,
+    first: StreamPosition,
     meta: StreamRequestMeta | undefined,
-    readPage: (rest: KeyRange) => Promise<Page>,
-  ): Promise<{ readonly page: Page; readonly streamMeta?: MessageInitShape<typeof StreamResponseMetaSchema> }> {
-    this.#dropIdle()
-    const previousId = meta?.streamId ?? ''
-    const rest = previousId === '' ? range : this.#find(previousId, region)
-    const page = await readPage(rest)
-    if (meta === undefined) return { page }
-    if (!page.hasMore || meta.close) return { page, streamMeta: { hasMore: page.hasMore } }
-    const streamId = bytesToHex(this.#random.bytes(ID_BYTES))
-    const start = page.endKey === undefined ? rest.start : keyAfter(page.endKey)
-    this.#keep(streamId, {
-      regionId: region.id,
-      version: region.epoch.version,
-      rest: { start, end: rest.end },
-      previousId,
-    })
-    return { page, streamMeta: { streamId, hasMore: true } }
-  }
-
-  #find(streamId: string, region: Replica): KeyRange {
-    const page = this.#pages.get(streamId)
-    this.#pages.delete(streamId)
-    if (page?.regionId === region.id && page.version === region.epoch.version) {
-      this.#keep(streamId, page)
-      // The client has its answer.
-      this.#pages.delete(page.previousId)
-      return page.rest
-    }
-    const message = `The stream ${streamId} of region ${String(region.id)} has ended. Start a new one after the last key that you received.`
-    throw dingoError(Errno.ESTREAM_EXPIRED, message, { details: { regionId: region.id } })
-  }
-
-  #keep(streamId: string, page: Omit<NextPage, 'lastUseMs'>): void {
-    this.#pages.set(streamId, { ...page, lastUseMs: this.#clock.monotonicMs() })
-  }
-
-  /** The least recently used come first. */
-  #dropIdle(): void {
-    const oldestMs = this.#clock.monotonicMs() - IDLE_MS
-    for (const [id, { lastUseMs }] of this.#pages) {
-      if (lastUseMs >= oldestMs && this.#pages.size <= MOST_PAGES) return
-      this.#pages.delete(id)
+    readPage: (position: StreamPosition) => Promise<Page>,
+  ): Promise<{ readonly page: Page; readonly streamMeta: MessageInitShape<typeof StreamResponseMetaSchema> }> {
+    const askedId = meta?.streamId ?? ''
+    const stream = this.#take(askedId)
+    try {
+      if (askedId !== '' && (stream?.regionId !== regionId || stream.version !== version))
+        throw expired(askedId, regionId)
+      const position = { ...first, ...stream?.position, reader: stream?.reader ?? first.reader }
+      const page = await readPage(position)
+      const streamId = askedId === '' ? bytesToHex(this.#random.bytes(ID_BYTES)) : askedId
+      if (page.hasMore && meta?.close !== true && !this.#isClosed) {
+        // A client that sends no `stream_meta` does not know streams. A lock would stay in the snapshot for ever.
+        const reader = meta === undefined || page.lock !== undefined ? undefined : position.reader.retain()
+        this.#keep(streamId, { regionId, version, reader, position: positionAfter(position, page) })
+      }
+      return { page, streamMeta: { streamId, hasMore: page.hasMore } }
+    } finally {
+      await stream?.reader?.release()
     }
   }
+
+  /** Ends all streams, and resolves when their snapshots are closed. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await Promise.all([...this.#streams.keys()].map((streamId) => this.#end(streamId)))
+  }
+
+  #keep(streamId: string, stream: Omit<OpenStream, 'expiry'>): void {
+    const expiry = this.#clock.setTimer(IDLE_MS, () => void this.#end(streamId))
+    this.#streams.set(streamId, { ...stream, expiry })
+    const [oldest = ''] = this.#streams.keys()
+    if (this.#streams.size > MAX_STREAMS) void this.#end(oldest)
+  }
+
+  #take(streamId: string): OpenStream | undefined {
+    const stream = this.#streams.get(streamId)
+    this.#streams.delete(streamId)
+    stream?.expiry.cancel()
+    return stream
+  }
+
+  async #end(streamId: string): Promise<void> {
+    try {
+      await this.#take(streamId)?.reader?.release()
+    } catch {
+      // The engine releases its snapshots when it closes.
+    }
+  }
+}
+
+function positionAfter(
+  { rest, limit }: StreamPosition,
+  { endKey, rows = [], lock }: StreamPage,
+): OpenStream['position'] {
+  // Some clients keep the rows before a lock and others drop them, so no position would be right for all.
+  if (lock !== undefined) return { rest, limit, lock: rows.length > 0 ? lock : undefined }
+  return { rest: endKey === undefined ? rest : { start: keyAfter(endKey), end: rest.end }, limit }
+}
+
+function expired(streamId: string, regionId: number): Error {
+  const message = `The stream ${streamId} of region ${String(regionId)} has ended. Start a new one after the last key that you received.`
+  return dingoError(Errno.ESTREAM_EXPIRED, message, { details: { regionId } })
 }

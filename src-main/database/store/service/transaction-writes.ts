@@ -1,6 +1,8 @@
 import { create } from '@bufbuild/protobuf'
 import { notLeader } from '../../engine/engine-errors'
 import type { RequestOf, TransactionAnswers, TransactionKind } from '../../engine/transactions/transaction-request'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { Context, Mutation } from '../../rpc/generated/dingodb/store_pb'
 import { TxnResolveLockRequestSchema } from '../../rpc/generated/dingodb/store_pb'
 import { groupBy } from '../../../base/collections'
@@ -24,8 +26,10 @@ import {
 import {
   checkCommitTs,
   checkCount,
+  checkNotZero,
   checkPessimisticLock,
   checkPrewrite,
+  checkRangeOrder,
   checkSet,
   MAX_KEYS,
 } from './transaction-checks'
@@ -103,13 +107,16 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         const { mutations, primaryLock, startTs, lockTtl, txnSize } = request
         checkRequest(call, request, keysOfMutations(request), () => {
           checkCount(mutations.length, 'mutations')
-          checkSet({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, txn_size: txnSize })
+          checkSet({ primary_lock: primaryLock, start_ts: startTs })
+          checkNotZero({ lock_ttl: lockTtl, txn_size: txnSize })
           checkPrewrite(request)
           const bytes = mutations.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
           checkWriteBytes(bytes, settings.maxWriteBytes)
         })
         if (hasVectors) await checkVectorMutations(region, vectorIndexes.find(region.id), asked.mutations)
-        return transact(call, { case: 'prewrite', value: request })
+        const answer = await transact<'prewrite'>(call, { case: 'prewrite', value: request })
+        if (answer.error?.errcode !== undefined) throw dingoError(answer.error.errcode, answer.error.errmsg ?? '')
+        return answer
       },
     }),
 
@@ -128,8 +135,8 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
       'txnCheckTxnStatus',
       'checkTxnStatus',
       ({ primaryKey }) => [primaryKey],
-      ({ lockTs, callerStartTs, currentTs }) => {
-        checkSet({ lock_ts: lockTs, caller_start_ts: callerStartTs, current_ts: currentTs })
+      ({ primaryKey, lockTs, callerStartTs, currentTs }) => {
+        checkSet({ primary_key: primaryKey, lock_ts: lockTs, caller_start_ts: callerStartTs, current_ts: currentTs })
       },
     ),
 
@@ -137,22 +144,21 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
       kind: 'write',
       async answer(request, call) {
         const { startTs, commitTs, keys, txnInfos } = request
-        const infos = keys.length === 0 && txnInfos.length > 0 ? txnInfos : [{ startTs, commitTs }]
+        // As in DingoDB, a request with neither keys nor `txn_infos` does nothing.
+        const infos = keys.length === 0 ? txnInfos : [{ startTs, commitTs }]
+        const ends = new Map(infos.map((info) => [info.startTs, info.commitTs]))
         checkRequest(call, request, keys, () => {
-          for (const info of infos) {
-            checkSet({ start_ts: info.startTs })
-            if (info.commitTs !== 0n) checkCommitTs(info.startTs, info.commitTs)
-          }
+          for (const [start, end] of ends) if (end !== 0n) checkCommitTs(start, end)
           if (keys.length > 0) checkCount(keys.length, 'keys')
         })
-        const ends = new Map(infos.map((info) => [info.startTs, info.commitTs]))
         for await (const [ts, locked] of keys.length > 0 ? [[startTs, keys] as const] : locksOf(call, ends)) {
           const value = create(TxnResolveLockRequestSchema, {
             startTs: ts,
             commitTs: ends.get(ts) ?? 0n,
             keys: [...locked],
           })
-          await transact(call, { case: 'resolveLock', value })
+          const answer = await transact<'resolveLock'>(call, { case: 'resolveLock', value })
+          if (answer.txnResult !== undefined) return answer
         }
         return {}
       },
@@ -182,8 +188,9 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
       'txnHeartBeat',
       'heartBeat',
       ({ primaryLock }) => [primaryLock],
-      ({ startTs, adviseLockTtl }) => {
-        checkSet({ start_ts: startTs, advise_lock_ttl: adviseLockTtl })
+      ({ primaryLock, startTs, adviseLockTtl }) => {
+        checkSet({ primary_lock: primaryLock, start_ts: startTs })
+        checkNotZero({ advise_lock_ttl: adviseLockTtl })
       },
     ),
 
@@ -214,7 +221,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const asked = { start: request.startKey, end: request.endKey }
         checkRequest(call, request, [], () => {
-          checkSet({ start_key: asked.start, end_key: asked.end })
+          checkRangeOrder(asked, Errno.ERANGE_INVALID)
           if (checkRequestRange(asked)) checkRangeInRegion(call.region, asked)
         })
         const range = intersectRanges(asked, call.region.range)
@@ -224,7 +231,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     }),
   }
 
-  /** All locks of some transactions in the region, by transaction, in parts that one request may have. */
+  /** All locks of some transactions in the region, by transaction and oldest first, in parts that one request may have. */
   async function* locksOf(
     call: RegionRequestContext,
     transactions: ReadonlyMap<bigint, bigint>,
@@ -238,6 +245,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         reader.locks(rest, newest + 1n, MAX_KEYS),
       )
       const asked = found.locks.filter(({ lockTs }) => transactions.has(lockTs))
+      asked.sort((one, other) => Number(one.lockTs - other.lockTs))
       for (const [ts, locks] of groupBy(asked, ({ lockTs }) => lockTs)) yield [ts, locks.map(({ key }) => key)]
       const last = found.locks.at(-1)?.key
       hasMore = found.hasMore && last !== undefined

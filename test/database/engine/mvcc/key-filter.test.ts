@@ -119,11 +119,13 @@ describe('batches of new keys', () => {
     await region.insert([4], false)
     expect(iterate).not.toHaveBeenCalled()
     expect(getMany).not.toHaveBeenCalled()
-    expect(await region.insert([1, 2, 3, 4, 5], true)).toMatchObject({
-      answer: {
-        keysAlreadyExist: [{ key: region.keyOf(1) }, { key: region.keyOf(3) }],
-        txnResult: [{ locked: { key: region.keyOf(2) } }, { locked: { key: region.keyOf(4) } }],
-      },
-    })
+    for (const existing of [1, 3]) {
+      expect(await region.insert([2, 4, 5, existing], true)).toMatchObject({
+        answer: {
+          keysAlreadyExist: [{ key: region.keyOf(existing) }],
+          txnResult: [{ locked: { key: region.keyOf(2) } }, { locked: { key: region.keyOf(4) } }],
+        },
+      })
+    }
   })
 })

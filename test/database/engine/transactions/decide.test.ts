@@ -60,10 +60,10 @@ describe('prewrite and commit', () => {
     expect((await keys.lockOf('k'))?.lockType).toBe(Op.Put)
   })
 
-  it('commits once, and answers a repeated commit with the first timestamp', async () => {
+  it('commits once, and answers a commit at another timestamp with the first one', async () => {
     await keys.prewrite(100n, { k: 'v' })
-    expect(await keys.commit(100n, 110n, 'k')).toEqual({ commitTs: 110n })
-    expect(await keys.commit(100n, 110n, 'k')).toEqual({ commitTs: 110n })
+    expect(await keys.commit(100n, 110n, 'k')).toEqual({})
+    expect(await keys.commit(100n, 110n, 'k')).toEqual({})
     expect(await keys.commit(100n, 120n, 'k')).toEqual({ commitTs: 110n })
     expect(await keys.records('k')).toEqual(['110 <- 100 Put'])
   })
@@ -72,9 +72,7 @@ describe('prewrite and commit', () => {
     expect(await keys.commit(100n, 110n, 'k')).toMatchObject({ txnResult: { txnNotFound: { startTs: 100n } } })
     await keys.prewrite(90n, { c: 'v' })
     await keys.prewrite(100n, { a: '1', b: '2' })
-    expect(await keys.commit(100n, 110n, 'a', 'b', 'c')).toMatchObject({
-      txnResult: conflict(Reason.SelfRolledBack, 100n),
-    })
+    expect(await keys.commit(100n, 110n, 'a', 'b', 'c')).toMatchObject({ txnResult: locked(90n) })
     expect(await keys.records('a')).toEqual([])
   })
 
@@ -115,11 +113,11 @@ describe('rollback, status and lock resolution', () => {
     ])
   })
 
-  it('rolls back on a key that another transaction has locked', async () => {
+  it('rolls back no key if another transaction has locked one', async () => {
     await keys.prewrite(90n, { k: 'v' })
-    await keys.rollBack(100n, 'k')
-    expect((await keys.lockOf('k'))?.lockTs).toBe(90n)
-    expect(await keys.records('k')).toEqual(['100 <- 100 Rollback'])
+    await keys.prewrite(100n, { a: 'v' })
+    expect(await keys.rollBack(100n, 'a', 'k')).toEqual({ txnResult: locked(90n) })
+    expect([(await keys.lockOf('a'))?.lockTs, await keys.records('k')]).toEqual([100n, []])
   })
 
   it('never rolls back what is committed', async () => {
@@ -144,24 +142,19 @@ describe('rollback, status and lock resolution', () => {
 
   it('lets a reader pass by moving the commit behind it', async () => {
     await keys.prewrite(5n, { k: 'v' })
-    for (let repeated = 0; repeated < 2; repeated += 1) {
-      expect(await status(5n, { callerStartTs: 20n })).toMatchObject({ action: Action.MinCommitTSPushed })
-    }
-    for (const tooEarly of [15n, 20n]) {
-      expect(await keys.commit(5n, tooEarly, 'k')).toMatchObject({
-        txnResult: { commitTsExpired: { minCommitTs: 21n } },
-      })
-    }
-    expect(await keys.get('k', 20n)).toBeUndefined()
-    expect(await keys.commit(5n, 21n, 'k')).toEqual({ commitTs: 21n })
+    expect(await status(5n, { callerStartTs: 20n })).toEqual({ lockTtl: 100n, action: Action.MinCommitTSPushed })
+    for (const callerStartTs of [18n, 20n]) expect(await status(5n, { callerStartTs })).toEqual({ lockTtl: 100n })
+    expect(await keys.commit(5n, 19n, 'k')).toMatchObject({ txnResult: { commitTsExpired: { minCommitTs: 20n } } })
+    expect(await keys.get('k', 20n, 5n)).toBeUndefined()
+    expect(await keys.commit(5n, 21n, 'k')).toEqual({})
   })
 
   it('lets no reader from the future keep a transaction from committing', async () => {
     await keys.prewrite(5n, { k: 'v' })
-    for (const callerStartTs of [atMs(1) + 1n, 2n ** 62n, 2n ** 63n - 1n]) {
+    for (const callerStartTs of [atMs(101), 2n ** 62n, 2n ** 63n - 1n]) {
       expect(await status(5n, { callerStartTs })).toEqual({ lockTtl: 100n })
     }
-    expect(await keys.commit(5n, atMs(1), 'k')).toEqual({ commitTs: atMs(1) })
+    expect(await keys.commit(5n, atMs(1), 'k')).toEqual({})
   })
 
   it('says how a transaction has ended', async () => {
@@ -208,13 +201,13 @@ describe('pessimistic transactions', () => {
 
   it('refuse a key that was committed after they last looked', async () => {
     await keys.write(5n, 9n, { k: 'v1' })
-    expect(await keys.lockPessimistically(3n, 8n, 'k')).toMatchObject({
+    expect(await keys.lockPessimistically(3n, 9n, 'k')).toMatchObject({
       txnResult: [conflict(Reason.PessimisticRetry, 9n)],
     })
-    expect(await keys.lockPessimistically(3n, 9n, 'k', true)).toEqual({
+    expect(await keys.lockPessimistically(3n, 10n, 'k', true)).toEqual({
       kvs: [{ key: bytes('k'), value: bytes('v1') }],
     })
-    expect(await keys.lockPessimistically(3n, 9n, 'k', true)).toEqual({
+    expect(await keys.lockPessimistically(3n, 10n, 'k', true)).toEqual({
       kvs: [{ key: bytes('k'), value: bytes('v1') }],
     })
   })
@@ -225,11 +218,11 @@ describe('pessimistic transactions', () => {
     expect((await keys.lockOf('k'))?.forUpdateTs).toBe(20n)
   })
 
-  it('keep others from writing, but not from reading', async () => {
+  it('keep others from writing, and make later readers check their status', async () => {
     await keys.write(1n, 2n, { k: 'old' })
     await keys.lockPessimistically(10n, 10n, 'k')
     expect(await keys.prewrite(12n, { k: 'v' })).toMatchObject({ txnResult: [locked(10n)] })
-    expect(await keys.get('k', 12n)).toBe('old')
+    expect([await keys.get('k', 12n), await keys.get('k', 12n, 10n)]).toEqual(['locked by 10', 'old'])
     expect(await keys.prewrite(10n, { k: 'new' }, checked)).toEqual({})
     expect(await keys.lockOf('k')).toMatchObject({ lockType: Op.Put, forUpdateTs: 10n })
   })
@@ -267,9 +260,28 @@ describe('pessimistic transactions', () => {
     expect(text((await keys.lockOf('k'))?.shortValue)).toBe('v')
   })
 
-  it('cannot lock after their rollback', async () => {
+  it('keep a lock that they have not written until they release it', async () => {
+    await keys.lockPessimistically(10n, 10n, 'k')
+    for (const kind of ['batchRollback', 'resolveLock', 'checkSecondaryLocks'] as const) {
+      expect(await keys.apply(kind, { startTs: 10n, keys: [bytes('k')] })).toMatchObject({ txnResult: locked(10n) })
+    }
+    expect([(await keys.lockOf('k'))?.lockTs, await keys.records('k')]).toEqual([10n, []])
+  })
+
+  it('stay committed although they lock and write a key again', async () => {
+    await keys.write(10n, 15n, { k: 'v' })
+    await keys.write(16n, 17n, { k: 'later' })
+    await keys.lockPessimistically(10n, 20n, 'k')
+    expect(await keys.prewrite(10n, { k: 'v' }, { ...checked, tryOnePc: true }, 30n)).toEqual({ onePcCommitTs: 15n })
+    const status = { primaryKey: bytes('k'), lockTs: 10n, callerStartTs: 40n, currentTs: atMs(101) }
+    expect(await keys.apply('checkTxnStatus', status)).toMatchObject({ commitTs: 15n })
+    expect(await keys.get('k', 40n, 10n)).toBe('later')
+  })
+
+  it('can lock after their rollback, but cannot write', async () => {
     await keys.rollBack(10n, 'k')
-    expect(await keys.lockPessimistically(10n, 10n, 'k')).toMatchObject({
+    expect(await keys.lockPessimistically(10n, 10n, 'k')).toEqual({})
+    expect(await keys.prewrite(10n, { k: 'v' }, checked)).toMatchObject({
       txnResult: [conflict(Reason.SelfRolledBack, 10n)],
     })
   })
@@ -279,7 +291,7 @@ describe('pessimistic transactions', () => {
     await keys.lockPessimistically(10n, 10n, 'k')
     await keys.prewrite(10n, { a: '1' }, checked)
     await keys.commit(10n, 15n, 'a')
-    const resolved = { startTs: 10n, commitTs: 15n, keys: [bytes('a'), bytes('k')] }
+    const resolved = { startTs: 10n, commitTs: 15n, keys: [bytes('k')] }
     expect(await keys.apply('resolveLock', resolved)).toEqual({})
     expect([await keys.lockOf('k'), await keys.records('k')]).toEqual([undefined, []])
   })
@@ -310,6 +322,16 @@ describe('one-phase and asynchronous commit', () => {
     ])
     expect(await keys.lockOf('b')).toBeUndefined()
     expect(await keys.prewrite(10n, { a: LONG, b: 'v' }, more, 60n)).toEqual({ onePcCommitTs: 50n })
+  })
+
+  it('reports its commit again, although a key that it has only checked exists now', async () => {
+    const mutations = [
+      { op: Op.CheckNotExists, key: bytes('a') },
+      { op: Op.Delete, key: bytes('b') },
+    ]
+    await keys.prewrite(10n, {}, { ...onePhase, mutations }, 20n)
+    await keys.write(30n, 40n, { a: 'v' })
+    expect(await keys.prewrite(10n, {}, { ...onePhase, mutations }, 50n)).toEqual({ onePcCommitTs: 20n })
   })
 
   it('locks for an asynchronous commit, and repeats its timestamp', async () => {
@@ -351,7 +373,7 @@ describe('one-phase and asynchronous commit', () => {
     await keys.apply('checkTxnStatus', { primaryKey: bytes('a'), lockTs: 10n, callerStartTs: 60n, currentTs: atMs(1) })
     const more = { ...onePhase, pessimisticChecks: [1, 0] }
     expect(await keys.prewrite(10n, { a: '1', b: '2' }, more, 50n)).toEqual({})
-    expect([await keys.lockOf('a'), await keys.lockOf('b')]).toMatchObject([{ minCommitTs: 61n }, { minCommitTs: 0n }])
+    expect([await keys.lockOf('a'), await keys.lockOf('b')]).toMatchObject([{ minCommitTs: 60n }, { minCommitTs: 0n }])
   })
 
   it('is committed once all keys are locked', async () => {
@@ -359,13 +381,15 @@ describe('one-phase and asynchronous commit', () => {
     await keys.prewrite(10n, { a: '1', b: '2' }, async, 50n)
     expect((await check()).locks).toHaveLength(2)
     await keys.commit(10n, 50n, 'b')
-    expect(await check()).toEqual({ commitTs: 50n })
+    expect(await check()).toMatchObject({ commitTs: 50n })
   })
 
   it('is rolled back if a key is missing', async () => {
     const check = () => keys.apply('checkSecondaryLocks', { startTs: 10n, keys: [bytes('a'), bytes('b')] })
     await keys.prewrite(10n, { a: '1' }, async, 50n)
-    expect([await check(), await check()]).toEqual([{}, {}])
+    const locks = [await keys.lockOf('a')]
+    expect(await check()).toEqual({ locks, txnResult: { txnNotFound: { startTs: 10n, primaryKey: bytes('b') } } })
+    expect(await check()).toEqual({ locks })
     expect(await keys.prewrite(10n, { b: '2' }, async, 50n)).toMatchObject({
       txnResult: [conflict(Reason.SelfRolledBack, 10n)],
     })

@@ -84,9 +84,12 @@ const text = (kvs: ReadonlyArray<{ readonly key: Uint8Array; readonly value: Uin
 describe('the reader of transactions', () => {
   let killed: RawEngine
   let reader: TransactionReader
+  /** The transaction that has only locked account 1. The gateway that made the recording let readers pass it. */
+  let pessimisticTs: bigint
   beforeAll(async () => {
     killed = await openRecordedData('killed')
     reader = new TransactionReader(killed)
+    pessimisticTs = (await reader.locks(ACCOUNTS, 2n ** 62n, 1)).locks[0]!.lockTs
   })
 
   it('gives the recorded answers to the SQL layer, before and after locks are resolved', async () => {
@@ -112,6 +115,7 @@ describe('the reader of transactions', () => {
         const expected = fromJson(TxnScanResponseSchema, answer)
         const { startKey: start = noBytes, endKey = noBytes } = asked.range?.range ?? {}
         const end = asked.range?.withEnd === true ? (endOfPrefix(endKey) ?? noBytes) : endKey
+        asked.context?.resolvedLocks.push(pessimisticTs)
         const found = await transactions.scan({ start, end }, readOf(asked), { ...everything, rows: asked.limit })
         expect(text(found.rows)).toEqual(text(expected.kvs))
         expect(found.lock?.lockTs).toEqual(expected.txnResult?.locked?.lockTs)
@@ -159,18 +163,22 @@ describe('the reader of transactions', () => {
   })
 
   it('stops a snapshot scan at the first lock of an older transaction', async () => {
-    const { rows, lock, hasMore } = await reader.scan(ACCOUNTS, snapshot(57_649_333_797_388_288n), everything)
+    const { rows, lock, hasMore } = await reader.scan(
+      ACCOUNTS,
+      snapshot(57_649_333_797_388_288n, pessimisticTs),
+      everything,
+    )
     expect(rows.map(({ key }) => bytesToHex(key))).toEqual([1, 2].map((id) => bytesToHex(account(id))))
     expect(lock?.key).toEqual(account(3))
     expect(hasMore).toBe(true)
   })
 
-  it('lists locks in order, and says whether there are more', async () => {
+  it('lists locks in order, and says whether it has reached the limit', async () => {
     const all = await reader.locks(ACCOUNTS, 2n ** 63n - 1n, 100)
     expect(all.locks.map(({ key }) => bytesToHex(key))).toEqual([1, 3, 102, 103].map((id) => bytesToHex(account(id))))
     expect(all.hasMore).toBe(false)
-    expect((await reader.locks(ACCOUNTS, 2n ** 63n - 1n, 4)).hasMore).toBe(false)
-    expect((await reader.locks(ACCOUNTS, 2n ** 63n - 1n, 3)).hasMore).toBe(true)
+    expect((await reader.locks(ACCOUNTS, 2n ** 63n - 1n, 5)).hasMore).toBe(false)
+    expect((await reader.locks(ACCOUNTS, 2n ** 63n - 1n, 4)).hasMore).toBe(true)
     expect((await reader.locks(ACCOUNTS, all.locks[0]?.lockTs ?? 0n, 100)).locks).toEqual([])
   })
 
@@ -185,18 +193,24 @@ describe('the reader of transactions', () => {
 })
 
 describe('a lock', () => {
-  const lock = (fields: Partial<Pick<LockInfo, 'lockType' | 'minCommitTs'>>): LockInfo =>
+  const lock = (fields: Partial<Pick<LockInfo, 'lockType' | 'minCommitTs' | 'forUpdateTs'>>): LockInfo =>
     create(LockInfoSchema, { lockTs: 100n, lockType: Op.Put, ...fields })
 
   it('blocks only snapshots that its transaction could still change', () => {
     expect(isBlockedBy(lock({}), snapshot(101n))).toBe(true)
     expect(isBlockedBy(lock({ lockType: Op.Delete }), snapshot(101n))).toBe(true)
     expect(isBlockedBy(lock({}), snapshot(100n))).toBe(false)
-    expect(isBlockedBy(lock({ lockType: Op.Lock }), snapshot(101n))).toBe(false)
     expect(isBlockedBy(lock({ minCommitTs: 102n }), snapshot(101n))).toBe(false)
     expect(isBlockedBy(lock({ minCommitTs: 101n }), snapshot(101n))).toBe(true)
     expect(isBlockedBy(lock({}), snapshot(101n, 100n))).toBe(false)
     expect(isBlockedBy(lock({}), newest)).toBe(false)
+  })
+
+  it('of a pessimistic transaction blocks later snapshots, and after its prewrite all later reads', () => {
+    const reads = [snapshot(110n), snapshot(111n), { ...newest, startTs: 110n }, { ...newest, startTs: 111n }]
+    const blocked = (lockType: Op) => reads.map((read) => isBlockedBy(lock({ lockType, forUpdateTs: 110n }), read))
+    expect(blocked(Op.Lock)).toEqual([false, true, false, false])
+    expect(blocked(Op.Put)).toEqual([false, true, false, true])
   })
 
   it('has the bytes that DingoDB stores', () => {

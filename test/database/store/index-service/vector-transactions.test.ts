@@ -93,7 +93,9 @@ describe('transactions with vectors', () => {
   it('commit when another client resolves their asynchronous locks with StoreService', async () => {
     const mode = { useAsyncCommit: true, secondaries: [key(2)] }
     const { answer, end } = await prewrite([put(pointAt(1)), put(longAt(2))], mode)
-    await vectors.call(StoreService.method.txnResolveLock, { startTs: end.startTs, commitTs: answer.minCommitTs })
+    await vectors.call(StoreService.method.txnResolveLock, {
+      txnInfos: [{ startTs: end.startTs, commitTs: answer.minCommitTs }],
+    })
     expect(await vectors.nearest(0)).toEqual([1, 2])
     expect(await stored(2)).toMatchObject([longAt(2)])
   })

@@ -37,7 +37,8 @@ it('does not answer a repeated commit with a conflict when the record of the fir
   const request = { context: requestContextOf(region!), startTs: first.startTs, commitTs, keys: [key] }
   const store = simulated.createChannels().to(region!.voters[0]!)
   const repeat = () => cluster.run(store.unary(StoreService.method.txnCommit, request))
-  expect(await repeat()).toMatchObject({ commitTs })
+  const early = await repeat()
+  expect([early.error, early.txnResult]).toEqual([undefined, undefined])
   await cluster.until(async () => (await client.transactionalReads.versions(key)).writes.length === 1)
   const refusal = async () => {
     const { error, txnResult } = await repeat()

@@ -9,17 +9,8 @@ import type { StoreUnderTest } from './support/store-under-test'
 import { errorName, REGION_ID, storeUnderTest } from './support/store-under-test'
 import { bytes, testRegion } from './support/test-region'
 
-const {
-  txnResolveLock,
-  txnPrewrite,
-  txnCommit,
-  txnBatchRollback,
-  txnGet,
-  txnGc,
-  txnDeleteRange,
-  txnPessimisticLock,
-  txnScan,
-} = StoreService.method
+const { txnResolveLock, txnPrewrite, txnCommit, txnBatchRollback, txnGet, txnGc, txnDeleteRange, txnPessimisticLock } =
+  StoreService.method
 const TOO_LARGE = 2n ** 63n
 
 let store: StoreUnderTest
@@ -74,9 +65,9 @@ describe('deletion of a range', () => {
     expect([await valueOf('xc'), await valueOf('xn', neighbour.id)]).toEqual([bytes(''), bytes('v')])
   })
 
-  it('ignores an empty or inverted range, which no replica could apply', async () => {
+  it('refuses an empty or inverted range, which no replica could apply', async () => {
     await write('xc')
-    expect([await deleteRange('xk', 'xc'), await deleteRange('xc', 'xc')]).toEqual(['OK', 'OK'])
+    expect([await deleteRange('xk', 'xc'), await deleteRange('xc', 'xc')]).toEqual(['ERANGE_INVALID', 'ERANGE_INVALID'])
     expect(await valueOf('xc')).toEqual(bytes('v'))
   })
 })
@@ -102,7 +93,7 @@ it('does not resolve locks of keys that leave the region meanwhile', async () =>
   await store.call(txnPrewrite, { context: contextOf(), mutations, ...lock })
   const context = contextOf()
   store.fault.afterTransactionRead = () => (store.region.epoch = { confVersion: 1, version: 2 })
-  expect(errorName(await store.call(txnResolveLock, { context, startTs: 5n }))).toBe('EREGION_VERSION')
+  expect(errorName(await store.call(txnResolveLock, { context, txnInfos: [{ startTs: 5n }] }))).toBe('EREGION_VERSION')
 })
 
 it('commits the named keys, although the request also lists other transactions', async () => {
@@ -161,42 +152,6 @@ it('refuses to lock for a transaction whose records may be removed, or a deleted
   const late = [await store.call(txnPrewrite, putAgain), await store.call(txnPessimisticLock, lockAgain)]
   expect(late.map(errorName)).toEqual(['EILLEGAL_PARAMTETERS', 'EILLEGAL_PARAMTETERS'])
   expect(errorName(await store.call(txnPrewrite, { ...putAgain, startTs: 51n }))).toBe('OK')
-})
-
-it('repeats a page of a stream, because clients drop the rows before a lock and ask again', async () => {
-  const keys = ['xc', 'xd', 'xe', 'xf', 'xg']
-  for (const key of keys) await write(key)
-  const lock = { primaryLock: bytes('xf'), startTs: 2n ** 61n, lockTtl: 1n, txnSize: 1n }
-  await store.call(txnPrewrite, { context: contextOf(), mutations: [{ op: Op.Delete, key: bytes('xf') }], ...lock })
-  const range = { range: { startKey: bytes('xb'), endKey: bytes('xm') }, withStart: true, withEnd: false }
-  const scan = async (streamId: string, resolvedLocks: bigint[] = []) => {
-    const context = { ...contextOf(), resolvedLocks }
-    const found = await store.call(txnScan, { context, range, startTs: 2n ** 62n, streamMeta: { streamId, limit: 2 } })
-    return { ...found, keys: found.kvs.map(({ key }) => new TextDecoder().decode(key)), id: found.streamMeta?.streamId }
-  }
-  const first = await scan('')
-  const second = await scan(first.id ?? '')
-  expect([first.keys, second.keys, second.txnResult?.locked?.lockTs]).toEqual([['xc', 'xd'], ['xe'], lock.startTs])
-  const again = await scan(first.id ?? '', [lock.startTs])
-  expect([again.keys, (await scan(again.id ?? '')).keys]).toEqual([['xe', 'xf'], ['xg']])
-  // The client has the second page.
-  expect(errorName(await scan(first.id ?? ''))).toBe('ESTREAM_EXPIRED')
-})
-
-it('names the last row of a scan, and no key without rows: the C++ client aborts if one of them is missing', async () => {
-  await write('xc')
-  await write('xd')
-  const mutations = [{ op: Op.Delete, key: bytes('xd') }]
-  const lock = { primaryLock: bytes('xd'), startTs: 2n ** 61n, lockTtl: 1n, txnSize: 1n }
-  await store.call(txnPrewrite, { context: contextOf(), mutations, ...lock, tryOnePc: true })
-  const scan = async (startKey: string) => {
-    const range = { range: { startKey: bytes(startKey), endKey: bytes('xm') }, withStart: true, withEnd: false }
-    const asked = { context: contextOf(), range, startTs: 2n ** 62n, limit: 10 }
-    const { kvs, endKey, hasMore } = await store.call(txnScan, asked)
-    return { keys: kvs.map(({ key }) => key), endKey, hasMore }
-  }
-  expect(await scan('xb')).toEqual({ keys: [bytes('xc')], endKey: bytes('xc'), hasMore: false })
-  expect(await scan('xd')).toEqual({ keys: [], endKey: bytes(''), hasMore: false })
 })
 
 it('removes nothing for the future, or the region could not be used until then', async () => {

@@ -1,0 +1,77 @@
+// The log has requests instead of their outcomes, so an entry must have the same effect whenever a replica applies it.
+// Earlier versions of this program were more forgiving than DingoDB. Their rollback removed a pessimistic lock, for example.
+// If that lock stayed when an old workspace replays its log, it would block later entries, and acknowledged commits would vanish.
+
+import { create } from '@bufbuild/protobuf'
+import type {
+  TxnCheckTxnStatusRequest,
+  TxnPessimisticLockRequest,
+  TxnPrewriteRequest,
+} from '../../rpc/generated/dingodb/store_pb'
+import { LockInfoSchema, Op } from '../../rpc/generated/dingodb/store_pb'
+import { decideResolve } from './decide-commit'
+import { decidePessimisticRollback } from './decide-pessimistic'
+import { decidePrewrite } from './decide-prewrite'
+import { decideSecondaryLocks, decideStatus } from './decide-status'
+import { decideTransaction } from './decide-transaction'
+import type { KeyStates } from './key-states'
+import { newestCommit } from './key-states'
+import { commitRecordOf, isPessimistic } from './outcomes'
+import type { TransactionRequest } from './transaction-request'
+
+/** Applies an entry that an earlier version has logged, as that version did. No client waits for its answer any more. */
+export function applyEarlierRules(request: TransactionRequest, keys: KeyStates, leaderTs: bigint): void {
+  const { case: kind, value } = request
+  if (kind === 'prewrite') prewrite(value, keys, leaderTs)
+  else if (kind === 'pessimisticLock') lockPessimistically(value, keys)
+  else if (kind === 'checkTxnStatus') checkStatus(value, keys)
+  else if (kind === 'pessimisticRollback') {
+    for (const key of value.keys) decidePessimisticRollback({ ...value, keys: [key] }, keys)
+  } else if (kind === 'batchRollback') {
+    const open = value.keys.filter((key) => commitRecordOf(keys.of(key), value.startTs) === undefined)
+    for (const key of open) keys.rollBack(key, value.startTs)
+  } else if (kind === 'resolveLock') {
+    for (const key of value.keys) {
+      if (decideResolve({ ...value, keys: [key] }, keys).txnResult !== undefined) keys.rollBack(key, value.startTs)
+    }
+  } else if (kind === 'checkSecondaryLocks') {
+    const unwritten = decideSecondaryLocks(value, keys).txnResult?.locked?.key
+    if (unwritten !== undefined) keys.rollBack(unwritten, value.startTs)
+  } else decideTransaction(request, keys, leaderTs)
+}
+
+/** A lock never got a shorter life, and `for_update_ts` did not count once the lock was gone. */
+function prewrite(request: TxnPrewriteRequest, keys: KeyStates, leaderTs: bigint): void {
+  const before = request.mutations.map(({ key }) => keys.of(key).lock)
+  const forUpdateTsChecks = request.forUpdateTsChecks.filter(({ index }) => before[Number(index)] !== undefined)
+  decidePrewrite({ ...request, forUpdateTsChecks }, keys, leaderTs)
+  for (const { key, lockTtl } of before.filter((lock) => lock !== undefined)) {
+    const { lock } = keys.of(key)
+    if (lock !== undefined && lock.lockTtl < lockTtl) keys.lock({ ...lock, lockTtl })
+  }
+}
+
+/** An older `for_update_ts` was no conflict, but the end of the transaction was. */
+function lockPessimistically(request: TxnPessimisticLockRequest, keys: KeyStates): void {
+  const { mutations, primaryLock, startTs: lockTs, forUpdateTs } = request
+  const mayLock = mutations.every(({ key }) => {
+    const state = keys.of(key)
+    if (state.lock !== undefined) return state.lock.lockTs === lockTs && isPessimistic(state.lock)
+    return commitRecordOf(state, lockTs) === undefined && (newestCommit(state.records)?.commitTs ?? 0n) <= forUpdateTs
+  })
+  if (!mayLock) return
+  for (const { key, value: extraData } of mutations) {
+    const before = keys.of(key).lock ?? create(LockInfoSchema, { key, lockTs, lockType: Op.Lock })
+    const lockTtl = before.lockTtl > request.lockTtl ? before.lockTtl : request.lockTtl
+    if (before.forUpdateTs < forUpdateTs) keys.lock({ ...before, primaryLock, forUpdateTs, extraData, lockTtl })
+  }
+}
+
+/** A reader moved the commit above its own timestamp, unless that was later than `current_ts`. */
+function checkStatus(request: TxnCheckTxnStatusRequest, keys: KeyStates): void {
+  const { primaryKey, callerStartTs, currentTs } = request
+  const isAlive = decideStatus({ ...request, callerStartTs: 0n }, keys).lockTtl !== undefined
+  const { lock } = keys.of(primaryKey)
+  if (!isAlive || lock === undefined || callerStartTs > currentTs) return
+  if (lock.minCommitTs <= callerStartTs) keys.lock({ ...lock, minCommitTs: callerStartTs + 1n })
+}
