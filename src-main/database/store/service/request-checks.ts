@@ -152,13 +152,13 @@ export function requireRequestRegion(regions: StoreReplicas, context: Context | 
 }
 
 /**
- * Checks the version of a request's epoch, and ignores conf_version. A store of DingoDB compares it, but never raises
- * it: clients do not expect that a moved replica ends their requests, and the SQL layer then returns rows twice.
+ * Checks a request's epoch. Any conf_version that the region has had is valid, because DingoDB never raises it: clients
+ * do not expect that a moved replica ends their requests, and the SQL layer then returns rows twice.
  * @throws SandboxError DINGODB_ERROR EREGION_VERSION with the current region
  */
 export function checkEpoch(region: Replica, asked: WireEpoch | undefined, locations: StoreLocations): void {
   const { confVersion, version } = region.epoch
-  if (asked !== undefined && Number(asked.version) === version) return // @stage service.validate
+  if (asked !== undefined && isValidEpoch(region, asked, locations.storeId)) return // @stage service.validate
   const given = epochText(asked)
   const epoch = epochText({ confVersion, version })
   throw dingoError(Errno.EREGION_VERSION, text('storeErrors.otherEpoch', { region: region.id, epoch, given }), {
@@ -166,6 +166,12 @@ export function checkEpoch(region: Replica, asked: WireEpoch | undefined, locati
     details: { regionId: region.id, confVersion, version },
     storeRegionInfo: storeRegionInfo(region, locations),
   })
+}
+
+function isValidEpoch({ epoch, leaderStoreId }: Replica, asked: WireEpoch, storeId: number): boolean {
+  if (Number(asked.version) !== epoch.version || asked.confVersion < 1n) return false
+  // A follower may not know the newest peers yet, and must still redirect the client.
+  return asked.confVersion <= epoch.confVersion || leaderStoreId !== storeId
 }
 
 /** @throws SandboxError DINGODB_ERROR EKEY_EMPTY, EKEY_INVALID */

@@ -72,6 +72,8 @@ describe('request checks of StoreService', () => {
     for (const epoch of [
       { confVersion: 2, version: 4 },
       { confVersion: 2, version: 6 },
+      { confVersion: 0, version: 5 },
+      { confVersion: 3, version: 5 },
     ]) {
       const { error } = await put('', { epoch })
       expect(error?.errcode).toBe(Errno.EREGION_VERSION)
@@ -90,10 +92,15 @@ describe('request checks of StoreService', () => {
     expect(error?.errcode).toBe(Errno.EREGION_VERSION)
   })
 
+  it('row 3: leaves a newer conf_version to the leader, because a follower may lag', async () => {
+    store.region.leaderStoreId = 20_002
+    expect(errorName(await put('', { epoch: { confVersion: 2, version: 1 } }))).toBe('EKEY_EMPTY')
+  })
+
   it('row 3: serves clients that do not know the current replicas of the region', async () => {
     expect(errorName(await put('wd'))).toBe('OK')
     store.region.epoch = { confVersion: 3, version: 1 }
-    for (const confVersion of [1, 4]) {
+    for (const confVersion of [1, 2]) {
       const epoch = { confVersion, version: 1 }
       expect(errorName(await put('wd', { epoch }))).toBe('OK')
       expect(errorName(await store.call(kvGet, { context: store.context(epoch), key: bytes('wd') }))).toBe('OK')

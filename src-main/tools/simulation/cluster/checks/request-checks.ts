@@ -53,7 +53,7 @@ export async function checkRequests(watch: ClusterWatch, cluster: SimulatedClust
         // The client need not know the members. The end of the range is exclusive.
         const withOtherMembers = {
           ...context,
-          regionEpoch: epochMessage({ ...epoch, confVersion: epoch.confVersion + 1 }),
+          regionEpoch: epochMessage({ ...epoch, confVersion: 1 }),
         }
         expect('read of a key after', Errno.EKEY_OUT_OF_RANGE, await read(withOtherMembers, range.end))
         expect('write of a key after', Errno.EKEY_OUT_OF_RANGE, await write(withOtherMembers, range.end))

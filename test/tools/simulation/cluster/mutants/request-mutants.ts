@@ -14,6 +14,12 @@ const oneTable = `
 @0/3000ms  table t
 @0/5000ms  finish`
 
+const movedReplica = `
+@0/3000ms  table t
+@0/4000ms  add-store
+@0/6000ms  move t/k to store-4
+@0/12000ms finish`
+
 /** Clients 1 and 3 do not notice that another store leads, and ask the old leader when it resumes. */
 const readsFromOldLeader = `
 @0/3000ms  table t
@@ -83,7 +89,7 @@ export const requestMutants: readonly ClusterMutant[] = [
   {
     name: 'a store refuses clients that do not know the members of its region',
     caughtBy: ['misrouted-request'],
-    actions: oneTable,
+    actions: movedReplica,
     plant: changingEpochs((asked, { confVersion }) => ({
       ...asked,
       version: asked.confVersion === confVersion ? asked.version : 0n,
