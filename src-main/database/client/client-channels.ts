@@ -4,6 +4,7 @@ import { SandboxError } from '../../base/errors/sandbox-error'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
 import { text } from '../../words/database/text'
 import type { AddressMap } from '../rpc/address-map'
+import { fatalReasonOf } from '../rpc/fatal-requests'
 import type { ClusterRole } from '../rpc/generated/dingodb/common_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
 import type { TsoResponse } from '../rpc/generated/dingodb/meta_pb'
@@ -14,8 +15,9 @@ import type { CallOptions, RpcChannel, RpcChannels } from '../rpc/rpc-channel'
 import type { OperationOptions } from './calls/deadline'
 
 /**
- * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Closing it ends the
- * retries of running operations.
+ * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Every call of a
+ * client passes here, and fails with INVALID_ARGUMENT if it can end a node of DingoDB. Closing it ends the retries of running
+ * operations.
  */
 export class ClientChannels implements RpcChannels {
   /**
@@ -44,6 +46,11 @@ export class ClientChannels implements RpcChannels {
     return {
       address,
       unary: (method, request, options?: CallOptions & Pick<OperationOptions, 'stopwatch'>) => {
+        const reason = fatalReasonOf(method, request)
+        if (reason !== undefined) {
+          const notSent = text('requestErrors.notSent', { method: method.name, reason })
+          return Promise.reject(new SandboxError('INVALID_ARGUMENT', notSent))
+        }
         const send = () =>
           this.isReadOnly || this.#isGuarded || canEndNodes(method.parent)
             ? this.#callGuarded(address, method, request, options)

@@ -39,6 +39,7 @@ import type { CoordinatorServiceContext } from './service/service-context'
 import { tenantHandlers } from './service/tenant-handlers'
 import { versionHandlers } from './service/version-handlers'
 import { watchHandlers } from './service/watch-handlers'
+import { refusingFatalRequests } from '../rpc/fatal-requests'
 
 /** Campaigns of the first coordinator after a restart. With the pauses, they last about one election timeout. */
 const RESTART_CAMPAIGNS = 10
@@ -109,21 +110,23 @@ export class CoordinatorNode {
       return this.#services
     }
     const node = nodeHandlers(this.options, service)
-    server.add(CoordinatorService, {
+    const coordinator = {
       ...clusterHandlers(service),
       ...executorHandlers(service),
       ...regionHandlers(service),
       ...jobHandlers(service),
       ...balanceHandlers(service),
       ...raftControlHandler(service),
-    })
-    server.add(MetaService, {
+    }
+    const meta = {
       ...metaHandlers(service),
       ...indexHandlers(service),
       ...sequenceHandlers(service),
       ...tenantHandlers(service),
       ...watchHandlers(service),
-    })
+    }
+    server.add(CoordinatorService, refusingFatalRequests(CoordinatorService, coordinator))
+    server.add(MetaService, refusingFatalRequests(MetaService, meta))
     server.add(NodeService, node)
     server.add(VersionService, versionHandlers(service))
     server.add(SchedulingService, schedulingHandlers(service))

@@ -1,6 +1,7 @@
 import type { DescService } from '@bufbuild/protobuf'
 import type { ServiceHandlers } from '../rpc/call'
 import { dingoError, toErrorMessage } from '../rpc/errors/dingo-error'
+import { refusingFatalRequests } from '../rpc/fatal-requests'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { IndexService } from '../rpc/generated/dingodb/index_pb'
@@ -36,8 +37,14 @@ export function registerStoreServices(
 ): void {
   const nodeService = guard.guard<typeof NodeService>(createNodeService(context))
   ports.server
-    .add(StoreService, guard.guard<typeof StoreService>(createStoreService(context)))
-    .add(IndexService, guard.guard<typeof IndexService>(createIndexService(context)))
+    .add(
+      StoreService,
+      guard.guard<typeof StoreService>(refusingFatalRequests(StoreService, createStoreService(context))),
+    )
+    .add(
+      IndexService,
+      guard.guard<typeof IndexService>(refusingFatalRequests(IndexService, createIndexService(context))),
+    )
     .add(UtilService, guard.guard<typeof UtilService>(createUtilService()))
     .add(NodeService, nodeService)
     .add(DebugService, guard.guard<typeof DebugService>(createDebugService(context)))

@@ -11,6 +11,8 @@ import { nodeAddress } from '../../rpc/node-address'
 import type { CoordinatorNodeOptions } from '../coordinator-node-options'
 import { META_REGION_ID } from '../meta/meta-table'
 import type { GetServiceContext } from './service-context'
+import { fatalRequestError } from '../../rpc/fatal-requests'
+import { text } from '../../../words/database/text'
 
 /** Handlers of NodeService. They describe this coordinator, so it answers even if it does not lead. */
 export function nodeHandlers(
@@ -28,8 +30,9 @@ export function nodeHandlers(
       },
     }),
 
-    /** The coordinators' Raft group is not a region of a store. */
-    getRegionInfo: () => ({ regions: [] }),
+    getRegionInfo() {
+      throw fatalRequestError('GetRegionInfo', text('requestErrors.fatal.atCoordinator'))
+    },
 
     getRaftStatus(request) {
       const raftLocationOf = (memberId: number) => node.coordinators.find(({ id }) => id === memberId)?.raftLocation

@@ -233,7 +233,6 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   const id = takeRegionId(draft, fields.regionId)
   const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName } = fields
   requireKnown(RegionType, regionType, 'type of a region')
-  requireKnown(RawEngine, rawEngine, 'raw engine')
   requireKnown(StorageEngine, storeEngine, 'engine')
   const indexParameter = indexParameterFor(request)
   if (regionType === RegionType.INDEX_REGION) requireVectorRange(range, fields.partId)

@@ -71,6 +71,23 @@ export const en = {
   lateRequest: 'An earlier request for the key {key} may still arrive, so a commit would not be safe.',
   newerLock: 'A newer transaction has locked the key {key}.',
   notSent: '{method} was not sent. {reason}',
+  fatal: {
+    refused: '{method} was refused. {reason}',
+    emptyWithTtl:
+      'An empty value with a time to live would crash a DingoDB store each time it is read. Give a value, or no time to live.',
+    negative: 'Its {field} is {value}, and a negative one can crash a DingoDB node. Use a number from 1 to 2^63 - 1.',
+    withoutId:
+      'A key of length {bytes} has no vector id, and would crash a DingoDB index node. Use keys of at least 17 bytes.',
+    binaryBruteForce:
+      'An exact search (use_brute_force) of binary vectors would crash a DingoDB index node. Search with the index.',
+    rawEngine:
+      'A region with the raw engine {engine} would crash DingoDB’s stores. Use RAW_ENG_ROCKSDB or RAW_ENG_BDB.',
+    eventTypes: 'More than {max} event types would crash a DingoDB coordinator. Name each type once.',
+    atCoordinator: 'It would crash a DingoDB coordinator. Send it to a store.',
+    maxElements:
+      'Such a large max_elements can crash the DingoDB index nodes that load the index. Use 0 for the default.',
+    deleteRange: 'It can crash the followers of a DingoDB region. Delete the keys in a transaction.',
+  },
   mayChange: 'It may change the cluster, but this client is read-only. Allow writing first.',
   severalRegions: 'Not all of these keys are in region {region}.',
   notComposed: '{method} cannot be called this way.',

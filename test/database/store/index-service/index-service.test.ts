@@ -110,13 +110,14 @@ describe('IndexService', () => {
     expect(answer.vectors).toMatchObject([{ id, vector, scalarData: { scalarData: {} }, tableData: {} }])
   })
 
-  it('compares binary vectors by brute force', async () => {
+  it('compares binary vectors, but not by brute force, which ends a node of DingoDB', async () => {
     const index = { type: 'binary-flat', metric: 'hamming', dimension: 8, scalarSchema: [] } as const
     const partition = await VectorPartition.create(await TestCluster.start(), index)
     const bits = (byte: number) => ({ dimension: 8, valueType: ValueType.UINT8, binaryValues: [Uint8Array.of(byte)] })
     await partition.call(vectorAdd, { vectors: [0b111, 0b1].map((byte) => ({ id: BigInt(byte), vector: bits(byte) })) })
     const request = { parameter: { topN: 2, useBruteForce: true }, vectorWithIds: [{ vector: bits(0) }] }
-    const { batchResults } = await partition.call(vectorSearch, request)
+    await expect(partition.call(vectorSearch, request)).rejects.toThrow('would crash a DingoDB index node')
+    const { batchResults } = await partition.call(vectorSearch, { ...request, parameter: { topN: 2 } })
     expect(batchResults[0]?.vectorWithDistances).toMatchObject([{ distance: 1 }, { distance: 3 }])
   })
 

@@ -77,15 +77,11 @@ describe('tables and keys of a cluster', () => {
 
       await keyspace.put(key('henry'), bytes('old'), 3_600_000)
       const henryExpiresAtMs = (await keyspace.expiry(key('henry'))) ?? NaN
-      for (const [old, next] of [
-        ['old', 'new'],
-        ['new', ''],
-        ['', 'newest'],
-      ] as const) {
-        expect(await keyspace.compareAndSet(key('henry'), bytes(old), bytes(next))).toMatchObject({ isSet: true })
-        expect(await keyspace.expiry(key('henry'))).toBe(henryExpiresAtMs)
-      }
-      await keyspace.compareAndSet(key('henry'), bytes('newest'), bytes('forever'), { timeToLiveMs: null })
+      await expect(keyspace.compareAndSet(key('henry'), bytes('old'), NONE)).rejects.toThrow('would crash')
+      expect(await keyspace.compareAndSet(key('henry'), bytes('old'), bytes('new'))).toMatchObject({ isSet: true })
+      expect(await keyspace.expiry(key('henry'))).toBe(henryExpiresAtMs)
+      await keyspace.compareAndSet(key('henry'), bytes('new'), NONE, { timeToLiveMs: null })
+      expect(await keyspace.compareAndSet(key('henry'), NONE, bytes('forever'))).toMatchObject({ isSet: true })
       expect(await keyspace.expiry(key('henry'))).toBeNull()
 
       const large = new Uint8Array(9 * 1024 * 1024).fill(7)

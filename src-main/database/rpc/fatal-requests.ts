@@ -1,0 +1,168 @@
+import type { DescMethod, DescService, MessageInitShape } from '@bufbuild/protobuf'
+import type { SandboxError } from '../../base/errors/sandbox-error'
+import { noBytes } from '../../base/bytes/bytes'
+import { text } from '../../words/database/text'
+import type { Text } from '../../words/text'
+import { USER_KEY_AT } from '../model/keys/store-key'
+import { VECTOR_KEY_BYTES } from '../model/keys/vector-key'
+import type { CallContext, ServiceHandlers } from './call'
+import { dingoError } from './errors/dingo-error'
+import type { IndexParameterSchema } from './generated/dingodb/common_pb'
+import { RawEngine, ValueType } from './generated/dingodb/common_pb'
+import type { CoordinatorService } from './generated/dingodb/coordinator_pb'
+import { Errno } from './generated/dingodb/error_pb'
+import type { IndexService } from './generated/dingodb/index_pb'
+import type { MetaService } from './generated/dingodb/meta_pb'
+import type { StoreService } from './generated/dingodb/store_pb'
+
+// The requests that end a node of DingoDB. docs/reference/fatal-requests.md has the evidence for each rule.
+
+/** Returns why a request is fatal, or undefined if it is not. */
+type Rule<Request> = (request: Request) => Text | undefined
+
+type Rules<Service extends DescService> = {
+  readonly [Name in keyof Service['method']]?: Rule<MessageInitShape<Service['method'][Name]['input']>>
+}
+
+/** Rules by the name of the service and the local name of the method. */
+type RuleTable = Readonly<Record<string, Readonly<Record<string, Rule<never>>>>>
+
+const MAX_WATCHED_EVENT_TYPES = 64
+const UNLOADABLE_ELEMENTS = 2 ** 31 - 1
+
+/** Timestamps and vector ids become parts of keys, whose encoders abort below 0 (serial_helper.cc, vector/codec.cc). */
+function negative(field: string, value = 0n) {
+  // TxnPessimisticLock has unsigned fields, which DingoDB reads as signed.
+  const signed = BigInt.asIntN(64, value)
+  return signed < 0n ? text('requestErrors.fatal.negative', { field, value: String(signed) }) : undefined
+}
+
+const negativeStart: Rule<{ readonly startTs?: bigint }> = ({ startTs }) => negative('start_ts', startTs)
+
+interface Pair {
+  readonly value?: Uint8Array
+}
+
+/** The write succeeds, but each read aborts (mvcc/codec.cc, GetValueTTL). In a compare-and-set, an empty value deletes. */
+function emptyWithTtl({ ttl = 0n, kv, kvs }: { ttl?: bigint; kv?: Pair | undefined; kvs?: readonly Pair[] }) {
+  const isFatal = ttl > 0n && (kv === undefined ? kvs : [kv])?.some(({ value = noBytes }) => value.length === 0)
+  return isFatal === true ? text('requestErrors.fatal.emptyWithTtl') : undefined
+}
+
+/** An index node decodes the id in each key (vector/codec.cc, UnPackageVectorId). */
+function withoutId(keys: readonly Uint8Array[]) {
+  const short = keys.find(({ length }) => length < VECTOR_KEY_BYTES && length !== USER_KEY_AT)
+  return short && text('requestErrors.fatal.withoutId', { bytes: short.length })
+}
+
+/** DingoDB itself checks the timestamps of the other methods, or only compares them. */
+const transactionRules = {
+  txnGet: negativeStart,
+  txnBatchGet: negativeStart,
+  txnPessimisticLock: (request) => negativeStart(request) ?? negative('for_update_ts', request.forUpdateTs),
+  txnPrewrite: negativeStart,
+  txnCommit: negativeStart,
+  txnBatchRollback: negativeStart,
+  txnCheckSecondaryLocks: negativeStart,
+  txnCheckTxnStatus: ({ lockTs }) => negative('lock_ts', lockTs),
+  txnDump: (request) => negativeStart(request) ?? negative('end_ts', request.endTs),
+} satisfies Rules<typeof StoreService>
+
+/** The client does not send these requests, and our nodes refuse them. */
+const alwaysFatal: RuleTable = {
+  StoreService: {
+    ...transactionRules,
+    kvPut: emptyWithTtl,
+    kvBatchPut: emptyWithTtl,
+    kvPutIfAbsent: emptyWithTtl,
+    kvBatchPutIfAbsent: emptyWithTtl,
+  } satisfies Rules<typeof StoreService>,
+  IndexService: {
+    ...transactionRules,
+    // Only a prewrite has an error of its own for an empty key.
+    txnPrewrite: (request) =>
+      negativeStart(request) ?? withoutId(request.mutations?.flatMap(({ key }) => (key?.length ? [key] : [])) ?? []),
+    txnCommit: (request) => negativeStart(request) ?? withoutId(request.keys ?? []),
+    vectorScanQuery: ({ vectorIdStart }) => negative('vector_id_start', vectorIdStart),
+    // The node builds an index of floats for the search (vector_reader.cc, BruteForceSearch).
+    vectorSearch: ({ parameter, vectorWithIds = [] }) =>
+      parameter?.useBruteForce === true && vectorWithIds.some(({ vector }) => vector?.valueType === ValueType.UINT8)
+        ? text('requestErrors.fatal.binaryBruteForce')
+        : undefined,
+  } satisfies Rules<typeof IndexService>,
+  DocumentService: transactionRules,
+  CoordinatorService: {
+    // The coordinators pass any number on to the stores (raft_store_engine.cc, GetRawEngine).
+    createRegion: ({ rawEngine = RawEngine.RAW_ENG_ROCKSDB }) =>
+      rawEngine === RawEngine.RAW_ENG_ROCKSDB || rawEngine === RawEngine.RAW_ENG_BDB
+        ? undefined
+        : text('requestErrors.fatal.rawEngine', { engine: String(rawEngine) }),
+  } satisfies Rules<typeof CoordinatorService>,
+  MetaService: {
+    // Repeated types count, too (coordinator_control_watch.cc, GenWatchBitSet).
+    watch: ({ requestUnion }) =>
+      requestUnion?.case === 'createRequest' && (requestUnion.value.eventTypes?.length ?? 0) > MAX_WATCHED_EVENT_TYPES
+        ? text('requestErrors.fatal.eventTypes', { max: MAX_WATCHED_EVENT_TYPES })
+        : undefined,
+  } satisfies Rules<typeof MetaService>,
+}
+
+/** A node that loads a saved index allocates memory for all elements at once (vector_index_hnsw.cc, Load). */
+function unloadable(index: MessageInitShape<typeof IndexParameterSchema> | undefined) {
+  const graph = index?.vectorIndexParameter?.vectorIndexParameter
+  const isFatal = graph?.case === 'hnswParameter' && (graph.value.maxElements ?? 0) >= UNLOADABLE_ELEMENTS
+  return isFatal ? text('requestErrors.fatal.maxElements') : undefined
+}
+
+/** Followers read through a null pointer, unless the compiler has removed that read (raft_apply_handler_txn.cc). */
+const txnDeleteRange = () => text('requestErrors.fatal.deleteRange')
+
+/**
+ * These requests are fatal only for some builds or machines. The client does not send them. Our nodes serve them, because
+ * DingoDB's own clients do.
+ */
+const sometimesFatal: RuleTable = {
+  StoreService: { txnDeleteRange },
+  IndexService: { txnDeleteRange },
+  CoordinatorService: {
+    createRegion: ({ indexParameter }) => unloadable(indexParameter),
+  } satisfies Rules<typeof CoordinatorService>,
+  MetaService: {
+    createIndex: ({ indexDefinition }) => unloadable(indexDefinition?.indexParameter),
+    updateIndex: ({ newIndexDefinition }) => unloadable(newIndexDefinition?.indexParameter),
+  } satisfies Rules<typeof MetaService>,
+}
+
+const ruleIn = (table: RuleTable, { parent, localName }: DescMethod) =>
+  table[parent.name]?.[localName] as Rule<object> | undefined
+
+/**
+ * Returns why a request can end a node of DingoDB, and what to do instead. Returns undefined for all other requests.
+ *
+ * @param request missing fields have their defaults
+ */
+export const fatalReasonOf = (method: DescMethod, request: object): Text | undefined =>
+  ruleIn(alwaysFatal, method)?.(request) ?? ruleIn(sometimesFatal, method)?.(request)
+
+/** Creates the error, EILLEGAL_PARAMTETERS, with which our nodes answer a request that would end a node of DingoDB. */
+export const fatalRequestError = (method: string, reason: Text): SandboxError =>
+  dingoError(Errno.EILLEGAL_PARAMTETERS, text('requestErrors.fatal.refused', { method, reason }))
+
+/** Returns handlers that throw {@link fatalRequestError} for the requests that would end a node of DingoDB. */
+export function refusingFatalRequests<Service extends DescService>(
+  service: Service,
+  handlers: ServiceHandlers<Service>,
+): ServiceHandlers<Service> {
+  const refusing = { ...handlers } as Record<string, ((request: object, call: CallContext) => unknown) | undefined>
+  for (const method of service.methods) {
+    const rule = ruleIn(alwaysFatal, method)
+    const handler = refusing[method.localName]
+    if (rule === undefined || handler === undefined) continue
+    refusing[method.localName] = (request, call) => {
+      const reason = rule(request)
+      if (reason !== undefined) throw fatalRequestError(method.name, reason)
+      return handler(request, call)
+    }
+  }
+  return refusing as ServiceHandlers<Service>
+}

@@ -1,0 +1,129 @@
+import type { DescMethodUnary } from '@bufbuild/protobuf'
+import { beforeAll, describe, expect, it, vi } from 'vitest'
+import { ClientChannels } from '../../../src-main/database/client/client-channels'
+import { AddressMap } from '../../../src-main/database/rpc/address-map'
+import { RawEngine, ValueType } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { DocumentService } from '../../../src-main/database/rpc/generated/dingodb/document_pb'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
+import { IndexService } from '../../../src-main/database/rpc/generated/dingodb/index_pb'
+import { MetaService } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { NodeService } from '../../../src-main/database/rpc/generated/dingodb/node_pb'
+import { StoreService } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { callStore } from '../../support/call-store'
+import { keyOf } from '../../support/raft-region'
+import { TestCluster } from '../../support/test-cluster'
+
+const store = StoreService.method
+const index = IndexService.method
+const key = keyOf('a')
+const full = { key: keyOf('b'), value: Uint8Array.of(1) }
+const call = (method: DescMethodUnary, request: Record<string, unknown>, reason = '') => ({
+  name: `${method.parent.name}.${method.name}`,
+  method,
+  request,
+  reason,
+})
+const graphOf = (maxElements: number) => ({
+  indexParameter: { vectorIndexParameter: { vectorIndexParameter: { case: 'hnswParameter', value: { maxElements } } } },
+})
+const exactSearch = (valueType: ValueType) => ({
+  parameter: { useBruteForce: true },
+  vectorWithIds: [{ vector: { valueType } }],
+})
+
+const atStores = [
+  call(store.kvPut, { kv: { key }, ttl: 1n }, 'empty value'),
+  call(store.kvPutIfAbsent, { kv: { key, value: new Uint8Array() }, ttl: 1n }, 'empty value'),
+  call(store.kvBatchPut, { kvs: [full, { key }], ttl: 1n }, 'empty value'),
+  call(store.kvBatchPutIfAbsent, { kvs: [full, { key }], ttl: 1n }, 'empty value'),
+  ...[store, index].flatMap((methods) => [
+    ...(['txnGet', 'txnBatchGet', 'txnPrewrite', 'txnCommit', 'txnBatchRollback', 'txnDump'] as const).map((name) =>
+      call(methods[name], { startTs: -1n }, 'start_ts is -1'),
+    ),
+    call(methods.txnPessimisticLock, { startTs: 2n ** 64n - 1n }, 'start_ts is -1'),
+    call(methods.txnPessimisticLock, { startTs: 1n, forUpdateTs: 2n ** 64n - 2n }, 'for_update_ts is -2'),
+    call(methods.txnCheckTxnStatus, { lockTs: -1n }, 'lock_ts is -1'),
+    call(methods.txnDump, { endTs: -1n }, 'end_ts is -1'),
+  ]),
+  call(store.txnCheckSecondaryLocks, { startTs: -1n }, 'start_ts is -1'),
+  call(index.txnPrewrite, { mutations: [{ key: new Uint8Array(16) }] }, 'has no vector id'),
+  call(index.txnCommit, { keys: [new Uint8Array(17), new Uint8Array()] }, 'has no vector id'),
+  call(index.vectorScanQuery, { vectorIdStart: -1n }, 'vector_id_start is -1'),
+  call(index.vectorSearch, exactSearch(ValueType.UINT8), 'binary vectors'),
+]
+
+const atCoordinators = [
+  call(CoordinatorService.method.createRegion, { rawEngine: RawEngine.RAW_ENG_XDPROCKS }, 'raw engine 2'),
+  call(
+    MetaService.method.watch,
+    { requestUnion: { case: 'createRequest', value: { eventTypes: Array.from({ length: 65 }, () => 1) } } },
+    '64 event types',
+  ),
+]
+
+describe('a client', () => {
+  function open(beginsReadOnly: boolean) {
+    const unary = vi.fn().mockResolvedValue({})
+    const network = { to: (address: string) => ({ address, unary }), close: () => Promise.resolve() }
+    const channels = new ClientChannels(network, new AddressMap(), beginsReadOnly)
+    channels.isReadOnly = false
+    return { unary, channel: channels.to('node:1') }
+  }
+
+  it.each([
+    ...atStores,
+    ...atCoordinators,
+    call(DocumentService.method.txnGet, { startTs: -1n }, 'start_ts is -1'),
+    call(store.txnDeleteRange, {}, 'followers'),
+    call(MetaService.method.createIndex, { indexDefinition: graphOf(2 ** 31 - 1) }, 'max_elements'),
+  ])('does not send a fatal $name ($reason), although it may write', async ({ method, request, reason }) => {
+    for (const { channel, unary } of [open(false), open(true)]) {
+      const refusal = channel.unary(method, request)
+      await expect(refusal).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+      await expect(refusal).rejects.toThrow(reason)
+      expect(unary).not.toHaveBeenCalled()
+    }
+  })
+
+  it.each([
+    call(store.kvPut, { kv: { key } }),
+    call(store.kvBatchPut, { kvs: [full], ttl: 1n }),
+    call(store.kvCompareAndSet, { kv: { key }, ttl: 1n }),
+    call(store.txnPrewrite, { mutations: [{ key: new Uint8Array(16) }], startTs: 1n, lockTtl: -1n }),
+    call(index.txnCommit, { keys: [new Uint8Array(9), new Uint8Array(21)] }),
+    call(index.vectorSearch, exactSearch(ValueType.FLOAT)),
+    call(MetaService.method.createIndex, { indexDefinition: graphOf(0) }),
+  ])('sends a similar $name that DingoDB survives', async ({ method, request }) => {
+    await expect(open(false).channel.unary(method, request)).resolves.toEqual({})
+  })
+})
+
+describe('our nodes', () => {
+  let cluster: TestCluster
+  beforeAll(async () => {
+    cluster = await TestCluster.start()
+    await cluster.createRegion()
+    await cluster.put('a', 'kept')
+  })
+
+  it.each(atStores)(
+    'refuse a $name that would end a store of DingoDB ($reason)',
+    async ({ method, request, reason }) => {
+      const refusal = callStore(cluster, method, key, request)
+      await expect(refusal).rejects.toMatchObject({ details: { errno: Errno.EILLEGAL_PARAMTETERS } })
+      await expect(refusal).rejects.toThrow(reason)
+      expect([await cluster.get('a'), await cluster.get('b')]).toEqual(['kept', undefined])
+    },
+  )
+
+  it.each([...atCoordinators, call(NodeService.method.getRegionInfo, {}, 'crash a DingoDB coordinator')])(
+    'refuse a fatal $name at a coordinator',
+    async ({ method, request, reason }) => {
+      const channel = cluster.simulated.createChannels().to(cluster.host.addresses().coordinators[0] ?? '')
+      const answer = await cluster.run(channel.unary(method, request))
+      expect(answer).toHaveProperty('error.errcode', Errno.EILLEGAL_PARAMTETERS)
+      expect(answer).toHaveProperty('error.errmsg', expect.stringContaining(reason))
+    },
+  )
+})
