@@ -4,7 +4,13 @@ import type { SerializedSandboxError } from '../../src-main/base/errors/sandbox-
 /** Why a command is disabled, how it failed, or how to undo it. */
 export type Notice =
   | { readonly kind: 'reason'; readonly title: string; readonly text: string }
-  | { readonly kind: 'error'; readonly title: string; readonly error: SerializedSandboxError }
+  | {
+      readonly kind: 'error'
+      readonly title: string
+      readonly error: SerializedSandboxError
+      /** Repeats a refused change with force. */
+      readonly force?: () => void
+    }
   | {
       readonly kind: 'undo'
       readonly title: string

@@ -7,18 +7,21 @@ import AdviceText from '../parts/notices/AdviceText.vue'
 import ActionButton from '../ui/ActionButton.vue'
 import ErrorCard from '../parts/notices/ErrorCard.vue'
 import IconButton from '../ui/IconButton.vue'
+import type { Notice } from '../services/notice'
 import { notice } from '../services/notice'
 import { useSessionStore } from '../services/stores/session-store'
 
 /** Disappears after a while, when there is a newer one, and when the cluster changes. */
 const SHOWN_MS = 6_000
-/** Undo is offered for longer, because users notice a mistake late. */
-const UNDO_SHOWN_MS = 15_000
+/** A button is offered for longer, because users need time to decide, and notice a mistake late. */
+const BUTTON_SHOWN_MS = 15_000
 
 const { t } = useI18n()
 const session = useSessionStore()
 const hide = () => (notice.value = undefined)
-const timeout = useTimeoutFn(hide, () => (notice.value?.kind === 'undo' ? UNDO_SHOWN_MS : SHOWN_MS), {
+const hasButton = (now: Notice | undefined) =>
+  now?.kind === 'undo' || (now?.kind === 'error' && now.force !== undefined)
+const timeout = useTimeoutFn(hide, () => (hasButton(notice.value) ? BUTTON_SHOWN_MS : SHOWN_MS), {
   immediate: false,
 })
 watch(notice, (now) => (now === undefined ? timeout.stop() : timeout.start()))
@@ -28,6 +31,12 @@ function undo(): void {
   const now = notice.value
   hide()
   if (now?.kind === 'undo') now.undo()
+}
+
+function force(): void {
+  const now = notice.value
+  hide()
+  if (now?.kind === 'error') now.force?.()
 }
 </script>
 
@@ -49,6 +58,9 @@ function undo(): void {
     </header>
     <p v-if="notice.kind !== 'error' && notice.text" class="quiet"><AdviceText :text="notice.text" /></p>
     <ErrorCard v-if="notice.kind !== 'reason' && notice.error" :error="notice.error" />
+    <ActionButton v-if="notice.kind === 'error' && notice.force" danger class="force" @click="force">{{
+      t('action.force')
+    }}</ActionButton>
   </div>
 </template>
 
@@ -64,6 +76,10 @@ function undo(): void {
   border-radius: var(--radius);
   background: var(--color-raised);
   box-shadow: 0 6px 20px var(--color-shade);
+}
+
+.force {
+  margin-top: var(--space-2);
 }
 
 header {

@@ -2,15 +2,16 @@ import { setImmediate } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
 import { SimulatedClock } from '../../src-main/base/env/simulated'
 import { CommandLine } from '../app/cli/support'
+import type { FakeDingoDBOptions } from '../support/fake-dingodb/fake-dingodb'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 
 /** It has replicas on the stores 20001 to 20003, and the first one leads. */
 export const CHANGED_REGION_ID = 1_055
 
 /** Opens a fake DingoDB with four stores and three index nodes in simulated time. `run` takes words separated by spaces. */
-export async function clusterToChange(moment: 'end' | 'killed' = 'end') {
+export async function clusterToChange(moment: 'end' | 'killed' = 'end', more: FakeDingoDBOptions = {}) {
   const clock = new SimulatedClock({ epochMs: Date.UTC(2027, 0, 5, 3) })
-  const cluster = await FakeDingoDB.open({ clock, stores: 4, withVectors: true, withWrites: true, moment })
+  const cluster = await FakeDingoDB.open({ clock, stores: 4, withVectors: true, withWrites: true, moment, ...more })
   onTestFinished(() => cluster.close())
   const region = cluster.region(CHANGED_REGION_ID)
   region.storeIds = [20_001, 20_002, 20_003]

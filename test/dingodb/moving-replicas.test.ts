@@ -104,7 +104,8 @@ describe('"region move" in DingoDB', () => {
     const { clock, cluster, run } = await clusterToChange()
     await cluster.stop(cluster.store(storeId))
     await clock.advance(15_000)
-    expect((await run(command)).stderr).toContain(said)
+    // The dead store may have the list of tables.
+    expect((await run(`${command} --force`)).stderr).toContain(said)
     expect(cluster.jobs).toEqual([])
   })
 })

@@ -36,6 +36,7 @@ export const en = {
     cancel: 'Cancel',
     copy: 'Copy',
     undo: 'Undo',
+    force: 'Force the change',
   },
   unsaved: {
     title: 'Discard your changes?',

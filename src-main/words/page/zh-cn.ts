@@ -77,6 +77,7 @@ export const zhCN: Messages = {
     cancel: '取消',
     copy: '复制',
     undo: '撤销',
+    force: '强制更改',
   },
   unsaved: {
     title: '放弃修改？',

@@ -3,8 +3,7 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionDetail } from '../../../src-main/tools/inspection/regions/region-detail'
 import AddStoreButton from '../nodes/AddStoreButton.vue'
-import { toApiError, useApiClient } from '../../services/connection/api-client'
-import { notice } from '../../services/notice'
+import { useApiClient } from '../../services/connection/api-client'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import { useSessionStore } from '../../services/stores/session-store'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -78,14 +77,14 @@ const consequence = computed(() => {
   return t(`regions.change.${shown.value}.text`, { count, majority: Math.floor(count / 2) + 1 })
 })
 
-async function transfer(nodeId: number): Promise<void> {
-  try {
-    if (session.remote === undefined) await client.nodes.makeLeader.mutate({ nodeId, regionId: regionId.value })
-    else await client.regions.transfer.mutate({ regionId: regionId.value, storeId: nodeId, force: force.value })
+function transfer(nodeId: number): Promise<void> {
+  const input = { regionId: regionId.value, storeId: nodeId, force: force.value }
+  return changes.attempt(t('regions.change.failed.lead'), async (forced) => {
+    if (session.remote === undefined)
+      await client.nodes.makeLeader.mutate({ nodeId, regionId: input.regionId, ...forced })
+    else await client.regions.transfer.mutate({ ...input, ...forced })
     void overview.load()
-  } catch (thrown) {
-    notice.value = { kind: 'error', title: t('regions.change.failed.lead'), error: toApiError(thrown) }
-  }
+  })
 }
 
 function step(): void {
@@ -107,7 +106,9 @@ function confirm(): void {
     return
   }
   const input = { regionId: regionId.value, storeIds: storesAfter.value }
-  void changes.begin(t(`regions.change.failed.${shown.value}`), () => client.regions.setStores.mutate(input))
+  void changes.begin(t(`regions.change.failed.${shown.value}`), (forced) =>
+    client.regions.setStores.mutate({ ...input, ...forced }),
+  )
 }
 </script>
 

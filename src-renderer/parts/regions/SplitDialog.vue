@@ -63,7 +63,7 @@ function split(isStepped = false): void {
   const input = place.value === 'middle' ? { regionId } : { regionId, key: typedOfInput(key.value) }
   const failure = t('regions.change.failed.split')
   if (isStepped) void changes.step(failure, { kind: 'split', ...input })
-  else void changes.begin(failure, () => client.regions.split.mutate(input))
+  else void changes.begin(failure, (forced) => client.regions.split.mutate({ ...input, ...forced }))
 }
 </script>
 

@@ -12,6 +12,10 @@ const POLL_EVERY_MS = 300
 
 type SteppedChange = Parameters<ReturnType<typeof useApiClient>['regions']['step']['mutate']>[0]
 
+interface Forced {
+  readonly force?: true
+}
+
 /** The last change of a region that the user has begun here, until it is dismissed. */
 export const useRegionChangeStore = defineStore('regionChange', () => {
   const client = useApiClient()
@@ -23,23 +27,32 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
 
   const polling = useIntervalFn(() => void look(), POLL_EVERY_MS, { immediate: false })
 
-  /** @param failure the title of the notice if the cluster refuses */
-  async function begin(failure: string, ask: () => Promise<RegionJob>): Promise<void> {
+  /**
+   * Asks for a change. If it needs force, the notice offers to ask again with it.
+   *
+   * @param failure the title of the notice if the change is refused
+   */
+  async function attempt(failure: string, ask: (forced: Forced) => Promise<void>, forced: Forced = {}): Promise<void> {
     try {
-      receive(await ask())
+      await ask(forced)
     } catch (thrown) {
-      notice.value = { kind: 'error', title: failure, error: toApiError(thrown) }
+      const error = toApiError(thrown)
+      const force = () => void attempt(failure, ask, { force: true })
+      notice.value = { kind: 'error', title: failure, error, ...(error.details['needsForce'] === true && { force }) }
     }
   }
 
+  /** Works like {@link attempt}, and follows the job. */
+  function begin(failure: string, ask: (forced: Forced) => Promise<RegionJob>): Promise<void> {
+    return attempt(failure, async (forced) => receive(await ask(forced)))
+  }
+
   /** Makes the change on Live, where it pauses at each step. */
-  async function step(failure: string, wanted: SteppedChange): Promise<void> {
-    try {
-      const { traceId } = await client.regions.step.mutate(wanted)
+  function step(failure: string, wanted: SteppedChange): Promise<void> {
+    return attempt(failure, async (forced) => {
+      const { traceId } = await client.regions.step.mutate({ ...wanted, ...forced })
       await router.push({ name: 'live', query: { trace: traceId } })
-    } catch (thrown) {
-      notice.value = { kind: 'error', title: failure, error: toApiError(thrown) }
-    }
+    })
   }
 
   function receive(next: RegionJob): void {
@@ -74,5 +87,5 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
   // Another cluster has other regions.
   watch(() => session.view?.workspace?.directory ?? session.view?.remote?.connectionId, dismiss)
 
-  return { change, begin, step, receive, dismiss }
+  return { change, attempt, begin, step, receive, dismiss }
 })

@@ -108,7 +108,8 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
         void runAction(t('live.action.makeLeader'), async () => {
           const regionId = region.regionId.value
           live.wanted = { storeId, atMs: nowMs.value }
-          if (regionId !== undefined) await api.makeLeader.mutate({ nodeId: storeId, regionId })
+          // Like killing the store, this is an experiment with the user's own cluster.
+          if (regionId !== undefined) await api.makeLeader.mutate({ nodeId: storeId, regionId, force: true })
         }),
     }
     const isolate = { id: 'isolate', label: t('live.action.isolate'), run: () => split([storeId]) }

@@ -31,6 +31,7 @@ const TASK_MS = 3_000
 const FIRST_REPORT_MS = 8_000
 const FIRST_NEW_REGION_ID = 90_001
 const SHORTEST_BOUND = 8
+const DOCUMENT_KEY_BYTES = 17
 
 const illegal = (message: string) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
 
@@ -172,6 +173,9 @@ function split(cluster: FakeDingoDB, region: FakeRegion, key: Uint8Array, newId:
         region.version += 1
         cluster.regions.set(newId, { ...region, id: newId, range: { start, end: key } })
         region.range = { start: key, end }
+        // A document node applies the split, and then cannot decode the border.
+        if (region.type !== RegionType.DOCUMENT_REGION || key.length >= DOCUMENT_KEY_BYTES) return
+        for (const storeId of region.storeIds) void cluster.stop(cluster.store(storeId))
       },
     },
   ])

@@ -87,6 +87,8 @@ export class FakeDingoDB {
   readonly listing: FakeListing = { tenants: [], schemas: [], entities: [] }
   /** What reads have left behind. Safe reads leave `maxAccessTs` at 1 and no open streams. */
   readonly effects = { maxAccessTs: 0n, openStreams: 0 }
+  /** The keys, in hex, that were written with an empty value and a time to live. Reading one ends the store. */
+  readonly fatalKeys = new Set<string>()
   /** The reason that an operator has given for making the cluster read-only. */
   forcedReadOnly: string | undefined
   /** Default: on, with a safe point of ten minutes ago. */
@@ -231,6 +233,12 @@ export class FakeDingoDB {
     node.stoppedAtMs = this.nowMs()
     await this.#servers.get(node)?.close()
     this.#servers.delete(node)
+  }
+
+  /** Ends a node in the middle of a call, as a failed check of DingoDB does. */
+  async crash(node: FakeNode): Promise<never> {
+    await this.stop(node)
+    throw new Error(`Node ${String(node.id)} has crashed.`)
   }
 
   async close(): Promise<void> {

@@ -27,6 +27,7 @@ import { fakeVectorRegion } from './fake-indexes'
 import type { FakeStore } from './fake-store'
 import { listedIndexMessage } from './fake-tenants'
 import type { FakeRegion } from './regions'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
 
 const FIRST_TABLE_ID = 70_001
 /** Of keys or vectors in one request. */
@@ -131,36 +132,40 @@ export class FakeWrites {
 
   storeHandlers(store: FakeStore): ServiceHandlers<typeof StoreService> {
     const { data } = this.#cluster
+    const put = (key: Uint8Array, value: Uint8Array, ttl: bigint) => {
+      if (ttl > 0n && value.length === 0) this.#cluster.fatalKeys.add(bytesToHex(key))
+      return data.write(new RawWriteBatch().put(key, value))
+    }
     return {
-      kvPut: async ({ context, kv }) => {
+      kvPut: async ({ context, kv, ttl }) => {
         const { key = noBytes, value = noBytes } = kv ?? {}
         this.#check(store, context, [key])
-        await data.write(new RawWriteBatch().put(key, value))
+        await put(key, value, ttl)
         return {}
       },
-      kvPutIfAbsent: async ({ context, kv }) => {
+      kvPutIfAbsent: async ({ context, kv, ttl }) => {
         const { key = noBytes, value = noBytes } = kv ?? {}
         this.#check(store, context, [key])
         const isAbsent = (await data.get(key)) === undefined
-        if (isAbsent) await data.write(new RawWriteBatch().put(key, value))
+        if (isAbsent) await put(key, value, ttl)
         return { keyState: isAbsent }
       },
-      kvBatchPut: async ({ context, kvs }) => {
+      kvBatchPut: async ({ context, kvs, ttl }) => {
         this.#check(
           store,
           context,
           kvs.map(({ key }) => key),
         )
-        for (const { key, value } of kvs) await data.write(new RawWriteBatch().put(key, value))
+        for (const { key, value } of kvs) await put(key, value, ttl)
         return {}
       },
-      kvBatchPutIfAbsent: async ({ context, kvs, isAtomic }) => {
+      kvBatchPutIfAbsent: async ({ context, kvs, ttl, isAtomic }) => {
         const keys = kvs.map(({ key }) => key)
         this.#check(store, context, keys)
         const absent = (await data.getMany(keys)).map((value) => value === undefined)
         const keyStates = absent.map((isAbsent) => isAbsent && !(isAtomic && absent.includes(false)))
         for (const [place, { key, value }] of kvs.entries()) {
-          if (keyStates[place] === true) await data.write(new RawWriteBatch().put(key, value))
+          if (keyStates[place] === true) await put(key, value, ttl)
         }
         return { keyStates }
       },

@@ -7,6 +7,7 @@ import { noBytes } from '../../../src-main/base/bytes/bytes'
 import type { FakeDingoDB } from './fake-dingodb'
 import type { FakeStore } from './fake-store'
 import { plainRange } from './transactional-reads'
+import { bytesToHex } from '../../../src-main/base/bytes/hex'
 
 /** The methods that read tables without transactions. */
 export function rawReads(cluster: FakeDingoDB, store: FakeStore): ServiceHandlers<typeof StoreService> {
@@ -21,10 +22,12 @@ export function rawReads(cluster: FakeDingoDB, store: FakeStore): ServiceHandler
   return {
     async kvGet({ context, key }) {
       store.regionFor(context, [key])
+      if (cluster.fatalKeys.has(bytesToHex(key))) return cluster.crash(store)
       return { value: (await cluster.data.get(key)) ?? noBytes }
     },
     async kvBatchGet({ context, keys }) {
       store.regionFor(context, keys)
+      if (keys.some((key) => cluster.fatalKeys.has(bytesToHex(key)))) return cluster.crash(store)
       const values = await cluster.data.getMany(keys)
       return { kvs: keys.flatMap((key, index) => (values[index] === undefined ? [] : [{ key, value: values[index] }])) }
     },

@@ -44,6 +44,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
 
   return {
     async txnGet({ context, key, startTs }) {
+      if (startTs < 0n) return cluster.crash(store)
       access(startTs)
       const read = readOf(context, startTs)
       store.regionFor(context, [key])
@@ -53,6 +54,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
     },
 
     async txnBatchGet({ context, keys, startTs }) {
+      if (startTs < 0n) return cluster.crash(store)
       access(startTs)
       const read = readOf(context, startTs)
       checkLimit(keys.length, maxKeys)

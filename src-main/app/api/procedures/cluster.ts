@@ -74,15 +74,11 @@ export const nodesRouter = router({
   removeStore: procedure
     .input(node.extend({ force: z.boolean() }))
     .mutation(({ ctx, input }) => host(ctx).removeStore(input.nodeId, input)),
-  /** Makes a store the leader of a region. */
+  /** Makes a store the leader of a region. A region of a table that this program cannot list needs `force`. */
   makeLeader: procedure
-    .input(node.extend({ regionId: id }))
-    .mutation(({ ctx, input: { regionId, nodeId } }) =>
-      ctx.heat.changes.recordTransfer(
-        regionId,
-        nodeId,
-        ctx.session.running().client.regions.transferLeadership(regionId, nodeId),
-      ),
+    .input(node.extend({ regionId: id, force: z.boolean().optional() }))
+    .mutation(({ ctx, input: { regionId, nodeId, force } }) =>
+      ctx.heat.changes.recordTransfer(regionId, nodeId, ctx.regionChanges.makeLeader(regionId, nodeId, force)),
     ),
   status: procedure.input(node).query(({ ctx, input }) => host(ctx).nodeStatus(input.nodeId)),
   disconnectLink: procedure

@@ -5,31 +5,34 @@ import { id, typedBytes } from './inputs'
 /** This limit of the input is more replicas than any region has. */
 const MOST_REPLICAS = 100
 
+/** Also changes a region of a table that this program cannot list. */
+const force = z.boolean().optional()
+
 const change = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('split'), regionId: id, key: typedBytes.optional() }),
-  z.strictObject({ kind: z.literal('merge'), regionId: id, targetId: id }),
-  z.strictObject({ kind: z.literal('stores'), regionId: id, storeIds: z.array(id).min(1).max(MOST_REPLICAS) }),
-  z.strictObject({ kind: z.literal('leader'), regionId: id, storeId: id }),
+  z.strictObject({ kind: z.literal('split'), regionId: id, key: typedBytes.optional(), force }),
+  z.strictObject({ kind: z.literal('merge'), regionId: id, targetId: id, force }),
+  z.strictObject({ kind: z.literal('stores'), regionId: id, storeIds: z.array(id).min(1).max(MOST_REPLICAS), force }),
+  z.strictObject({ kind: z.literal('leader'), regionId: id, storeId: id, force }),
 ])
 
 /** Each change resolves with its first state when the coordinators have accepted it; `change` returns later ones. */
 export const regionsRouter = router({
   /** The new region gets the keys before `key`, a key of the region's table. Without it, each gets about half of the keys. */
   split: procedure
-    .input(z.strictObject({ regionId: id, key: typedBytes.optional() }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.split(input.regionId, input.key)),
+    .input(z.strictObject({ regionId: id, key: typedBytes.optional(), force }))
+    .mutation(({ ctx, input }) => ctx.regionChanges.split(input.regionId, input.key, input.force)),
   /** The target takes the keys of the region. */
   merge: procedure
-    .input(z.strictObject({ regionId: id, targetId: id }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.merge(input.regionId, input.targetId)),
+    .input(z.strictObject({ regionId: id, targetId: id, force }))
+    .mutation(({ ctx, input }) => ctx.regionChanges.merge(input.regionId, input.targetId, input.force)),
   /** Adds a replica, removes one, or both. */
   setStores: procedure
-    .input(z.strictObject({ regionId: id, storeIds: z.array(id).min(1).max(MOST_REPLICAS) }))
-    .mutation(({ ctx, input }) => ctx.regionChanges.setStores(input.regionId, input.storeIds)),
+    .input(z.strictObject({ regionId: id, storeIds: z.array(id).min(1).max(MOST_REPLICAS), force }))
+    .mutation(({ ctx, input }) => ctx.regionChanges.setStores(input.regionId, input.storeIds, input.force)),
   /** Makes a change that pauses at each stage. */
   step: procedure.input(change).mutation(async ({ ctx, input }) => {
     const { controller, client } = ctx.stepping.running()
-    const operation = await ctx.regionChanges.operationOf(input)
+    const operation = await ctx.regionChanges.prepare(input)
     const work = ({ traceId }: { readonly traceId: string }) => ctx.regionChanges.complete(input, { client, traceId })
     return controller.runWork(operation, input.regionId, work, { step: 'each' })
   }),

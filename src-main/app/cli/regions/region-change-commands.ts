@@ -21,7 +21,7 @@ import { withClient } from '../connection'
 import { findTableToChange, vectorTableOption } from '../tables/find-table'
 import type { Option, ParsedOptions } from '../options'
 import { givenTimeoutMs, refused, writingOptions } from '../options'
-import { findRegion, parseRegionId } from './region-commands'
+import { expectChangeableRegions, findRegion, forceChangeOption, parseRegionId } from './region-commands'
 import { readKeys } from '../rows/row-arguments'
 import { parseStore } from '../cluster/store-commands'
 import { readVectorId } from '../rows/vector-rows'
@@ -33,11 +33,13 @@ const noWaitOption: Option = {
 
 const splitCommand: Command = {
   details: `KEY becomes the first key of the second part, which keeps the region's id. The first part gets a new id.
-Clients keep working. With --table, KEY is a key of that table, as for "get"; in a vector table, an id.`,
+Clients keep working. With --table, KEY is a key of that table, as for "get"; in a vector table, an id.
+A region with vectors or documents can only be split at an id, also with --force.`,
   options: [
     { name: 'middle', placeholder: 'REGION', help: 'split this region so that each part has about half of the keys' },
     ...keyOptions,
     hexOption,
+    forceChangeOption,
     noWaitOption,
     ...writingOptions,
   ],
@@ -61,7 +63,8 @@ Clients keep working. With --table, KEY is a key of that table, as for "get"; in
         const [given = new Uint8Array()] = keysOf?.(words) ?? []
         key = words.encode(given)
       }
-      const newRegionId = await requestSplit(reader, key, waiting(options, world)).catch((thrown: unknown) => {
+      const splitting = { ...waiting(options, world), force: options.flag('force') }
+      const newRegionId = await requestSplit(reader, key, splitting).catch((thrown: unknown) => {
         const [word = ''] = options.words
         if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
           throw thrown
@@ -76,15 +79,16 @@ Clients keep working. With --table, KEY is a key of that table, as for "get"; in
 const mergeCommand: Command = {
   details: `Without TARGET, this is the neighbour with the next greater keys, or else the one before. REGION then no longer exists.
 Both must belong to the same partition and have their replicas on the same stores. Clients wait for a moment.`,
-  options: [noWaitOption, ...writingOptions],
+  options: [forceChangeOption, noWaitOption, ...writingOptions],
   async run(options, world) {
     const [source = '', target] =
       options.words.length > 1 ? options.expectWords('REGION', 'TARGET') : options.expectWords('REGION')
     const sourceId = parseRegionId(source)
     const given = target === undefined ? undefined : parseRegionId(target)
-    return withClient(world, options, 'writes', async (client) => {
+    return withClient(world, options, 'writes', async (client, { reader }) => {
       if (given !== undefined) await Promise.all([sourceId, given].map((id) => findRegion(client, id, world.signal)))
       const targetId = given ?? (await neighbourOf(client, sourceId, world.signal))
+      await expectChangeableRegions(reader, [sourceId, targetId], options, world.signal)
       await client.regions.merge(sourceId, targetId, waiting(options, world))
       const text = `${begun(options, 'Merged', 'Merging')} region ${String(sourceId)} into region ${String(targetId)}.`
       return printResult(world, options, { sourceId, targetId, ...outcome(options) }, () => text)
@@ -99,6 +103,7 @@ DingoDB needs two jobs for a move. The command waits for the first one, which ad
   options: [
     { name: 'from', placeholder: 'STORE', help: 'remove the replica on this store' },
     { name: 'to', placeholder: 'STORE', help: 'add a replica on this store' },
+    forceChangeOption,
     noWaitOption,
     ...writingOptions,
   ],
@@ -109,12 +114,13 @@ DingoDB needs two jobs for a move. The command waits for the first one, which ad
     const typedTo = options.text('to')
     if (typedFrom === undefined && typedTo === undefined) throw refused('Give --from, --to or both')
     const [from, to] = [typedFrom, typedTo].map((text) => (text === undefined ? undefined : parseStore(text)))
-    return withClient(world, options, 'writes', async (client) => {
+    return withClient(world, options, 'writes', async (client, { reader }) => {
       const { entry: region } = await findRegion(client, regionId, world.signal)
       const before = storeIdsOf(region)
       const nodes = await client.inspection.nodeNames({ signal: world.signal })
       await checkMove(client, region, { from, to }, nodes, world.signal)
       const storeIds = [...before.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
+      await expectChangeableRegions(reader, [regionId], options, world.signal)
       await changeReplicas(client, regionId, storeIds, waiting(options, world, nodes))
       const verb = options.flag('no-wait') ? 'will have' : 'has'
       const text = `Region ${String(regionId)} ${verb} ${counted(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
@@ -127,14 +133,17 @@ const transferCommand: Command = {
   details: `STORE is a name or an id, such as S2, store-2 or 20002.
 Without --force, DingoDB refuses until the region has had no request for 6 seconds.`,
   options: [
-    { name: 'force', help: 'transfer even if the region is in use; requests in flight may fail' },
+    {
+      name: 'force',
+      help: 'transfer even if the region is in use (requests in flight may fail), or belongs to a table that this program cannot list',
+    },
     ...writingOptions,
   ],
   async run(options, world) {
     const [region = '', store = ''] = options.expectWords('REGION', 'STORE')
     const regionId = parseRegionId(region)
     const leaderStoreId = parseStore(store)
-    return withClient(world, options, 'writes', async (client) => {
+    return withClient(world, options, 'writes', async (client, { reader }) => {
       const { entry: found, status } = await findRegion(client, regionId, world.signal)
       const nodes = await client.inspection.nodeNames({ signal: world.signal })
       const name = nodes.phrase(leaderStoreId)
@@ -147,6 +156,7 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
       }
       // As a job, it is in the history of the region.
       if (status.lastLeaderId !== leaderStoreId) {
+        await expectChangeableRegions(reader, [regionId], options, world.signal)
         const force = options.flag('force')
         await client.regions.planTransfer(regionId, leaderStoreId, { signal: world.signal, wait: true, force })
       }

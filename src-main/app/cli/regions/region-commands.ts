@@ -1,6 +1,6 @@
 import type { ClusterClient } from '../../../database/client/cluster-client'
 import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
-import { mayHaveSqlLayer } from '../../../tools/inspection/tables/catalogue'
+import { expectKnownOwner, listedOwnerOf, unknownOwnerOf } from '../../../tools/inspection/changes/region-owner'
 import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
 import { examineIndex } from '../../../tools/inspection/vectors/count-vectors'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../../../tools/inspection/regions/orphan-regions'
@@ -20,7 +20,7 @@ import { problemWords } from '../../../words/tools/problems'
 import { NodeNames } from '../../../database/model/node-names'
 import { formatBytes, formatCount } from '../../../base/strings/number-format'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { isOfSqlCatalogue, isTransactionalKey } from '../../../database/model/keys/store-key'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
 import { printableLine } from '../../../base/strings/visible-text'
 import { bytesOf, hexOption } from '../rows/byte-arguments'
 import type { Command } from '../command'
@@ -36,7 +36,7 @@ import {
 } from '../tables/creation-options'
 import { fullName } from '../tables/find-table'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from '../tables/deletion-wait'
-import type { ParsedOptions } from '../options'
+import type { Option, ParsedOptions } from '../options'
 import { givenTimeoutMs, clusterOptions, refused, writingOptions } from '../options'
 import { readRegions } from './read-regions'
 import { recordsText, replicasJson, replicasText } from './replica-text'
@@ -183,39 +183,35 @@ export const regionCommands = { list: listCommand, show: showCommand, create: cr
 
 /** @throws SandboxError INVALID_ARGUMENT unless the region is known to belong to no table, index or SQL layer */
 async function expectNoTable(reader: ClusterReader, region: RegionEntry): Promise<void> {
-  const { id: regionId, tableId, indexId, range } = region
   const names = await reader.catalogue()
-  const listed = names.table(indexId) ?? names.table(tableId)
-  const table = listed ?? names.vectorTables.find((each) => each.indexId === indexId)
+  const table = listedOwnerOf(names, region)
   if (table !== undefined) {
-    const isForeign = table.tenant !== undefined || listed?.isDocumentIndex === true
+    const isForeign = table.tenant !== undefined || table.isDocumentIndex === true
     const ownTool = isForeign ? 'the program that created it' : '"table drop"'
-    const tool = (listed?.source ?? 'coordinator') === 'coordinator' ? ownTool : 'SQL'
+    const tool = table.source === 'coordinator' ? ownTool : 'SQL'
     throw refused(
-      `Region ${String(regionId)} belongs to the table ${fullName(table)}, which could no longer store keys in that range`,
+      `Region ${String(region.id)} belongs to the table ${fullName(table)}, which could no longer store keys in that range`,
       `Drop the whole table with ${tool}, or add --force`,
     )
   }
-  if (indexId !== 0 || tableId !== 0) {
-    const owner = indexId === 0 ? `table with the id ${String(tableId)}` : `index with the id ${String(indexId)}`
-    throw refused(
-      `Region ${String(regionId)} belongs to the ${owner}, which this program cannot list`,
-      'To drop the region with its data, add --force',
-    )
-  }
-  if (region.type !== 'STORE_REGION' || region.tenantId !== 0 || region.partitionId !== 0) {
-    throw refused(
-      `Region ${String(regionId)} belongs to an index, a partition or a tenant that this program does not know`,
-      'To drop the region with its data, add --force',
-    )
-  }
-  if (isOfSqlCatalogue(range.start) || (isTransactionalKey(range.start) && mayHaveSqlLayer(names))) {
-    throw refused(
-      `Region ${String(regionId)} belongs to DingoDB's SQL layer, which could lose its tables`,
-      'To drop it anyway, add --force',
-    )
-  }
+  const owner = unknownOwnerOf(names, region)
+  if (owner === undefined) return
+  throw new SandboxError('INVALID_ARGUMENT', `${english(owner)} To drop the region with its data, add --force.`)
 }
+
+/** The option of the commands that call {@link expectChangeableRegions}. */
+export const forceChangeOption: Option = {
+  name: 'force',
+  help: 'change the region even if it belongs to a table that this program cannot list',
+}
+
+/** @throws SandboxError INVALID_ARGUMENT for a region of an unknown table, unless `--force` is given */
+export const expectChangeableRegions = (
+  reader: ClusterReader,
+  regionIds: readonly number[],
+  options: ParsedOptions,
+  signal: AbortSignal,
+): Promise<void> => expectKnownOwner(reader, regionIds, { force: options.flag('force'), signal })
 
 export function readRegionId(options: ParsedOptions): number {
   const [word = ''] = options.expectWords('ID')

@@ -17,7 +17,7 @@ import type { Command, CommandWorld } from '../command'
 import { exitStatus, printResult } from '../command'
 import { withClient } from '../connection'
 import { givenTimeoutMs, refused, writingOptions } from '../options'
-import { parseRegionId, regionNotFound } from '../regions/region-commands'
+import { expectChangeableRegions, forceChangeOption, parseRegionId, regionNotFound } from '../regions/region-commands'
 
 const POLL_MS = 500
 /** A large index takes minutes. */
@@ -27,7 +27,11 @@ const BUILD_TIMEOUT_MS = 600_000
 export const rebuildIndexCommand: Command = {
   details: `The leader builds a new index while the old one keeps answering searches, so it needs memory for both.
 The command waits up to ten minutes, then counts the vectors. The exit status is 5 if the build fails, or the new index lacks vectors.`,
-  options: [{ name: 'no-wait', help: 'do not wait for the build; "region show" shows the index' }, ...writingOptions],
+  options: [
+    forceChangeOption,
+    { name: 'no-wait', help: 'do not wait for the build; "region show" shows the index' },
+    ...writingOptions,
+  ],
   async run(options, world) {
     const [word = ''] = options.expectWords('REGION')
     const regionId = parseRegionId(word)
@@ -40,6 +44,7 @@ The command waits up to ten minutes, then counts the vectors. The exit status is
       }
       const node = leaderNodeOf(client, facts, maps)
       if (node === undefined) throw refused(`No store leads ${name}, and only a leader has an index`, 'Run "doctor"')
+      await expectChangeableRegions(reader, [regionId], options, signal)
       const ended = await watchBuilds(client, node, facts, signal)
       await node.rebuildIndex(regionId, { signal })
       const json = { regionId, storeId: facts.leaderStoreId }

@@ -5,13 +5,14 @@ import type { KeyRange } from '../../model/key-range'
 import { bytesToHex } from '../../../base/bytes/hex'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { storeKeyText } from '../../model/keys/store-key'
+import { isIndexSplitKey } from '../../model/keys/vector-key'
 import type { StorageEngineName } from '../../model/rows/table-description'
 import { text } from '../../../words/database/text'
 import { dingoError, errnoOf } from '../../rpc/errors/dingo-error'
 import type { Job } from '../../model/job'
 import { commandsOf } from '../../model/job'
 import type { Region } from '../../model/region'
-import { StoreInState, StoreType } from '../../rpc/generated/dingodb/common_pb'
+import { RegionType, StoreInState, StoreType } from '../../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { DebugService } from '../../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
@@ -210,23 +211,11 @@ export class RegionClient {
    * Splits the region that has the key, which begins the second part.
    *
    * @returns the id of the new region, which gets the first part
-   * @throws SandboxError CLIENT_NO_REGION; with `wait` as {@link awaitRegionChange}
+   * @throws as {@link regionToSplit}; with `wait` as {@link awaitRegionChange}
    */
   async split(key: Uint8Array, options: ChangeRegionOptions = {}): Promise<number> {
     const deadline = this.#core.deadline(options)
-    const [region] = (await this.#core.ask(CoordinatorService.method.scanRegions, { key }, deadline)).regions
-    if (region === undefined) {
-      const none = text('requestErrors.noRegionForKey', { key: storeKeyText(key) })
-      throw new SandboxError('CLIENT_NO_REGION', none, { details: { key: bytesToHex(key) } })
-    }
-    const regionId = toNumber(region.regionId, 'The id of a region')
-    if (compareBytes(region.range?.startKey ?? noBytes, key) === 0) {
-      const begins = text('regionErrors.firstKey', { region: regionId, key: storeKeyText(key) })
-      throw new SandboxError('INVALID_ARGUMENT', begins, {
-        advice: text('advice.laterKey'),
-        details: { key: bytesToHex(key), regionId },
-      })
-    }
+    const regionId = await this.#regionToSplit(key, deadline)
     // DingoDB chooses the id of the new region, and refuses requests with one.
     const request = { splitRequest: { splitFromRegionId: regionId, splitWatershedKey: key } }
     let refusal: unknown
@@ -242,6 +231,38 @@ export class RegionClient {
     await this.#waitForChange(regionId, options)
     if (split !== undefined) return split.newRegionId
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: regionId }))
+  }
+
+  /**
+   * Returns the id of the region that {@link split} would split, and changes nothing.
+   *
+   * @throws SandboxError CLIENT_NO_REGION; INVALID_ARGUMENT if the region cannot be split at the key
+   */
+  async regionToSplit(key: Uint8Array, options: OperationOptions = {}): Promise<number> {
+    return this.#regionToSplit(key, this.#core.deadline(options))
+  }
+
+  async #regionToSplit(key: Uint8Array, deadline: Deadline): Promise<number> {
+    const [region] = (await this.#core.ask(CoordinatorService.method.scanRegions, { key }, deadline)).regions
+    if (region === undefined) {
+      const none = text('requestErrors.noRegionForKey', { key: storeKeyText(key) })
+      throw new SandboxError('CLIENT_NO_REGION', none, { details: { key: bytesToHex(key) } })
+    }
+    const regionId = toNumber(region.regionId, 'The id of a region')
+    if (compareBytes(region.range?.startKey ?? noBytes, key) === 0) {
+      const begins = text('regionErrors.firstKey', { region: regionId, key: storeKeyText(key) })
+      throw new SandboxError('INVALID_ARGUMENT', begins, {
+        advice: text('advice.laterKey'),
+        details: { key: bytesToHex(key), regionId },
+      })
+    }
+    // DingoDB's coordinators accept any key, but its nodes decode an id from each border of an index (document/codec.cc).
+    if (region.status?.regionType === RegionType.STORE_REGION || isIndexSplitKey(key)) return regionId
+    // The status is optional, and without it the type is unknown.
+    if ((await this.#query(regionId, deadline)).entry.type === 'STORE_REGION') return regionId
+    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.splitAtId', { region: regionId }), {
+      details: { key: bytesToHex(key), regionId },
+    })
   }
 
   /** Asks the leader for the key that halves the region's bytes. Undefined if there is none, and in DingoDB, which has no such call. */

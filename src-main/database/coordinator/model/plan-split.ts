@@ -2,7 +2,7 @@ import { compareBytes } from '../../../base/bytes/bytes'
 import { bytesToHex } from '../../../base/bytes/hex'
 import { commandsOf } from '../../model/job'
 import type { RegionCommand } from '../../model/region-command'
-import { isVectorId, VECTOR_KEY_BYTES, vectorIdOf } from '../../model/keys/vector-key'
+import { isIndexSplitKey } from '../../model/keys/vector-key'
 import { text } from '../../../words/database/text'
 import { dingoError } from '../../rpc/errors/dingo-error'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
@@ -43,8 +43,8 @@ export function planSplit(
   }
   requireBoundary(key)
   // DingoDB's coordinators accept such a key, and then repeat the job for ever.
-  if (region.vectorIndex !== undefined && (key.length !== VECTOR_KEY_BYTES || !isVectorId(vectorIdOf(key)))) {
-    throw dingoError(Errno.EKEY_INVALID, text('vectorTables.splitKey', { region: regionId }))
+  if (region.vectorIndex !== undefined && !isIndexSplitKey(key)) {
+    throw dingoError(Errno.EKEY_INVALID, text('regionErrors.splitAtId', { region: regionId }))
   }
   const leaderId = requireHealthy(draft, context, region, Errno.ESPLIT_STATUS_ILLEGAL) // @stage coordinator.validateSplit
   requireWritable(draft)

@@ -35,6 +35,10 @@ export const vectorKeyIn = (
 export const vectorIdOf = (key: Uint8Array): bigint =>
   key.length < VECTOR_KEY_BYTES ? 0n : BigInt.asIntN(64, viewOf(key).getBigUint64(USER_KEY_AT) ^ SIGN_BIT)
 
+/** Whether a region with vectors or documents may be split at the key. Documents have the same keys as vectors. */
+export const isIndexSplitKey = (key: Uint8Array): boolean =>
+  key.length === VECTOR_KEY_BYTES && isVectorId(vectorIdOf(key))
+
 /** Whether a region with vectors may start or end at the key: at the start of a partition, or at an id. */
 export const isVectorBorder = ({ length }: Uint8Array): boolean => length === USER_KEY_AT || length === VECTOR_KEY_BYTES
 

@@ -1,5 +1,5 @@
 import { rangeContains } from '../../../database/model/key-range'
-import type { Region } from '../../../database/model/region'
+import type { Region, RegionEntry } from '../../../database/model/region'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { OperationName } from '../../../database/tracing/common/stages'
 import { peerOperation } from '../../../database/tracing/common/stages'
@@ -15,11 +15,12 @@ import type { TypedBytes } from '../keys/keyspace'
 import { keyPrefixes, readTyped } from '../keys/keyspace'
 import { dropOrphan } from '../regions/orphan-regions'
 import type { RegionChangeStep, RegionJob } from './region-change'
+import { expectKnownOwner } from './region-owner'
 import { requestSplit } from './request-split'
 import { middleKeyOf, regionChangeOf } from './region-change'
 import { readJob } from '../regions/read-job'
 
-export type WantedChange = { readonly regionId: number } & (
+export type WantedChange = { readonly regionId: number; readonly force?: boolean | undefined } & (
   | { readonly kind: 'split'; readonly key?: TypedBytes | undefined }
   | { readonly kind: 'merge'; readonly targetId: number }
   | { readonly kind: 'stores'; readonly storeIds: readonly number[] }
@@ -41,7 +42,8 @@ const COPY_TIMEOUT_MS = 86_400_000
 /**
  * Changes regions for the screens. A change resolves with its first state when the coordinators have accepted it.
  *
- * Every method throws what the client throws, and CLUSTER_NOT_RUNNING without a cluster.
+ * Every method throws what the client throws, and CLUSTER_NOT_RUNNING without a cluster. Without `force`, changes also throw
+ * as {@link expectKnownOwner}.
  */
 export class ClusterRegionChanges {
   readonly #reader: ClusterReader
@@ -56,18 +58,20 @@ export class ClusterRegionChanges {
    * @param typed a key of the region's table, or else of the store; undefined: the middle of the region's keys
    * @throws SandboxError INVALID_ARGUMENT for a key of another region, and with fewer than two keys without a middle
    */
-  async split(regionId: number, typed: TypedBytes | undefined): Promise<RegionJob> {
-    await requestSplit(this.#reader, await this.#splitKey(regionId, typed))
+  async split(regionId: number, typed: TypedBytes | undefined, force = false): Promise<RegionJob> {
+    await requestSplit(this.#reader, await this.#splitKey(regionId, typed), { force })
     return this.#begun(regionId)
   }
 
-  async merge(regionId: number, targetId: number): Promise<RegionJob> {
+  async merge(regionId: number, targetId: number, force = false): Promise<RegionJob> {
+    await expectKnownOwner(this.#reader, [regionId, targetId], { force })
     await this.#reader.client().regions.merge(regionId, targetId)
     return this.#begun(regionId)
   }
 
   /** A move in DingoDB continues in the background until its second job is accepted; {@link get} reports on both jobs. */
-  async setStores(regionId: number, storeIds: readonly number[]): Promise<RegionJob> {
+  async setStores(regionId: number, storeIds: readonly number[], force = false): Promise<RegionJob> {
+    await expectKnownOwner(this.#reader, [regionId], { force })
     const client = this.#reader.client()
     const byJob = this.#replicaChanges.get(client) ?? new Map<number, ReplicaChange>()
     this.#replicaChanges.set(client, byJob)
@@ -93,8 +97,10 @@ export class ClusterRegionChanges {
     })
   }
 
-  /** The name of a change in traces. @throws SandboxError CLIENT_NOT_FOUND */
-  async operationOf(change: WantedChange): Promise<OperationName> {
+  /** Checks a change for {@link complete}, and returns its name in traces. @throws SandboxError CLIENT_NOT_FOUND */
+  async prepare(change: WantedChange): Promise<OperationName> {
+    const regionIds = change.kind === 'merge' ? [change.regionId, change.targetId] : [change.regionId]
+    await expectKnownOwner(this.#reader, regionIds, change)
     switch (change.kind) {
       case 'split':
         return 'SplitRegion'
@@ -120,7 +126,10 @@ export class ClusterRegionChanges {
     const waiting = { traceId, wait: true }
     switch (change.kind) {
       case 'split':
-        await requestSplit(this.#reader, await this.#splitKey(regionId, change.key), waiting)
+        await requestSplit(this.#reader, await this.#splitKey(regionId, change.key), {
+          ...waiting,
+          force: change.force,
+        })
         break
       case 'merge':
         await client.regions.merge(regionId, change.targetId, waiting)
@@ -176,7 +185,14 @@ export class ClusterRegionChanges {
 
   /** Resolves when the store leads. @throws as RegionClient.planTransfer */
   async transfer(regionId: number, storeId: number, force: boolean): Promise<void> {
+    await expectKnownOwner(this.#reader, [regionId], { force })
     await this.#reader.client().regions.planTransfer(regionId, storeId, { wait: true, force })
+  }
+
+  /** Works like {@link transfer}, but asks the leader itself. @throws as RegionClient.transferLeadership */
+  async makeLeader(regionId: number, storeId: number, force = false): Promise<void> {
+    await expectKnownOwner(this.#reader, [regionId], { force })
+    await this.#reader.client().regions.transferLeadership(regionId, storeId)
   }
 
   async #read(jobId: number): Promise<RegionJob> {
@@ -200,12 +216,12 @@ export class ClusterRegionChanges {
     return middleKeyOf(client, await this.#reader.catalogue(), region)
   }
 
-  async #keyIn(region: Region, typed: TypedBytes): Promise<Uint8Array> {
+  async #keyIn(region: RegionEntry, typed: TypedBytes): Promise<Uint8Array> {
     const { id, range, partitionId, tableId } = region
     const names = await this.#reader.catalogue()
     const table = names.tableOfPartition(partitionId) ?? names.table(tableId)
     let keys: readonly Uint8Array[]
-    if (region.vectorIndex !== undefined) keys = [typedVectorKey(region, readTyped(typed))]
+    if (region.type !== 'STORE_REGION') keys = [typedVectorKey(region, readTyped(typed))]
     else if (table === undefined) keys = [readTyped(typed)]
     else keys = (await keyPrefixes(table.tableId, typed, this.#reader)).prefixes
     const key = keys.find((each) => rangeContains(range, each))
@@ -224,7 +240,7 @@ function stopped(change: RegionJob, { words }: SandboxError): RegionJob {
   return { ...change, isFinished: true, hasFailed: true, steps, error: words }
 }
 
-/** Digits are the id of a vector; anything else is a whole key. */
+/** Digits are the id of a vector or document; anything else is a whole key. */
 function typedVectorKey(region: Region, typed: Uint8Array): Uint8Array {
   const word = new TextDecoder().decode(typed)
   return /^\d+$/.test(word) ? vectorKeyIn(region, parseVectorId(word)) : typed

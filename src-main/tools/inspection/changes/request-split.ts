@@ -1,30 +1,36 @@
 import type { ChangeRegionOptions } from '../../../database/client/regions/region-changes'
 import { bytesToHex } from '../../../base/bytes/hex'
-import { rangeContains } from '../../../database/model/key-range'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
 import type { ClusterReader } from '../cluster-reader'
 import { keyViewOf } from '../keys/key-view'
 import { beginsPartition } from '../regions/region-keys'
+import type { OwnerCheckOptions } from './region-owner'
+import { expectKnownOwner } from './region-owner'
 
 /**
  * Splits the region that has the key, and returns the id of the new region.
  *
  * @throws SandboxError INVALID_ARGUMENT at the first key of a range partition, where the coordinators would accept the split and
- * leave a region that can never have a row; otherwise what the client throws
+ * leave a region that can never have a row; otherwise as {@link expectKnownOwner} and the client. `force` allows no
+ * invalid key.
  */
 export async function requestSplit(
   reader: ClusterReader,
   key: Uint8Array,
-  options?: ChangeRegionOptions,
+  { force, ...options }: ChangeRegionOptions & OwnerCheckOptions = {},
 ): Promise<number> {
+  const { signal } = options
+  const { regions } = reader.client()
   const names = await reader.catalogue()
-  const regions = beginsPartition(key, names) ? (await reader.maps()).regions : []
-  const regionId = regions.find(({ entry }) => rangeContains(entry.range, key))?.entry.id
-  if (regionId === undefined) return reader.client().regions.split(key, options)
-  const begins = text('regionErrors.firstKey', { region: regionId, key: keyViewOf(key, names).text })
-  throw new SandboxError('INVALID_ARGUMENT', begins, {
-    advice: text('advice.laterKey'),
-    details: { key: bytesToHex(key), regionId },
-  })
+  const regionId = await regions.regionToSplit(key, { signal })
+  if (beginsPartition(key, names)) {
+    const begins = text('regionErrors.firstKey', { region: regionId, key: keyViewOf(key, names).text })
+    throw new SandboxError('INVALID_ARGUMENT', begins, {
+      advice: text('advice.laterKey'),
+      details: { key: bytesToHex(key), regionId },
+    })
+  }
+  await expectKnownOwner(reader, [regionId], { force, signal })
+  return regions.split(key, options)
 }

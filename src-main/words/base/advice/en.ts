@@ -30,6 +30,7 @@ export const en = {
   beginAnother: 'Begin another one.',
   oneByte: 'Use at least one byte.',
   createTable: 'Create a table or region for it first.',
+  forceChange: 'Force the change only if the program that owns the region can cope with it.',
   forceTransfer: 'Force the transfer: requests in flight may then fail, and clients repeat them.',
   finishMove: 'Once store {to} has its replica, remove the one on store {from} to finish the move.',
   laterKey: 'Split it at a later key.',

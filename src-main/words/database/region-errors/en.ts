@@ -17,6 +17,17 @@ export const en = {
   receiving: 'store {store} is still receiving a snapshot',
   noLeader: 'no running store has reported that it leads it',
 
+  owner: {
+    table: 'Region {region} belongs to the table with the id {id}, which this program cannot list.',
+    index: 'Region {region} belongs to the index with the id {id}, which this program cannot list.',
+    other: 'Region {region} belongs to an index, a partition or a tenant that this program does not know.',
+    sqlLayer: 'Region {region} belongs to DingoDB’s SQL layer, which could lose its tables.',
+  },
+  otherRole:
+    'Node {node} has another role than the nodes of region {region}, and a replica could crash it. Choose a node of the same role.',
+
+  splitAtId:
+    'Region {region} belongs to an index, so it can only be split at the id of a vector or document: a key of 17 bytes with an id above 0. In DingoDB, another key can crash a node or block the region.',
   splitKey:
     'Region {region} cannot be split at the key {key}: the key must be inside of its range, and not its first key.',
 

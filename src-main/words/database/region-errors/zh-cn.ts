@@ -19,6 +19,16 @@ export const zhCN: Texts<typeof en> = {
   receiving: 'Store {store} 仍在接收快照',
   noLeader: '没有运行中的 Store 报告自己是它的 leader',
 
+  owner: {
+    table: 'Region {region} 属于 ID 为 {id} 的表，本程序无法列出该表。',
+    index: 'Region {region} 属于 ID 为 {id} 的索引，本程序无法列出该索引。',
+    other: 'Region {region} 属于本程序不了解的索引、分区或租户。',
+    sqlLayer: 'Region {region} 属于 DingoDB 的 SQL 层，SQL 层可能因此丢失它的表。',
+  },
+  otherRole: '节点 {node} 的角色与 Region {region} 所在的节点不同，副本可能使它崩溃。请选择角色相同的节点。',
+
+  splitAtId:
+    'Region {region} 属于一个索引，只能在向量或文档的 ID 处分裂：key 长 17 字节，且 ID 大于 0。在 DingoDB 中，其他 key 可能使节点崩溃或阻塞该 Region。',
   splitKey: 'Region {region} 不能在 key {key} 处分裂：该 key 必须在其范围内，且不能是第一个 key。',
 
   notMerged: 'Region {source} 和 {target} 不能合并：{reason}。',

@@ -15,7 +15,6 @@ export const en = {
   scalarKey: 'Each scalar value needs a name of its own, but one is named "{key}".',
   scalarType: 'The scalar value {key} has a type that vector tables do not support.',
   spedUp: 'At most {most} scalar values can have enable_speed_up, each with a name of at most {bytes} bytes.',
-  splitKey: 'Region {region} has vectors, so it can only be split at the id of a vector: a key of 17 bytes.',
   otherParameters: 'they have different vector indexes',
   id: 'The id of a vector is a whole number from 1 to {most}, not {id}.',
   idTwice: 'The id {id} occurs twice.',

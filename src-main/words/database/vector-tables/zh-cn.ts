@@ -16,7 +16,6 @@ export const zhCN: Texts<typeof en> = {
   scalarKey: '每个标量值都需要独有的名称，但有一个名为“{key}”。',
   scalarType: '向量表不支持标量值 {key} 的类型。',
   spedUp: '最多 {most} 个标量值可以设置 enable_speed_up，每个名称最多 {bytes} 字节。',
-  splitKey: 'Region {region} 存放的是向量，只能在向量的 ID 处分裂：key 长 17 字节。',
   otherParameters: '它们的向量索引不同',
   id: '向量的 ID 是 1 到 {most} 的整数，不能是 {id}。',
   idTwice: 'ID {id} 出现了两次。',

@@ -41,7 +41,7 @@ function merge(isStepped = false): void {
   const input = { regionId: regionId.value, targetId: targetId.value }
   const failure = t('regions.change.failed.merge')
   if (isStepped) void changes.step(failure, { kind: 'merge', ...input })
-  else void changes.begin(failure, () => client.regions.merge.mutate(input))
+  else void changes.begin(failure, (forced) => client.regions.merge.mutate({ ...input, ...forced }))
 }
 
 // The merged region no longer exists.

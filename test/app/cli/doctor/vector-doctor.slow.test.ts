@@ -102,7 +102,9 @@ describe('a cluster of DingoDB with index nodes', () => {
     expect(output).toContain('on index node 20004: VectorCount 20, index 19')
     expect(output).toContain('dingo-sandbox region rebuild-index 80025')
     expect(await run('region show 80025')).toContain('Index: lacks vectors: searches find 19 of 20')
-    expect(await run('region rebuild-index 80025')).toBe('Rebuilt the index of region 80025: ready, 20 vectors.\n')
+    expect(await run('region rebuild-index 80025 --force')).toBe(
+      'Rebuilt the index of region 80025: ready, 20 vectors.\n',
+    )
     expect(await run('doctor')).toMatch(/^No problems found/)
   })
 
@@ -201,10 +203,10 @@ describe('an index that DingoDB calls ready, but that has none of the stored vec
 
   it('is repaired by a rebuild only after that vector is deleted', async () => {
     const { clock, index, line, run } = await clusterWith(emptied)
-    const first = await clock.finish(line.run('region', 'rebuild-index', '80025'))
+    const first = await clock.finish(line.run('region', 'rebuild-index', '80025', '--force'))
     expect(first).toMatchObject({ status: 5, stdout: expect.stringMatching(/not repaired.*Vector 1100 has/s) })
     Object.assign(index, { withoutDimension: [], stored: 1_302 })
-    expect(await run('region rebuild-index 80025')).toContain('ready, 1,302 vectors')
+    expect(await run('region rebuild-index 80025 --force')).toContain('ready, 1,302 vectors')
   })
 
   it.each([false, true])('is still an error in a saved cluster (hidden keys: %s)', async (hideKeys) => {
@@ -230,7 +232,7 @@ describe('region rebuild-index', () => {
   it('needs a client that may change the cluster', async () => {
     const { cluster, line, run } = await clusterWith()
     line.connect = () => cluster.client({ readOnly: true })
-    expect(await run('region rebuild-index 80025')).toMatch(/read-only/)
+    expect(await run('region rebuild-index 80025 --force')).toMatch(/read-only/)
     expect(cluster.store(LEADER).calls.join()).not.toContain('TriggerRebuild')
   })
 
@@ -239,10 +241,10 @@ describe('region rebuild-index', () => {
     const [other] = cluster.regions.keys()
     expect(await run(`region rebuild-index ${String(other)}`)).toContain('has no vector index')
     clock.setTimer(2_000, () => (index.failedOn = [LEADER]))
-    expect(await run('region rebuild-index 80025')).toContain(
+    expect(await run('region rebuild-index 80025 --force')).toContain(
       'is not repaired. Index: ready, but the last build failed',
     )
-    expect(await run('region rebuild-index 80025 --timeout 20000')).toContain(
+    expect(await run('region rebuild-index 80025 --force --timeout 20000')).toContain(
       'After 20 seconds, index node 20004 has no new',
     )
   })

@@ -104,5 +104,5 @@ it.each(['put KEY 01', 'insert KEY 01', 'delete KEY', 'lock KEY'])(
 it("drops the region with the SQL layer's list of tables only with --force, even if the list is empty", async () => {
   const line = new CommandLine()
   await line.run('region', 'create', 'meta', '740000000000000000', '740000000000000001', '--hex')
-  expect((await line.run('region', 'drop', '1')).stderr).toContain("belongs to DingoDB's SQL layer")
+  expect((await line.run('region', 'drop', '1')).stderr).toContain('belongs to DingoDB’s SQL layer')
 })

@@ -15,6 +15,8 @@ import { FakeApi } from '../../support/fake-api'
 import { someDetail, someFields } from './some-detail'
 import { text } from '../../../../src-main/words/page/text'
 import { remoteSession } from '../../support/remote-session'
+import NoticeCard from '../../../../src-renderer/shell/NoticeCard.vue'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 
 const step = (kind: RegionChangeStep['kind'], state: RegionChangeStep['state']): RegionChangeStep => ({
   kind,
@@ -246,4 +248,19 @@ it('offers to force a transfer in a remote cluster', async () => {
   await click('[role=dialog] label', /^\s*Force it/)
   await click('[role=dialog] button', /^Transfer$/)
   expect(lastCall('regions')).toMatchObject({ procedure: 'regions.transfer', input: { force: true } })
+})
+
+it('changes a region of an unknown table only after the user has forced it', async () => {
+  await open(writableRemote())
+  mount(NoticeCard, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  api.answers.set('regions.split', () => {
+    const owner = text('regionErrors.owner.table', { region: 80_001, id: '7' })
+    throw new SandboxError('INVALID_ARGUMENT', owner, { details: { needsForce: true } })
+  })
+  await choose(/^Split/)
+  await click('[role=dialog] button', /^Split$/)
+  expect(document.querySelector('.notice')?.textContent).toContain('which this program cannot list')
+  api.answers.set('regions.split', () => someChange({}))
+  await click('.notice button', /Force the change/)
+  expect(lastCall('regions')).toEqual({ procedure: 'regions.split', input: { regionId: 80_001, force: true } })
 })

@@ -1,0 +1,56 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { OperationOptions } from '../../../database/client/cluster-client'
+import { isOfSqlCatalogue, isTransactionalKey } from '../../../database/model/keys/store-key'
+import type { RegionEntry } from '../../../database/model/region'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
+import type { ClusterReader } from '../cluster-reader'
+import type { Catalogue, CatalogueTable } from '../tables/catalogue'
+import { mayHaveSqlLayer } from '../tables/catalogue'
+
+/** The options of {@link expectKnownOwner}. */
+export interface OwnerCheckOptions extends Pick<OperationOptions, 'signal'> {
+  /** Whether the user wants the change even for a region of an unknown table. Default false. */
+  readonly force?: boolean | undefined
+}
+
+/** Returns the table or index to which a region belongs, if the catalogue has it. */
+export const listedOwnerOf = (names: Catalogue, { indexId, tableId }: RegionEntry): CatalogueTable | undefined =>
+  names.table(indexId) ?? names.table(tableId)
+
+/** Says that a region belongs to something that this program cannot list. Returns undefined if its table is known, or it has none. */
+export function unknownOwnerOf(names: Catalogue, entry: RegionEntry): Text | undefined {
+  const listed = listedOwnerOf(names, entry)
+  if (listed !== undefined && listed.source !== 'regions') return undefined
+  const { id: region, tableId, indexId, range } = entry
+  if (indexId !== 0) return text('regionErrors.owner.index', { region, id: String(indexId) })
+  if (tableId !== 0) return text('regionErrors.owner.table', { region, id: String(tableId) })
+  if (entry.type !== 'STORE_REGION' || entry.tenantId !== 0 || entry.partitionId !== 0) {
+    return text('regionErrors.owner.other', { region })
+  }
+  const isOfSqlLayer = isOfSqlCatalogue(range.start) || (isTransactionalKey(range.start) && mayHaveSqlLayer(names))
+  return isOfSqlLayer ? text('regionErrors.owner.sqlLayer', { region }) : undefined
+}
+
+/**
+ * Checks regions before a user changes them. This program does not know what the owner of an unknown table expects of its regions.
+ *
+ * @throws SandboxError INVALID_ARGUMENT with `needsForce` in its details; CLIENT_NOT_FOUND and the other errors of the client
+ */
+export async function expectKnownOwner(
+  reader: Pick<ClusterReader, 'catalogue' | 'client'>,
+  regionIds: readonly number[],
+  { force = false, signal }: OwnerCheckOptions = {},
+): Promise<void> {
+  if (force) return
+  for (const regionId of regionIds) {
+    const { entry } = await reader.client().regions.get(regionId, { signal })
+    // The table may be newer than the cached catalogue.
+    const owner = unknownOwnerOf(await reader.catalogue(), entry) && unknownOwnerOf(await reader.catalogue(0), entry)
+    if (owner === undefined) continue
+    throw new SandboxError('INVALID_ARGUMENT', owner, {
+      advice: text('advice.forceChange'),
+      details: { regionId, needsForce: true },
+    })
+  }
+}

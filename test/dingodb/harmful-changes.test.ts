@@ -1,0 +1,111 @@
+import { describe, expect, it } from 'vitest'
+import { bytesToHex } from '../../src-main/base/bytes/hex'
+import { ClusterRegionChanges } from '../../src-main/tools/inspection/changes/cluster-region-changes'
+import { ClusterReader } from '../../src-main/tools/inspection/cluster-reader'
+import { DOCUMENT_REGION_ID } from '../support/fake-dingodb/fake-documents'
+import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
+import { clusterToChange } from './cluster-to-change'
+
+async function open() {
+  const opened = await clusterToChange('end', { withDocuments: true })
+  const { cluster, clock } = opened
+  const client = cluster.client()
+  return {
+    ...opened,
+    changes: new ClusterRegionChanges(new ClusterReader(() => client, clock)),
+    endedNodes: () => cluster.nodes.filter(({ stoppedAtMs }) => stoppedAtMs !== undefined).map(({ id }) => id),
+  }
+}
+
+it('does not put an empty value with a time to live, whose reads would end the store', async () => {
+  const { run, endedNodes } = await open()
+  await run('table create pairs')
+  const { stderr } = await run(['put', 'k', '', '--ttl', '3600000', '--table', 'pairs'].join(' '))
+  await run('get k --table pairs')
+  expect(endedNodes()).toEqual([])
+  expect(stderr).toContain('would crash a DingoDB store')
+})
+
+describe.each([
+  ['documents', DOCUMENT_REGION_ID],
+  ['vectors', VECTOR_REGION_ID],
+])('a region with %s', (_, regionId) => {
+  it('is split only at an id, also with --force', async () => {
+    const { cluster, run, endedNodes } = await open()
+    const partition = bytesToHex(cluster.region(regionId).range.start.subarray(0, 9))
+    const split = (id: string) => run(`region split --hex ${partition}${id} --force`)
+    for (const id of ['81', '80000000000001', '800000000000000500', '0000000000000005', 'ffffffffffffffff']) {
+      const { stderr } = await split(id)
+      expect(endedNodes()).toEqual([])
+      expect(stderr, id).toContain('can only be split at the id')
+    }
+    expect(cluster.jobs).toEqual([])
+    expect(await split('8000000000000005')).toMatchObject({ status: 0 })
+  })
+
+  it('is split only at an id in the window', async () => {
+    const { cluster, clock, changes } = await open()
+    const key = { hex: `${bytesToHex(cluster.region(regionId).range.start.subarray(0, 9))}81` }
+    await expect(clock.finish(changes.split(regionId, key, true))).rejects.toThrow('can only be split at the id')
+    await expect(clock.finish(changes.split(regionId, '5', true))).resolves.toMatchObject({ hasFailed: false })
+  })
+
+  it('gets no replica on a store', async () => {
+    const { cluster, clock, changes } = await open()
+    const storeIds = [...cluster.region(regionId).storeIds, 20_001]
+    await expect(clock.finish(changes.setStores(regionId, storeIds, true))).rejects.toThrow('has another role')
+  })
+})
+
+describe('a region of a table that the program cannot list', () => {
+  /** Region 90001 is unknown. Its neighbour 90002 belongs to no table. */
+  async function withUnknownRegion() {
+    const opened = await open()
+    await opened.run('region create unknown r-other-a r-other-m')
+    await opened.run('region create plain r-other-m r-other-z')
+    Object.assign(opened.cluster.region(90_001), { tableId: 4_711 })
+    Object.assign(opened.cluster.region(VECTOR_REGION_ID), { indexId: 4_711 })
+    return opened
+  }
+
+  it.each([
+    'split r-other-c',
+    'merge 90001 90002',
+    'merge 90002 90001',
+    'move 90001 --to 20004',
+    'transfer 90001 20002',
+    `rebuild-index ${String(VECTOR_REGION_ID)} --no-wait`,
+    'drop 90001',
+  ])('is changed by "region %s" only with --force', async (command) => {
+    const { cluster, run } = await withUnknownRegion()
+    const { status, stderr } = await run(`region ${command}`)
+    expect(stderr).toMatch(/with the id 4711, which this program cannot list.*add --force/s)
+    expect(status).not.toBe(0)
+    expect(cluster.jobs).toEqual([])
+    expect(await run(`region ${command} --force`)).toMatchObject({ status: 0 })
+  })
+
+  it('is changed in the window only with force', async () => {
+    const { cluster, clock, changes } = await withUnknownRegion()
+    const attempts: Array<() => Promise<unknown>> = [
+      () => changes.split(90_001, 'r-other-c'),
+      () => changes.merge(90_002, 90_001),
+      () => changes.setStores(90_001, [20_001, 20_002]),
+      () => changes.transfer(90_001, 20_002, false),
+      () => changes.makeLeader(90_001, 20_002),
+      () => changes.prepare({ kind: 'merge', regionId: 90_002, targetId: 90_001 }),
+    ]
+    for (const attempt of attempts) {
+      await expect(clock.finish(attempt())).rejects.toMatchObject({ details: { regionId: 90_001, needsForce: true } })
+    }
+    expect(cluster.jobs).toEqual([])
+    await expect(clock.finish(changes.merge(90_002, 90_001, true))).resolves.toMatchObject({ hasFailed: false })
+  })
+
+  it('is not mistaken for one of a table that was just created', async () => {
+    const { clock, changes, run } = await withUnknownRegion()
+    await clock.finish(changes.prepare({ kind: 'split', regionId: 90_002 }))
+    await run('table create pairs')
+    await expect(clock.finish(changes.prepare({ kind: 'split', regionId: 70_002 }))).resolves.toBe('SplitRegion')
+  })
+})
