@@ -15,10 +15,6 @@ const pending = [
   'version.jsonl',
 
   'store-cases.jsonl',
-
-  'txn-odd.jsonl',
-  'txn-repeated.jsonl',
-  'txn.jsonl',
 ]
 
 describe.runIf(pending.length < scenarioFiles.length)('the recorded scenarios of a real DingoDB', () => {

@@ -149,9 +149,7 @@ export const transactionMutants: readonly ClusterMutant[] = [
     name: 'a store acknowledges a commit that it has not made',
     caughtBy: SNAPSHOT_ISOLATION,
     actions: calm,
-    plant: withRequests((request) =>
-      request.case === 'commit' ? { answer: { commitTs: request.value.commitTs } } : request,
-    ),
+    plant: withRequests((request) => (request.case === 'commit' ? { answer: {} } : request)),
   },
   {
     name: 'a store rolls back the locks of committed transactions',
