@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest'
+import { DocumentService } from '../../src-main/database/rpc/generated/dingodb/document_pb'
+import { IndexService } from '../../src-main/database/rpc/generated/dingodb/index_pb'
+import { StoreService } from '../../src-main/database/rpc/generated/dingodb/store_pb'
+
+test.each([StoreService, IndexService, DocumentService])(
+  'Hello of $name has the messages of its own package',
+  ({ file, method }) => {
+    expect(method.hello.input.typeName).toBe(`${file.proto.package}.HelloRequest`)
+    expect(method.hello.output.typeName).toBe(`${file.proto.package}.HelloResponse`)
+  },
+)
