@@ -240,12 +240,14 @@ export class FakeStore extends FakeNode {
   }
 
   #recordOf(region: FakeRegion) {
+    const state = this.differences.get(region.id) === 'removed' ? StoreRegionState.DELETING : stateOf(region)
     return {
       id: BigInt(region.id),
       regionType: region.type,
       definition: this.#cluster.definitionOf(region),
       leaderId: BigInt(region.leaderStoreId),
-      state: this.differences.get(region.id) === 'removed' ? StoreRegionState.DELETING : stateOf(region),
+      state,
+      historyStates: [StoreRegionState.NEW, state],
     }
   }
 

@@ -1,4 +1,4 @@
-import { toJsonString } from '@bufbuild/protobuf'
+import { toBinary, toJsonString } from '@bufbuild/protobuf'
 import { decodeMessage } from '../../../database/rpc/messages/decode-message'
 import { Budget, tooManyEntries } from '../../../base/budget'
 import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
@@ -12,10 +12,10 @@ import type { Region } from '../../../database/model/region'
 import type { Peer } from '../../../database/model/peer'
 import { RegionState, StoreRegionState } from '../../../database/rpc/generated/dingodb/common_pb'
 import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
+import type { Region as ReplicaRecord } from '../../../database/rpc/generated/dingodb/store_internal_pb'
 import { RegionSchema } from '../../../database/rpc/generated/dingodb/store_internal_pb'
 import { regionStateMoves } from '../../../database/rpc/region-moves'
 import { replicaStateMoves } from '../../../database/model/replica'
-import type { ClusterClient } from '../../../database/client/cluster-client'
 import { formatLocation } from '../../../database/client/regions/region-route'
 import { askIndexes, newestIndex } from '../vectors/ask-indexes'
 import type { Catalogue } from '../tables/catalogue'
@@ -102,7 +102,6 @@ const MOST_REPLICAS = 100
 
 /** @throws SandboxError CLIENT_NOT_FOUND, CLIENT_TOO_LARGE */
 export async function readRegionDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
-  const client = reader.client()
   const { facts, maps } = await readRegionFacts(reader)
   const known = facts.find((each) => each.entry.id === regionId)
   if (known === undefined) {
@@ -121,7 +120,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
   const replicas = await Promise.all(
     peers
       .toSorted((one, other) => one.storeId - other.storeId)
-      .map((peer) => inspectReplica(client, entry, peer, addressOf(peer), names, storeIdOf, budget)),
+      .map((peer) => inspectReplica(reader, entry, peer, addressOf(peer), names, storeIdOf, budget)),
   )
   const coordinator = fieldsOf(entry, entry.state, status.lastLeaderId, names)
   const ofLeader = replicas.find(({ view }) => view.storeId === known.leaderStoreId)?.view.index
@@ -148,7 +147,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
 
 /** Never rejects; errors are part of the result. */
 async function inspectReplica(
-  { inspection }: ClusterClient,
+  reader: ClusterReader,
   region: Region,
   { storeId, role }: Peer,
   address: string,
@@ -157,7 +156,7 @@ async function inspectReplica(
   budget: Budget,
 ): Promise<{ readonly view: ReplicaView; readonly changes: ReplicaChangeEvent[] }> {
   const options = { timeoutMs: REPLICA_TIMEOUT_MS, budget }
-  const node = inspection.node(address)
+  const node = reader.client().inspection.node(address)
   const regionId = region.id
   const [regions, statuses, state, record, debug, indexes] = await Promise.allSettled([
     node.regionInfo([regionId], options),
@@ -174,7 +173,8 @@ async function inspectReplica(
   // The Raft node is more recent than the record.
   const leaderStoreId = raft?.leaderStoreId ?? replica?.recordedLeaderId
   const votedFor = valueOf(state)?.votedFor ?? 0
-  const { key, record: bytes } = valueOf(record) ?? {}
+  // A saved cluster has only a part of each answer.
+  const { key, record: bytes } = valueOf(record) ?? (reader.isSaved ? undefined : dingoDbRecordOf(info)) ?? {}
   return {
     view: {
       storeId,
@@ -187,11 +187,23 @@ async function inspectReplica(
       ...(region.vectorIndex && { index: valueOf(indexes)?.get(regionId) }),
       votedFor: votedFor > 0 ? votedFor : undefined,
       recordEpoch: info?.sandbox?.recordEpoch,
-      earlierStates: info?.historyStates.slice(-MOST_STATES).map((each) => enumName(StoreRegionState, each)),
+      earlierStates: info && earlierStatesOf(info),
       record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes) },
     },
     changes: changesOf(storeId, valueOf(debug)?.regionChangeRecord?.records ?? []),
   }
+}
+
+/** DingoDB answers GetRegionInfo with the message that it saves (node_service.cc, store_meta_manager.cc). */
+function dingoDbRecordOf(info: ReplicaRecord | undefined) {
+  if (info === undefined || info.sandbox !== undefined) return undefined
+  return { key: `META_REGION_${String(info.id)}`, record: toBinary(RegionSchema, info) }
+}
+
+/** DingoDB's history ends with the present state, and ours before it. */
+function earlierStatesOf({ historyStates, state }: ReplicaRecord): readonly string[] {
+  const earlier = historyStates.at(-1) === state ? historyStates.slice(0, -1) : historyStates
+  return earlier.slice(-MOST_STATES).map((each) => enumName(StoreRegionState, each))
 }
 
 const reachesBeyond = (range: KeyRange, other: KeyRange): boolean =>

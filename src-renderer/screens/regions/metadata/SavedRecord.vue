@@ -103,7 +103,7 @@ const steps = computed(() => detail.changes.filter((change) => change.storeId ==
           </li>
         </ol>
       </template>
-      <p v-if="record" class="small quiet">{{ t('regions.record.onlyLatest') }}</p>
+      <p v-if="record && replica.recordEpoch !== undefined" class="small quiet">{{ t('regions.record.onlyLatest') }}</p>
     </template>
     <details v-if="steps.length > 0" class="small">
       <summary class="link medium">
