@@ -43,8 +43,9 @@ export async function dropAndReport(
   const line = isOwn && !wait ? `Started deleting ${dropped.name}.` : `Dropped ${dropped.name}.`
   const status = await printResult(world, options, { ...dropped.json, dropped: true, confirmed: wait }, () => line)
   if (!isOwn && !options.flag('json')) {
+    // DingoDB looks for the regions of dropped tables once a minute, and the jobs end within seconds.
     output.note(
-      'DingoDB deletes the data later, and does not wait for its stores. To list those that have not finished, run: dingo-sandbox jobs',
+      'DingoDB deletes the data later, and does not wait for its stores. Its DropRegion jobs begin within about a minute. Then list them with: dingo-sandbox jobs --finished',
     )
   }
   return status
