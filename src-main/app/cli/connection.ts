@@ -17,7 +17,7 @@ import type { KnownConnection } from '../session/connections/saved-connections'
 import { explainMissingRegion } from './rows/byte-arguments'
 import type { CommandWorld, ConnectionOptions } from './command'
 import { commandInterrupted, unlessInterrupted } from './command'
-import { arrivesSoon, contact } from './contact'
+import { arrivesSoon, contact, learnCoordinators } from './contact'
 import type { TableReader } from './tables/find-table'
 import { withReadableNames } from './output/names-in-errors'
 import { readNamedTable } from './tables/named-table'
@@ -29,6 +29,8 @@ const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
 export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
 /** After this time, the command says what it is waiting for. */
 const WAIT_NOTICE_AFTER_MS = 1_000
+/** A command that runs for this long reads the list of coordinators. Shorter ones save the call. */
+const LEARN_COORDINATORS_AFTER_MS = 2_000
 
 /** @throws SandboxError INVALID_ARGUMENT */
 function connectionOptions(
@@ -100,6 +102,12 @@ async function runWithClient<Result>(
       if (!client.isConnected) world.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
     })
     const ended = new AbortController()
+    const route = JSON.stringify([connection.coordinators, name, sshHost, options.texts('address'), savedFile])
+    client.knownCoordinators = world.knownCoordinators?.get(route) ?? []
+    const learning = client.clock.setTimer(
+      LEARN_COORDINATORS_AFTER_MS,
+      () => void learnCoordinators(client, ended.signal),
+    )
     const examines = subject === 'health' && opened === undefined
     let tag = opened?.versionTag
     let tablesRead: TableReader | undefined
@@ -143,6 +151,8 @@ async function runWithClient<Result>(
     } finally {
       ended.abort()
       waitNotice.cancel()
+      learning.cancel()
+      if (client.knownCoordinators.length > 0) world.knownCoordinators?.set(route, client.knownCoordinators)
       world.output.progress(undefined)
       if (opened !== undefined || world.keepsConnection !== true) await client.close()
     }
@@ -153,7 +163,8 @@ async function runWithClient<Result>(
 
 /** Adds what fails without the coordinators. If none answers, the error already names them, and says why. */
 async function explainExamination(client: ClusterClient, error: SandboxError, signal: AbortSignal): Promise<unknown> {
-  if (outageOf(error) === undefined) return explainConnectionFailure(await explainOutage(client, error, [], signal))
+  if (outageOf(error) === undefined)
+    return explainConnectionFailure(await explainOutage(client, error, client.knownCoordinators, signal))
   const { code, message, details } = SandboxError.from(explainConnectionFailure(error))
   return new SandboxError(code, `${message} ${english(text('conditions.outage.ifDown'))}`, { details, cause: error })
 }

@@ -1,7 +1,7 @@
 import type { ClusterClient } from '../../database/client/cluster-client'
 import type { Clock, Tunnel } from '../../base/env'
 import { errnoOf } from '../../database/rpc/errors/dingo-error'
-import { firstAnswer } from '../session/connections/contact-coordinators'
+import { contactGivenOrKnown, firstAnswer } from '../session/connections/contact-coordinators'
 import { clusterTooOld, explainNoContact } from '../session/connections/explain-no-contact'
 import { isTooOld } from '../session/connections/reach-cluster'
 import { SandboxError } from '../../base/errors/sandbox-error'
@@ -28,6 +28,13 @@ export function arrivesSoon(answer: Promise<unknown>, clock: Clock): Promise<boo
   })
 }
 
+/** Lets the client learn all coordinators, so that it can continue without the given ones. Never rejects. */
+export async function learnCoordinators(client: ClusterClient, signal: AbortSignal): Promise<void> {
+  if (client.knownCoordinators.length > 0) return
+  // The command itself reports coordinators that do not answer.
+  await client.inspection.coordinatorMap({ signal, timeoutMs: TIMEOUT_MS }).catch(() => undefined)
+}
+
 /**
  * Asks each coordinator once. A client would retry a wrong address until its timeout, and show a cluster that is too old
  * as empty.
@@ -41,7 +48,7 @@ export async function contact(
   { addressMap, timeoutMs = TIMEOUT_MS }: ConnectionOptions,
   tunnel: Tunnel | undefined,
 ): Promise<string> {
-  const attempts = client.coordinators.map(async (address) => {
+  const ask = async (address: string) => {
     try {
       return await client.inspection.node(address).versionTag('coordinator', { signal, timeoutMs })
     } catch (thrown) {
@@ -49,8 +56,10 @@ export async function contact(
       if (errnoOf(thrown) !== undefined) return ''
       throw await explainNoContact({ access, addressMap, tunnel, timeoutMs }, address, SandboxError.from(thrown))
     }
-  })
-  const tag = await firstAnswer(attempts)
+  }
+  const tag = await contactGivenOrKnown(client.coordinators, client.knownCoordinators, (addresses) =>
+    firstAnswer(addresses.map(ask)),
+  )
   if (isTooOld(tag)) throw clusterTooOld(client.coordinators.join(', '))
   return tag
 }

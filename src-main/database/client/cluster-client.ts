@@ -96,6 +96,16 @@ export class ClusterClient {
     return this.#options.coordinators
   }
 
+  /** The announced `host:port` of all coordinators, if the client has read them. It asks them when the given ones do not answer. */
+  get knownCoordinators(): readonly string[] {
+    return this.#core.coordinators.members
+  }
+
+  /** Takes over the list of an earlier client of the same cluster. */
+  set knownCoordinators(addresses: readonly string[]) {
+    this.#core.coordinators.members = addresses
+  }
+
   /** Whether any coordinator has ever answered. */
   get isConnected(): boolean {
     return this.#core.coordinators.isConnected
@@ -118,7 +128,9 @@ export class ClusterClient {
    */
   observed(wrap: (channels: RpcChannels) => RpcChannels): ClusterClient {
     const channels = wrap({ to: (address) => this.#channels.to(address), close: () => Promise.resolve() })
-    return new ClusterClient({ ...this.#options, channels, addressMap: undefined, readOnly: true })
+    const client = new ClusterClient({ ...this.#options, channels, addressMap: undefined, readOnly: true })
+    client.knownCoordinators = this.knownCoordinators
+    return client
   }
 
   /** The same client, with the same caches and calls, which reports their times. Use it within `stopwatch.run`, and do not close it. */

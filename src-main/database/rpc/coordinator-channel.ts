@@ -1,11 +1,12 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { isMessage } from '@bufbuild/protobuf'
 import { backOffMs } from '../../base/back-off'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import type { Clock, Random } from '../../base/env'
 import { callCancelled, deadlineExceeded, methodName } from './errors/call-errors'
 import { dingoErrorHints, errnoOf } from './errors/dingo-error'
 import type { GetCoordinatorMapResponse } from './generated/dingodb/coordinator_pb'
-import { CoordinatorService } from './generated/dingodb/coordinator_pb'
+import { CoordinatorService, GetCoordinatorMapResponseSchema } from './generated/dingodb/coordinator_pb'
 import { Errno } from './generated/dingodb/error_pb'
 import { LeaderReports } from './leader-reports'
 import type { VoterGroup } from './leader-search'
@@ -43,6 +44,8 @@ export interface CoordinatorCallOptions extends Pick<CallOptions, 'budget' | 'on
 const ATTEMPTS_WITHOUT_PAUSE = 2
 const MIN_BACKOFF_MS = 50
 const MAX_BACKOFF_MS = 500
+/** A cluster has a few coordinators, but they can name any number of addresses. */
+export const MAX_COORDINATORS_ASKED = 16
 
 /** Calls the leader of the coordinators. Follows redirects, and searches for the leader until the timeout. */
 export class CoordinatorChannel {
@@ -55,6 +58,7 @@ export class CoordinatorChannel {
   readonly #search: LeaderSearch
   readonly #group: VoterGroup
   readonly #reports = new LeaderReports()
+  #members: readonly string[] = []
   #leader: string | undefined
   /** Until a call fails, the first address is assumed to lead: that saves a short command the search. */
   #guess: string | undefined
@@ -71,12 +75,24 @@ export class CoordinatorChannel {
     this.#timeoutMs = options.timeoutMs ?? 10_000
     this.#firstContact = new FirstContact(options.addresses)
     this.#search = new LeaderSearch(options.clock)
-    this.#group = { id: 0, voters: options.addresses, ask: (voter, timeoutMs) => this.#askForLeader(voter, timeoutMs) }
+    this.#group = { id: 0, voters: options.addresses, ask: (voter, timeoutMs) => this.#askOrFallBack(voter, timeoutMs) }
     this.#guess = options.addresses[0]
   }
 
   get isConnected(): boolean {
     return this.#firstContact.isMade
+  }
+
+  /**
+   * The announced `host:port` of all coordinators; empty until an answer to GetCoordinatorMap has listed them. The channel asks them
+   * when a given address does not answer.
+   */
+  get members(): readonly string[] {
+    return this.#members
+  }
+
+  set members(addresses: readonly string[]) {
+    this.#members = addresses.slice(0, MAX_COORDINATORS_ASKED)
   }
 
   get leaderAddress(): string | undefined {
@@ -174,7 +190,27 @@ export class CoordinatorChannel {
     if (errnoOf(error) === Errno.ERAFT_NOTLEADER) this.#reports.follows(address, leaderOf(error))
     else this.#reports.leads(address)
     if (error !== undefined) throw error
+    if (isMessage(response, GetCoordinatorMapResponseSchema)) this.#learnMembers(address, response)
     return response
+  }
+
+  #learnMembers(address: string, { coordinatorLocations }: GetCoordinatorMapResponse): void {
+    // Through a forwarded port, the announced addresses may be those of another cluster on this machine.
+    const isDirect = coordinatorLocations.some(({ port }) => address.endsWith(`:${String(port)}`))
+    if (isDirect) this.members = coordinatorLocations.map(nodeAddress)
+  }
+
+  /** The members come second, because they can be other names of the given addresses, and may not work from here. */
+  async #askOrFallBack(address: string, timeoutMs: number): Promise<string> {
+    try {
+      return await this.#askForLeader(address, timeoutMs)
+    } catch (thrown) {
+      const others = this.#members.filter((member) => !this.#addresses.includes(member))
+      if (others.length === 0 || errnoOf(thrown) !== undefined) throw thrown
+      return Promise.any(others.map((member) => this.#askForLeader(member, timeoutMs))).catch(() => {
+        throw thrown
+      })
+    }
   }
 
   /**

@@ -29,7 +29,7 @@ const HEARTBEAT_MS = 5_000
 export async function serveAssistant(world: CommandWorld, settings: AssistantSettings): Promise<void> {
   const ended = new AbortController()
   const hour = new HourWatch({ ...world, signal: ended.signal }, settings.options)
-  const calls = new ToolCalls(world, settings)
+  const calls = new ToolCalls({ ...world, knownCoordinators: new Map() }, settings)
   const { engine, raft } = settings
   const tools = [
     ...[doctorTool, overviewTool, compareReplicasTool, regionLogTool].map((tool) => tool(settings)),

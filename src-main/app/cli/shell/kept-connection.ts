@@ -9,18 +9,22 @@ export class KeptConnection {
   #tunnel: Tunnel | undefined
   /** One client for each set of the options that a client cannot change later. */
   readonly #clients = new Map<string, Promise<ClusterClient>>()
+  readonly #knownCoordinators = new Map<string, readonly string[]>()
 
   constructor(world: CommandWorld) {
     this.#world = world
   }
 
   /** @param route the options that choose the cluster. Changing them closes the connection */
-  async lend(route: string): Promise<Pick<CommandWorld, 'connect' | 'access' | 'keepsConnection'>> {
+  async lend(
+    route: string,
+  ): Promise<Pick<CommandWorld, 'connect' | 'access' | 'keepsConnection' | 'knownCoordinators'>> {
     if (route !== this.#route) await this.close()
     this.#route = route
     const { access } = this.#world
     return {
       keepsConnection: true,
+      knownCoordinators: this.#knownCoordinators,
       connect: async (options) => {
         const key = JSON.stringify([options.coordinators, options.timeoutMs, options.retryUnknown])
         const connecting = this.#clients.get(key) ?? this.#world.connect(options)

@@ -7,6 +7,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/app/text'
 import type { ClusterRoute } from './cluster-route'
 import { emptyAnswer, explainNoContact, joinFailures } from './explain-no-contact'
+import { MAX_COORDINATORS_ASKED } from '../../../database/rpc/coordinator-channel'
 
 export interface Contact {
   /** `host:port` of the coordinator that answered first, as in the settings. */
@@ -79,6 +80,27 @@ async function readCoordinators(route: ClusterRoute, address: string) {
   const leaders = addressesOf([leaderLocation, kvLeaderLocation, tsoLeaderLocation, autoIncrementLeaderLocation])
   if (response.responseInfo === undefined && coordinators.length + leaders.length === 0) throw emptyAnswer()
   return { coordinators, leaders }
+}
+
+/**
+ * Contacts the given coordinators, and if none of them is reached, the others that an earlier connection has known.
+ *
+ * @throws the errors of `contact`; COORDINATOR_NOT_REACHED names all addresses that failed in the same way
+ */
+export async function contactGivenOrKnown<Answer>(
+  given: readonly string[],
+  known: readonly string[],
+  contact: (addresses: readonly string[]) => Promise<Answer>,
+): Promise<Answer> {
+  try {
+    return await contact(given)
+  } catch (thrown) {
+    const others = known.filter((address) => !given.includes(address)).slice(0, MAX_COORDINATORS_ASKED)
+    if (others.length === 0 || !SandboxError.is(thrown, 'COORDINATOR_NOT_REACHED')) throw thrown
+    return contact(others).catch((ofOthers: unknown) => {
+      throw joinFailures([thrown, SandboxError.from(ofOthers)])
+    })
+  }
 }
 
 /** Resolves as soon as one does. @throws the errors of joinFailures */

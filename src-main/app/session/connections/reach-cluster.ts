@@ -12,7 +12,7 @@ import { clusterTooOld, emptyAnswer } from './explain-no-contact'
 import type { RouteParts } from './cluster-route'
 import { ClusterRoute } from './cluster-route'
 import type { ConnectionSettings } from './connection'
-import { contactCoordinators } from './contact-coordinators'
+import { contactCoordinators, contactGivenOrKnown } from './contact-coordinators'
 
 export interface ReachedCluster {
   readonly route: ClusterRoute
@@ -26,7 +26,7 @@ export interface ReachedCluster {
 /**
  * Opens a route to a cluster, and finds a coordinator that answers. The caller closes the route.
  *
- * @param known the `members` of an earlier connection, so that an error can say which of them answer
+ * @param known the `members` of an earlier connection, which are asked if the coordinators of the settings do not answer
  * @throws as contactCoordinators, and SandboxError INVALID_ARGUMENT, DINGODB_ERROR
  */
 export async function reachCluster(
@@ -37,7 +37,9 @@ export async function reachCluster(
   const route = new ClusterRoute(parts, settings)
   try {
     await route.tunnel?.ready()
-    const { address, coordinators, knowsAll } = await contactCoordinators(route, settings.coordinators, parts.clock)
+    const { address, coordinators, knowsAll } = await contactGivenOrKnown(settings.coordinators, known, (addresses) =>
+      contactCoordinators(route, addresses, parts.clock),
+    )
     const version = await readVersion(route, address)
     const members = knowsAll ? coordinators : known
     const client = route.openClient(coordinatorsOf(settings, address))

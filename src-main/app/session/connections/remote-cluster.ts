@@ -223,6 +223,7 @@ export class RemoteCluster implements ShownCluster {
     this.#route = reached.route
     this.#version = reached.version
     this.#members = reached.members
+    this.client.knownCoordinators = reached.members
     this.client.forgetRoutes()
     this.#showError(undefined)
   }
@@ -270,7 +271,9 @@ export class RemoteCluster implements ShownCluster {
     const method = NodeService.method.getNodeInfo
     const answer = await channels.to(address).unary(method, {}, { timeoutMs: this.#route.timeoutMs })
     // Over connections that are as new: older ones can still lead to the cluster that was here before.
-    const stores = await requireStores(this.#route.openClient(coordinators, channels)).catch((thrown: unknown) => {
+    const client = this.#route.openClient(coordinators, channels)
+    client.knownCoordinators = this.#members
+    const stores = await requireStores(client).catch((thrown: unknown) => {
       throw nodeUnavailable(address, methodName(method), false, text('requestErrors.clusterSilent', { name }), thrown)
     })
     if (!isSame(this.#fingerprint, fingerprintOf(stores))) {

@@ -5,10 +5,9 @@ import { outageWords } from '../../../database/client/common/coordinator-outage'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
 import { unanswered } from './read-conditions'
+import { MAX_COORDINATORS_ASKED } from '../../../database/rpc/coordinator-channel'
 
 const TIMEOUT_MS = 2_000
-/** A cluster has a few coordinators, but they can name any number of addresses. */
-const MOST_ASKED = 16
 
 /**
  * After a call has failed, asks each coordinator directly. If none leads, it returns an error that says who answers and what fails,
@@ -40,7 +39,7 @@ async function findOutage(
   signal: AbortSignal | undefined,
 ): Promise<CoordinatorOutage | undefined> {
   const askAll = (addresses: readonly string[]) =>
-    Promise.all(addresses.slice(0, MOST_ASKED).map((address) => ask(client, address, signal)))
+    Promise.all(addresses.slice(0, MAX_COORDINATORS_ASKED).map((address) => ask(client, address, signal)))
   const given = await askAll(client.coordinators)
   const listed = given.find((each) => each.members.length > 0)?.members ?? members
   const others = await askAll(listed.filter((address) => !client.coordinators.includes(address)))

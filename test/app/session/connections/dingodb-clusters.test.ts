@@ -6,6 +6,7 @@ import { SeededRandom } from '../../../../src-main/base/env'
 import type { FakeDingoDBOptions } from '../../../support/fake-dingodb/fake-dingodb'
 import { FakeDingoDB } from '../../../support/fake-dingodb/fake-dingodb'
 import { jumpIntoOutage } from '../../../support/fake-dingodb/outages'
+import { troubles } from '../../../support/fake-dingodb/troubles'
 
 let cluster: FakeDingoDB
 afterEach(() => cluster.close())
@@ -127,17 +128,32 @@ describe('a connection to DingoDB', () => {
     expect((await ends).get('coordinator')?.state).toBe('failed')
   })
 
-  it('says which coordinators answer when none leads, although the settings name only one', async () => {
+  it('stays connected when the only coordinator of the settings ends, and the leader changes', async () => {
     const { connect } = await open()
     const remote = await connect({ coordinators: ['10.0.0.2:22002'] })
-    await jumpIntoOutage(cluster, 'two-coordinators-killed', 80)
-    expect(await remote.check()).toBe(false)
-    expect(remote.view.error?.message).toContain(
-      'The coordinators have lost their majority. 10.0.0.2:22002 answers. 10.0.0.1:22001, 10.0.0.3:22003 do not answer.',
-    )
+    await troubles['leading-coordinator-down'](cluster)
+    expect(await remote.check()).toBe(true)
+    expect(await remote.client.inspection.stores()).toHaveLength(3)
+    remote.allowWriting('prod')
+    await remote.client.regions.drop(1_055)
+    expect(cluster.regions.has(1_055)).toBe(false)
     await remote.close()
-    await expect(connect()).rejects.toThrow('The coordinators have lost their majority.')
   })
+
+  it.each(['10.0.0.2:22002', '10.0.0.1:22001'])(
+    'says which coordinators answer when none leads, although the settings name only %s',
+    async (address) => {
+      const { connect } = await open()
+      const remote = await connect({ coordinators: [address] })
+      await jumpIntoOutage(cluster, 'two-coordinators-killed', 80)
+      expect(await remote.check()).toBe(false)
+      expect(remote.view.error?.message).toContain(
+        'The coordinators have lost their majority. 10.0.0.2:22002 answers. 10.0.0.1:22001, 10.0.0.3:22003 do not answer.',
+      )
+      await remote.close()
+      await expect(connect()).rejects.toThrow('The coordinators have lost their majority.')
+    },
+  )
 
   it('does not take an empty answer for a cluster without stores', async () => {
     const { connect } = await open()
