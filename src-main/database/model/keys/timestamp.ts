@@ -23,10 +23,13 @@ export function wallTimeText(wallTimeMs: number): string {
   return new Date(wallTimeMs).toISOString().replace('T', ' ').replace('Z', '')
 }
 
-/** Reads {@link wallTimeText}, with or without fractions, in ms; undefined for another format. */
+/**
+ * Reads {@link wallTimeText}, with or without milliseconds, in ms; undefined for another format. DingoDB does not pad the
+ * milliseconds, so `.7` means 7 ms (helper.cc).
+ */
 export function parseWallTime(text: string): number | undefined {
-  const [, day = '', time = ''] = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d(?:\.\d{1,3})?)/.exec(text) ?? []
+  const [, day = '', time = '', ms = '0'] = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)(?:\.(\d{1,3}))?/.exec(text) ?? []
   // eslint-disable-next-line no-restricted-globals -- does not read the clock
-  const wallTimeMs = Date.parse(`${day}T${time}Z`)
+  const wallTimeMs = Date.parse(`${day}T${time}Z`) + Number(ms)
   return Number.isNaN(wallTimeMs) ? undefined : wallTimeMs
 }

@@ -20,16 +20,40 @@ import { commandErrorMessage, commandErrorOf, regionCommandMessage, regionComman
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id above 2^53
  */
 export function jobOf(message: JobMessage): Job {
+  const offsetMs = zoneOffsetMs(message)
+  const timeOf = (written: string) => {
+    const localMs = parseWallTime(written)
+    return localMs === undefined ? 0 : localMs - offsetMs
+  }
   return {
     id: toNumber(message.id, 'The id of a job'),
     name: message.name,
     status: message.status,
     steps: message.tasks.map(({ storeOperations }) => storeOperations.map(operationOf)),
     nextStep: Number(message.nextStep),
-    createdAtMs: parseWallTime(message.createTime) ?? 0,
-    updatedAtMs: parseWallTime(message.updateTime) ?? 0,
-    finishedAtMs: message.finishTime === '' ? undefined : (parseWallTime(message.finishTime) ?? 0),
+    createdAtMs: timeOf(message.createTime),
+    updatedAtMs: timeOf(message.updateTime),
+    finishedAtMs: message.finishTime === '' ? undefined : timeOf(message.finishTime),
   }
+}
+
+/** All time zones differ from UTC by a multiple of this. */
+const ZONE_STEP_MS = 15 * 60_000
+
+/**
+ * DingoDB writes a job's times in the coordinator's time zone, and does not name it (helper.cc). The commands are created
+ * together with the job and have Unix times, so the difference is the zone's offset.
+ */
+function zoneOffsetMs({ createTime, tasks }: JobMessage): number {
+  // Our coordinators write whole seconds in UTC, and can replace a job's commands later.
+  if (!createTime.includes('.')) return 0
+  const localMs = parseWallTime(createTime)
+  const command = tasks
+    .flatMap(({ storeOperations }) => storeOperations)
+    .flatMap(({ regionCmds }) => regionCmds)
+    .find(({ createTimestamp }) => createTimestamp > 0n)
+  if (localMs === undefined || command === undefined) return 0
+  return Math.round((localMs - Number(command.createTimestamp)) / ZONE_STEP_MS) * ZONE_STEP_MS
 }
 
 /** The reverse of {@link jobOf}. Times lose their milliseconds. */
