@@ -109,8 +109,8 @@ describe('the commands that change a cluster, in DingoDB', () => {
       'overlaps',
     )
     await run('region move 70002 --to 20004 --no-wait')
-    await refuses('region move 70002 --from 20003', 'Another job is still changing the region')
-    await refuses('region drop 70002 --force', 'Another job is still changing the region')
+    await refuses('region move 70002 --from 20003', 'Region 70002 is being changed by job')
+    await refuses('region drop 70002 --force', 'Region 70002 is being changed by job')
     await clock.advance(20_000)
     await refuses('region merge 70002 70003', 'their replicas are on different stores')
     await cluster.stop(cluster.store(20_003))

@@ -222,7 +222,9 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   const isOfCoordinators = typeof method === 'string' && coordinatorMethod.test(method)
   const reworded = (sentence: string) => new SandboxError(code, sentence, { details, cause: thrown })
   if (details['isUnderWay'] === true) return reworded(`${message} See its progress with: dingo-sandbox jobs`)
-  const { regionId, storeToRemove, storeToEmpty } = details
+  const { regionId, storeToRemove, storeToEmpty, blockingJobId } = details
+  if (typeof blockingJobId === 'number')
+    return reworded(`${message} To cancel it: dingo-sandbox jobs cancel ${String(blockingJobId)}`)
   if (typeof storeToRemove === 'number' && typeof regionId === 'number')
     return reworded(`${message} Use: dingo-sandbox region move ${String(regionId)} --from ${String(storeToRemove)}`)
   if (typeof storeToEmpty === 'number')

@@ -116,3 +116,9 @@ type TypeWithoutArguments = DingoName<`CMD_${
   | 'HOLD_VECTOR_INDEX'
   | 'DESTROY_EXECUTOR'
   | 'DELETE_DATA'}`>
+
+/** The regions that a command concerns. */
+export function regionIdsOfCommand(command: RegionCommand): readonly number[] {
+  if (command.type === 'CMD_MERGE') return [command.sourceId, command.targetId]
+  return command.type === 'CMD_SPLIT' ? [command.regionId, command.childId] : [command.regionId]
+}

@@ -198,7 +198,7 @@ export const problemsZhCN = {
   },
   'state-unknown': {
     title: 'Coordinator 没有应答部分集群状态查询',
-    effect: '无法确定集群是否接受写入、分配时间戳和回收垃圾。',
+    effect: '无法确定集群是否接受写入、分配时间戳、回收垃圾和完成任务。',
     advice: '请等 Coordinator 不太繁忙时重试，并查看它们的日志。',
   },
   'answers-left-out': {

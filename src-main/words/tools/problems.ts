@@ -29,6 +29,7 @@ export type ConditionKind =
   | 'read-only'
   | 'forced-read-only'
   | 'timestamps-stalled'
+  | 'job-stuck'
   | 'gc-stopped'
   | 'safe-point-stuck'
   | 'switched-off'
@@ -288,7 +289,8 @@ const en = {
   },
   'state-unknown': {
     title: 'The coordinators did not answer some queries about the cluster',
-    effect: 'It is unknown whether the cluster accepts writes, hands out timestamps and collects garbage.',
+    effect:
+      'It is unknown whether the cluster accepts writes, hands out timestamps, collects garbage and finishes its jobs.',
     advice: 'Try again when the coordinators are less busy, and check their logs.',
   },
   'answers-left-out': {
@@ -334,6 +336,7 @@ const seriousness: readonly string[] = [
   ...Object.keys(en).flatMap((kind) => {
     const before: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {
       'region-on-no-store': ['timestamps-stalled'],
+      'other-state': ['job-stuck'],
       'old-locks': ['node-errors', 'node-restored', 'gc-stopped', 'safe-point-stuck', 'switched-off'],
     }
     return [...(before[kind] ?? []), kind]

@@ -19,6 +19,9 @@ import { useProblemHeadings } from './problem-words'
 import { useRemoteOverviewStore } from './remote-overview-store'
 import { useSessionStore } from '../../services/stores/session-store'
 import { textWords } from '../../services/words/text-words'
+import type { StuckJobCondition } from '../../../src-main/database/client/common/stuck-job'
+import { stuckJobReasons, stuckJobWords } from '../../../src-main/database/client/common/stuck-job'
+import { entityWord } from '../../services/entity'
 
 /** More rows are not named in a problem. */
 const MOST_ROWS = 3
@@ -75,7 +78,21 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
   const linesOf = (said: TextValue): readonly string[] =>
     typeof said !== 'object' || 'id' in said ? [textWords(t, said)] : said.flatMap(linesOf)
 
+  function ofStuckJob(job: StuckJobCondition): ProblemTexts {
+    const { title, effect, advice } = stuckJobWords(job, text('conditions.job.cancelInWindow'))
+    return {
+      title: textWords(t, title),
+      effect: textWords(t, [...stuckJobReasons(job), ...effect]),
+      advice: textWords(t, advice),
+      link: {
+        label: t('overview.openJob'),
+        address: `/overview?inspect=${entityWord({ kind: 'job', jobId: job.jobId })}`,
+      },
+    }
+  }
+
   function ofCondition(condition: ClusterCondition): ProblemTexts {
+    if (condition.kind === 'job-stuck') return ofStuckJob(condition)
     const { title, effect, advice } = conditionWords(condition, { time: dateTime, list })
     const seen = overview.overview?.conditions.find(({ kind }) => kind === condition.kind)
     const isWatched = seen !== undefined && !session.isSaved && session.remote !== undefined

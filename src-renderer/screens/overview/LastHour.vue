@@ -39,7 +39,13 @@ const LEAST_PX = 8
 /** The width of a wide letter in the labels. Chinese characters count twice. */
 const CHARACTER_PX = 6.6
 /** Requests still work, or another failure is the cause. */
-const paleKinds: ReadonlyArray<HourEvent['kind']> = ['no-leader', 'gc-stopped', 'safe-point-stuck', 'switched-off']
+const paleKinds: ReadonlyArray<HourEvent['kind']> = [
+  'no-leader',
+  'job-stuck',
+  'gc-stopped',
+  'safe-point-stuck',
+  'switched-off',
+]
 
 const spanMs = computed(() => {
   const { sinceMs, untilMs, events } = props.hour

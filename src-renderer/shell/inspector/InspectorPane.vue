@@ -19,6 +19,7 @@ import { runCommand } from '../../services/commands/run-command'
 import { entityAddress, parseEntityWord } from '../../services/entity'
 import EventList from '../../parts/events/EventList.vue'
 import type { EventFilter } from '../../parts/events/use-events'
+import CancelChange from '../../parts/regions/CancelChange.vue'
 import RegionProblems from '../../parts/regions/RegionProblems.vue'
 import { useInspected } from './inspected'
 import InspectorFields from './InspectorFields.vue'
@@ -138,6 +139,11 @@ const actions = computed(() =>
         <p v-else-if="fields.length === 0" class="hint quiet">{{ t('inspector.nothingKnown') }}</p>
         <RegionProblems v-if="known?.kind === 'region'" :detail="known.detail" />
         <InspectorFields :fields />
+        <CancelChange
+          v-if="known?.kind === 'job' && !known.job.isFinished && session.remote && !session.neverChanges"
+          :key="known.job.jobId"
+          :job-id="known.job.jobId"
+        />
         <JobTasks v-if="known?.kind === 'job'" :job="known.job" />
         <section v-if="bytes">
           <h3>{{ bytes.title }}</h3>

@@ -70,6 +70,37 @@ describe('inspected job', () => {
     page.unmount()
   })
 
+  it('cancels a job of a remote cluster that another program has begun', async () => {
+    const cancelled: unknown[] = []
+    door.answers.set('inspection.job', () => underWay)
+    door.answers.set('regions.planCancel', () => ({ isUndone: false }))
+    door.answers.set('regions.cancel', (input) => {
+      cancelled.push(input)
+      return { jobId: 12, isFinished: true }
+    })
+    const page = await inspect('job-12')
+    const remote = {
+      connectionId: 'c1',
+      name: 'prod',
+      colour: 'red',
+      timeZone: undefined,
+      version: undefined,
+      isReadOnly: false,
+      readsRequests: false,
+      state: 'connected',
+      error: undefined,
+    } as const
+    useSessionStore().receive({ ...someSession(), remote })
+    await flushPromises()
+    await page
+      .findAll('button')
+      .find((button) => button.text() === 'Cancel the change')
+      ?.trigger('click')
+    await flushPromises()
+    expect(cancelled).toEqual([{ jobId: 12, cleanUp: false }])
+    page.unmount()
+  })
+
   it('does not show a job of an earlier cluster', async () => {
     door.answers.set('inspection.job', () => underWay)
     const page = await inspect('job-12')

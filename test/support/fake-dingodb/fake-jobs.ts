@@ -1,7 +1,7 @@
 import type { ServiceHandlers } from '../../../src-main/database/rpc/call'
 import { dingoError } from '../../../src-main/database/rpc/errors/dingo-error'
 import type { CoordinatorService } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdStatus, RegionCmdType } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
 import { wallTimeText } from '../../../src-main/database/model/keys/timestamp'
 import { changeHandlers } from './fake-changes'
@@ -20,7 +20,13 @@ export function beginSplit(cluster: FakeDingoDB): void {
   cluster.store(awaitedStoreId).differences.set(id, 'missing')
   const creations = parent.storeIds.map((storeId) => ({
     storeId: BigInt(storeId),
-    regionCmds: [{ regionId: BigInt(id), regionCmdType: RegionCmdType.CMD_CREATE }],
+    regionCmds: [
+      {
+        regionId: BigInt(id),
+        regionCmdType: RegionCmdType.CMD_CREATE,
+        createTimestamp: BigInt(Math.round(cluster.nowMs())),
+      },
+    ],
     isSuccess: storeId !== awaitedStoreId,
   }))
   const value = { splitFromRegionId: BigInt(parent.id), splitToRegionId: BigInt(id) }
@@ -28,13 +34,28 @@ export function beginSplit(cluster: FakeDingoDB): void {
   const regionCmds = [{ regionId: BigInt(parent.id), regionCmdType: RegionCmdType.CMD_SPLIT, Request }]
   const split = { storeId: BigInt(parent.leaderStoreId), regionCmds }
   const tasks = [{ storeOperations: creations }, { storeOperations: [split] }]
-  cluster.jobs.push({ id: BigInt(SPLIT.jobId), name: 'SplitRegion', tasks })
+  cluster.jobs.push({ id: BigInt(SPLIT.jobId), name: 'SplitRegion', tasks, createTime: localTimeText(cluster.nowMs()) })
+}
+
+/** The fake coordinators run in China, and write local times like the real ones. */
+const localTimeText = (wallTimeMs: number): string => wallTimeText(wallTimeMs + 8 * 3_600_000)
+
+/** Adds the job {@link SPLIT}, whose key the leader has refused once a second. DingoDB never gives up such a job. */
+export function beginFailingSplit(cluster: FakeDingoDB, retryCount: number): void {
+  beginSplit(cluster)
+  cluster.store(SPLIT.awaitedStoreId).differences.delete(SPLIT.newRegionId)
+  const job = cluster.jobs.at(-1)!
+  const split = job.tasks![1]!.storeOperations![0]!
+  const error = { errcode: Errno.EKEY_INVALID, errmsg: 'no vector id in 7200ff' }
+  Object.assign(job, { nextStep: 1n, updateTime: localTimeText(cluster.nowMs()) })
+  Object.assign(split, { retryCount, errors: [error] })
+  Object.assign(split.regionCmds![0]!, { status: RegionCmdStatus.STATUS_FAIL, error })
 }
 
 /** Undoes nothing, and calls the job a success. */
 export function cancelJob(cluster: FakeDingoDB, jobId: number): void {
   const job = cluster.jobs.find(({ id }) => id === BigInt(jobId))
-  if (job !== undefined) Object.assign(job, { status: 'success', finishTime: wallTimeText(cluster.nowMs()) })
+  if (job !== undefined) Object.assign(job, { status: 'success', finishTime: localTimeText(cluster.nowMs()) })
 }
 
 function requireTransferable(cluster: FakeDingoDB, region: FakeRegion, storeId: number): void {

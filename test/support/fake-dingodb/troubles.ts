@@ -1,6 +1,6 @@
 import { timestampAt, timestampWallMs } from '../../../src-main/database/model/keys/timestamp'
 import type { FakeDingoDB } from './fake-dingodb'
-import { beginSplit, cancelJob, SPLIT } from './fake-jobs'
+import { beginFailingSplit, beginSplit, cancelJob, SPLIT } from './fake-jobs'
 
 const HOUR_MS = 3_600_000
 
@@ -63,6 +63,7 @@ export const troubles = {
   'lock-of-three-hours': async (cluster) => void (await ageLocks(cluster)),
   'lock-holds-safe-point': async (cluster) =>
     void (cluster.garbageCollection.safePoint = (await ageLocks(cluster)) - 1n),
+  'split-failing': (cluster) => beginFailingSplit(cluster, 660),
   'split-cancelled': (cluster) => {
     beginSplit(cluster)
     cancelJob(cluster, SPLIT.jobId)

@@ -26,6 +26,7 @@ export const verdicts: Readonly<Record<Trouble, Verdict>> = {
   'timestamps-without-leader': { all: ['error timestamps-stalled'] },
   'lock-of-three-hours': { all: ['warning old-locks'], atOnce: [] },
   'lock-holds-safe-point': { all: ['warning locks-hold-gc'], atOnce: [] },
+  'split-failing': { all: ['warning job-stuck'] },
   'split-cancelled': { all: ['warning orphan-region'], atOnce: [] },
   'region-on-no-store': { all: ['error region-on-no-store'], atOnce: ['error no-leader'] },
   'unknown-region': { all: ['error unknown-region', 'error hole'], atOnce: [] },

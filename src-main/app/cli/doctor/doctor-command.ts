@@ -12,7 +12,7 @@ import { doctorFindingText, outageFinding } from './findings'
 
 export const doctorCommand: Command = {
   details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
-Compares what the coordinators and the stores say about every region. Also finds
+Compares what the coordinators and the stores say about every region. Also finds jobs that keep failing or do not end,
 deadlocks, and transactions that have locked rows for more than ten minutes, in the first 1,000 regions. Changes nothing.
 Asks the leaders of vector regions whether their indexes are ready, and have all stored vectors. For that, each store counts
 the keys of at most 200 regions, and stops after two million vectors.
@@ -49,7 +49,7 @@ function findingsText(findings: readonly DoctorFinding[], extent: string, option
  * this machine.
  */
 export function howToReach(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
-  if (!findings.some(({ advice }) => /"(?:region|lock|jobs) /.test(advice))) return []
+  if (!findings.some(({ advice }) => /"(?:dingo-sandbox )?(?:region|lock|jobs) /.test(advice))) return []
   const given = ['coordinators', 'ssh', 'address'].flatMap((name) =>
     options.texts(name).map((value) => `--${name} ${quoted(value)}`),
   )

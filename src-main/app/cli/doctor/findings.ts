@@ -12,6 +12,7 @@ import { leaderlessAdvice, problemWords } from '../../../words/tools/problems'
 import type { RegionDifference } from '../../../tools/inspection/comparison/common/region-differences'
 import { storeSays } from '../../../tools/inspection/comparison/common/region-differences'
 import type { FoundProblem } from '../../../tools/inspection/health/common/verdict'
+import { stuckJobReasons } from '../../../database/client/common/stuck-job'
 
 /** A problem of the cluster, and what to do about it. */
 export interface DoctorFinding {
@@ -67,13 +68,16 @@ export const listOf = (items: readonly string[]): string => new Intl.ListFormat(
 export function conditionFinding(condition: ClusterCondition, nowMs: number): DoctorFinding {
   const time = (atMs: number) => `${wallTimeText(atMs).replace(/\.\d+$/, '')} (UTC)`
   const { title, effect, advice } = conditionWords(condition, { time, list: listOf })
+  const isJob = condition.kind === 'job-stuck'
+  // The assistant gets details only with --rows, so a job's error belongs there.
+  const details = isJob ? stuckJobReasons(condition) : [text('conditions.seenAt', { time: time(nowMs) })]
   return {
     severity: conditionSeverity[condition.kind],
     problem: condition.kind,
     message: `${english(title)}. ${english(effect)}`,
-    details: [english(text('conditions.seenAt', { time: time(nowMs) }))],
+    details: details.map((detail) => english(detail)),
     advice: english(advice),
-    regionIds: [],
+    regionIds: isJob ? [condition.regionId] : [],
     storeIds: storeIdsOf(condition),
   }
 }
@@ -90,6 +94,7 @@ export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
 }
 
 function storeIdsOf(condition: ClusterCondition): readonly number[] {
+  if (condition.kind === 'job-stuck') return condition.failure ? [condition.failure.storeId] : condition.missingStoreIds
   if ('nodes' in condition) return condition.nodes.flatMap(({ storeId }) => storeId ?? [])
   return condition.kind === 'read-only' ? condition.shortages.map(({ storeId }) => storeId) : []
 }

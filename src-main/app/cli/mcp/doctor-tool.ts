@@ -51,7 +51,7 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
     title: 'What is wrong with the cluster?',
     description:
       'Finds the problems of the cluster, the most serious first, and says what to do: nodes that are down, regions without a ' +
-      'leader, replicas that disagree or lag, refused writes, old locks, deadlocks, broken vector indexes. Takes 10 to 20 s ' +
+      'leader, replicas that disagree or lag, refused writes, stuck jobs, old locks, deadlocks, broken vector indexes. Takes 10 to 20 s ' +
       'if there are problems, because it checks them twice.',
     input: {},
     source: 'cluster',

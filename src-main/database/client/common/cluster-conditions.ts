@@ -5,6 +5,8 @@ import type { NodeFaultKind } from '../../model/node-fault'
 import type { SwitchName } from '../../model/switches'
 import type { Sentences, Text } from '../../../words/text'
 import { text } from '../../../words/database/text'
+import type { StuckJobCondition } from './stuck-job'
+import { stuckJobWords } from './stuck-job'
 
 /** A store that makes the cluster read-only. */
 export interface Shortage {
@@ -46,6 +48,7 @@ export interface SwitchedOff {
 export type ClusterCondition =
   | NodeFaultCondition
   | CoordinatorOutage
+  | StuckJobCondition
   /** `reason` is that of the coordinators. */
   | { readonly kind: 'read-only'; readonly shortages: readonly Shortage[]; readonly reason: string }
   | { readonly kind: 'forced-read-only'; readonly reason: string }
@@ -65,6 +68,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'read-only': 'error',
   'forced-read-only': 'error',
   'timestamps-stalled': 'error',
+  'job-stuck': 'warning',
   'gc-stopped': 'warning',
   'switched-off': 'warning',
   'safe-point-stuck': 'warning',
@@ -97,6 +101,8 @@ export function conditionWords(condition: ClusterCondition, formats: ConditionFo
       return faultWords(condition, list)
     case 'coordinator-outage':
       return outageWords(condition)
+    case 'job-stuck':
+      return stuckJobWords(condition, text('conditions.job.cancel', { job: String(condition.jobId) }))
     case 'read-only':
       return readOnlyWords(condition.shortages, condition.reason, list)
     case 'forced-read-only': {

@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { dingoError, fromErrorMessage } from '../../rpc/errors/dingo-error'
+import { dingoError, errnoOf, fromErrorMessage } from '../../rpc/errors/dingo-error'
 import type { TextValue } from '../../../words/text'
 import { text } from '../../../words/database/text'
 import type { Job } from '../../model/job'
@@ -12,6 +12,7 @@ import type { ClientCore } from '../client-core'
 import type { Deadline, OperationOptions } from '../calls/deadline'
 import { PollPace } from '../calls/deadline'
 import { findJob, readJobs } from './read-jobs'
+import { regionIdsOfCommand } from '../../model/region-command'
 
 /**
  * Options for splits, merges and moves. `timeoutMs` limits the request, and then the wait; default 10,000 and 300,000.
@@ -94,6 +95,42 @@ export async function findNewestJob(
     if (found.length > 0) return found.reduce((newest, job) => (job.id > newest.id ? job : newest))
   }
   return undefined
+}
+
+/**
+ * Waits for the coordinators' answer to a change of these regions. If DingoDB refuses it because of another job, the error names
+ * that job, which DingoDB's own message does not.
+ *
+ * @throws the errors of the change; ETASK_LIST_CONFLICT then has `blockingJobId` in its details
+ */
+export async function namingBlockingJob(
+  core: ClientCore,
+  regionIds: readonly number[],
+  deadline: Deadline,
+  change: Promise<unknown>,
+): Promise<void> {
+  try {
+    await change
+  } catch (thrown) {
+    const { details } = SandboxError.from(thrown)
+    // Only DingoDB's refusals have `errmsg`. Our coordinators name the job themselves.
+    if (errnoOf(thrown) !== Errno.ETASK_LIST_CONFLICT || details['errmsg'] === undefined) throw thrown
+    // The refusal matters more than a failure to explain it.
+    for (const job of await readJobs(core, 0, deadline).catch(() => [])) {
+      const region = commandsOf(job)
+        .flatMap(regionIdsOfCommand)
+        .find((id) => regionIds.includes(id))
+      if (region === undefined) continue
+      const blocked = text('regionErrors.beingChanged', { region, job: job.id, name: job.name })
+      const reasons = reasonOf(job).map((reason) => text('regionErrors.jobError', { reason }))
+      throw dingoError(Errno.ETASK_LIST_CONFLICT, [blocked, ...reasons], {
+        advice: text(reasons.length === 0 ? 'advice.afterJob' : 'advice.cancelFailingJob'),
+        details: { ...details, blockingJobId: job.id },
+        cause: thrown,
+      })
+    }
+    throw thrown
+  }
 }
 
 /** Returns the last error of a job, if it has one. */

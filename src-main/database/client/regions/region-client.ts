@@ -28,7 +28,7 @@ import { findMappedRegion } from './find-mapped-region'
 import { askForRegionsIn } from './regions-in-range'
 import { InspectionClient, isSandboxVersion } from '../inspection-client'
 import type { ChangeRegionOptions } from './region-changes'
-import { awaitRegionChange, findNewestJob, findRegionChange } from './region-changes'
+import { awaitRegionChange, findNewestJob, findRegionChange, namingBlockingJob } from './region-changes'
 import type { LeaderWait } from './region-creations'
 import { awaitLeaders, awaitStores } from './region-creations'
 import type { DeletionOptions } from './region-deletions'
@@ -220,7 +220,8 @@ export class RegionClient {
     const request = { splitRequest: { splitFromRegionId: regionId, splitWatershedKey: key } }
     let refusal: unknown
     try {
-      await this.#core.change(CoordinatorService.method.splitRegion, request, deadline)
+      const change = this.#core.change(CoordinatorService.method.splitRegion, request, deadline)
+      await namingBlockingJob(this.#core, [regionId], deadline, change)
     } catch (thrown) {
       if (errnoOf(thrown) === undefined) throw thrown
       refusal = thrown
@@ -297,7 +298,9 @@ export class RegionClient {
   /** Merges a region into its neighbour. @throws with `wait` as {@link awaitRegionChange} */
   async merge(sourceId: number, targetId: number, options: ChangeRegionOptions = {}): Promise<void> {
     const mergeRequest = { sourceRegionId: sourceId, targetRegionId: targetId }
-    await this.#core.change(CoordinatorService.method.mergeRegion, { mergeRequest }, this.#core.deadline(options))
+    const deadline = this.#core.deadline(options)
+    const change = this.#core.change(CoordinatorService.method.mergeRegion, { mergeRequest }, deadline)
+    await namingBlockingJob(this.#core, [sourceId, targetId], deadline, change)
     await this.#waitForChange(sourceId, options)
   }
 
@@ -310,7 +313,9 @@ export class RegionClient {
   async setStores(regionId: number, storeIds: readonly number[], options: ChangeRegionOptions = {}): Promise<void> {
     const peers = storeIds.map((storeId) => ({ storeId }))
     const request = { changePeerRequest: { regionDefinition: { id: regionId, peers } } }
-    await this.#core.change(CoordinatorService.method.changePeerRegion, request, this.#core.deadline(options))
+    const deadline = this.#core.deadline(options)
+    const change = this.#core.change(CoordinatorService.method.changePeerRegion, request, deadline)
+    await namingBlockingJob(this.#core, [regionId], deadline, change)
     await this.#waitForChange(regionId, options)
   }
 
@@ -336,7 +341,7 @@ export class RegionClient {
     const deadline = this.#core.deadline(options)
     await this.#query(regionId, deadline)
     try {
-      await this.#core.change(method, request, deadline)
+      await namingBlockingJob(this.#core, [regionId], deadline, this.#core.change(method, request, deadline))
     } catch (thrown) {
       // The first attempt may have deleted it.
       if (errnoOf(thrown) !== Errno.EREGION_NOT_FOUND) throw thrown

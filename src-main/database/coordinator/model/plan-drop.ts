@@ -12,9 +12,10 @@ import { archiveJob, remainingCommands, updateJob } from './jobs'
 import { advanceJobs } from './job-progress'
 import { abortMerge, isFreezing } from './plan-merge'
 import { forgetChild } from './apply-region-change'
-import { isForLeader, regionIdsOfCommand } from './region-checks'
+import { isForLeader } from './region-checks'
 import { setRegionState } from './regions'
 import { ReplicaDeletions, settleDrops } from './replica-deletions'
+import { regionIdsOfCommand } from '../../model/region-command'
 
 /**
  * Drops regions: sets them to DELETING, ends their jobs, and plans one job for each store, so that a slow store does not delay the others.

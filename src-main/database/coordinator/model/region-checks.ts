@@ -1,5 +1,5 @@
 import type { RegionEntry } from '../../model/region'
-import type { CommandType, RegionCommand } from '../../model/region-command'
+import type { CommandType } from '../../model/region-command'
 import type { Text } from '../../../words/text'
 import { text } from '../../../words/database/text'
 import { dingoError } from '../../rpc/errors/dingo-error'
@@ -9,18 +9,13 @@ import type { MetaView } from '../meta/meta-table'
 import { jobs, stores } from '../meta/meta-table'
 import { remainingCommands } from './jobs'
 import { followerStatus } from './stores'
+import { regionIdsOfCommand } from '../../model/region-command'
 
 /** The commands that change a region's range or peers. A region executes one of them at a time. */
 export const CHANGES: ReadonlySet<CommandType> = new Set(['CMD_SPLIT', 'CMD_MERGE', 'CMD_CHANGE_PEER'])
 
 /** Whether only the store that leads the region can execute the command. */
 export const isForLeader = (type: CommandType): boolean => CHANGES.has(type) || type === 'CMD_TRANSFER_LEADER'
-
-/** The regions that a command concerns. */
-export function regionIdsOfCommand(command: RegionCommand): readonly number[] {
-  if (command.type === 'CMD_MERGE') return [command.sourceId, command.targetId]
-  return command.type === 'CMD_SPLIT' ? [command.regionId, command.childId] : [command.regionId]
-}
 
 /** @throws SandboxError DINGODB_ERROR ETASK_LIST_CONFLICT if a job changes one of the regions */
 export function requireNoChange(view: MetaView, regionIds: readonly number[]): void {

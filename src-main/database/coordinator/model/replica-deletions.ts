@@ -8,8 +8,8 @@ import type { MetaDraft } from '../meta/meta-state'
 import { deletedRegions, jobs, regions } from '../meta/meta-table'
 import type { PlannedCommand } from './jobs'
 import { activeOperations, activeStep, isPending, planJob, updateJob } from './jobs'
-import { regionIdsOfCommand } from './region-checks'
 import { asDeleted } from './regions'
+import { regionIdsOfCommand } from '../../model/region-command'
 
 /**
  * Deletes replicas from their stores. Reads the open jobs once and keeps track while planning: dropping a table of a thousand regions

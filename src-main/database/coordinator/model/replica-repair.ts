@@ -3,9 +3,9 @@ import type { MetaDraft } from '../meta/meta-state'
 import { jobs, regions } from '../meta/meta-table'
 import { planJob, remainingCommands } from './jobs'
 import { joiningReplica } from './plan-peer-change'
-import { regionIdsOfCommand } from './region-checks'
 import { markCovered } from '../../../base/coverage-points'
 import type { RegionEntry } from '../../model/region'
+import { regionIdsOfCommand } from '../../model/region-command'
 
 /** Most stores are only a moment late. */
 const CHILD_STARTS_WITHIN_MS = 10_000

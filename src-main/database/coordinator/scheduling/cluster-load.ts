@@ -9,8 +9,9 @@ import type { MetaView } from '../meta/meta-table'
 import { archivedJobs, decisions, jobs, regions, stores } from '../meta/meta-table'
 import { isPending, remainingCommands } from '../model/jobs'
 import { joiningStore } from '../model/plan-peer-change'
-import { isOnline, onlineLeader, regionIdsOfCommand } from '../model/region-checks'
+import { isOnline, onlineLeader } from '../model/region-checks'
 import type { ClusterLoad, Obstacle, RegionLoad } from './decision'
+import { regionIdsOfCommand } from '../../model/region-command'
 
 export interface LoadSources {
   readonly view: MetaView

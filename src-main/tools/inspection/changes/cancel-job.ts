@@ -7,6 +7,8 @@ import type { ClusterClient, OperationOptions } from '../../../database/client/c
 import { isSandboxVersion } from '../../../database/client/inspection-client'
 import { dropOrphan } from '../regions/orphan-regions'
 import { regionChangeOf } from './region-change'
+import { commandsOf } from '../../../database/model/job'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
 
 /** The effects of cancelling a job. */
 export interface CancelPlan {
@@ -25,6 +27,10 @@ const IN_FLIGHT_MS = 3_000
 const splitOf = (job: Job) =>
   regionChangeOf({ ...job, finishedAtMs: undefined }).steps.find(({ kind }) => kind === 'split')
 
+/** Whether the leader has refused the key of the job's split, which no further attempt can change. */
+const hasInvalidKey = (job: Job): boolean =>
+  commandsOf(job).some(({ type, error }) => type === 'CMD_SPLIT' && error?.errno === Errno.EKEY_INVALID)
+
 /** @param job has not ended. @throws the errors of the client */
 export async function planCancel(client: ClusterClient, job: Job, options: OperationOptions = {}): Promise<CancelPlan> {
   if (isSandboxVersion(await client.inspection.versionTag(options))) return { isUndone: true }
@@ -35,7 +41,7 @@ export async function planCancel(client: ClusterClient, job: Job, options: Opera
     remains: text(`regionErrors.remains.${what}`, { region }),
   })
   const split = splitOf(job)
-  if (split?.state === 'waiting' && split.otherRegionId !== undefined) {
+  if (split?.otherRegionId !== undefined && (split.state === 'waiting' || hasInvalidKey(job))) {
     const orphanId = split.otherRegionId
     return { isUndone: false, remains: text('regionErrors.remains.orphan', { region, orphan: orphanId }), orphanId }
   }
@@ -61,10 +67,11 @@ export async function cancelJob(
     // The job may have advanced since it was planned.
     const [job] = await client.inspection.jobs({ jobId, signal })
     const split = job && splitOf(job)
-    if (split !== undefined && split.state !== 'waiting') {
+    if (job !== undefined && split !== undefined && split.state !== 'waiting' && !hasInvalidKey(job)) {
       throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.remains.split', { region: split.regionId }))
     }
-    await dropOrphan(client, orphanId, { signal, wasNeverSplit: split !== undefined })
+    // A key is also invalid after an attempt whose answer was lost, so then all stores must confirm that nothing was split.
+    await dropOrphan(client, orphanId, { signal, wasNeverSplit: split?.state === 'waiting' })
   } catch (thrown) {
     const { code, words } = SandboxError.from(thrown)
     const notDropped = text('regionErrors.notDropped', { job: jobId, region: orphanId, reason: words })

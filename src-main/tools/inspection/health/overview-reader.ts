@@ -48,7 +48,7 @@ export class OverviewReader {
     const [known, checks, found] = await Promise.all([
       factsOfMaps(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, memory.returnedStores(maps.stores), signal),
-      isRemote ? readConditions(client, maps, signal, memory.switches) : undefined,
+      isRemote ? readConditions(client, maps, hasOwnNodes, signal, memory.switches) : undefined,
     ])
     const { nowMs } = this.#reader
     const remembered =

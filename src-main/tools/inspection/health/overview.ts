@@ -55,7 +55,7 @@ export interface ClusterOverview {
   readonly regionsLeftOut?: number | undefined
   /** Set if the reports of the stores were too large to read. */
   readonly areReportsLeftOut?: boolean | undefined
-  /** Set if the coordinators did not answer a question about writes, timestamps or garbage collection. */
+  /** Set if the coordinators did not answer a question about writes, timestamps, garbage collection or jobs. */
   readonly isStateUnknown?: boolean | undefined
 }
 

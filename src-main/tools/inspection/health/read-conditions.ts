@@ -8,6 +8,8 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { TIMESTAMP_EPOCH_MS, timestampWallMs } from '../../../database/model/keys/timestamp'
 import type { ClusterMaps } from '../cluster-reader'
 import { readBackupState, SwitchReader } from './read-switches'
+import type { StuckJobContext } from './stuck-jobs'
+import { findStuckJobs } from './stuck-jobs'
 
 /** A safe point that does not move for this long is stuck. DingoDB's SQL layer advances it every ten minutes. */
 export const SAFE_POINT_STUCK_MS = 3_600_000
@@ -30,7 +32,7 @@ export interface FoundConditions {
 }
 
 /**
- * Asks the coordinators whether the cluster accepts writes, hands out timestamps and collects garbage: three small calls.
+ * Asks the coordinators whether the cluster accepts writes, hands out timestamps, collects garbage and finishes its jobs: four small calls.
  * Also finds automatic work that is switched off, and the backup that explains it.
  *
  * @param switches keeps its answers for a while
@@ -39,6 +41,7 @@ export interface FoundConditions {
 export async function readConditions(
   client: ClusterClient,
   maps: Pick<ClusterMaps, 'coordinators' | 'stores' | 'reports' | 'takenAtMs'>,
+  hasOwnNodes: boolean,
   signal?: AbortSignal,
   switches = new SwitchReader(),
 ): Promise<FoundConditions> {
@@ -48,10 +51,11 @@ export async function readConditions(
     unanswered(thrown)
     failures.push(thrown)
   }
-  const [state, timestamps, garbage, lastOff] = await Promise.all([
+  const [state, timestamps, garbage, jobs, lastOff] = await Promise.all([
     client.inspection.clusterState(options).catch(failed),
     checkTimestamps(client, maps, options).catch(failed),
     checkGarbage(client, newestHeartbeatMs(maps), options).catch(failed),
+    checkJobs(client, { stores: maps.stores, nowMs: newestHeartbeatMs(maps), hasOwnNodes }, options).catch(failed),
     switches.read(client, maps, signal),
   ])
   const ofGarbage = garbage?.found ?? []
@@ -62,12 +66,14 @@ export async function readConditions(
     conditions: [
       ...(state ? readOnlyConditions(state, maps) : []),
       ...(timestamps ?? []),
+      ...(jobs ?? []),
       ...ofGarbage.map((each) => (each.kind === 'gc-stopped' ? { ...each, backup } : each)),
       ...(off.length > 0 ? [{ kind: 'switched-off', switches: off, backup } as const] : []),
     ],
     unknown: [
       ...(state ? [] : (['read-only', 'forced-read-only'] as const)),
       ...(timestamps ? [] : (['timestamps-stalled'] as const)),
+      ...(jobs ? [] : (['job-stuck'] as const)),
       ...(garbage ? [] : (['gc-stopped', 'safe-point-stuck'] as const)),
     ],
     isStateUnknown: !failures.every(isUnsupported),
@@ -143,6 +149,18 @@ async function checkTimestamps(
     if (maps.coordinators.hasTimestampLeader) throw thrown
     return [{ kind: 'timestamps-stalled', lastMs: undefined }]
   }
+}
+
+async function checkJobs(
+  { inspection }: ClusterClient,
+  context: StuckJobContext,
+  options: OperationOptions,
+): Promise<readonly ClusterCondition[]> {
+  const stuck = findStuckJobs(await inspection.jobs(options), context)
+  const [oldest] = stuck
+  if (oldest === undefined) return []
+  const failure = oldest.failure && { ...oldest.failure, reason: shortened(oldest.failure.reason) }
+  return [{ ...oldest, kind: 'job-stuck', count: stuck.length, name: shortened(oldest.name), failure }]
 }
 
 /** One answer shows that the safe point is stuck only if the SQL layer says how far it should be behind. */

@@ -4,6 +4,7 @@ export const en = {
   later: 'Try again later.',
   soon: 'Try again in a moment.',
   afterJob: 'Try again when the job has ended.',
+  cancelFailingJob: 'If it keeps failing, cancel it, and try again.',
   afterDeletion: 'Try again when all stores have deleted it.',
   moveReplicasFirst: 'Move them first.',
   saveSnapshot: 'Save a new one, then try again.',

@@ -6,6 +6,7 @@ export const zhCN: Texts<typeof en> = {
   later: '请稍后重试。',
   soon: '请稍等片刻再试。',
   afterJob: '请等该任务结束后重试。',
+  cancelFailingJob: '如果它持续失败，请取消它后重试。',
   afterDeletion: '请等所有 Store 都删除它之后重试。',
   moveReplicasFirst: '请先移动副本。',
   saveSnapshot: '请保存新的快照，然后重试。',

@@ -71,6 +71,17 @@ export const en = {
     advice:
       'Timestamps have a Raft group of their own. Check that a majority of the coordinators are running and can reach each other, and that their disks and clocks work.',
   },
+  job: {
+    failing: 'Job {job} ({name}) of region {region} keeps failing',
+    overdue: 'Job {job} ({name}) of region {region} has not ended after {minutes} minutes',
+    effect: 'Until it ends, it can block splits, merges and moves of the region.',
+    others: '{count} more job is stuck. | {count} more jobs are stuck.',
+    removeCause: 'Look for the cause in the log of store {store}.',
+    startStore: 'Start store {store}, which the job waits for.',
+    readLogs: "Check in the logs of the region's stores whether it makes progress.",
+    cancel: 'If the job cannot succeed, run "dingo-sandbox jobs cancel {job} --clean-up".',
+    cancelInWindow: 'If the job cannot succeed, allow changes, open the job, and cancel it.',
+  },
   backup: {
     none: 'No backup or restore is running.',
     unknown: 'First check that no backup or restore is running.',

@@ -68,6 +68,17 @@ export const zhCN: Texts<typeof en> = {
     effect: '新事务会等待或失败，其他写入也可能如此。',
     advice: '时间戳由单独的 Raft 组管理。请确认过半数的 Coordinator 在运行且能互相访问，并检查它们的磁盘和时钟。',
   },
+  job: {
+    failing: 'Region {region} 的任务 {job}（{name}）持续失败',
+    overdue: 'Region {region} 的任务 {job}（{name}）已运行 {minutes} 分钟，仍未结束',
+    effect: '任务结束前，该 Region 可能无法分裂、合并或迁移。',
+    others: '另有 {count} 个任务卡住。',
+    removeCause: '请在 Store {store} 的日志中查找原因。',
+    startStore: '任务正在等待 Store {store}，请启动它。',
+    readLogs: '请查看该 Region 所在 Store 的日志，确认任务是否有进展。',
+    cancel: '如果任务无法完成，请运行“dingo-sandbox jobs cancel {job} --clean-up”。',
+    cancelInWindow: '如果任务无法完成，请先允许更改，再打开该任务并取消。',
+  },
   backup: {
     none: '当前没有正在进行的备份或恢复。',
     unknown: '请先确认没有正在进行的备份或恢复。',

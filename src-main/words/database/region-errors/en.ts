@@ -8,6 +8,7 @@ export const en = {
   tooManyRegions: 'This request would exceed the limit of {count} regions per cluster.',
 
   beingChanged: 'Region {region} is being changed by job {job} ({name}).',
+  jobError: 'The last error of that job is “{reason}”.',
   beingMerged: 'Regions {first} and {second} are being merged by job {job}.',
   notNow: 'Region {region} cannot be changed now: {reason}.',
   state: 'it is {state}',

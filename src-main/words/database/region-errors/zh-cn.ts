@@ -10,6 +10,7 @@ export const zhCN: Texts<typeof en> = {
   tooManyRegions: '此请求会超出每个集群 {count} 个 Region 的上限。',
 
   beingChanged: '任务 {job}（{name}）正在更改 Region {region}。',
+  jobError: '该任务最近一次的错误是“{reason}”。',
   beingMerged: '任务 {job} 正在合并 Region {first} 和 {second}。',
   notNow: 'Region {region} 现在不能更改：{reason}。',
   state: '它的状态是 {state}',

@@ -77,6 +77,7 @@ export const en = {
     start: 'Compare all replicas',
   },
   lockedSince: 'Locked since {time}.',
+  openJob: 'Open the job',
   locks: 'Show locks of transactions',
   show: {
     one: 'Show it',
@@ -183,6 +184,7 @@ export const en = {
       'coordinator-silent': 'Coordinator {subject} does not answer',
       'store-stopped': 'Store {subject} stopped answering',
       'store-unreachable': 'Store {subject} cannot be reached from here',
+      'job-stuck': 'A job is stuck',
       'gc-stopped': 'Garbage collection is switched off',
       'switched-off': 'Splitting, merging or balancing is switched off',
       'safe-point-stuck': 'Garbage collection is stuck',

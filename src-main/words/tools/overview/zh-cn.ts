@@ -78,6 +78,7 @@ export const zhCN: Texts<typeof en> = {
     start: '对比所有副本',
   },
   lockedSince: '自 {time} 起被锁定。',
+  openJob: '打开任务',
   locks: '查看事务的锁',
   show: {
     one: '查看',
@@ -181,6 +182,7 @@ export const zhCN: Texts<typeof en> = {
       'coordinator-silent': 'Coordinator {subject} 没有应答',
       'store-stopped': 'Store {subject} 停止了应答',
       'store-unreachable': '从这里无法访问 Store {subject}',
+      'job-stuck': '有任务卡住',
       'gc-stopped': '垃圾回收已关闭',
       'switched-off': '分裂、合并或均衡已关闭',
       'safe-point-stuck': '垃圾回收没有进展',

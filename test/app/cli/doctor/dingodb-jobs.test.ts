@@ -2,15 +2,16 @@ import { describe, expect, it } from 'vitest'
 import { cancelJob as cancelAndDrop } from '../../../../src-main/tools/inspection/changes/cancel-job'
 import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
 import { ClusterRegionChanges } from '../../../../src-main/tools/inspection/changes/cluster-region-changes'
-import { beginSplit, cancelJob, SPLIT } from '../../../support/fake-dingodb/fake-jobs'
+import { beginFailingSplit, beginSplit, cancelJob, SPLIT } from '../../../support/fake-dingodb/fake-jobs'
 import { troubledCluster } from '../../../support/fake-dingodb/troubled-cluster'
 import { CommandLine } from '../support'
+import type { FakeDingoDB } from '../../../support/fake-dingodb/fake-dingodb'
 
 const { newRegionId } = SPLIT
 
-async function whileSplitWaits() {
+async function withSplit(begin: (cluster: FakeDingoDB) => void) {
   const { clock, cluster } = await troubledCluster('split-cancelled')
-  beginSplit(cluster)
+  begin(cluster)
   const line = new CommandLine()
   line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
   const run = async (command: string) => {
@@ -20,6 +21,33 @@ async function whileSplitWaits() {
   return { clock, cluster, run }
 }
 
+const whileSplitWaits = () => withSplit(beginSplit)
+const whileSplitFails = () => withSplit((cluster) => beginFailingSplit(cluster, 660))
+
+describe('a split in DingoDB that keeps failing', () => {
+  it('ends with the command that doctor advises, which leaves no problem', async () => {
+    const { run } = await whileSplitFails()
+    const [, advised = ''] = /"dingo-sandbox (.*?)"/.exec(await run('doctor')) ?? []
+    expect(await run(advised)).toBe('Cancelled job 1098 (SplitRegion). Dropped region 80060.\n')
+    expect(await run('doctor')).toMatch(/^No problems found/)
+  })
+
+  it('keeps the new region unless all stores confirm that it has no keys', async () => {
+    const { cluster, run } = await whileSplitFails()
+    await cluster.stop(cluster.store(20_001))
+    expect(await run('jobs cancel 1098 --clean-up')).toContain('too few of its stores')
+    expect(cluster.regions.has(newRegionId)).toBe(true)
+  })
+
+  it.each(['region move 1055 --from 20002', 'region merge 1055 1056'])(
+    'is named when it blocks "%s"',
+    async (command) => {
+      const { run } = await whileSplitFails()
+      expect(await run(command)).toMatch(/job 1098 \(SplitRegion\).*no vector id.*jobs cancel 1098/)
+    },
+  )
+})
+
 describe('a split in DingoDB that waits for a store', () => {
   it('is no problem, and its new region cannot be dropped', async () => {
     const { run } = await whileSplitWaits()
@@ -27,6 +55,16 @@ describe('a split in DingoDB that waits for a store', () => {
     expect(await run('region show 80060')).toContain('job 1098 is still splitting')
     expect(await run('region drop 80060')).toContain('a split that is still running')
     expect(await run('region drop 80060 --force')).toContain('a split that is still running')
+  })
+
+  it('becomes a problem after ten minutes, in any time zone', async () => {
+    const { clock, run } = await whileSplitWaits()
+    await clock.advance(9 * 60_000)
+    expect(await run('status')).not.toContain('Job 1098')
+    await clock.advance(90_000)
+    expect(await run('status')).toContain(
+      'Warning: Job 1098 (SplitRegion) of region 1055 has not ended after 10 minutes.',
+    )
   })
 
   it('names the store at once, and calls it down before the coordinators do', async () => {

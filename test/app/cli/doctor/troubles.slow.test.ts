@@ -30,6 +30,7 @@ const ofWholeCluster = {
   'disk-nearly-full': 'Error: The whole cluster refuses writes, because store 20002 is short of disk space.',
   'memory-nearly-full': 'Error: The whole cluster refuses writes, because store 20002 is short of memory.',
   'read-only-by-hand': 'Error: The whole cluster refuses writes, because an operator has made it read-only.',
+  'split-failing': 'Warning: Job 1098 (SplitRegion) of region 1055 keeps failing.',
   'gc-off': 'Warning: Garbage collection is switched off.',
   'safe-point-stuck': 'Warning: Garbage collection has made no progress for more than an hour.',
   'timestamps-stalled': 'Error: The timestamps of the coordinators do not advance.',
@@ -81,6 +82,14 @@ describe('an operator who is called at night', () => {
     clock.setRepeatingTimer(50, () => undefined)
     const { ask } = await connectAssistant(line)
     expect(await clock.finish(ask('compare_replicas', { region: 1055 }))).toContain('\nerror forced-read-only: ')
+  })
+
+  it("does not give the assistant a job's error without --rows, because it can quote keys", async () => {
+    const { clock, line, run } = await commandsAfter('split-failing')
+    expect(await run('doctor')).toContain('7200ff')
+    clock.setRepeatingTimer(50, () => undefined)
+    const { ask } = await connectAssistant(line)
+    for (const tool of ['doctor', 'overview']) expect(await clock.finish(ask(tool))).not.toContain('7200ff')
   })
 
   it('learns which stores make the cluster read-only, although the coordinators name only one', async () => {

@@ -59,6 +59,7 @@ const firstSentences: Record<Trouble, string> = {
   'timestamps-without-leader': 'No coordinator hands out timestamps.',
   'lock-of-three-hours': 'Three transactions have locked rows for more than 10 minutes.',
   'lock-holds-safe-point': 'Three old transactions hold back garbage collection with their locks.',
+  'split-failing': 'Job 1098 (SplitRegion) of region 1055 keeps failing.',
   'split-cancelled': 'One empty region is left over from a split that was cancelled or failed.',
   'region-on-no-store': 'One region is known to the coordinators, but no store has it.',
   'unknown-region': 'One region is on a store, but the coordinators do not know it.',

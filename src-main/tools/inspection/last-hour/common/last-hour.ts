@@ -16,6 +16,7 @@ export const failureKinds = [
   'coordinator-silent',
   'store-stopped',
   'store-unreachable',
+  'job-stuck',
   'gc-stopped',
   'safe-point-stuck',
   'switched-off',

@@ -1,0 +1,51 @@
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/database/text'
+
+/** A job of the coordinators that keeps failing, or does not end. */
+export interface StuckJob {
+  readonly jobId: number
+  /** The kind of the job, such as `SplitRegion`. */
+  readonly name: string
+  readonly regionId: number
+  readonly ageMs: number
+  /** The stores that it waits for, and that are down. */
+  readonly missingStoreIds: readonly number[]
+  /** Undefined if the job only waits. `reason` is the error as the store has worded it, and can quote keys. */
+  readonly failure: { readonly storeId: number; readonly reason: string } | undefined
+}
+
+/** The oldest stuck job, and how many there are. */
+export interface StuckJobCondition extends StuckJob {
+  readonly kind: 'job-stuck'
+  readonly count: number
+}
+
+/** Describes the job without quoting its error, and says what to do. `cancel` says how to cancel it. */
+export function stuckJobWords(condition: StuckJobCondition, cancel: Text) {
+  const {
+    jobId,
+    name,
+    regionId,
+    ageMs,
+    missingStoreIds: [missing],
+    failure,
+    count,
+  } = condition
+  const job = { job: String(jobId), name, region: String(regionId) }
+  const effect: Text[] = [text('conditions.job.effect')]
+  if (count > 1) effect.push({ id: 'conditions.job.others', parameters: { count: count - 1 } })
+  if (failure !== undefined) {
+    const advice = [text('conditions.job.removeCause', { store: String(failure.storeId) }), cancel]
+    return { title: text('conditions.job.failing', job), effect, advice }
+  }
+  const title = text('conditions.job.overdue', { ...job, minutes: Math.floor(ageMs / 60_000) })
+  const first =
+    missing === undefined
+      ? text('conditions.job.readLogs')
+      : text('conditions.job.startStore', { store: String(missing) })
+  return { title, effect, advice: [first, cancel] }
+}
+
+/** Quotes the job's error, if it has one. A saved cluster with hidden keys has none. */
+export const stuckJobReasons = ({ failure }: StuckJob): readonly Text[] =>
+  failure?.reason ? [text('conditions.reason', { store: String(failure.storeId), reason: failure.reason })] : []

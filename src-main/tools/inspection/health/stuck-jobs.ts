@@ -1,0 +1,66 @@
+import type { StuckJob } from '../../../database/client/common/stuck-job'
+import type { Job } from '../../../database/model/job'
+import { commandsOf } from '../../../database/model/job'
+import type { RegionCommand } from '../../../database/model/region-command'
+import type { Store } from '../../../database/model/store'
+import { regionChangeOf } from '../changes/region-change'
+import { missingStores } from '../regions/region-jobs'
+
+/** Commands also fail during an election, which takes DingoDB about 12 s. */
+const MAX_FAILING_MS = 30_000
+/** DingoDB repeats a failed command this often (`job_interval_s`). */
+const RETRY_INTERVAL_MS = 1_000
+/** Splits and merges take seconds. */
+const MAX_JOB_MS = 10 * 60_000
+/** Copying a replica or building an index can take much longer. */
+const MAX_COPYING_JOB_MS = 60 * 60_000
+
+/** The state of the cluster by which its jobs are judged. */
+export interface StuckJobContext {
+  readonly stores: readonly Store[]
+  /** Wall time by the coordinators' clock. */
+  readonly nowMs: number
+  /** A breakpoint can pause the jobs of this program's nodes for any time, so their age alone means nothing. */
+  readonly hasOwnNodes: boolean
+}
+
+/**
+ * Finds the open jobs that keep failing or do not end, the oldest first. DingoDB has no time limit for jobs, and never gives up one
+ * that has created a replica (coordinator_control_coor.cc).
+ */
+export function findStuckJobs(jobs: readonly Job[], { stores, nowMs, hasOwnNodes }: StuckJobContext): StuckJob[] {
+  const stuck = jobs.flatMap((job): StuckJob[] => {
+    if (job.finishedAtMs !== undefined) return []
+    const commands = commandsOf(job)
+    const missingStoreIds = missingStores(job, stores)
+    const isWaiting = missingStoreIds.length > 0
+    // The store is the problem then, and deletes the replica when it returns.
+    if (isWaiting && commands.every(({ type }) => type === 'CMD_DELETE')) return []
+    const failure = isWaiting ? undefined : lastingFailure(job, nowMs)
+    const ageMs = elapsedMs(job.createdAtMs, nowMs)
+    const limitMs = !isWaiting && commands.some(copiesData) ? MAX_COPYING_JOB_MS : MAX_JOB_MS
+    const isOverdue = ageMs >= limitMs && (isWaiting || !hasOwnNodes)
+    if (failure === undefined && !isOverdue) return []
+    return [{ jobId: job.id, name: job.name, regionId: regionChangeOf(job).regionId, ageMs, missingStoreIds, failure }]
+  })
+  return stuck.sort((left, right) => left.jobId - right.jobId)
+}
+
+/** A time of 0 is unknown. */
+const elapsedMs = (sinceMs: number, nowMs: number): number => (sinceMs === 0 ? 0 : nowMs - sinceMs)
+
+const copiesData = ({ type }: RegionCommand): boolean =>
+  type === 'CMD_CHANGE_PEER' || type === 'CMD_HOLD_VECTOR_INDEX' || type === 'CMD_SNAPSHOT_VECTOR_INDEX'
+
+function lastingFailure({ steps, nextStep, updatedAtMs }: Job, nowMs: number): StuckJob['failure'] {
+  const current = steps[nextStep] ?? []
+  const open = current.filter(({ isDone }) => !isDone)
+  // If an accepted command fails later, DingoDB returns to its step, but still calls the operation done.
+  for (const { storeId, commands, retryCount } of open.length > 0 ? open : current) {
+    const failed = commands.find(({ status }) => status === 'STATUS_FAIL')
+    // DingoDB counts each attempt. Our coordinators leave the job unchanged while the error stays the same.
+    const failingMs = Math.max(retryCount * RETRY_INTERVAL_MS, elapsedMs(updatedAtMs, nowMs))
+    if (failed !== undefined && failingMs >= MAX_FAILING_MS) return { storeId, reason: failed.error?.message ?? '' }
+  }
+  return undefined
+}
