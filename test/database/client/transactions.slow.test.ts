@@ -57,7 +57,13 @@ const lost = () => new SandboxError('RPC_UNAVAILABLE', 'The answer was lost.')
 
 /** As if its client had been silent for too long. */
 const rollBackForOthers = ({ startTs }: Transaction, row: Uint8Array) =>
-  callStore(cluster, StoreService.method.txnBatchRollback, row, { startTs, keys: [row] })
+  callStore(cluster, StoreService.method.txnCheckTxnStatus, row, {
+    primaryKey: row,
+    lockTs: startTs,
+    callerStartTs: startTs,
+    currentTs: 2n ** 62n,
+    rollbackIfNotExist: true,
+  })
 
 describe('transactions of the client', () => {
   it.each([true, false])('commit in all regions at once (early: %s)', async (mayCommitEarly) => {
@@ -153,11 +159,12 @@ describe('transactions of the client', () => {
     expect(await codeOf(transaction.commit())).toBe('done')
   })
 
-  it('notice at their next lock that others have rolled them back', async () => {
+  it('cannot commit after others have rolled them back, although they lock the row again', async () => {
     const transaction = await begin({ isPessimistic: true })
     await write(transaction, { Anna: '1' })
     await rollBackForOthers(transaction, left)
-    expect(await codeOf(transaction.lock(left))).toBe('CLIENT_CONFLICT')
+    expect(await codeOf(transaction.lock(left))).toBe('done')
+    expect(await codeOf(transaction.commit())).toBe('CLIENT_CONFLICT')
   })
 
   it('do not promise that nothing was written if an answer was lost before a split', async () => {
@@ -227,8 +234,8 @@ describe('transactions of the client', () => {
 
   it('release rows that they have only locked, also if the commit fails', async () => {
     const transaction = await begin({ isPessimistic: true })
-    await cluster.run(transaction.lock(right))
     await write(transaction, { Anna: '1' })
+    await cluster.run(transaction.lock(right))
     await rollBackForOthers(transaction, left)
     expect(await codeOf(transaction.commit())).toBe('CLIENT_CONFLICT')
     const other = await begin({ timeoutMs: 1_000 })
