@@ -266,8 +266,10 @@ export class ClusterKeyspaceViews {
       return result
     }
     const versions = await client.kv.versions(key, 2)
-    if (versions.some(({ timestamp }) => timestamp > deletedAt)) return 'rewritten'
-    const old = versions.find(({ timestamp }) => timestamp < deletedAt)
+    // DingoDB does not report the timestamp of a deletion, so there the newest one is undone.
+    const deletionTs = deletedAt || (versions.find(({ value }) => value === undefined)?.timestamp ?? 0n)
+    if (versions.some(({ timestamp }) => timestamp > deletionTs)) return 'rewritten'
+    const old = versions.find(({ timestamp }) => timestamp < deletionTs)
     if (old?.value === undefined) throw await wasRemoved()
     const { expiresAtMs } = old
     if (expiresAtMs !== undefined && expiresAtMs <= this.#reader.clock.wallTimeMs()) return 'expired'

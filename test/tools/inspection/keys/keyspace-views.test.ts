@@ -319,6 +319,12 @@ describe('undoing a deletion', () => {
     expect(cluster.lastTtlMs).toBeLessThanOrEqual(3_600_000n)
   })
 
+  it('restores a deleted value although DingoDB has not reported the timestamp of the deletion', async () => {
+    const { cluster, keyspace } = withVersions(deletion, { ts: 4n, value: bytes('old') })
+    expect(await keyspace.restore(key, 0n)).toMatchObject({ result: 'restored' })
+    expect(text(cluster.pairs.get('w-b'))).toBe('old')
+  })
+
   it('restores a deleted value although a replica has not applied the deletion yet', async () => {
     const versions = [4n, 3n].map((ts) => ({ ts, value: bytes(`of ${String(ts)}`) }))
     const { cluster, keyspace } = withVersions(...versions)
