@@ -251,7 +251,7 @@ export class KvClient {
     }
   }
 
-  /** @returns `timestamp`: the deletion's version. `existed` can be wrong after a retry with `retryUnknown`. */
+  /** @returns `timestamp`: the deletion's version, or 0 on DingoDB. `existed` can be wrong after a retry with `retryUnknown`. */
   async delete(
     key: Uint8Array,
     options: OperationOptions = {},
@@ -265,7 +265,7 @@ export class KvClient {
       },
       this.#core.deadline(options),
     )
-    return { existed: response.keyStates[0] ?? false, timestamp: response.ts }
+    return { existed: response.keyStates[0] ?? false, timestamp: response.responseInfo?.sandbox ?? 0n }
   }
 
   async deleteRange(range: KeyRange, options: OperationOptions = {}): Promise<void> {

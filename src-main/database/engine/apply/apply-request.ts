@@ -24,7 +24,7 @@ export function keysRead({ kind, entries, keys, ids }: CommandRequest, region: V
 
 /**
  * Stages the changes of a request. They must depend only on the request and the previous state, so that they are the same on
- * all replicas.
+ * all replicas. As in DingoDB, all conditions refer to the state before the request, even if it repeats a key.
  */
 export function applyRequest(request: CommandRequest, changes: PendingChanges, region: VectorRegion): RequestResult {
   const { keys, decidedAtMs } = request
@@ -36,12 +36,11 @@ export function applyRequest(request: CommandRequest, changes: PendingChanges, r
       return putIfAbsent(request, changes)
     case 'compare-and-set':
       return request.isAtomic ? setAll(request, changes) : setEach(request, changes)
-    case 'delete-batch':
-      return keys.map((key) => {
-        const existed = changes.valueOf(key, decidedAtMs) !== undefined
-        changes.delete(key, request)
-        return existed
-      })
+    case 'delete-batch': {
+      const existed = keys.map((key) => changes.valueOf(key, decidedAtMs) !== undefined)
+      for (const key of keys) changes.delete(key, request)
+      return existed
+    }
     case 'delete-range':
       for (const range of request.ranges) changes.deleteRange(range, region)
       return NO_STATES
@@ -55,7 +54,6 @@ export function applyRequest(request: CommandRequest, changes: PendingChanges, r
       }
       return NO_STATES
     case 'vector-delete': {
-      // Unlike a repeated key, a repeated id has existed both times, as in DingoDB.
       const existed = keysRead(request, region).map((key) => changes.valueOf(key, decidedAtMs) !== undefined)
       for (const id of request.ids ?? []) changes.deleteVector(region, id, request.ts)
       return existed
@@ -65,23 +63,19 @@ export function applyRequest(request: CommandRequest, changes: PendingChanges, r
 
 function putIfAbsent(request: CommandRequest, changes: PendingChanges): RequestResult {
   const { entries, isAtomic, decidedAtMs } = request
-  const isAbsent = (key: Uint8Array) => changes.valueOf(key, decidedAtMs) === undefined
-  if (isAtomic && !entries.every(({ key }) => isAbsent(key))) return entries.map(() => false)
-  return entries.map(({ key, value }) => {
-    // An atomic request sets a repeated key twice, because all keys were checked first.
-    const isSet = isAtomic || isAbsent(key)
-    if (isSet) changes.put(key, value, request)
-    return isSet
-  })
+  const areAbsent = entries.map(({ key }) => changes.valueOf(key, decidedAtMs) === undefined)
+  if (isAtomic && areAbsent.includes(false)) return entries.map(() => false)
+  for (const { key, value } of entries.filter((_, position) => areAbsent[position])) changes.put(key, value, request)
+  return areAbsent
 }
 
 function setEach(request: CommandRequest, changes: PendingChanges): RequestResult {
-  return request.entries.map((entry, position) => {
-    const current = changes.valueOf(entry.key, request.decidedAtMs)
-    const isExpected = compare(current, request.expectedValues[position]) === 'equal'
-    if (isExpected) set(entry, request, changes)
-    return isExpected
-  })
+  const { entries, expectedValues, decidedAtMs } = request
+  const areExpected = entries.map(
+    ({ key }, position) => compare(changes.valueOf(key, decidedAtMs), expectedValues[position]) === 'equal',
+  )
+  for (const entry of entries.filter((_, position) => areExpected[position])) set(entry, request, changes)
+  return areExpected
 }
 
 function setAll(request: CommandRequest, changes: PendingChanges): RequestResult {
@@ -98,10 +92,10 @@ function setAll(request: CommandRequest, changes: PendingChanges): RequestResult
   return entries.map(() => true)
 }
 
-/** An empty expected value means that the key does not exist. */
+/** An empty expected value matches both a missing key and an empty value. */
 function compare(current: Uint8Array | undefined, expected: Uint8Array = noBytes): 'equal' | 'different' | 'missing' {
   if (current === undefined) return expected.length === 0 ? 'equal' : 'missing'
-  return expected.length > 0 && compareBytes(current, expected) === 0 ? 'equal' : 'different'
+  return compareBytes(current, expected) === 0 ? 'equal' : 'different'
 }
 
 /** An empty value deletes the key. */

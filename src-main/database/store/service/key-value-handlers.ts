@@ -106,7 +106,7 @@ export function writeHandlers(context: StoreServiceContext) {
     { region, signal }: RegionRequestContext,
     request: SetRequest,
     entries: readonly KeyValue[],
-    expected: readonly Uint8Array[] = [],
+    expected?: readonly Uint8Array[],
   ): number | undefined {
     checkEpoch(region, request.context?.regionEpoch, server)
     let bytes = 0
@@ -115,7 +115,11 @@ export function writeHandlers(context: StoreServiceContext) {
       checkRequestValue(value)
       bytes += key.length + value.length
     }
-    for (const value of expected) bytes += value.length
+    if (expected !== undefined && expected.length !== entries.length) {
+      const message = `The request has ${counted(entries.length, 'key')} but ${counted(expected.length, 'expected value')}. Send one per key; an empty one matches a missing key.`
+      throw dingoError(Errno.EKEY_EMPTY, message)
+    }
+    for (const value of expected ?? []) bytes += value.length
     checkWriteBytes(bytes, settings.maxWriteBytes)
     checkNotNegative(request.ttl, 'ttl')
     const expiry = (request.ttl > 0n ? signal.expiresAtMs : undefined) ?? expiresAtMs(clock, request.ttl)
@@ -145,10 +149,6 @@ export function writeHandlers(context: StoreServiceContext) {
     isAtomic: boolean,
   ): Promise<WriteResult> {
     const expiresAtMs = checkSet(call, request, entries, expectedValues)
-    if (entries.length !== expectedValues.length) {
-      const message = `The request has ${counted(entries.length, 'key')} but ${counted(expectedValues.length, 'expected value')}. Send one per key; an empty one means that the key must not exist.`
-      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
-    }
     const decidedAtMs = clock.wallTimeMs()
     return timedWrite(context, call, {
       kind: 'compare-and-set',
@@ -186,7 +186,9 @@ export function writeHandlers(context: StoreServiceContext) {
     kvPutIfAbsent: regionHandler('kvPutIfAbsent', context, {
       kind: 'write',
       async answer(request, call) {
-        const { ts, keyStates } = await putIfAbsent(call, request, [request.kv ?? absentKeyValue], true)
+        const { ts, keyStates } = conditionalResult(
+          await putIfAbsent(call, request, [request.kv ?? absentKeyValue], true),
+        )
         return { ts, keyState: keyStates[0] ?? false }
       },
     }),
@@ -195,7 +197,7 @@ export function writeHandlers(context: StoreServiceContext) {
       kind: 'write',
       isEmpty: (request) => request.kvs.length === 0,
       async answer(request, call) {
-        const { ts, keyStates } = await putIfAbsent(call, request, request.kvs, request.isAtomic)
+        const { ts, keyStates } = conditionalResult(await putIfAbsent(call, request, request.kvs, request.isAtomic))
         return { ts, keyStates: [...keyStates] }
       },
     }),
@@ -204,7 +206,9 @@ export function writeHandlers(context: StoreServiceContext) {
       kind: 'write',
       async answer(request, call) {
         const entries = [request.kv ?? absentKeyValue]
-        const { ts, keyStates } = await compareAndSet(call, request, entries, [request.expectValue], true)
+        const { ts, keyStates } = conditionalResult(
+          await compareAndSet(call, request, entries, [request.expectValue], true),
+        )
         return { ts, keyState: keyStates[0] ?? false }
       },
     }),
@@ -214,7 +218,9 @@ export function writeHandlers(context: StoreServiceContext) {
       isEmpty: (request) => request.kvs.length === 0,
       async answer(request, call) {
         const { kvs, expectValues, isAtomic } = request
-        const { ts, keyStates } = await compareAndSet(call, request, kvs, expectValues, isAtomic)
+        // DingoDB does not check the ttl of this call.
+        const lenient = request.ttl < 0n ? { ...request, ttl: 0n } : request
+        const { ts, keyStates } = conditionalResult(await compareAndSet(call, lenient, kvs, expectValues, isAtomic))
         return { ts, keyStates: [...keyStates] }
       },
     }),
@@ -238,7 +244,7 @@ export function writeHandlers(context: StoreServiceContext) {
           keys,
           decidedAtMs: clock.wallTimeMs(),
         })
-        return { ts, keyStates: [...keyStates] }
+        return { keyStates: [...keyStates], responseInfo: { sandbox: ts } }
       },
     }),
 
@@ -259,6 +265,9 @@ export function writeHandlers(context: StoreServiceContext) {
     }),
   }
 }
+
+/** As in DingoDB, a conditional write has a timestamp only if it has set a key. */
+const conditionalResult = ({ ts, keyStates }: WriteResult) => ({ ts: keyStates.includes(true) ? ts : 0n, keyStates })
 
 /** Replaces a missing pair with an empty one, as proto3 does. The empty key is refused after the epoch check. */
 const absentKeyValue: KeyValue = { key: noBytes, value: noBytes }

@@ -148,7 +148,11 @@ export function regionHandler<Name extends RegionMethodName>(
         const wasFrozen = wallLeadMs !== undefined && clock.wallTimeMs() - endedMs - wallLeadMs > SHORTEST_PAUSE_MS
         const wasPaused = wasFrozen || (serviceTrace?.heldMs ?? 0) > 0
         const moments = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs, wasPaused }
-        Object.assign(response, { responseInfo: { timeInfo: timeInfoOf(moments, call.times) } }) // @stage service.respond
+        const responseInfo = {
+          ...(response as { responseInfo?: object }).responseInfo,
+          timeInfo: timeInfoOf(moments, call.times),
+        }
+        Object.assign(response, { responseInfo }) // @stage service.respond
         if (serviceTrace !== undefined) await serviceTrace.respond(region, response, clock.monotonicMs() - startedMs)
         return response
       } finally {

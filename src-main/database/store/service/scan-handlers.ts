@@ -1,9 +1,11 @@
+import { toBinary } from '@bufbuild/protobuf'
 import { intersectRanges } from '../../model/key-range'
 import type { KeyRange } from '../../model/key-range'
 import { dingoError } from '../../rpc/errors/dingo-error'
 import type { RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
-import type { Context } from '../../rpc/generated/dingodb/store_pb'
+import type { Context, KvScanBeginRequest } from '../../rpc/generated/dingodb/store_pb'
+import { CoprocessorSchema } from '../../rpc/generated/dingodb/store_pb'
 import type { Coprocessor } from '../coprocessor/coprocessor'
 import { openCoprocessor } from '../coprocessor/coprocessor'
 import type { ScanPage, ScanSession, ScanId } from './scan-sessions'
@@ -37,21 +39,14 @@ export function scanHandlers(context: StoreServiceContext) {
     const asked = plainRangeOf(request.range)
     checkEpoch(region, request.context?.regionEpoch, server)
     checkNotNegative(request.ts, 'ts')
-    checkNotNegative(request.maxFetchCnt, 'max_fetch_cnt')
     if (!checkRequestRange(asked)) return undefined
     checkRangeInRegion(region, asked)
     checkState(region)
     return intersectRanges(asked, region.range)
   }
 
-  async function fetch(
-    call: RegionRequestContext,
-    session: ScanSession,
-    id: ScanId,
-    maxRows: bigint,
-    looksAhead: boolean,
-  ) {
-    const page = await session.fetch(Number(maxRows), looksAhead)
+  async function fetch(call: RegionRequestContext, session: ScanSession, id: ScanId, maxRows: bigint) {
+    const page = await session.fetch(maxRows < 0n ? Infinity : Number(maxRows))
     // The caller never gets these rows, so continuing would skip them.
     if (call.signal.aborted) scans.discard(id, session)
     const { coprocessor } = session
@@ -74,7 +69,7 @@ export function scanHandlers(context: StoreServiceContext) {
       const reader = await storage.newReader(call)
       const keysOnly = request.keyOnly && coprocessor === undefined
       await session.attach(reader.scan({ range, ts: readTimestampOf(request.ts), keysOnly }))
-      return await fetch(call, session, id, request.maxFetchCnt, false)
+      return await fetch(call, session, id, request.maxFetchCnt > 0n ? request.maxFetchCnt : 0n)
     } catch (thrown) {
       scans.discard(id, session)
       throw thrown
@@ -108,7 +103,7 @@ export function scanHandlers(context: StoreServiceContext) {
       kind: 'read',
       async answer(request, call) {
         const range = checkBegin(call, request)
-        if (request.coprocessor !== undefined && !request.disableCoprocessor) throw noCoprocessor()
+        if (!request.disableCoprocessor && hasContent(request.coprocessor)) throw noCoprocessor()
         if (range === undefined) return {}
         const scanId = scans.makeId()
         const { kvs } = await begin(call, request, scanId, range)
@@ -120,7 +115,7 @@ export function scanHandlers(context: StoreServiceContext) {
       kind: 'read',
       async answer(request, call) {
         const session = findForContinue(call, request, request.scanId)
-        const { kvs } = await fetch(call, session, request.scanId, request.maxFetchCnt, false)
+        const { kvs } = await fetch(call, session, request.scanId, request.maxFetchCnt)
         return { kvs: [...kvs] }
       },
     }),
@@ -138,10 +133,9 @@ export function scanHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const { scanId } = request
         const range = checkBegin(call, request)
-        checkScanId(scanId)
         const namespace = String.fromCharCode(call.region.range.start[0] ?? 0)
         const coprocessor = request.coprocessor && openCoprocessor(request.coprocessor, namespace)
-        if (range === undefined) return { scanId }
+        if (range === undefined) return {}
         const { kvs } = await begin(call, request, scanId, range, coprocessor)
         return { scanId, kvs: [...kvs] }
       },
@@ -151,7 +145,7 @@ export function scanHandlers(context: StoreServiceContext) {
       kind: 'read',
       async answer(request, call) {
         const session = findForContinue(call, request, request.scanId)
-        const { kvs, hasMore } = await fetch(call, session, request.scanId, request.maxFetchCnt, true)
+        const { kvs, hasMore } = await fetch(call, session, request.scanId, request.maxFetchCnt)
         return { kvs: [...kvs], hasMore }
       },
     }),
@@ -168,22 +162,17 @@ export function scanHandlers(context: StoreServiceContext) {
 
 /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
 function checkScanId(id: ScanId): void {
-  if (typeof id === 'bigint' ? id > 0n : id.length > 0) return
-  const message =
-    typeof id === 'bigint'
-      ? `The request has the invalid scan_id ${String(id)}. Choose one above 0.`
-      : 'The request has no scan_id. Use the one from KvScanBegin.'
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  if (typeof id === 'bigint' || id.length > 0) return
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request has no scan_id. Use the one from KvScanBegin.')
 }
 
-/** @throws SandboxError DINGODB_ERROR EKEY_EMPTY for 0, like DingoDB; EILLEGAL_PARAMTETERS if negative */
+/** @throws SandboxError DINGODB_ERROR EKEY_EMPTY for 0, like DingoDB */
 function checkFetchCount(count: bigint): void {
-  if (count === 0n) {
-    const message = 'The request has max_fetch_cnt 0. Request at least one row.'
-    throw dingoError(Errno.EKEY_EMPTY, message)
-  }
-  checkNotNegative(count, 'max_fetch_cnt')
+  if (count === 0n) throw dingoError(Errno.EKEY_EMPTY, 'The request has max_fetch_cnt 0. Request at least one row.')
 }
+
+const hasContent = (coprocessor: KvScanBeginRequest['coprocessor']): boolean =>
+  coprocessor !== undefined && toBinary(CoprocessorSchema, coprocessor).length > 0
 
 function noCoprocessor(): Error {
   const message =

@@ -24,7 +24,7 @@ const SWEEP_PERIOD_MS = 30_000
 /** A scan idle for longer may be released to make room, so that crashed clients do not block others. */
 const GIVES_WAY_AFTER_MS = 30_000
 
-/** V1: bytes, chosen by the server. V2: a number, chosen by the client and unique within a region. */
+/** V1: bytes, chosen by the server. V2: a number, chosen by the client and unique within a store. */
 export type ScanId = Uint8Array | bigint
 
 const SERVER_ID_BYTES = 16
@@ -69,9 +69,9 @@ export class ScanSessions {
    * @throws SandboxError DINGODB_ERROR EREQUEST_FULL, or EILLEGAL_PARAMTETERS if the id is in use
    */
   open(id: ScanId, options: Omit<ScanSessionOptions, 'limits'>): ScanSession {
-    const key = keyOf(options.regionId, id)
+    const key = keyOf(id)
     if (this.#sessions.has(key)) {
-      const message = `Region ${String(options.regionId)} already has a scan ${nameOf(id)}. Choose another id, or release that scan.`
+      const message = `The store already has a scan ${nameOf(id)}. Choose another id, or release that scan.`
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
     }
     if (this.#isClosed || !this.#hasRoom()) {
@@ -93,9 +93,9 @@ export class ScanSessions {
    * @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND
    */
   find({ id: regionId, epoch }: Pick<Replica, 'id' | 'epoch'>, id: ScanId): ScanSession {
-    const key = keyOf(regionId, id)
+    const key = keyOf(id)
     const session = this.#sessions.get(key)
-    if (session === undefined) throw notFound(regionId, id, endedOrUnknown)
+    if (session?.regionId !== regionId) throw notFound(regionId, id, endedOrUnknown)
     if (session.version !== epoch.version) {
       this.#release(key, session)
       throw notFound(regionId, id, 'the region has changed since the scan began')
@@ -106,15 +106,15 @@ export class ScanSessions {
 
   /** @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND */
   release(regionId: number, id: ScanId): void {
-    const key = keyOf(regionId, id)
+    const key = keyOf(id)
     const session = this.#sessions.get(key)
-    if (session === undefined) throw notFound(regionId, id, endedOrUnknown)
+    if (session?.regionId !== regionId) throw notFound(regionId, id, endedOrUnknown)
     this.#release(key, session)
   }
 
   /** Has no effect if the scan has ended. */
   discard(id: ScanId, session: ScanSession): void {
-    const key = keyOf(session.regionId, id)
+    const key = keyOf(id)
     if (this.#sessions.get(key) === session) this.#release(key, session)
   }
 
@@ -158,8 +158,8 @@ export class ScanSessions {
   }
 }
 
-function keyOf(regionId: number, id: ScanId): string {
-  return typeof id === 'bigint' ? `2/${String(regionId)}/${String(id)}` : `1/${String(regionId)}/${bytesToHex(id)}`
+function keyOf(id: ScanId): string {
+  return `${typeof id}/${nameOf(id)}`
 }
 
 function nameOf(id: ScanId): string {
@@ -182,6 +182,7 @@ export interface ScanSessionOptions {
 
 export interface ScanPage {
   readonly kvs: readonly KeyValue[]
+  /** Whether the page is full. As in DingoDB, the next one may still be empty. */
   readonly hasMore: boolean
 }
 
@@ -201,8 +202,6 @@ export class ScanSession {
   coprocessor: Coprocessor | undefined
   readonly #limits: ScanSessionOptions['limits']
   #scan: EngineScan | undefined
-  /** Read in advance to know whether there are more rows. */
-  #ahead: KeyValue | undefined
   #isFinished = false
   #isBusy = false
   #isClosed = false
@@ -231,17 +230,16 @@ export class ScanSession {
   }
 
   /**
-   * @param looksAhead whether `hasMore` must be exact; otherwise it is true until an empty page
    * @throws SandboxError DINGODB_ERROR EREQUEST_FULL during another fetch, ESCAN_NOTFOUND if the scan was released
    */
-  async fetch(maxRows: number, looksAhead: boolean): Promise<ScanPage> {
+  async fetch(maxRows: number): Promise<ScanPage> {
     if (this.#isBusy) {
       const message = `The scan of region ${String(this.regionId)} is still fetching rows. Wait for the response before the next request.`
       throw dingoError(Errno.EREQUEST_FULL, message)
     }
     this.#isBusy = true
     try {
-      return await this.#fetch(Math.min(maxRows, this.#limits.maxRowsPerFetch), looksAhead)
+      return await this.#fetch(Math.min(maxRows, this.#limits.maxRowsPerFetch))
     } catch (thrown) {
       // Continuing could skip rows that were read but not returned.
       this.#isClosed = true
@@ -258,23 +256,14 @@ export class ScanSession {
     if (!this.#isBusy) await this.#closeScan()
   }
 
-  async #fetch(maxRows: number, looksAhead: boolean): Promise<ScanPage> {
+  async #fetch(maxRows: number): Promise<ScanPage> {
     this.#checkOpen()
     const scan = this.#scan
-    const ahead = this.#ahead
-    this.#ahead = undefined
-    if (scan === undefined || maxRows === 0) {
-      this.#ahead = ahead
-      return { kvs: noRows, hasMore: !this.#isFinished }
-    }
-    const wanted = ahead === undefined ? maxRows : maxRows - 1
-    const rows = wanted === 0 ? noRows : await scan.next(wanted, this.#limits.maxBytesPerFetch)
-    const kvs = ahead === undefined ? rows : [ahead, ...rows]
-    if (wanted > 0 && rows.length === 0) this.#isFinished = true
-    else if (looksAhead) {
-      ;[this.#ahead] = await scan.next(1, 1)
-      if (this.#ahead === undefined) this.#isFinished = true
-    }
+    if (scan === undefined || maxRows === 0) return { kvs: noRows, hasMore: !this.#isFinished }
+    const { maxBytesPerFetch } = this.#limits
+    const kvs = await scan.next(maxRows, maxBytesPerFetch)
+    const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
+    this.#isFinished = kvs.length < maxRows && bytes < maxBytesPerFetch
     this.#checkOpen()
     return { kvs, hasMore: !this.#isFinished }
   }

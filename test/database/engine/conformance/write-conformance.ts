@@ -58,9 +58,9 @@ export function describeWrites(test: ConformanceTest): void {
       await context.write(region, put({ b: '1', c: '1', d: '1', e: '' }))
       const changes = { b: ['1', '2'], c: ['x', '2'], d: ['1', ''], e: ['', '2'], f: ['', '2'], g: ['x', '2'] } as const
       const { keyStates } = await context.write(region, compareAndSet(changes, false))
-      // An empty expected value means that the key does not exist. An existing empty value does not match it.
-      expect(keyStates).toEqual([true, false, true, false, true, false])
-      expect(await context.pairs(region)).toEqual(['b=2', 'c=1', 'e=', 'f=2'])
+      // An empty expected value matches a missing key and an empty value. An empty new value deletes the key.
+      expect(keyStates).toEqual([true, false, true, true, true, false])
+      expect(await context.pairs(region)).toEqual(['b=2', 'c=1', 'e=2', 'f=2'])
     })
 
     test('sets all keys or none in an atomic compare-and-set', async (context) => {
@@ -87,7 +87,7 @@ export function describeWrites(test: ConformanceTest): void {
     test('returns which keys existed when it deletes them', async (context) => {
       const region = await context.addRegion()
       await context.write(region, put({ b: '1', c: '1' }))
-      expect((await context.write(region, deleteKeys('b', 'd', 'b'))).keyStates).toEqual([true, false, false])
+      expect((await context.write(region, deleteKeys('b', 'd', 'b'))).keyStates).toEqual([true, false, true])
       expect((await context.write(region, deleteKeys('b'))).keyStates).toEqual([false])
       expect(await context.pairs(region)).toEqual(['c=1'])
     })

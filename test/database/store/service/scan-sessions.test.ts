@@ -56,18 +56,18 @@ describe('ScanSessions', () => {
 
   it('refuses a second fetch of a scan while one is in progress, without losing rows', async () => {
     const session = await open(1n)
-    const first = session.fetch(2, false)
-    expect(await codeOf(session.fetch(2, false))).toBe('EREQUEST_FULL')
+    const first = session.fetch(2)
+    expect(await codeOf(session.fetch(2))).toBe('EREQUEST_FULL')
     scan.goOn()
     expect((await first).kvs.map(({ key }) => key[0])).toEqual([0, 1])
-    const second = session.fetch(1, false)
+    const second = session.fetch(1)
     scan.goOn()
     expect((await second).kvs.map(({ key }) => key[0])).toEqual([2])
   })
 
   it('closes a released scan only after the current fetch', async () => {
     const session = await open(1n)
-    const fetching = codeOf(session.fetch(2, false))
+    const fetching = codeOf(session.fetch(2))
     await Promise.resolve()
     sessions.release(1, 1n)
     expect(scan.closes).toBe(0)
@@ -78,7 +78,7 @@ describe('ScanSessions', () => {
 
   it('does not release a scan as idle during a fetch', async () => {
     const session = await open(1n)
-    const fetching = session.fetch(1, false)
+    const fetching = session.fetch(1)
     await clock.advance(400_000)
     expect(sessions.count).toBe(1)
     scan.goOn()
@@ -88,19 +88,19 @@ describe('ScanSessions', () => {
   it('a scan does not continue after a failed fetch', async () => {
     const session = await open(1n)
     scan.failure = new Error('no')
-    const failing = codeOf(session.fetch(1, true))
+    const failing = codeOf(session.fetch(1))
     scan.goOn()
     expect(await failing).toBe('EINTERNAL')
-    expect(await codeOf(session.fetch(1, true))).toBe('ESCAN_NOTFOUND')
+    expect(await codeOf(session.fetch(1))).toBe('ESCAN_NOTFOUND')
     expect(scan.closes).toBe(1)
   })
 
-  it('scans in different regions can have the same id', async () => {
+  it('scans in different regions cannot have the same id', async () => {
     await open(1n)
-    sessions.open(1n, { regionId: 2, version, releasesItself: true })
     expect(await codeOf(() => sessions.open(1n, { regionId: 2, version, releasesItself: true }))).toBe(
       'EILLEGAL_PARAMTETERS',
     )
+    expect(await codeOf(() => sessions.find({ id: 2, epoch: { confVersion: 1, version } }, 1n))).toBe('ESCAN_NOTFOUND')
     sessions.releaseRegion(2)
     expect(sessions.find({ id: 1, epoch: { confVersion: 1, version } }, 1n).regionId).toBe(1)
   })

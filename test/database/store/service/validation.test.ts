@@ -204,7 +204,7 @@ describe('request checks of StoreService', () => {
   it('refuses a compare-and-set without exactly one expected value per key', async () => {
     const kvs = [{ key: bytes('wb'), value: bytes('1') }]
     const answer = await store.call(kvBatchCompareAndSet, { context: store.context(), kvs, expectValues: [] })
-    expect(errorName(answer)).toBe('EILLEGAL_PARAMTETERS')
+    expect(errorName(answer)).toBe('EKEY_EMPTY')
   })
 
   it('refuses a region whose engine the store does not have', async () => {
