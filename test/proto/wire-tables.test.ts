@@ -128,7 +128,10 @@ describe('the protocol is what the tables of the reference say', () => {
         const enums = new Map(
           allEnums(file).map((each) => [
             each.typeName.slice(name.length + 1),
-            Object.fromEntries(each.values.map((value) => [value.name, value.number])),
+            // The tables leave out the error numbers of the operating system.
+            Object.fromEntries(
+              each.values.filter((value) => value.name !== 'EBRAFT_EINVAL').map((value) => [value.name, value.number]),
+            ),
           ]),
         )
         for (const [each, values] of tables?.enums ?? [])

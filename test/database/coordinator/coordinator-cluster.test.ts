@@ -7,7 +7,7 @@ import {
 } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
-import { MetaService, TsoOpType } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService, TsoOpType } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
 import type { FakeStore } from './support/fake-store'
 import { partitionRange, tableDefinition } from './support/requests'
 import { errorOf, SimulatedCoordinators } from './support/simulated-cluster'
@@ -281,7 +281,7 @@ describe('dropping', () => {
     await startCluster(3)
     const tableId = await createTable('dropped', 3)
     await untilReady(tableId)
-    await cluster.call(meta.dropTable, { tableId: { entityId: tableId } })
+    await cluster.call(meta.dropTables, { tableIds: [{ entityType: EntityType.TABLE, entityId: tableId }] })
     expect(await cluster.errno(meta.getTable, { tableId: { entityId: tableId } })).toBe('ETABLE_NOT_FOUND')
     await eventually('the stores are empty', () => Promise.resolve(stores.every(({ regions }) => regions.size === 0)))
     await eventually(

@@ -2,7 +2,7 @@ import type { DescMessage, DescMethodUnary, MessageInitShape } from '@bufbuild/p
 import { afterEach, describe, expect, it } from 'vitest'
 import { CoordinatorService } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
-import { MetaService, TsoOpType } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService, TsoOpType } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
 import type { FakeStore } from './support/fake-store'
 import { errorOf, SimulatedCoordinators } from './support/simulated-cluster'
 import { createTable, startWithStores, tableRange, untilReady } from './support/table-requests'
@@ -129,7 +129,7 @@ describe('a coordinator that was away for longer than the log reaches back', () 
     await cluster.leader()
     const meanwhile = await createTable(cluster, 'meanwhile', 2)
     await untilReady(cluster, meanwhile)
-    await cluster.call(meta.dropTable, { tableId: { entityId: before } })
+    await cluster.call(meta.dropTables, { tableIds: [{ entityType: EntityType.TABLE, entityId: before }] })
     const ids: bigint[] = []
     for (let count = 0; count < 60; count += 1) {
       ids.push(...(await cluster.call(coordinator.createRegionId, { count: 1 })).regionIds)

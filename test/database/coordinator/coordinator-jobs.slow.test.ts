@@ -6,7 +6,7 @@ import {
   RegionCmdType,
 } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
-import { MetaService } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
 import type { FakeStore } from './support/fake-store'
 import { partitionRange } from './support/requests'
 import { SimulatedCoordinators } from './support/simulated-cluster'
@@ -81,7 +81,7 @@ it('a region is created while busy stores delete many others', async () => {
     store.holdsDeletions = true
     store.pushTakesMs = 3_000
   }
-  await cluster.call(MetaService.method.dropTable, { tableId: { entityId: tableId } })
+  await cluster.call(MetaService.method.dropTables, { tableIds: [{ entityType: EntityType.TABLE, entityId: tableId }] })
   const regionId = await createRegion(5)
   await untilNormal(regionId)
 })

@@ -22,6 +22,8 @@ const ROOT = { entityId: 0n }
 const UNKNOWN = { entityId: 9_999_999n }
 const { STORE_ENG_MONO_STORE: MONO, STORE_ENG_MEMORY: MEMORY } = StorageEngine
 
+const EVERY_VALUE = { autoIncrementIncrement: 1, autoIncrementOffset: 1 }
+
 const cluster = new SimulatedCoordinators(7)
 let stores: FakeStore[]
 
@@ -63,26 +65,16 @@ describe('what a request must be', () => {
   it.each([
     ['no schema', { ...table({}), schemaId: undefined }, 'EILLEGAL_PARAMTETERS'],
     ['the ROOT schema', table({}, 6_000n, ROOT), 'EILLEGAL_PARAMTETERS'],
-    ['an unknown schema', table({}, 6_000n, UNKNOWN), 'ESCHEMA_NOT_FOUND'],
+    ['an unknown schema', table({}, 6_000n, UNKNOWN), 'EILLEGAL_PARAMTETERS'],
     ['no table id', table({}, 0n), 'EILLEGAL_PARAMTETERS'],
     ['a table id in use', table({}, 5_000n), 'ETABLE_EXISTS'],
     ['a name in use', table({ name: 'taken' }), 'ETABLE_EXISTS'],
-    ['no definition', { ...table({}), tableDefinition: undefined }, 'ETABLE_DEFINITION_ILLEGAL'],
-    ['no name', table({ name: '' }), 'ETABLE_DEFINITION_ILLEGAL'],
-    ['a column without name', table({ columns: [{ name: '' }] }), 'ETABLE_DEFINITION_ILLEGAL'],
-    ['two columns of one name', table({ columns: [{ name: 'a' }, { name: 'a' }] }), 'ETABLE_DEFINITION_ILLEGAL'],
-    ['a column without type', table({ columns: [{ name: 'a' }] }), 'ETABLE_DEFINITION_ILLEGAL'],
-    ['an unknown type', table({ columns: [{ name: 'a', sqlType: 'MONEY' }] }), 'ETABLE_DEFINITION_ILLEGAL'],
-    [
-      'a list of an unknown type',
-      table({ columns: [{ name: 'a', sqlType: 'ARRAY', elementType: 'MONEY' }] }),
-      'ETABLE_DEFINITION_ILLEGAL',
-    ],
+    ['no definition', { ...table({}), tableDefinition: undefined }, 'EILLEGAL_PARAMTETERS'],
     ['no partition', table(partitions()), 'ETABLE_DEFINITION_ILLEGAL'],
     ['too many partitions', table({ ...tableDefinition('fresh', range(1_025)) }), 'ETABLE_DEFINITION_ILLEGAL'],
-    ['a partition without id', table(partitions([0, 6_001])), 'EILLEGAL_PARAMTETERS'],
-    ['a gap between partitions', table(partitions([6_001, 6_001], [6_003, 6_003])), 'EILLEGAL_PARAMTETERS'],
-    ['the same partition twice', table(partitions([6_001, 6_001], [6_001, 6_002])), 'EILLEGAL_PARAMTETERS'],
+    ['a partition without id', table(partitions([0, 6_001])), 'ETABLE_DEFINITION_ILLEGAL'],
+    ['a gap between partitions', table(partitions([6_001, 6_001], [6_003, 6_003])), 'ETABLE_DEFINITION_ILLEGAL'],
+    ['the same partition twice', table(partitions([6_001, 6_001], [6_001, 6_002])), 'ETABLE_DEFINITION_ILLEGAL'],
     ['partitions that overlap', table(partitions([6_001, 6_001], [6_002, 6_001])), 'EILLEGAL_PARAMTETERS'],
     ['a range in use', table(partitions([6_001, 5_001])), 'EILLEGAL_PARAMTETERS'],
     ['an unknown engine', table({ storeEngine: 77 }), 'EILLEGAL_PARAMTETERS'],
@@ -111,9 +103,13 @@ describe('what a request must be', () => {
     ['an inverted range', { range: { startKey: key('w00000002'), endKey: key('w00000001') } }, 'EILLEGAL_PARAMTETERS'],
     ['a range in use', { range: partitionRange(5_001) }, 'EILLEGAL_PARAMTETERS'],
     ['a region id in use', { range: partitionRange(7_001), regionId: 1_001n }, 'EREGION_UNAVAILABLE'],
-    ['a store that is not there', { range: partitionRange(7_001), storeIds: [1n] }, 'EREGION_UNAVAILABLE'],
+    [
+      'a store that is not there',
+      { range: partitionRange(7_001), replicaNum: 1n, storeIds: [1n] },
+      'EILLEGAL_PARAMTETERS',
+    ],
     ['an index region without an index', { range: partitionRange(7_001), regionType: 1 }, 'EILLEGAL_PARAMTETERS'],
-    ['fewer than one replica', { range: partitionRange(7_001), replicaNum: -1n }, 'EILLEGAL_PARAMTETERS'],
+    ['fewer stores than replicas', { range: partitionRange(7_001), storeIds: [20_001n] }, 'EILLEGAL_PARAMTETERS'],
     ['an unknown type of region', { range: partitionRange(7_001), regionType: 77 }, 'EILLEGAL_PARAMTETERS'],
     ['an unknown engine', { range: partitionRange(7_001), storeEngine: 77 }, 'EILLEGAL_PARAMTETERS'],
     [
@@ -144,9 +140,7 @@ describe('what a request must be', () => {
     expect(await cluster.errno(meta.getSchemaByName, { schemaName: 'none' })).toBe('ESCHEMA_NOT_FOUND')
     expect(await cluster.errno(meta.createSchema, {})).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.createSchema, { schemaName: 'MYSQL' })).toBe('ESCHEMA_EXISTS')
-    expect(await cluster.errno(meta.createSchema, { schemaName: 'a', parentSchemaId: DINGO })).toBe(
-      'EILLEGAL_PARAMTETERS',
-    )
+    expect(await cluster.errno(meta.createSchema, { schemaName: 'a', tenantId: 99n })).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.createSchema, { schemaName: 'a', schemaId: 7n })).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.dropSchema, { schemaId: DINGO })).toBe('EILLEGAL_PARAMTETERS')
     const { schema } = await cluster.call(meta.createSchema, { schemaName: 'mine', parentSchemaId: ROOT })
@@ -154,13 +148,14 @@ describe('what a request must be', () => {
     const schemaId = schema?.id ?? {}
     await cluster.call(meta.createTable, { ...table(partitions([8_001, 8_001]), 8_000n), schemaId })
     expect(await cluster.errno(meta.dropSchema, { schemaId })).toBe('ESCHEMA_NOT_EMPTY')
-    await cluster.call(meta.dropTables, { tableIds: [{ entityId: 8_000n }] })
+    await cluster.call(meta.dropTables, { tableIds: [{ entityType: EntityType.TABLE, entityId: 8_000n }] })
     await cluster.call(meta.dropSchema, { schemaId })
     const { schemas } = await cluster.call(meta.getSchemas, {})
     expect(schemas.map(({ name }) => name)).toEqual(['ROOT', 'META', 'DINGO', 'MYSQL', 'INFORMATION_SCHEMA'])
   })
 
   it('schemas of the same name in two tenants', async () => {
+    for (const id of [7n, 8n]) await cluster.call(meta.createTenant, { tenant: { id, name: String(id) } })
     const created = []
     for (const tenantId of [7n, 8n]) created.push(await cluster.call(meta.createSchema, { schemaName: 'A', tenantId }))
     const tenantsWithIt = async (tenantId: bigint) => {
@@ -182,7 +177,7 @@ describe('what a request must be', () => {
     expect(await cluster.errno(meta.getTableByName, { schemaId: DINGO })).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.getTableByName, { schemaId: DINGO, tableName: 'none' })).toBe('ETABLE_NOT_FOUND')
     expect(await cluster.errno(meta.dropTable, { tableId: UNKNOWN })).toBe('ETABLE_NOT_FOUND')
-    expect(await cluster.errno(meta.createTableId, { schemaId: ROOT })).toBe('EILLEGAL_PARAMTETERS')
+    expect(await cluster.errno(meta.createTableId, { schemaId: UNKNOWN })).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.createTableIds, { schemaId: DINGO, count: 0n })).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.generateTableIds, { schemaId: DINGO, count: { indexCount: 1 } })).toBe(
       'EILLEGAL_PARAMTETERS',
@@ -220,9 +215,9 @@ describe('what a request must be', () => {
     expect(await cluster.errno(coordinator.deleteStore, { storeId: 20_001n, keyring: 'TO_BE_CONTINUED' })).toBe(
       'ESTORE_IN_USE',
     )
-    expect(await cluster.errno(coordinator.splitRegion, {})).toBe('EREGION_NOT_FOUND')
-    expect(await cluster.errno(coordinator.mergeRegion, {})).toBe('EREGION_NOT_FOUND')
-    expect(await cluster.errno(coordinator.changePeerRegion, {})).toBe('EREGION_NOT_FOUND')
+    expect(await cluster.errno(coordinator.splitRegion, {})).toBe('EILLEGAL_PARAMTETERS')
+    expect(await cluster.errno(coordinator.mergeRegion, {})).toBe('EILLEGAL_PARAMTETERS')
+    expect(await cluster.errno(coordinator.changePeerRegion, {})).toBe('EILLEGAL_PARAMTETERS')
     const keyring = 'TO_BE_CONTINUED'
     const storeInState = 77 as StoreInState
     expect(await cluster.errno(coordinator.updateStore, { storeId: 20_001n, keyring, storeInState })).toBe(
@@ -237,8 +232,10 @@ describe('what a request must be', () => {
     const regionId = region?.id ?? 0n
     const transfer = (leaderStoreId: bigint) =>
       cluster.errno(coordinator.transferLeaderRegion, { regionId, leaderStoreId })
-    expect(await cluster.errno(coordinator.transferLeaderRegion, { regionId: 4n })).toBe('EREGION_NOT_FOUND')
-    expect(await transfer(1n)).toBe('EILLEGAL_PARAMTETERS')
+    expect(await cluster.errno(coordinator.transferLeaderRegion, { regionId: 4n, leaderStoreId: 1n })).toBe(
+      'EREGION_NOT_FOUND',
+    )
+    expect(await transfer(1n)).toBe('ESTORE_NOT_FOUND')
     expect(await transfer(region?.leaderStoreId ?? 0n)).toBe('EILLEGAL_PARAMTETERS')
     const follower = region?.definition?.peers.find(({ storeId }) => storeId !== region.leaderStoreId)
     expect(await transfer(follower?.storeId ?? 0n)).toBe('OK')
@@ -261,7 +258,7 @@ describe('what a request must be', () => {
     const tableId = { entityId: 5_000n }
     expect(await cluster.errno(meta.createAutoIncrement, { tableId, startId: 1n })).toBe('EAUTO_INCREMENT_EXIST')
     expect(await cluster.errno(meta.createAutoIncrement, { tableId, startId: 10n })).toBe('OK')
-    const first = await cluster.call(meta.generateAutoIncrement, { tableId, count: 5n })
+    const first = await cluster.call(meta.generateAutoIncrement, { tableId, count: 5n, ...EVERY_VALUE })
     expect(first).toMatchObject({ startId: 10n, endId: 15n })
     const odd = await cluster.call(meta.generateAutoIncrement, {
       tableId,
@@ -269,7 +266,7 @@ describe('what a request must be', () => {
       autoIncrementIncrement: 10,
       autoIncrementOffset: 3,
     })
-    expect(odd).toMatchObject({ startId: 23n, endId: 43n })
+    expect(odd).toMatchObject({ startId: 15n, endId: 43n })
     expect(await cluster.errno(meta.updateAutoIncrement, { tableId, startId: 1n })).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.updateAutoIncrement, { tableId, startId: 1n, force: true })).toBe('OK')
   })
@@ -277,7 +274,7 @@ describe('what a request must be', () => {
   it('accepts an auto-increment for a table of the SQL layer, which the coordinators do not know', async () => {
     const tableId = { entityId: 1_528n }
     await cluster.call(meta.createAutoIncrement, { tableId, startId: 1n })
-    const values = await cluster.call(meta.generateAutoIncrement, { tableId, count: 10_000n })
+    const values = await cluster.call(meta.generateAutoIncrement, { tableId, count: 10_000n, ...EVERY_VALUE })
     expect(values).toMatchObject({ startId: 1n, endId: 10_001n })
     const { tableIncrements } = await cluster.call(meta.getAutoIncrements, {})
     expect(tableIncrements).toContainEqual(expect.objectContaining({ tableId: 1_528n, startId: 10_001n }))

@@ -22,6 +22,7 @@ afterEach(() => world.stop())
 
 const change = (regionId: number, members: readonly FakeStore[]) =>
   world.cluster.errno(coordinator.changePeerRegion, {
+    sandbox: true,
     changePeerRequest: {
       regionDefinition: { id: BigInt(regionId), peers: members.map(({ id }) => ({ storeId: BigInt(id) })) },
     },

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { CoordinatorService } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
-import { MetaService } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService } from '../../../src-main/database/rpc/generated/dingodb/meta_pb'
 import type { FakeStore } from './support/fake-store'
 import { partitionRange } from './support/requests'
 import { SimulatedCoordinators } from './support/simulated-cluster'
@@ -35,7 +35,7 @@ describe('what was deleted', () => {
     stores = await startWithStores(cluster, 3)
     const tableId = await createTable(cluster, 'old', 2)
     await untilReady(cluster, tableId)
-    await cluster.call(meta.dropTable, { tableId: { entityId: tableId } })
+    await cluster.call(meta.dropTables, { tableIds: [{ entityType: EntityType.TABLE, entityId: tableId }] })
     await untilNoJob()
     await write()
     expect([await deletedTables(), (await deletedRegions()).length]).toEqual([1, 2])

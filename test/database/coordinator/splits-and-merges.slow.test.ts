@@ -70,16 +70,13 @@ const deletions = () =>
 it('splits a region into two that have its keys and the same version', async () => {
   world = await new MovingRegions().start(3)
   const regionId = await world.createRegion()
-  expect(await split(regionId, 10, 4_000)).toBe('OK')
+  expect(await split(regionId, 10)).toBe('OK')
   await world.untilNoJob()
   expect(await world.coverage()).toEqual([
-    { id: 4_000, epoch: '1_2' },
+    { id: regionId + 1, epoch: '1_2' },
     { id: regionId, epoch: '1_2' },
   ])
-  // As a client does whose answer was lost.
-  expect(await split(regionId, 10, 4_000)).toBe('OK')
-  expect(await world.openJobs()).toEqual([])
-  expect(await split(regionId, 20, 4_000)).toBe('EREGION_UNAVAILABLE')
+  expect(await split(regionId, 20, 5_000)).toBe('EREGION_NOT_FOUND')
   expect(await split(regionId, 20)).toBe('OK')
   await world.untilNoJob()
   const epochs = (await world.coverage()).map(({ epoch }) => epoch)
@@ -247,16 +244,16 @@ it('deletes the child of a dropped region on all stores that still have it', asy
   world = await new MovingRegions().start(3)
   const regionId = await world.createRegion()
   for (const store of world.stores) world.groups.lagging.add(store)
-  expect(await split(regionId, 10, 4_000)).toBe('OK')
+  expect(await split(regionId, 10)).toBe('OK')
   await world.until('a store has the command', () =>
     Promise.resolve(world.stores.some(({ commands }) => commands.at(-1)?.regionCmdType === CMD_SPLIT)),
   )
   await world.cluster.call(coordinator.dropRegion, { regionId: BigInt(regionId) })
   const deleted = await world.cluster.call(coordinator.getDeletedRegionMap, {})
-  expect(deleted.regionmap?.regions.map(({ id }) => id)).toContain(4_000n)
+  expect(deleted.regionmap?.regions.map(({ id }) => id)).toContain(BigInt(regionId + 1))
   await world.untilNoJob()
   for (const store of world.stores) world.groups.catchUp(store)
-  expect(world.stores.map(({ regions }) => regions.has(4_000))).toEqual([true, true, true])
+  expect(world.stores.map(({ regions }) => regions.has(regionId + 1))).toEqual([true, true, true])
   await untilEmpty()
   await world.untilNoJob()
   expect(await split(regionId, 10)).toBe('EREGION_NOT_FOUND')
@@ -419,7 +416,7 @@ it.each([
     const { definition } = await world.region(first)
     const peers = others.map((storeId) => ({ storeId }))
     const changePeerRequest = { regionDefinition: { id: definition.id, peers } }
-    await world.cluster.call(coordinator.changePeerRegion, { changePeerRequest })
+    await world.cluster.call(coordinator.changePeerRegion, { changePeerRequest, sandbox: true })
     await world.untilNoJob()
     expect(await merge(first, second)).toBe(code)
   }
@@ -431,13 +428,4 @@ it('refuses to merge regions that are not neighbours', async () => {
   expect(await split(last, 20)).toBe('OK')
   await world.untilNoJob()
   expect(await merge(first, last)).toBe('EMERGE_RANGE_NOT_MATCH')
-})
-
-it('refuses a region for which no id is left, and keeps running', async () => {
-  world = await new MovingRegions().start(3)
-  const regionId = await world.createRegion()
-  expect(await split(regionId, 10, Number.MAX_SAFE_INTEGER)).toBe('OK')
-  await world.untilNoJob()
-  expect(await split(regionId, 20)).toBe('EILLEGAL_PARAMTETERS')
-  expect(await split(regionId, 20, 5_000)).toBe('OK')
 })

@@ -138,7 +138,7 @@ describe('CreateIndex', () => {
   })
 
   it('starts the auto-increment', async () => {
-    const request = { tableId: { entityId: 5_000n }, count: 1_000n }
+    const request = { tableId: { entityId: 5_000n }, count: 1_000n, autoIncrementIncrement: 1, autoIncrementOffset: 1 }
     expect(await cluster.call(meta.generateAutoIncrement, request)).toMatchObject({ startId: 1n, endId: 1_001n })
   })
 })

@@ -182,7 +182,7 @@ describe('choosing an engine', () => {
     const all = await cluster.run(regions.list())
     expect(all.map(({ entry }) => storeIdsOf(entry))).toEqual([[STORE + 1], [STORE + 1]])
     await expect(cluster.run(tables.create({ name: 'C', engine: 'memory', storeId: 9 }))).rejects.toMatchObject({
-      details: { name: 'EREGION_UNAVAILABLE' },
+      details: { name: 'EILLEGAL_PARAMTETERS' },
     })
   })
 

@@ -85,7 +85,7 @@ describe('stages of changes of a region', () => {
     const free = stores.find((store) => !storeIds.includes(store.nodeId))!.nodeId
     const old = storeIds.find((storeId) => storeId !== leaderId)!
     const peers = [...storeIds.filter((storeId) => storeId !== old), free].map((id) => ({ storeId: BigInt(id) }))
-    const request = { changePeerRequest: { regionDefinition: { id: BigInt(regionId), peers } } }
+    const request = { changePeerRequest: { regionDefinition: { id: BigInt(regionId), peers } }, sandbox: true }
     const { serverAddress, nodeId } = four.host.nodes().find(({ role }) => role === 'coordinator')!
     await four.run(four.channels.to(serverAddress).unary(changePeerRegion, request, { traceId, untimed: true }))
     await four.until(() =>

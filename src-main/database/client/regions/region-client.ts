@@ -312,7 +312,7 @@ export class RegionClient {
    */
   async setStores(regionId: number, storeIds: readonly number[], options: ChangeRegionOptions = {}): Promise<void> {
     const peers = storeIds.map((storeId) => ({ storeId }))
-    const request = { changePeerRequest: { regionDefinition: { id: regionId, peers } } }
+    const request = { changePeerRequest: { regionDefinition: { id: regionId, peers } }, sandbox: true }
     const deadline = this.#core.deadline(options)
     const change = this.#core.change(CoordinatorService.method.changePeerRegion, request, deadline)
     await namingBlockingJob(this.#core, [regionId], deadline, change)

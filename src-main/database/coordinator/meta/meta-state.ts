@@ -2,9 +2,7 @@ import { toBinary } from '@bufbuild/protobuf'
 import { lowerBound } from '../../../base/collections'
 import type { MetaKey, MetaTable, MetaView } from './meta-table'
 import { counterOf, idEpochs, lastIdOf, metaTables } from './meta-table'
-import { dingoError } from '../../rpc/errors/dingo-error'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
-import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { MetaIncrement } from '../../rpc/generated/sandbox/coordinator_meta_pb'
 import { MetaIncrementSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
 import type { PlainFields } from '../../rpc/messages/plain'
@@ -153,24 +151,11 @@ export class MetaDraft implements MetaView {
     this.#of(table.prefix).set(key, REMOVED)
   }
 
-  /**
-   * The next unused id of a counter.
-   *
-   * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if a client has chosen the id 2^53 - 1, after which there is none
-   */
+  /** The next unused id of a counter. */
   nextId(type: IdEpochType): number {
-    const last = Math.max(MAX_RESERVED_ID, lastIdOf(this, type))
-    if (last >= Number.MAX_SAFE_INTEGER) {
-      const message = `${IdEpochType[type]} has no ids left, because ${String(last)} was chosen. Name an unused id in the request.`
-      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
-    }
-    this.useIdsUpTo(type, last + 1)
-    return last + 1
-  }
-
-  /** Makes sure that {@link nextId} returns only greater ids. */
-  useIdsUpTo(type: IdEpochType, id: number): void {
-    if (id > lastIdOf(this, type)) this.setCounter(type, BigInt(id))
+    const id = Math.max(MAX_RESERVED_ID, lastIdOf(this, type)) + 1
+    this.setCounter(type, BigInt(id))
+    return id
   }
 
   setCounter(type: IdEpochType, value: bigint): void {

@@ -8,6 +8,7 @@ import { autoIncrements } from '../meta/meta-table'
 import { requireCount } from './request-checks'
 
 const MAX_VALUE = (1n << 63n) - 1n
+const MAX_STEP = 65_535
 
 /** The next auto-increment value of a table. @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_NOT_FOUND */
 export function requireAutoIncrement(view: MetaView, tableId: number): bigint {
@@ -19,12 +20,11 @@ export function requireAutoIncrement(view: MetaView, tableId: number): bigint {
 /**
  * Accepts any table id: the SQL layer keeps its own catalogue. A repeated request succeeds.
  *
- * @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_EXIST, EILLEGAL_PARAMTETERS
+ * @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_EXIST
  */
 export function createAutoIncrement(draft: MetaDraft, tableId: number, start: bigint): void {
-  const row = { id: tableId, value: requirePositive(start, 'The first value') }
   const known = draft.get(autoIncrements, tableId)
-  if (known === undefined) draft.put(autoIncrements, tableId, row)
+  if (known === undefined) draft.put(autoIncrements, tableId, { id: tableId, value: start })
   else if (known.value !== start) {
     const refused = text('tableErrors.autoIncrementExists', { table: tableId, next: String(known.value) })
     throw dingoError(Errno.EAUTO_INCREMENT_EXIST, refused)
@@ -35,10 +35,9 @@ export function createAutoIncrement(draft: MetaDraft, tableId: number, start: bi
  * @param isForced allows smaller values, which are then used again
  * @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_NOT_FOUND, EILLEGAL_PARAMTETERS
  */
-export function updateAutoIncrement(draft: MetaDraft, tableId: number, start: bigint, isForced: boolean): void {
+export function updateAutoIncrement(draft: MetaDraft, tableId: number, next: bigint, isForced: boolean): void {
   const current = requireAutoIncrement(draft, tableId)
-  const next = requirePositive(start, 'The next value')
-  if (!isForced && next < current) {
+  if (!isForced && next <= current) {
     const message = `The next value of table ${String(tableId)} is ${String(current)}. Set it to a greater value, or force the change to ${String(next)}.`
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
@@ -46,9 +45,10 @@ export function updateAutoIncrement(draft: MetaDraft, tableId: number, start: bi
 }
 
 /**
- * Allocates `count` values that are `autoIncrementOffset` modulo `autoIncrementIncrement`; 0 means 1 for both.
+ * Allocates `count` values that are `autoIncrementOffset` modulo `autoIncrementIncrement`. As in MySQL, an offset above
+ * the increment counts as 1.
  *
- * @returns the first value, and the one after the last
+ * @returns the range that contains the values. The client finds the first one (DingoDB, auto_increment_control.cc).
  * @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_NOT_FOUND, EILLEGAL_PARAMTETERS
  */
 export function generateAutoIncrement(
@@ -56,19 +56,25 @@ export function generateAutoIncrement(
   tableId: number,
   request: GenerateAutoIncrementRequest,
 ): { readonly startId: bigint; readonly endId: bigint } {
-  const next = requireAutoIncrement(draft, tableId)
+  const startId = requireAutoIncrement(draft, tableId)
   const count = BigInt(requireCount(Number(request.count), 'values'))
-  const increment = BigInt(Math.max(1, request.autoIncrementIncrement))
-  const offset = BigInt(Math.max(1, request.autoIncrementOffset)) % increment
-  const startId = next + ((((offset - next) % increment) + increment) % increment)
-  const endId = startId + count * increment
+  const increment = requireStep(request.autoIncrementIncrement, 'auto_increment_increment')
+  const offset = requireStep(request.autoIncrementOffset, 'auto_increment_offset')
+  const endId = firstValueFrom(startId, increment, offset > increment ? 1n : offset) + count * increment
   if (endId > MAX_VALUE)
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.autoIncrementEnd', { table: tableId }))
   draft.put(autoIncrements, tableId, { id: tableId, value: endId })
   return { startId, endId }
 }
 
-function requirePositive(value: bigint, what: string): bigint {
-  if (value > 0n) return value
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `${what} must be positive, not ${String(value)}.`)
+/** If the offset equals the increment, DingoDB skips a `start` that would fit. */
+function firstValueFrom(start: bigint, increment: bigint, offset: bigint): bigint {
+  if (increment === 1n) return start
+  const candidate = (start / increment) * increment + offset
+  return candidate < start ? candidate + increment : candidate
+}
+
+function requireStep(value: number, field: string): bigint {
+  if (value >= 1 && value <= MAX_STEP) return BigInt(value)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The ${field} is ${String(value)}. Use 1 to ${String(MAX_STEP)}.`)
 }

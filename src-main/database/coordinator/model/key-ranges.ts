@@ -83,6 +83,7 @@ export function regionsInRange(
   end: Uint8Array | null | undefined,
   limit: number,
 ): readonly RegionEntry[] {
+  if (end && isEmptyRange({ start: key, end })) return []
   const sorted = regionsByStart(view)
   // The last region that starts at or before the key may hold it.
   const after = lowerBound(sorted, (region) => compareBytes(region.range.start, key) <= 0)

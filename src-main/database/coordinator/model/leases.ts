@@ -19,24 +19,27 @@ export function requireLease(view: MetaView, id: bigint): KeyLease {
 }
 
 /**
- * Creates a lease. A repeated request returns the same lease.
+ * Creates a lease.
  *
  * @param request `ID` 0 lets the coordinator choose; `TTL` is limited to 3 to 300 s
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a negative id, or if the id has another TTL
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a negative id or a TTL below 1;
+ * ELEASE_NOT_EXISTS_OR_EXPIRED if the id is in use, as in DingoDB (kv_control_lease.cc)
  */
 export function grantLease(draft: MetaDraft, request: Pick<LeaseGrantRequest, 'ID' | 'TTL'>): KeyLease {
   if (request.ID < 0n) {
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The lease id ${String(request.ID)} is negative. Use 0 to get one.`)
   }
+  if (request.TTL <= 0n) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The TTL of the lease is ${String(request.TTL)} s. Use 1 or more.`)
+  }
   const ttlSeconds = Math.min(MAX_TTL_SECONDS, Math.max(MIN_TTL_SECONDS, Number(request.TTL)))
   const id = request.ID === 0n ? unusedId(draft) : request.ID
-  const known = draft.get(leases, String(id))
-  if (known !== undefined && known.ttlSeconds !== ttlSeconds) {
-    const message = `The lease ${String(id)} already exists with a TTL of ${String(known.ttlSeconds)} s. Choose another id.`
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  if (draft.get(leases, String(id)) !== undefined) {
+    const message = `The lease ${String(id)} was granted before. Renew it, or choose another id.`
+    throw dingoError(Errno.ELEASE_NOT_EXISTS_OR_EXPIRED, message)
   }
-  const lease = known ?? { id, ttlSeconds }
-  if (known === undefined) draft.put(leases, String(id), lease)
+  const lease = { id, ttlSeconds }
+  draft.put(leases, String(id), lease)
   return lease
 }
 

@@ -30,7 +30,7 @@ const COMMIT = 2
  * Plans to merge a region, the source, into a neighbour on the same stores, the target.
  *
  * @returns the id of the job
- * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND, ETASK_LIST_CONFLICT, EILLEGAL_PARAMTETERS, EMERGE_*
+ * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND, ETASK_LIST_CONFLICT, EILLEGAL_PARAMTETERS, EREGION_DISABLE_MERGE, EMERGE_*
  */
 export function planMerge(draft: MetaDraft, context: ControlContext, sourceId: number, targetId: number): number {
   const source = requireRegion(draft, sourceId)
@@ -54,7 +54,7 @@ export function planMerge(draft: MetaDraft, context: ControlContext, sourceId: n
   return planJob(draft, context, 'MergeRegion', steps, jobId)
 }
 
-/** @returns the keys of both regions @throws SandboxError DINGODB_ERROR EMERGE_* */
+/** @returns the keys of both regions @throws SandboxError DINGODB_ERROR EREGION_DISABLE_MERGE, EMERGE_* */
 function requireMergeable(source: RegionEntry, target: RegionEntry): KeyRange {
   const refuse = (errno: Errno, reason: Text, advice?: Text) => {
     const regions = { source: source.id, target: target.id }
@@ -68,7 +68,7 @@ function requireMergeable(source: RegionEntry, target: RegionEntry): KeyRange {
   }
   // Its store would refuse the merge, and also the command that cancels it, so the job would never end.
   if (!usesRaft(source)) {
-    throw dingoError(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('storeErrors.withoutRaft', { region: source.id }))
+    throw dingoError(Errno.EREGION_DISABLE_MERGE, text('storeErrors.withoutRaft', { region: source.id }))
   }
   if (source.rawEngine !== target.rawEngine) {
     throw refuse(Errno.EMERGE_RAW_ENGINE_NOT_MATCH, text('regionErrors.otherRawEngine'))

@@ -115,7 +115,8 @@ function requireOneChange(regionId: number, storeIds: readonly number[], added: 
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused)
 }
 
-function requireReplicated(region: RegionEntry): void {
+/** @throws SandboxError DINGODB_ERROR ECHANGE_PEER_STORE_ENGINE_NOT_MATCH if the region's engine does not use Raft */
+export function requireReplicated(region: RegionEntry): void {
   if (usesRaft(region)) return
   const refused = text('regionErrors.notReplicated', { region: region.id, engine: region.storeEngine })
   throw dingoError(Errno.ECHANGE_PEER_STORE_ENGINE_NOT_MATCH, refused)

@@ -10,6 +10,7 @@ import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { jobs } from '../meta/meta-table'
 import { archiveJob, planJob } from './jobs'
+import { requireReplicated } from './plan-peer-change'
 import { requireRegion } from './regions'
 import { followerStatus, requireStore, withCurrentLocations } from './stores'
 
@@ -21,7 +22,7 @@ const TRANSFER_DEADLINE_MS = 10_000
  * @param isForced also if the region is in STANDBY; the store then does not wait until the region is idle
  * @returns the id of the job
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND, EREGION_STATE, ESTORE_NOT_FOUND, EILLEGAL_PARAMTETERS, EREGION_BUSY,
- * ERETRY_LATER
+ * ERETRY_LATER, ECHANGE_PEER_STORE_ENGINE_NOT_MATCH
  */
 export function planTransfer(
   draft: MetaDraft,
@@ -32,6 +33,7 @@ export function planTransfer(
 ): number {
   const region = requireRegion(draft, regionId)
   requireState(region, isForced)
+  requireReplicated(region)
   const leaderId = context.reports.leaderOf(regionId)
   const peer = requireTarget(draft, context, region, storeId, leaderId) // @stage coordinator.validateTransfer
   if (leaderId === 0) {
@@ -72,11 +74,11 @@ function requireTarget(
   const illegal = (reason: Text) => dingoError(Errno.EILLEGAL_PARAMTETERS, reason)
   const replica = { region: id, store: storeId }
   const peer = withCurrentLocations(draft, peers).find((each) => each.storeId === storeId)
-  if (peer === undefined) throw illegal(text('regionErrors.noReplica', replica))
+  if (peer === undefined) throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.noReplica', replica))
   if (storeId === leaderId) throw illegal(text('regionErrors.leadsAlready', replica))
   if (peer.role !== 'voter') throw illegal(text('regionErrors.learner', replica))
   if (requireStore(draft, storeId).state !== 'STORE_NORMAL') {
-    throw illegal(text('regionErrors.cannotLead', { store: storeId }))
+    throw dingoError(Errno.ESTORE_NOT_FOUND, text('regionErrors.cannotLead', { store: storeId }))
   }
   if (followerStatus(reports.replicaOn(leaderId, id), peer)?.installingSnapshot !== true) return peer
   throw dingoError(Errno.EREGION_BUSY, text('regionErrors.installing', replica), { advice: text('advice.later') })

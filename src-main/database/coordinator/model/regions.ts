@@ -76,12 +76,11 @@ export function isKnownRegion(view: MetaView, regionId: number): boolean {
 /**
  * The id of a new region.
  *
- * @param wantedId 0 for the next unused one
- * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE if the id is or was in use, EILLEGAL_PARAMTETERS if it is negative
+ * @param wantedId 0 or less for the next unused one
+ * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE if the id is or was in use
  */
 export function takeRegionId(draft: MetaDraft, wantedId: number): number {
-  if (wantedId === 0) return nextRegionId(draft)
-  if (wantedId < 0) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A region id is positive, or 0 for the next free one.')
+  if (wantedId <= 0) return nextRegionId(draft)
   if (!isKnownRegion(draft, wantedId) && !isChildOfSplit(draft, wantedId)) return wantedId
   const message = `The region id ${String(wantedId)} is or was in use. Get a new one from CreateRegionId.`
   throw dingoError(Errno.EREGION_UNAVAILABLE, message)

@@ -35,12 +35,12 @@ export function requireCount(count: number, what: string, max = MAX_COUNT): numb
 /**
  * The number of replicas of each region.
  *
- * @param asked 0 if the request names no number
+ * @param asked 0 or less if the request names no number
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for several replicas with an engine that does not replicate
  */
 export function replicaCount(engine: StorageEngine, asked: number): number {
-  if (engine === StorageEngine.STORE_ENG_RAFT_STORE) return asked === 0 ? DEFAULT_REPLICAS : asked
-  if (asked <= 1) return asked === 0 ? 1 : asked
+  if (engine === StorageEngine.STORE_ENG_RAFT_STORE) return asked < 1 ? DEFAULT_REPLICAS : asked
+  if (asked <= 1) return 1
   const message = `A region with the engine ${StorageEngine[engine]} has one replica, not ${String(asked)}. Request one, or use STORE_ENG_RAFT_STORE.`
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { replicas: asked } })
 }

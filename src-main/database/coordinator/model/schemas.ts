@@ -7,7 +7,7 @@ import { ReservedSchemaIds } from '../../rpc/generated/dingodb/meta_pb'
 import type { MetaDraft } from '../meta/meta-state'
 import { MAX_RESERVED_ID } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
-import { indexes, schemas, tables } from '../meta/meta-table'
+import { indexes, schemas, tables, tenants } from '../meta/meta-table'
 
 const ROOT_ID: number = ReservedSchemaIds.ROOT_SCHEMA
 
@@ -25,20 +25,20 @@ export function listSchemas(view: MetaView, tenantId: number): readonly Schema[]
   return [...RESERVED, ...view.list(schemas)].filter((schema) => tenantId < 0 || schema.tenantId === tenantId)
 }
 
-/** @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND */
-export function requireSchema(view: MetaView, schemaId: number): Schema {
+/** @throws SandboxError DINGODB_ERROR `errno` */
+export function requireSchema(view: MetaView, schemaId: number, errno = Errno.ESCHEMA_NOT_FOUND): Schema {
   const schema = RESERVED.find((reserved) => reserved.id === schemaId) ?? view.get(schemas, schemaId)
   if (schema !== undefined) return schema
-  throw dingoError(Errno.ESCHEMA_NOT_FOUND, text('tableErrors.noSchema', { schema: schemaId }))
+  throw dingoError(errno, text('tableErrors.noSchema', { schema: schemaId }))
 }
 
 /**
  * A schema that may hold tables: any but ROOT, which holds schemas.
  *
- * @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND, EILLEGAL_PARAMTETERS
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, also for an unknown schema, as in DingoDB
  */
 export function requireTableSchema(view: MetaView, schemaId: number): Schema {
-  const schema = requireSchema(view, schemaId)
+  const schema = requireSchema(view, schemaId, Errno.EILLEGAL_PARAMTETERS)
   if (schema.id !== ROOT_ID) return schema
   const advice = text('advice.otherSchema')
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.rootSchema'), { advice })
@@ -56,13 +56,13 @@ export function requireSchemaByName(view: MetaView, tenantId: number, name: stri
  * @param wanted with the id 0 for the next unused one
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_EXISTS
  */
-export function createSchema(draft: MetaDraft, parentId: number, wanted: Schema): Schema {
-  const { name } = wanted
-  if (parentId !== ROOT_ID) {
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A schema can only be created in the ROOT schema, id 0.')
+export function createSchema(draft: MetaDraft, wanted: Schema): Schema {
+  const { name, tenantId } = wanted
+  if (tenantId !== 0 && draft.get(tenants, tenantId) === undefined) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `There is no tenant ${String(tenantId)}. Call CreateTenant first.`)
   }
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.noSchemaName'))
-  if (listSchemas(draft, wanted.tenantId).some((schema) => schema.name === name)) {
+  if (listSchemas(draft, tenantId).some((schema) => schema.name === name)) {
     throw dingoError(Errno.ESCHEMA_EXISTS, text('tableErrors.schemaExists', { schema: name }))
   }
   const schema = { ...wanted, id: chooseSchemaId(draft, wanted.id) }

@@ -31,16 +31,14 @@ export interface StoreChoice {
  * Chooses the stores of a region by load: fewest replicas first, then fewest leaders, then the smallest id. Only stores that
  * are NORMAL and IN are chosen.
  *
- * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE if there are not enough, EILLEGAL_PARAMTETERS for a number below 1
+ * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE if there are not enough, EILLEGAL_PARAMTETERS unless `storeIds` are
+ * exactly `count` such stores
  */
 export function selectStores(
   view: MetaView,
   context: ControlContext,
   { count, storeType, resourceTag = '', storeIds = [] }: StoreChoice,
 ): readonly Peer[] {
-  if (count < 1) {
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `A region has at least one replica, not ${String(count)}.`)
-  }
   const replicas = new Map<number, number>()
   for (const { storeId } of view.list(regions).flatMap(({ peers }) => peers)) {
     replicas.set(storeId, (replicas.get(storeId) ?? 0) + 1)
@@ -59,10 +57,15 @@ export function selectStores(
       ({ load: [replicasLeft, leadersLeft], store: left }, { load: [replicasRight, leadersRight], store: right }) =>
         replicasLeft - replicasRight || leadersLeft - leadersRight || left.id - right.id,
     )
+  if (storeIds.length > 0 && storeIds.length !== count) {
+    const message = `The number of store_ids, ${String(storeIds.length)}, differs from that of the replicas, ${String(count)}. Name one store for each replica.`
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  }
   if (candidates.length < count) {
     const needed = text('regionErrors.stores', { count })
     const refused = text('regionErrors.tooFewStores', { stores: needed, candidates: candidates.length })
-    throw dingoError(Errno.EREGION_UNAVAILABLE, refused, { advice: text('advice.startStoresOrFewerReplicas') })
+    const errno = storeIds.length > 0 ? Errno.EILLEGAL_PARAMTETERS : Errno.EREGION_UNAVAILABLE
+    throw dingoError(errno, refused, { advice: text('advice.startStoresOrFewerReplicas') })
   }
   return candidates.slice(0, count).map(({ store }) => voterOn(store, 0))
 }

@@ -2,7 +2,6 @@ import { compareBytes } from '../../../base/bytes/bytes'
 import type { KeyRange } from '../../model/key-range'
 import type { Region, RegionEntry } from '../../model/region'
 import type { Schema, Table } from '../../model/table'
-import { isTypeOfDingoDb } from '../../model/rows/column-types'
 import { MAX_PARTITIONS } from '../../model/rows/table-description'
 import type { Text } from '../../../words/text'
 import { text } from '../../../words/database/text'
@@ -142,21 +141,11 @@ function requireNewTable(view: MetaView, schema: Schema, tableId: number, name: 
 }
 
 function requireDefinition(definition: TableDefinition | undefined): TableDefinition {
-  if (definition === undefined) throw illegalDefinition('The request has no table definition.')
-  if (definition.name === '') throw illegalDefinition(text('tableErrors.noTableName'))
+  if (definition === undefined) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request has no table definition.')
   requireKnown(StorageEngine, definition.storeEngine, 'engine')
   if (definition.indexParameter?.indexType === IndexType.DOCUMENT) throw documentsRefused()
   if (definition.indexParameter?.indexType === IndexType.VECTOR) {
     throw dingoError(Errno.ENOT_SUPPORT, 'A table cannot have a vector index in its definition. Call CreateIndex.')
-  }
-  const names = definition.columns.map(({ name }) => name)
-  const table = definition.name
-  if (names.includes('')) throw illegalDefinition(text('tableErrors.noColumnName', { table }))
-  if (new Set(names).size < names.length) throw illegalDefinition(text('tableErrors.sameColumnNames', { table }))
-  const unknown = definition.columns.find((column) => !isTypeOfDingoDb(column))
-  if (unknown !== undefined) {
-    const type = `${unknown.elementType} ${unknown.sqlType}`.trim()
-    throw illegalDefinition(text('tableErrors.unknownColumnType', { table, column: unknown.name, type }))
   }
   return definition
 }
@@ -174,21 +163,23 @@ function requirePartitions(view: MetaView, definition: TableDefinition): readonl
   if (count > MAX_PARTITIONS) {
     throw illegalDefinition(text('tableErrors.tooManyPartitions', { most: MAX_PARTITIONS, count }))
   }
-  const illegal = (words: Text | string) => dingoError(Errno.EILLEGAL_PARAMTETERS, words)
   const planned = partitions.map(({ id, range }): PlannedPartition => {
     const partitionId = toNumber(id?.entityId ?? 0n, 'The partition id')
-    if (partitionId <= 0) throw illegal('A partition needs a positive id.')
+    if (partitionId <= 0) throw illegalDefinition('A partition needs a positive id.')
     return { partitionId, range: requireFreeRange(view, range && keyRangeOf(range)) }
   })
   const byStart = planned.toSorted((left, right) => compareBytes(left.range.start, right.range.start))
   for (const [position, { partitionId, range }] of byStart.entries()) {
     const next = byStart[position + 1]
     if (next === undefined || compareBytes(range.end, next.range.start) <= 0) continue
-    throw illegal(text('tableErrors.overlappingPartition', { partition: Math.max(partitionId, next.partitionId) }))
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      text('tableErrors.overlappingPartition', { partition: Math.max(partitionId, next.partitionId) }),
+    )
   }
   const byId = planned.toSorted((left, right) => left.partitionId - right.partitionId)
   if (byId.some(({ partitionId }, position) => partitionId !== (byId[0]?.partitionId ?? 0) + position)) {
-    throw illegal('The ids of the partitions must be consecutive, as GenerateTableIds returns them.')
+    throw illegalDefinition('The ids of the partitions must be consecutive, as GenerateTableIds returns them.')
   }
   return byId
 }

@@ -31,7 +31,7 @@ export function kvsInRange(
   view: MetaView,
   { key, rangeEnd }: Pick<DeleteRangeRequest, 'key' | 'rangeEnd'>,
 ): readonly Kv[] {
-  requireLength(key, 'key', MAX_KEY_BYTES)
+  requireKey(key)
   if (rangeEnd.length === 0) {
     const found = view.get(versionKvs, bytesToHex(key))
     return found === undefined ? [] : [found]
@@ -47,23 +47,24 @@ export function kvsInRange(
  * DingoDB (KvPutApply in dingo-store): the SQL layer thus sets a variable to ''.
  *
  * @returns what the key was before
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_NOT_FOUND, ELEASE_NOT_EXISTS_OR_EXPIRED
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EBRAFT_EINVAL, ELEASE_NOT_EXISTS_OR_EXPIRED
  */
 export function putKv(draft: MetaDraft, request: PutRequest): Kv | undefined {
   const { ignoreValue, ignoreLease } = request
   const { key = noBytes, value = noBytes } = request.keyValue ?? {}
+  requireKey(key)
   requireLength(key, 'key', MAX_KEY_BYTES)
   if (!ignoreValue) requireLength(value, 'value', MAX_VALUE_BYTES)
   const row = bytesToHex(key)
   const previous = draft.get(versionKvs, row)
   if (ignoreLease && previous === undefined) {
-    throw dingoError(Errno.EKEY_NOT_FOUND, 'With ignore_lease, a key keeps its lease, but this key does not exist.')
+    throw dingoError(Errno.EBRAFT_EINVAL, 'With ignore_lease, a key keeps its lease, but this key does not exist.')
   }
   const lease = ignoreLease ? (previous?.lease ?? 0n) : request.lease
   if (lease !== 0n) requireLease(draft, lease)
   if (previous !== undefined && previous.lease !== lease) {
     const message = `The key has the lease ${String(previous.lease)}, not ${String(lease)}. Delete it first to change its lease.`
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    throw dingoError(Errno.EBRAFT_EINVAL, message)
   }
   const revision = nextRevision(draft)
   const kv = create(KvSchema, {
@@ -100,8 +101,12 @@ function nextRevision(draft: MetaDraft): bigint {
   return revision
 }
 
+function requireKey(key: Uint8Array): void {
+  if (key.length === 0) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request has no key.')
+}
+
 function requireLength(bytes: Uint8Array, what: string, max: number): void {
   if (bytes.length >= 1 && bytes.length <= max) return
   const message = `The ${what} has ${String(bytes.length)} bytes. It must have 1 to ${String(max)}.`
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  throw dingoError(Errno.EBRAFT_EINVAL, message)
 }

@@ -63,10 +63,9 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     },
 
     createSchema(request) {
-      const { parentSchemaId, schemaId: id, schemaName: name, tenantId } = requestFields(request)
-      const parentId = parentSchemaId?.entityId ?? ReservedSchemaIds.ROOT_SCHEMA
+      const { schemaId: id, schemaName: name, tenantId } = requestFields(request)
       return service().control.run((draft) => ({
-        schema: schemaMessage(draft, createSchema(draft, parentId, { id, name, tenantId })),
+        schema: schemaMessage(draft, createSchema(draft, { id, name, tenantId })),
       }))
     },
 
@@ -93,14 +92,14 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     getTable(request) {
       return service().control.read((state) => ({
-        tableDefinitionWithId: tableMessage(requireTable(state, requireTableId(request.tableId))),
+        tableDefinitionWithId: tableMessage(requestedTable(state, request.tableId)),
       }))
     },
 
     getTables(request) {
       // A table with its indexes. No index belongs to a table here, so this is the table alone.
       return service().control.read((state) => ({
-        tableDefinitionWithIds: [tableMessage(requireTable(state, requireTableId(request.tableId)))],
+        tableDefinitionWithIds: [tableMessage(requestedTable(state, requireTyped(request.tableId)))],
       }))
     },
 
@@ -118,7 +117,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     getTableRange(request) {
       const { control, messages } = service()
       return control.read((state) => {
-        const table = requireTable(state, requireTableId(request.tableId))
+        const table = requestedTable(state, request.tableId)
         const rangeDistribution = regionsOfTable(state, table.id).map((region) => messages.distribution(state, region))
         return { tableRange: { rangeDistribution } }
       })
@@ -127,7 +126,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     getTableMetrics(request) {
       const { control, reports } = service()
       return control.read((state) => {
-        const table = requireTable(state, requireTableId(request.tableId))
+        const table = requestedTable(state, request.tableId)
         const parts = regionsOfTable(state, table.id)
         const known = parts.flatMap(({ id }) => reports.leaderReport(id)?.figures ?? [])
         const tableMetrics = messageOf(TableMetricsSchema, {
@@ -143,7 +142,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     createTableId(request) {
       return service().control.run((draft) => {
-        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
+        const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
         return { tableId: newTableId(draft, schema.id) }
       })
     },
@@ -151,7 +150,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     createTableIds(request) {
       const { count } = requestFields(request)
       return service().control.run((draft) => {
-        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
+        const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
         requireCount(count, 'ids')
         return { tableIds: Array.from({ length: count }, () => newTableId(draft, schema.id)) }
       })
@@ -159,7 +158,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     generateTableIds(request) {
       return service().control.run((draft) => {
-        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
+        const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
         const { hasTable = false, tablePartCount = 0, indexCount = 0, indexPartCount = [] } = request.count ?? {}
         if (indexPartCount.length !== indexCount) {
           throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request needs a number of partitions for each index.')
@@ -193,23 +192,30 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     async createTables(request, call) {
       const { context, tracer } = service()
       const asked = { operation: 'CreateTable', method: MetaService.method.createTables, request, call } as const
-      const created = await tracer.run(asked, (draft) =>
-        request.tableDefinitionWithIds.map((planned) => createRequested(draft, context, request.schemaId, planned)),
-      )
+      const created = await tracer.run(asked, (draft) => {
+        // Only this call reports an unknown schema as such.
+        requireSchema(draft, requireSchemaId(request.schemaId))
+        return requireOneTable(request.tableDefinitionWithIds).map((planned) =>
+          createRequested(draft, context, request.schemaId, planned),
+        )
+      })
       return { tableIds: created.map(tableId) }
     },
 
-    async dropTable(request, call) {
-      const { context, tracer } = service()
-      const asked = { operation: 'DropTable', method: MetaService.method.dropTable, request, call } as const
-      await tracer.run(asked, (draft) => dropTable(draft, context, requireTableId(request.tableId)))
-      return {}
+    /** DingoDB refuses this call for every table (meta_service.cc), so clients must not come to rely on it. */
+    dropTable(request) {
+      return service().control.read((state) => {
+        const { name } = requestedTable(state, request.tableId)
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, `As in DingoDB, DropTable cannot drop ${name}. Call DropTables.`)
+      })
     },
 
     async dropTables(request, call) {
       const { context, tracer } = service()
       const asked = { operation: 'DropTable', method: MetaService.method.dropTables, request, call } as const
-      await tracer.run(asked, (draft) => request.tableIds.map((id) => dropTable(draft, context, requireTableId(id))))
+      await tracer.run(asked, (draft) =>
+        request.tableIds.map((id) => dropTable(draft, context, requestedTable(draft, requireTyped(id)).id)),
+      )
       return {}
     },
 
@@ -223,6 +229,24 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
       }))
     },
   }
+}
+
+/** As in DingoDB, the parent of the id must be a schema, but need not be that of the table. */
+function requestedTable(view: MetaView, id: DingoCommonId | undefined): TableEntry {
+  const wanted = requireTableId(id)
+  requireSchema(view, toNumber(id?.parentEntityId ?? 0n, 'The schema id'))
+  return requireTable(view, wanted)
+}
+
+function requireTyped(id: DingoCommonId | undefined): DingoCommonId {
+  if (id?.entityType === EntityType.TABLE || id?.entityType === EntityType.INDEX) return id
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The table id needs the entity_type of a table or an index.')
+}
+
+function requireOneTable(definitions: readonly TableDefinitionWithId[]): readonly TableDefinitionWithId[] {
+  const ofTables = definitions.filter(({ tableId: id }) => requireTyped(id).entityType === EntityType.TABLE)
+  if (definitions.length > 0 && ofTables.length <= 1) return definitions
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'CreateTables takes one table and its indexes. Call it for each table.')
 }
 
 function createRequested(

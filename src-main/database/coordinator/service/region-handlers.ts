@@ -1,4 +1,3 @@
-import { noBytes } from '../../../base/bytes/bytes'
 import type { RegionEntry } from '../../model/region'
 import { ALL_TENANTS, storeIdsOf } from '../../model/region'
 import type { IndexParameter, Region as RegionMessage, RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
@@ -13,7 +12,7 @@ import type { CreateRegionRequest } from '../../rpc/generated/dingodb/coordinato
 import { CoordinatorService, IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { enumName } from '../../rpc/messages/enums'
-import { keyRangeOf, NO_DEFINITION, regionOf } from '../../rpc/messages/region'
+import { keyRangeOf, regionOf } from '../../rpc/messages/region'
 import { replicaReportMessage } from '../../rpc/messages/replica-report'
 import { indexFieldsOf } from '../../rpc/messages/vector-index'
 import type { ControlContext } from '../coordinator-node-options'
@@ -38,8 +37,11 @@ import { planSplit } from '../model/plan-split'
 import { LeaderOrder, selectStores } from '../model/stores'
 import { nextTableId } from '../model/tables'
 import { planTransfer } from '../model/plan-transfer'
-import { requestFields } from './request-fields'
+import { requestFields, requireField } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
+
+/** The limit of one CreateRegionId (DingoDB, max_create_id_count). */
+const MAX_REGION_IDS = 2_048
 
 /** Handlers of CoordinatorService for regions. */
 export function regionHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
@@ -61,7 +63,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const { control, messages } = service()
       const { regionId } = requestFields(request)
       return control.read((state) => ({
-        region: messages.region(state, requireRegion(state, regionId), true),
+        region: messages.region(state, requireRegion(state, requireField(regionId, 'region_id')), true),
       }))
     },
 
@@ -113,7 +115,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     createRegionId(request) {
-      const count = requireCount(request.count, 'ids')
+      const count = requireCount(request.count, 'ids', MAX_REGION_IDS)
       return service().control.run((draft) => ({
         regionIds: Array.from({ length: count }, () => BigInt(nextRegionId(draft))),
       }))
@@ -155,20 +157,27 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const { tracer, context } = service()
       const { splitRequest } = requestFields(request)
       const {
-        splitFromRegionId: regionId = 0,
-        splitToRegionId: childId = 0,
-        splitWatershedKey = noBytes,
-      } = splitRequest ?? {}
+        splitFromRegionId: regionId,
+        splitToRegionId: childId,
+        splitWatershedKey,
+      } = requireField(splitRequest, 'split_request')
+      if (childId > 0) {
+        const message = `No region ${String(childId)} was created for this split. Leave out split_to_region_id.`
+        throw dingoError(Errno.EREGION_NOT_FOUND, message)
+      }
       const { splitRegion: method } = CoordinatorService.method
       await tracer.run({ operation: 'SplitRegion', regionId, method, request, call }, (draft) =>
-        planSplit(draft, context, regionId, splitWatershedKey, childId),
+        planSplit(draft, context, regionId, splitWatershedKey),
       )
       return {}
     },
 
     async mergeRegion(request, call) {
       const { tracer, context } = service()
-      const { sourceRegionId: sourceId = 0, targetRegionId: targetId = 0 } = requestFields(request).mergeRequest ?? {}
+      const { sourceRegionId: sourceId, targetRegionId: targetId } = requireField(
+        requestFields(request).mergeRequest,
+        'merge_request',
+      )
       const { mergeRegion: method } = CoordinatorService.method
       await tracer.run({ operation: 'MergeRegion', regionId: sourceId, method, request, call }, (draft) =>
         planMerge(draft, context, sourceId, targetId),
@@ -179,15 +188,19 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     async changePeerRegion(request, call) {
       const { control, tracer, context } = service()
       const definition = request.changePeerRequest?.regionDefinition
-      const wanted = definition === undefined ? NO_DEFINITION : regionOf(definition)
+      const wanted = regionOf(requireField(definition, 'region_definition'))
       const regionId = wanted.id
       const storeIds = storeIdsOf(wanted)
       const { changePeerRegion: method } = CoordinatorService.method
       const present = control.state.get(regions, regionId)?.peers ?? []
       const operation = peerOperation(present.length, storeIds.length)
-      await tracer.run({ operation, regionId, method, request, call }, (draft) =>
-        planPeerChange(draft, context, regionId, storeIds),
-      )
+      await tracer.run({ operation, regionId, method, request, call }, (draft) => {
+        if (!request.sandbox && requireRegion(draft, regionId).peers.length === storeIds.length) {
+          const message = 'As in DingoDB, ChangePeerRegion adds or removes one replica. Call it twice to move one.'
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+        }
+        return planPeerChange(draft, context, regionId, storeIds)
+      })
       return {}
     },
 
@@ -196,7 +209,13 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const { regionId, leaderStoreId: storeId, isForce } = requestFields(request)
       const { transferLeaderRegion: method } = CoordinatorService.method
       await tracer.run({ operation: 'TransferLeaderRegion', regionId, method, request, call }, (draft) =>
-        planTransfer(draft, context, regionId, storeId, isForce),
+        planTransfer(
+          draft,
+          context,
+          requireField(regionId, 'region_id'),
+          requireField(storeId, 'leader_store_id'),
+          isForce,
+        ),
       )
       return {}
     },
@@ -236,8 +255,7 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   requireKnown(StorageEngine, storeEngine, 'engine')
   const indexParameter = indexParameterFor(request)
   if (regionType === RegionType.INDEX_REGION) requireVectorRange(range, fields.partId)
-  const replicas = storeIds.length > 0 ? storeIds.length : fields.replicaNum
-  const count = replicaCount(storeEngine, replicas)
+  const count = replicaCount(storeEngine, fields.replicaNum)
   const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', resourceTag, storeIds })
   planRegion(draft, context, {
     id,

@@ -18,7 +18,7 @@ export function requestFields<Request extends object>(request: Request): Omit<Pl
 
 /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the request names no schema */
 export function requireSchemaId(id: DingoCommonId | undefined): number {
-  if (id !== undefined) return toNumber(id.entityId, 'The schema id')
+  if (id !== undefined && id.entityId >= 0n) return toNumber(id.entityId, 'The schema id')
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no schema.')
 }
 
@@ -30,6 +30,16 @@ export function requireTableId(id: DingoCommonId | undefined): number {
     Errno.EILLEGAL_PARAMTETERS,
     'The request has no table id. Get one from CreateTableId or GenerateTableIds.',
   )
+}
+
+/**
+ * Refuses a request that lacks a field. An id below 1 counts as missing.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function requireField<Value extends object | number>(value: Value | undefined, field: string): Value {
+  if (value !== undefined && (typeof value !== 'number' || value > 0)) return value
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The request needs a valid ${field}.`)
 }
 
 /** DingoDB's id of a schema, table, index or partition, which also names its parent. */

@@ -39,18 +39,19 @@ export function versionHandlers(service: GetServiceContext): ServiceHandlers<typ
           const message = `The coordinators keep only the newest values, not those of revision ${String(revision)}. Read without a revision.`
           throw dingoError(Errno.ENOT_SUPPORT, message)
         }
-        const inRange = kvsInRange(state, request)
-        const wanted = inRange.filter(
+        const wanted = kvsInRange(state, request).filter(
           ({ modRevision, createRevision }) =>
             isWithin(modRevision, request.minModRevision, request.maxModRevision) &&
             isWithin(createRevision, request.minCreateRevision, request.maxCreateRevision),
         )
-        const kvs = countOnly ? [] : wanted.slice(0, limit > 0n ? Number(limit) : undefined)
+        const page = wanted.slice(0, limit > 0n ? Number(limit) : undefined)
+        const kvs = countOnly ? [] : page
         return {
           ...headerOf(state),
           kvs: keysOnly ? kvs.map(withoutValue) : kvs,
-          more: !countOnly && kvs.length < wanted.length,
-          count: BigInt(inRange.length),
+          more: page.length < wanted.length,
+          // Unlike etcd, DingoDB counts only up to the limit.
+          count: BigInt(page.length),
         }
       })
     },
@@ -84,12 +85,12 @@ export function versionHandlers(service: GetServiceContext): ServiceHandlers<typ
     },
 
     leaseRenew(request) {
-      return keepLease(service(), (draft) => requireLease(draft, request.ID))
+      return keepLease(service(), (draft) => requireLease(draft, requireLeaseId(request.ID)))
     },
 
     leaseRevoke(request) {
       return service().control.run((draft) => {
-        revokeLease(draft, requireLease(draft, request.ID).id)
+        revokeLease(draft, requireLease(draft, requireLeaseId(request.ID)).id)
         return headerOf(draft)
       })
     },
@@ -146,6 +147,11 @@ async function keepLease({ control, leaseLiveness }: CoordinatorServiceContext, 
   // A new leader does not watch the leases yet when it plans its first increment.
   restart(lease)
   return { header, ID: lease.id, TTL: BigInt(lease.ttlSeconds) }
+}
+
+function requireLeaseId(id: bigint): bigint {
+  if (id !== 0n) return id
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no lease. Use the id from LeaseGrant.')
 }
 
 const headerOf = (view: MetaView) => ({ header: { revision: revisionOf(view) } })

@@ -42,13 +42,3 @@ export function typeProblem(type: string, isKey: boolean) {
   if (known.kind !== 'decimal') return 'scaleWithoutDecimal'
   return scale > precision ? 'scaleAbovePrecision' : undefined
 }
-
-/**
- * Whether DingoDB has the type of a column definition. It has more than rows here can hold: intervals, and lists of bytes
- * or Java objects, which is also the meaning of a list without an element type (DingoTypeFactory.java).
- */
-export function isTypeOfDingoDb({ sqlType, elementType }: { sqlType: string; elementType: string }): boolean {
-  const isKnown = (type: string) => columnTypeOf(parseSqlType(type)) !== undefined || /^INTERVAL_\w+$/i.test(type)
-  const isList = columnTypeOf({ sqlType, elementType: 'INT' })?.isList === true
-  return isList ? elementType === '' || isKnown(elementType) : isKnown(sqlType)
-}

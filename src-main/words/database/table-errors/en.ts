@@ -4,10 +4,6 @@ export const en = {
   tableExists: 'The schema {schema} already has a table {table}.',
   tableIdInUse: 'The table id {table} is or was in use.',
   noTableName: 'A table needs a name.',
-  noColumnName: 'A column of the table {table} has no name.',
-  sameColumnNames: 'Two columns of the table {table} have the same name.',
-  unknownColumnType:
-    'The column {column} of the table {table} has the type "{type}", which DingoDB does not know. Use one such as VARCHAR or BIGINT.',
   longBoundary: 'A region cannot begin or end at a key of {bytes} bytes. Use at most {most}.',
   noPartitions: 'The table {table} has no partitions: define at least one.',
   tooManyPartitions: 'A table has {most} partitions at most, not {count}.',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isTypeOfDingoDb, offeredTypes, typeProblem } from '../../../../src-main/database/model/rows/column-types'
+import { offeredTypes, typeProblem } from '../../../../src-main/database/model/rows/column-types'
 import { encodeRow } from '../../../../src-main/database/model/rows/encode-row'
 import { columnNamed } from '../../../../src-main/tools/inspection/row-files/common/row-json'
 import { describedRows } from '../../../../src-main/database/model/rows/table-rows'
@@ -11,16 +11,6 @@ it.each(offeredTypes)('accepts the offered type %s, and can write a row with it'
   expect(typeProblem(type, false)).toBeUndefined()
   const format = formatOf(['id', 'INT'], ['other', type])
   expect(format && encodeRow(format, [1, null], { codecVersion: 1, schemaVersion: 1 })).toBeDefined()
-})
-
-it.each([
-  ...['STRING', 'long', 'BOOL', 'TINYINT', 'BIT', 'ANY', 'OBJECT', 'INTERVAL_DAY'].map((type) => [type, '']),
-  ['BIGINT', 'BIGINT'],
-  ['ARRAY', ''],
-  ['ARRAY', 'VARBINARY'],
-  ['MULTISET', 'INTEGER'],
-])("knows %s (%s), which DingoDB's clients can send", (sqlType = '', elementType = '') => {
-  expect(isTypeOfDingoDb({ sqlType, elementType })).toBe(true)
 })
 
 it('distinguishes columns of other clients whose names differ only in their case', () => {
