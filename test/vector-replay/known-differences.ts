@@ -1,6 +1,6 @@
 const inBoth = (...names: readonly string[]) => names.flatMap((name) => [`hnsw-${name}`, `flat-${name}`])
 
-/** The names of recorded calls that get another answer on purpose, by reason. docs/reference/vectors.md explains the reasons. */
+/** The names of recorded calls that get another answer on purpose, by reason. docs/reference/differences-from-dingodb.md explains the reasons. */
 export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
   'a refused vector is not stored': [
     ...inBoth('odd-add-wrong-dimension-field', 'odd-add-without-dimension-field'),

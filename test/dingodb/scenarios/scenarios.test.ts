@@ -6,42 +6,28 @@ import { normalizeAnswer } from './recorded-form'
 import { ScenarioCluster } from './scenario-cluster'
 import { readIntendedAnswers, readScenarios, scenarioFiles } from './scenario-files'
 
-/** Our nodes do not give these answers yet. */
-const pending = [
-  'coordinator-cases.jsonl',
-  'increment.jsonl',
-  'raw-odd.jsonl',
-  'raw.jsonl',
-  'version.jsonl',
-
-  'store-cases.jsonl',
-]
-
-describe.runIf(pending.length < scenarioFiles.length)('the recorded scenarios of a real DingoDB', () => {
-  it.each(scenarioFiles.filter((file) => !pending.includes(file)))(
-    'get the answers of %s, except for the listed differences',
-    async (file) => {
-      const cluster = await ScenarioCluster.start()
-      const intended = new Map(readIntendedAnswers(file).map(({ at, answer }) => [at, answer]))
-      const unlisted: string[] = []
-      for (const scenario of readScenarios(file)) {
-        for (const { at, step, answer } of await cluster.replay(scenario)) {
-          const recorded = normalizeAnswer(step.answer)
-          if (isDeepStrictEqual(answer, recorded)) continue
-          if (!isDeepStrictEqual(answer, intended.get(at))) {
-            unlisted.push(
-              `${at} ${step.call} ${JSON.stringify(step.request)}`,
-              `  DingoDB ${JSON.stringify(recorded)}`,
-              `  here    ${JSON.stringify(answer)}`,
-            )
-          }
-          intended.delete(at)
+describe('the recorded scenarios of a real DingoDB', () => {
+  it.each(scenarioFiles)('get the answers of %s, except for the listed differences', async (file) => {
+    const cluster = await ScenarioCluster.start()
+    const intended = new Map(readIntendedAnswers(file).map(({ at, answer }) => [at, answer]))
+    const unlisted: string[] = []
+    for (const scenario of readScenarios(file)) {
+      for (const { at, step, answer } of await cluster.replay(scenario)) {
+        const recorded = normalizeAnswer(step.answer)
+        if (isDeepStrictEqual(answer, recorded)) continue
+        if (!isDeepStrictEqual(answer, intended.get(at))) {
+          unlisted.push(
+            `${at} ${step.call} ${JSON.stringify(step.request)}`,
+            `  DingoDB ${JSON.stringify(recorded)}`,
+            `  here    ${JSON.stringify(answer)}`,
+          )
         }
+        intended.delete(at)
       }
-      expect.soft(unlisted.join('\n'), 'differences that are not listed').toBe('')
-      expect([...intended.keys()], 'listed differences that no longer occur').toEqual([])
-    },
-  )
+    }
+    expect.soft(unlisted.join('\n'), 'differences that are not listed').toBe('')
+    expect([...intended.keys()], 'listed differences that no longer occur').toEqual([])
+  })
 })
 
 describe('the page of differences from DingoDB', () => {
