@@ -1,7 +1,7 @@
 import type { DescMessage, DescMethodUnary, DescService, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
 import { parseVia } from '../../base/strings/host-port'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { LOGICAL_BITS } from '../model/keys/timestamp'
+import { lastTimestampOf } from '../rpc/messages/timestamps'
 import { text } from '../../words/database/text'
 import type { AddressMap } from '../rpc/address-map'
 import { fatalReasonOf } from '../rpc/fatal-requests'
@@ -102,8 +102,7 @@ export class ClientChannels implements RpcChannels {
     }
     const response = await this.#call(address, method, decision.request, options)
     if (fullName === 'dingodb.pb.meta.MetaService.TsoService') {
-      const { physical = 0n, logical = 0n } = (response as unknown as TsoResponse).startTimestamp ?? {}
-      const timestamp = (physical << LOGICAL_BITS) + logical
+      const timestamp = lastTimestampOf(response as unknown as TsoResponse)
       if (timestamp > this.#currentTimestamp) this.#currentTimestamp = timestamp
     }
     return response

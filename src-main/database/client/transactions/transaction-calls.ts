@@ -2,6 +2,7 @@ import type { DescMessage, DescMethod, DescMethodUnary, MessageInitShape, Messag
 import { MetaService, TsoOpType } from '../../rpc/generated/dingodb/meta_pb'
 import type { ContextSchema } from '../../rpc/generated/dingodb/store_pb'
 import { IsolationLevel } from '../../rpc/generated/dingodb/store_pb'
+import { lastTimestampOf } from '../../rpc/messages/timestamps'
 import type { StageName } from '../../tracing/common/stages'
 import { LOGICAL_BITS } from '../../model/keys/timestamp'
 import type { ClientCore } from '../client-core'
@@ -13,11 +14,15 @@ import type { RegionAnswer } from '../regions/region-caller'
 import type { RegionRoute } from '../regions/region-route'
 import { serviceOf } from '../transactional-reads'
 
-/** @throws SandboxError as {@link ClientCore.ask} */
-export async function newTimestamp(core: ClientCore, deadline: Deadline): Promise<bigint> {
-  const request = { opType: TsoOpType.OP_GEN_TSO, count: 1n }
-  const { startTimestamp } = await core.ask(MetaService.method.tsoService, request, deadline)
-  return ((startTimestamp?.physical ?? 0n) << LOGICAL_BITS) + (startTimestamp?.logical ?? 0n)
+/**
+ * Gets `count` consecutive timestamps from the coordinators, and returns the last one.
+ *
+ * @throws SandboxError as {@link ClientCore.ask}
+ */
+export async function newTimestamp(core: ClientCore, deadline: Deadline, count = 1n): Promise<bigint> {
+  return lastTimestampOf(
+    await core.ask(MetaService.method.tsoService, { opType: TsoOpType.OP_GEN_TSO, count }, deadline),
+  )
 }
 
 export const physicalMs = (timestamp: bigint): bigint => timestamp >> LOGICAL_BITS

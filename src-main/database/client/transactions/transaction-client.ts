@@ -10,6 +10,11 @@ import { newTimestamp } from './transaction-calls'
 import type { TransactionOptions } from './transaction'
 import { Transaction } from './transaction'
 
+/**
+ * A transaction begins at the last of this many timestamps. DingoDB commits other clients' transactions just above a
+ * timestamp that they have used, and our rollback would erase a commit at our start timestamp.
+ */
+const TIMESTAMPS_PER_BEGIN = 16n
 /** All keys that can have transactions: `t` for DingoDB's SQL layer, `x` for others. */
 const namespaces = ['t', 'x'].map((name) => {
   const start = new TextEncoder().encode(name)
@@ -30,7 +35,7 @@ export class TransactionClient {
 
   /** @throws SandboxError as `KvClient`. Commit or roll back the transaction. */
   async begin(options: TransactionOptions = {}): Promise<Transaction> {
-    const startTs = await newTimestamp(this.#core, this.#core.deadline(options))
+    const startTs = await newTimestamp(this.#core, this.#core.deadline(options), TIMESTAMPS_PER_BEGIN)
     return new Transaction(this.#core, this.#resolver, startTs, options)
   }
 
