@@ -4,8 +4,10 @@ import { addressOf } from '../../../src-main/database/client/cluster-client'
 import { counted } from '../../../src-main/base/strings/counted'
 import { bytesToHex } from '../../../src-main/base/bytes/hex'
 import { storeIdsOf } from '../../../src-main/database/model/region'
+import { bankCheck } from './bank'
 import type { CheckedCluster } from './checked-cluster'
 import type { Check } from './reading-checks'
+import { transactionChecks } from './transaction-checks'
 
 /** Of all tables that the suite creates. */
 export const TABLE_PREFIX = 'DINGO_SANDBOX_CHECK_'
@@ -17,13 +19,20 @@ const ROWS = ['a', 'b', 'c', 'm', 'x', 'y', 'z']
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 /**
- * They use two tables of their own, which the first check creates.
+ * They use three tables of their own, which the first check creates.
  *
  * @param run makes the names of the tables unique
+ * @param bankMs how long the bank runs
  */
-export function changingChecks(run: string): { readonly changes: readonly Check[]; readonly drop: Check } {
+export function changingChecks(
+  run: string,
+  bankMs: number,
+): { readonly changes: readonly Check[]; readonly drop: Check } {
   const rows = `${TABLE_PREFIX}${run}`
   const accounts = `${rows}_TXN`
+  const bank = `${rows}_BANK`
+  const names = [rows, accounts, bank]
+  let runningNodes: readonly string[] = []
 
   const tableOf = (cluster: CheckedCluster, name = rows): Promise<DefinedTable> =>
     cluster.client.tables.get(name, { signal: cluster.signal })
@@ -40,9 +49,13 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
     {
       promise: 'Tables can be created',
       async run(cluster) {
+        runningNodes = [
+          ...(await cluster.answering(await cluster.coordinators())),
+          ...(await cluster.runningStores()).values(),
+        ]
         await cluster.json('table', 'create', rows)
-        await cluster.json('table', 'create', accounts, '--namespace', 'x')
-        return `${rows}, ${accounts}`
+        for (const name of [accounts, bank]) await cluster.json('table', 'create', name, '--namespace', 'x')
+        return names.join(', ')
       },
     },
     {
@@ -96,13 +109,11 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
         const keys = tables.keys(await tableOf(cluster, accounts))
         const ada = keys.encode(encode('ada'))
         const ben = keys.encode(encode('ben'))
-        await transactions.run(
-          async (transaction) => {
-            await transaction.put(ada, encode('70'))
-            await transaction.put(ben, encode('30'))
-          },
-          { signal },
-        )
+        const writing = await transactions.begin({ signal })
+        await writing.put(ada, encode('70'))
+        await writing.put(ben, encode('30'))
+        await writing.commit()
+        await writing.finished
         const locking = await transactions.begin({ isPessimistic: true, signal })
         try {
           await locking.put(ada, encode('0'))
@@ -123,6 +134,8 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
         return 'two rows, one lock'
       },
     },
+    ...transactionChecks(accounts),
+    bankCheck(bank, bankMs),
     {
       promise: 'A region can be split, and keeps its rows',
       async run(cluster) {
@@ -185,18 +198,28 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
         return `from store ${String(from)} to store ${String(to)}`
       },
     },
+    {
+      promise: 'No change has ended a node',
+      async run(cluster) {
+        assert.notEqual(runningNodes.length, 0, 'It is not known which nodes were running before the changes.')
+        const answering = await cluster.answering(runningNodes)
+        const silent = runningNodes.filter((address) => !answering.includes(address))
+        assert.deepEqual(silent, [], `These nodes no longer answer: ${silent.join(', ')}.`)
+        return counted(runningNodes.length, 'node')
+      },
+    },
   ]
   const drop: Check = {
     promise: 'Tables can be dropped, and their regions go',
     async run(cluster) {
-      const ids = [await tableOf(cluster), await tableOf(cluster, accounts)].map(({ tableId }) => tableId)
-      for (const name of [rows, accounts]) await cluster.json('table', 'drop', name)
+      const ids = (await Promise.all(names.map((name) => tableOf(cluster, name)))).map(({ tableId }) => tableId)
+      for (const name of names) await cluster.json('table', 'drop', name)
       await cluster.until(async () => {
         const regions = await cluster.client.regions.list({ signal: cluster.signal })
         const left = regions.filter(({ entry }) => ids.includes(entry.tableId))
         return left.length === 0 ? undefined : `${counted(left.length, 'region')} of dropped tables are still there`
       })
-      return 'two tables'
+      return 'three tables'
     },
   }
   return { changes, drop }

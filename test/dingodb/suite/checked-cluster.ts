@@ -3,6 +3,8 @@ import { addressOf, ClusterClient } from '../../../src-main/database/client/clus
 import type { Clock, Random } from '../../../src-main/base/env'
 import type { Store } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 import type { RpcChannels } from '../../../src-main/database/rpc/rpc-channel'
+import { wrapChannels } from '../../../src-main/database/rpc/rpc-channel'
+import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import type { Outcome } from '../../app/cli/support'
 import { CommandLine } from '../../app/cli/support'
 
@@ -26,20 +28,41 @@ const ANSWER_WITHIN_MS = 3_000
 export class CheckedCluster {
   readonly client: ClusterClient
   readonly signal: AbortSignal
+  readonly random: Random
   readonly #access: ClusterAccess
 
   constructor(access: ClusterAccess, signal: AbortSignal, mayChange: boolean) {
     this.#access = access
     this.signal = signal
+    this.random = access.random
     this.client = this.connect({ readOnly: !mayChange })
   }
 
-  connect(options: Partial<ClusterClientOptions> = {}): ClusterClient {
+  connect(options: Partial<ClusterClientOptions> = {}, channels = this.#access.createChannels()): ClusterClient {
     const { coordinators, clock, random } = this.#access
-    const channels = this.#access.createChannels()
     // A client that begins read-only never sends calls that can end a node (database/rpc/request-guard.ts).
     const client = new ClusterClient({ coordinators, ...options, clock, random, channels, readOnly: true })
     client.isReadOnly = options.readOnly ?? true
+    return client
+  }
+
+  /**
+   * Connects a client that may write until it is killed. From then on, it sends nothing, not even a rollback.
+   *
+   * @param isKilledAt is asked before each call, with the name of its method
+   * @param lossProbability that the answer to a call of a transaction is lost, from 0 to 1
+   */
+  connectUntil(isKilledAt: (method: string) => boolean, lossProbability = 0): ClusterClient {
+    const channels = wrapChannels(this.#access.createChannels(), (channel) => async (method, request, options) => {
+      if (isKilledAt(method.name)) {
+        await client.close()
+        throw new SandboxError('CLIENT_CLOSED', 'The client was killed.')
+      }
+      const answer = await channel.unary(method, request, options)
+      if (!method.name.startsWith('Txn') || !this.random.chance(lossProbability)) return answer
+      throw new SandboxError('RPC_UNAVAILABLE', 'The answer was lost.')
+    })
+    const client: ClusterClient = this.connect({ readOnly: false }, channels)
     return client
   }
 

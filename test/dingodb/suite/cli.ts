@@ -2,7 +2,8 @@
 // Checks the program against a running cluster of DingoDB. It only reads, unless changes are allowed.
 //
 //   --coordinators HOST:PORT,...  one is enough
-//   --allow-changes               also check changes, in tables of its own, which it drops at the end, also after Ctrl+C
+//   --allow-changes               also check changes, in tables of its own, which it drops at the end, also after Ctrl+C.
+//                                One of these checks is a bank that runs for five minutes.
 import { parseArgs } from 'node:util'
 import { exitStatus } from '../../../src-main/app/cli/command'
 import { realEnv } from '../../../src-main/base/env/real'

@@ -7,16 +7,21 @@ import { readingChecks } from './reading-checks'
 export interface SuiteOptions {
   /** Also checks changes, in tables of its own. */
   readonly allowChanges: boolean
+  /** How long the bank runs, if changes are allowed. Default: five minutes. */
+  readonly bankMs?: number | undefined
   /** Ends the run; its tables are still dropped. */
   readonly signal: AbortSignal
   readonly print: (line: string) => void
 }
 
 /** Checks what the program promises for clusters of DingoDB. @returns whether all checks have passed */
-export async function runSuite(access: ClusterAccess, { allowChanges, signal, print }: SuiteOptions): Promise<boolean> {
+export async function runSuite(
+  access: ClusterAccess,
+  { allowChanges, bankMs = 300_000, signal, print }: SuiteOptions,
+): Promise<boolean> {
   const cluster = new CheckedCluster(access, signal, allowChanges)
   const run = `${String(access.clock.wallTimeMs())}_${String(access.random.integer(0, 999))}`
-  const { changes, drop } = changingChecks(run)
+  const { changes, drop } = changingChecks(run, bankMs)
   // The reading checks find the rows and jobs of the others.
   const checks = allowChanges ? [...changes, ...readingChecks, drop] : readingChecks
   let passed = 0
@@ -36,7 +41,7 @@ export async function runSuite(access: ClusterAccess, { allowChanges, signal, pr
   } finally {
     try {
       const dropped = allowChanges ? await dropTables(cluster, run) : []
-      if (dropped.length > 0) print(`Dropped ${dropped.join(' and ')}.`)
+      if (dropped.length > 0) print(`Dropped ${dropped.join(', ')}.`)
     } finally {
       await cluster.client.close()
     }

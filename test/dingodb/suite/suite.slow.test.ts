@@ -6,6 +6,7 @@ import type { RpcChannels } from '../../../src-main/database/rpc/rpc-channel'
 import { addDefects } from '../../support/fake-dingodb/cli'
 import { FakeDingoDB } from '../../support/fake-dingodb/fake-dingodb'
 import { TestCluster } from '../../support/test-cluster'
+import { plantDingoDefects } from '../defects/plant-defects'
 import { TABLE_PREFIX } from './changing-checks'
 import type { SuiteOptions } from './run-suite'
 import { runSuite } from './run-suite'
@@ -39,16 +40,21 @@ describe('the suite with changes', () => {
       coordinators: cluster.host.addresses().coordinators,
       createChannels: () => wrap(cluster.simulated.createChannels()),
     }
-    const hasPassed = await cluster.run(runSuite(access, { allowChanges: true, ...options }))
+    const hasPassed = await cluster.run(runSuite(access, { allowChanges: true, bankMs: 15_000, ...options }))
     expect(await cluster.run(cluster.client.tables.list())).toEqual([])
     return hasPassed
   }
 
-  it('passes, and leaves no table', async () => {
+  it.each([
+    ['our stores', () => undefined],
+    ["stores with DingoDB's defects", plantDingoDefects],
+  ])('passes on %s, and leaves no table', async (_name, prepare) => {
+    prepare()
     const lines: string[] = []
     const print = (line: string) => lines.push(line)
-    expect(await run({ signal: new AbortController().signal, print })).toBe(true)
-    expect(lines.filter((line) => !line.startsWith('passed'))).toEqual(['18 passed, 0 failed'])
+    const hasPassed = await run({ signal: new AbortController().signal, print })
+    expect(lines.filter((line) => !line.startsWith('passed'))).toEqual(['25 passed, 0 failed'])
+    expect(hasPassed).toBe(true)
   })
 
   it('drops its tables when a check fails and the user interrupts it', async () => {
@@ -72,7 +78,7 @@ describe('the suite with changes', () => {
     expect(await run({ signal: interrupt.signal, print }, refusing)).toBe(false)
     expect(lines.slice(1)).toEqual([
       expect.stringMatching(/^FAILED {2}Rows can be written.*: Not now\./),
-      expect.stringMatching(`^Dropped ${TABLE_PREFIX}\\S+ and ${TABLE_PREFIX}\\S+_TXN\\.$`),
+      expect.stringMatching(`^Dropped ${TABLE_PREFIX}\\S+, ${TABLE_PREFIX}\\S+, ${TABLE_PREFIX}\\S+\\.$`),
       '1 passed, 1 failed, interrupted',
     ])
   })
