@@ -200,11 +200,11 @@ describe('creating', () => {
     await startCluster(3)
     const tableId = await createTable('kept', 2)
     await untilReady(tableId)
-    const before = await cluster.call(meta.getTable, { tableId: { entityId: tableId } })
+    const before = await cluster.call(meta.getTable, { tableId: { entityType: EntityType.TABLE, entityId: tableId } })
     for (const { id } of cluster.members) cluster.kill(id)
     for (const { id } of cluster.members) await cluster.start(id)
     await cluster.leader()
-    const after = await cluster.call(meta.getTable, { tableId: { entityId: tableId } })
+    const after = await cluster.call(meta.getTable, { tableId: { entityType: EntityType.TABLE, entityId: tableId } })
     expect(after.tableDefinitionWithId).toEqual(before.tableDefinitionWithId)
     await untilReady(tableId)
     const ids = await cluster.call(coordinator.createRegionId, { count: 1 })
@@ -282,7 +282,9 @@ describe('dropping', () => {
     const tableId = await createTable('dropped', 3)
     await untilReady(tableId)
     await cluster.call(meta.dropTables, { tableIds: [{ entityType: EntityType.TABLE, entityId: tableId }] })
-    expect(await cluster.errno(meta.getTable, { tableId: { entityId: tableId } })).toBe('ETABLE_NOT_FOUND')
+    expect(await cluster.errno(meta.getTable, { tableId: { entityType: EntityType.TABLE, entityId: tableId } })).toBe(
+      'ETABLE_NOT_FOUND',
+    )
     await eventually('the stores are empty', () => Promise.resolve(stores.every(({ regions }) => regions.size === 0)))
     await eventually(
       'no region is left',

@@ -144,7 +144,9 @@ describe('a coordinator that was away for longer than the log reaches back', () 
     expect(await cluster.leader()).toBe(away)
     await untilReady(cluster, meanwhile)
     expect(await tableRange(cluster, meanwhile)).toHaveLength(2)
-    expect(await cluster.errno(meta.getTable, { tableId: { entityId: before } })).toBe('ETABLE_NOT_FOUND')
+    expect(await cluster.errno(meta.getTable, { tableId: { entityType: EntityType.TABLE, entityId: before } })).toBe(
+      'ETABLE_NOT_FOUND',
+    )
     ids.push(...(await cluster.call(coordinator.createRegionId, { count: 5 })).regionIds)
     expect(new Set(ids).size).toBe(65)
     expect(await cluster.errno(meta.createSchema, { schemaName: 'goes on' })).toBe('OK')

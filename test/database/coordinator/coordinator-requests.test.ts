@@ -72,7 +72,7 @@ describe('what a request must be', () => {
     ['no definition', { ...table({}), tableDefinition: undefined }, 'EILLEGAL_PARAMTETERS'],
     ['no partition', table(partitions()), 'ETABLE_DEFINITION_ILLEGAL'],
     ['too many partitions', table({ ...tableDefinition('fresh', range(1_025)) }), 'ETABLE_DEFINITION_ILLEGAL'],
-    ['a partition without id', table(partitions([0, 6_001])), 'ETABLE_DEFINITION_ILLEGAL'],
+    ['a partition without id', table(partitions([0, 6_001])), 'EILLEGAL_PARAMTETERS'],
     ['a gap between partitions', table(partitions([6_001, 6_001], [6_003, 6_003])), 'ETABLE_DEFINITION_ILLEGAL'],
     ['the same partition twice', table(partitions([6_001, 6_001], [6_001, 6_002])), 'ETABLE_DEFINITION_ILLEGAL'],
     ['partitions that overlap', table(partitions([6_001, 6_001], [6_002, 6_001])), 'EILLEGAL_PARAMTETERS'],

@@ -72,8 +72,9 @@ export function createSchema(draft: MetaDraft, wanted: Schema): Schema {
 
 /** @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND, EILLEGAL_PARAMTETERS, ESCHEMA_NOT_EMPTY */
 export function dropSchema(draft: MetaDraft, schemaId: number): void {
-  const schema = requireSchema(draft, schemaId)
-  if (schema.id <= MAX_RESERVED_ID) {
+  const isReserved = schemaId <= MAX_RESERVED_ID
+  const schema = requireSchema(draft, schemaId, isReserved ? Errno.EILLEGAL_PARAMTETERS : Errno.ESCHEMA_NOT_FOUND)
+  if (isReserved) {
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.schemaBuiltIn', { schema: schema.name }))
   }
   if ([...draft.list(tables), ...draft.list(indexes)].some((table) => table.schemaId === schemaId)) {

@@ -111,8 +111,7 @@ export function createTable(
     })
   }
   if (definition.columns.some(({ isAutoIncrement }) => isAutoIncrement)) {
-    const start = definition.autoIncrement > 0n ? definition.autoIncrement : 1n
-    draft.put(autoIncrements, id, { id, value: start })
+    draft.put(autoIncrements, id, { id, value: definition.autoIncrement })
   }
   return table
 }
@@ -147,6 +146,11 @@ function requireDefinition(definition: TableDefinition | undefined): TableDefini
   if (definition.indexParameter?.indexType === IndexType.VECTOR) {
     throw dingoError(Errno.ENOT_SUPPORT, 'A table cannot have a vector index in its definition. Call CreateIndex.')
   }
+  const counters = definition.columns.filter(({ isAutoIncrement }) => isAutoIncrement).length
+  if (counters > 1) throw illegalDefinition('A table can have only one column with is_auto_increment.')
+  if (counters === 1 && definition.autoIncrement < 1n) {
+    throw illegalDefinition('The column with is_auto_increment has no first value. Set auto_increment to 1 or more.')
+  }
   return definition
 }
 
@@ -165,8 +169,11 @@ function requirePartitions(view: MetaView, definition: TableDefinition): readonl
   }
   const planned = partitions.map(({ id, range }): PlannedPartition => {
     const partitionId = toNumber(id?.entityId ?? 0n, 'The partition id')
-    if (partitionId <= 0) throw illegalDefinition('A partition needs a positive id.')
-    return { partitionId, range: requireFreeRange(view, range && keyRangeOf(range)) }
+    if (partitionId <= 0) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A partition needs a positive id.')
+    if (range === undefined || range.startKey.length === 0 || range.endKey.length === 0) {
+      throw illegalDefinition('A partition needs a start key and an end key.')
+    }
+    return { partitionId, range: requireFreeRange(view, keyRangeOf(range)) }
   })
   const byStart = planned.toSorted((left, right) => compareBytes(left.range.start, right.range.start))
   for (const [position, { partitionId, range }] of byStart.entries()) {

@@ -31,7 +31,7 @@ import {
 } from '../model/schemas'
 import { createTable, dropTable, nextTableId, regionsOfTable, requireTable, tablesOf } from '../model/tables'
 import { indexIdMessage } from './index-handlers'
-import { commonIdMessage, requestFields, requireSchemaId, requireTableId } from './request-fields'
+import { commonIdMessage, requestFields, requireField, requireSchemaId, requireTableId } from './request-fields'
 import type { GetServiceContext } from './service-context'
 import { memoryInfoOf } from './service-context'
 
@@ -78,21 +78,19 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     getTablesBySchema(request) {
       return service().control.read((state) => ({
-        tableDefinitionWithIds: tablesOf(state, requireSchema(state, requireSchemaId(request.schemaId))).map(
-          tableMessage,
-        ),
+        tableDefinitionWithIds: tablesOfRequested(state, request.schemaId).map(tableMessage),
       }))
     },
 
     getTablesCount(request) {
       return service().control.read((state) => ({
-        tablesCount: BigInt(tablesOf(state, requireSchema(state, requireSchemaId(request.schemaId))).length),
+        tablesCount: BigInt(tablesOfRequested(state, request.schemaId).length),
       }))
     },
 
     getTable(request) {
       return service().control.read((state) => ({
-        tableDefinitionWithId: tableMessage(requestedTable(state, request.tableId)),
+        tableDefinitionWithId: tableMessage(requestedTable(state, requireTyped(request.tableId))),
       }))
     },
 
@@ -159,11 +157,12 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     generateTableIds(request) {
       return service().control.run((draft) => {
         const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
-        const { hasTable = false, tablePartCount = 0, indexCount = 0, indexPartCount = [] } = request.count ?? {}
+        const { hasTable, tablePartCount, indexCount, indexPartCount } = requireField(request.count, 'count')
         if (indexPartCount.length !== indexCount) {
           throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request needs a number of partitions for each index.')
         }
         const partCounts = [...(hasTable ? [tablePartCount] : []), ...indexPartCount]
+        if (partCounts.length === 0) return {}
         requireCount(
           partCounts.reduce((sum, parts) => sum + parts + 1, 0),
           'ids',
@@ -233,12 +232,18 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
 /** As in DingoDB, the parent of the id must be a schema, but need not be that of the table. */
 function requestedTable(view: MetaView, id: DingoCommonId | undefined): TableEntry {
-  const wanted = requireTableId(id)
-  requireSchema(view, toNumber(id?.parentEntityId ?? 0n, 'The schema id'))
-  return requireTable(view, wanted)
+  const { parentEntityId, entityId } = requestFields(requireField(id, 'table_id'))
+  requireSchema(view, parentEntityId, parentEntityId < 0 ? Errno.EILLEGAL_PARAMTETERS : Errno.ESCHEMA_NOT_FOUND)
+  return requireTable(view, entityId)
+}
+
+/** As in DingoDB, the id of ROOT is invalid here. */
+function tablesOfRequested(view: MetaView, id: DingoCommonId | undefined): readonly TableEntry[] {
+  return tablesOf(view, requireSchema(view, requireField(requireSchemaId(id), 'schema_id')))
 }
 
 function requireTyped(id: DingoCommonId | undefined): DingoCommonId {
+  requireTableId(id)
   if (id?.entityType === EntityType.TABLE || id?.entityType === EntityType.INDEX) return id
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The table id needs the entity_type of a table or an index.')
 }
