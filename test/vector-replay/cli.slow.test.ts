@@ -11,7 +11,7 @@ it('answers the recorded vector calls as DingoDB does, except for the known diff
   expect(report.differences).toEqual(new Map())
   const listed = Object.values(knownDifferences).flat()
   expect(listed.filter((name) => !intended.has(name))).toEqual([])
-  expect(intended.size).toBe(38)
+  expect(intended.size).toBe(32)
   expect(report.passed).toBe(517)
 })
 

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Report } from '../sql-layer/report'
-import { knownDifferences, knownFieldDifferences } from './known-differences'
+import { knownDifferences } from './known-differences'
 import { SequenceReplay } from './replay-sequence'
 import { differenceInAnswers, readSequences } from './vector-calls'
 
@@ -40,12 +40,7 @@ export async function replayVectorCalls(directory: string) {
         if (answer === undefined) return undefined
         const difference = differenceInAnswers(method.output, answer, found)
         if (difference === undefined) return undefined
-        const reason =
-          Object.keys(knownDifferences).find((each) => knownDifferences[each]?.includes(name)) ??
-          knownFieldDifferences.find(
-            (known) =>
-              known.method.test(method.name) && !differenceInAnswers(method.output, answer, found, known.field),
-          )?.reason
+        const reason = Object.keys(knownDifferences).find((each) => knownDifferences[each]?.includes(name))
         if (reason === undefined) return difference
         intended.set(name, reason)
         return undefined

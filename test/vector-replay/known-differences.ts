@@ -32,9 +32,3 @@ export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
     'ivf-flat-region-metrics',
   ],
 }
-
-/** Fields that differ on purpose in any call of a method. All other fields must still be equal. */
-export const knownFieldDifferences = [
-  { method: /^TxnCommit$/, field: 'commit_ts', reason: 'TxnCommit returns commit_ts' },
-  { method: /^Txn/, field: 'short_value', reason: 'a lock does not show its value' },
-] as const

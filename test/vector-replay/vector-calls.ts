@@ -71,19 +71,13 @@ const IGNORED: ReadonlySet<string> = new Set([
 const OWN_NUMBERS: ReadonlySet<string> = new Set(['ts', 'region_id', 'store_id'])
 
 /** The first field in which two answers differ. */
-export function differenceInAnswers(
-  schema: DescMessage,
-  recorded: JsonValue,
-  found: JsonValue,
-  exceptField?: string,
-): string | undefined {
+export function differenceInAnswers(schema: DescMessage, recorded: JsonValue, found: JsonValue): string | undefined {
   const comparable = (json: JsonValue): unknown => {
     // The binary form rounds floats, and leaves out default values.
     const message = fromBinary(schema, toBinary(schema, fromJson(schema, json, { ignoreUnknownFields: true })))
     return JSON.parse(JSON.stringify(toJson(schema, message, { useProtoFieldName: true })), (name, value: unknown) => {
       // Scalar values can have any name.
-      if (typeof value !== 'object')
-        return IGNORED.has(name) || name === exceptField ? undefined : OWN_NUMBERS.has(name) ? 'set' : value
+      if (typeof value !== 'object') return IGNORED.has(name) ? undefined : OWN_NUMBERS.has(name) ? 'set' : value
       // Clients read an empty message like a missing one.
       const isEmpty = ['error', 'txn_result'].includes(name) && Object.keys(value ?? {}).length === 0
       return isEmpty || name === 'response_info' ? undefined : value
