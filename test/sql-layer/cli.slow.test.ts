@@ -132,8 +132,16 @@ it('replays calls for regions, ids and auto-increment columns', async () => {
     [`DropRegion of ${coordinator}`, { region_id: 1071 }, {}],
     [`CreateIds of ${coordinator}`, { id_epoch_type: 'ID_NEXT_TABLE', count: 2 }, { ids: [1300, 1301] }],
     [`CreateAutoIncrement of ${meta}`, { ...table, start_id: 1 }, {}],
-    [`GenerateAutoIncrement of ${meta}`, { ...table, count: 10_000 }, { start_id: 1, end_id: 10_001 }],
-    [`GenerateAutoIncrement of ${meta}`, { ...table, count: 10_000 }, { start_id: 20_001, end_id: 30_001 }],
+    [
+      `GenerateAutoIncrement of ${meta}`,
+      { ...table, count: 10_000, auto_increment_increment: 1, auto_increment_offset: 1 },
+      { start_id: 1, end_id: 10_001 },
+    ],
+    [
+      `GenerateAutoIncrement of ${meta}`,
+      { ...table, count: 10_000, auto_increment_increment: 1, auto_increment_offset: 1 },
+      { start_id: 20_001, end_id: 30_001 },
+    ],
     [`DeleteAutoIncrement of ${meta}`, table, {}],
     [`GetRegionMap of ${coordinator}`, {}, {}],
   )

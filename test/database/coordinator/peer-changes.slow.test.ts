@@ -292,7 +292,7 @@ it('transfers the leadership, and lets a new transfer replace an earlier one', a
   leader.refusesWith = Errno.OK
   await world.untilNoJob()
   expect((await world.region(regionId)).leaderStoreId).toBe(BigInt(last?.id ?? 0))
-  expect(await transfer(stores[3].id)).toBe('EILLEGAL_PARAMTETERS')
+  expect(await transfer(stores[3].id)).toBe('ESTORE_NOT_FOUND')
 })
 
 it('gives up a transfer that the leader accepts, but cannot make', async () => {
