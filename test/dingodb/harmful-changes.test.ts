@@ -26,6 +26,11 @@ it('does not put an empty value with a time to live, whose reads would end the s
   expect(stderr).toContain('would crash a DingoDB store')
 })
 
+it('creates no region without keys, which DingoDB would accept', async () => {
+  const { run } = await open()
+  expect((await run('region create none r-other-a r-other-a')).stderr).toContain('could hold no key')
+})
+
 describe.each([
   ['documents', DOCUMENT_REGION_ID],
   ['vectors', VECTOR_REGION_ID],
@@ -48,12 +53,6 @@ describe.each([
     const key = { hex: `${bytesToHex(cluster.region(regionId).range.start.subarray(0, 9))}81` }
     await expect(clock.finish(changes.split(regionId, key, true))).rejects.toThrow('can only be split at the id')
     await expect(clock.finish(changes.split(regionId, '5', true))).resolves.toMatchObject({ hasFailed: false })
-  })
-
-  it('gets no replica on a store', async () => {
-    const { cluster, clock, changes } = await open()
-    const storeIds = [...cluster.region(regionId).storeIds, 20_001]
-    await expect(clock.finish(changes.setStores(regionId, storeIds, true))).rejects.toThrow('has another role')
   })
 })
 

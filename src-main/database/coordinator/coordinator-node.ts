@@ -118,15 +118,14 @@ export class CoordinatorNode {
       ...balanceHandlers(service),
       ...raftControlHandler(service),
     }
-    const meta = {
+    server.add(CoordinatorService, refusingFatalRequests(CoordinatorService, coordinator))
+    server.add(MetaService, {
       ...metaHandlers(service),
       ...indexHandlers(service),
       ...sequenceHandlers(service),
       ...tenantHandlers(service),
       ...watchHandlers(service),
-    }
-    server.add(CoordinatorService, refusingFatalRequests(CoordinatorService, coordinator))
-    server.add(MetaService, refusingFatalRequests(MetaService, meta))
+    })
     server.add(NodeService, node)
     server.add(VersionService, versionHandlers(service))
     server.add(SchedulingService, schedulingHandlers(service))

@@ -27,12 +27,11 @@ type Rules<Service extends DescService> = {
 /** Rules by the name of the service and the local name of the method. */
 type RuleTable = Readonly<Record<string, Readonly<Record<string, Rule<never>>>>>
 
-const MAX_WATCHED_EVENT_TYPES = 64
 const UNLOADABLE_ELEMENTS = 2 ** 31 - 1
 
 /** Timestamps and vector ids become parts of keys, whose encoders abort below 0 (serial_helper.cc, vector/codec.cc). */
 function negative(field: string, value = 0n) {
-  // TxnPessimisticLock has unsigned fields, which DingoDB reads as signed.
+  // TxnPessimisticLock has an unsigned field, which DingoDB reads as signed.
   const signed = BigInt.asIntN(64, value)
   return signed < 0n ? text('requestErrors.fatal.negative', { field, value: String(signed) }) : undefined
 }
@@ -49,17 +48,18 @@ function emptyWithTtl({ ttl = 0n, kv, kvs }: { ttl?: bigint; kv?: Pair | undefin
   return isFatal === true ? text('requestErrors.fatal.emptyWithTtl') : undefined
 }
 
-/** An index node decodes the id in each key (vector/codec.cc, UnPackageVectorId). */
-function withoutId(keys: readonly Uint8Array[]) {
-  const short = keys.find(({ length }) => length < VECTOR_KEY_BYTES && length !== USER_KEY_AT)
-  return short && text('requestErrors.fatal.withoutId', { bytes: short.length })
+/** An index node refuses an empty key, and decodes the id in all others (vector/codec.cc, UnPackageVectorId). */
+function withoutId(mutations: ReadonlyArray<{ readonly key?: Uint8Array }>) {
+  const lengths = mutations.map(({ key = noBytes }) => key.length)
+  const bytes = lengths.find((length) => length > 0 && length < VECTOR_KEY_BYTES && length !== USER_KEY_AT)
+  return bytes === undefined ? undefined : text('requestErrors.fatal.withoutId', { bytes })
 }
 
 /** DingoDB itself checks the timestamps of the other methods, or only compares them. */
 const transactionRules = {
   txnGet: negativeStart,
   txnBatchGet: negativeStart,
-  txnPessimisticLock: (request) => negativeStart(request) ?? negative('for_update_ts', request.forUpdateTs),
+  txnPessimisticLock: negativeStart,
   txnPrewrite: negativeStart,
   txnCommit: negativeStart,
   txnBatchRollback: negativeStart,
@@ -79,10 +79,7 @@ const alwaysFatal: RuleTable = {
   } satisfies Rules<typeof StoreService>,
   IndexService: {
     ...transactionRules,
-    // Only a prewrite has an error of its own for an empty key.
-    txnPrewrite: (request) =>
-      negativeStart(request) ?? withoutId(request.mutations?.flatMap(({ key }) => (key?.length ? [key] : [])) ?? []),
-    txnCommit: (request) => negativeStart(request) ?? withoutId(request.keys ?? []),
+    txnPrewrite: (request) => negativeStart(request) ?? withoutId(request.mutations ?? []),
     vectorScanQuery: ({ vectorIdStart }) => negative('vector_id_start', vectorIdStart),
     // The node builds an index of floats for the search (vector_reader.cc, BruteForceSearch).
     vectorSearch: ({ parameter, vectorWithIds = [] }) =>
@@ -98,13 +95,6 @@ const alwaysFatal: RuleTable = {
         ? undefined
         : text('requestErrors.fatal.rawEngine', { engine: String(rawEngine) }),
   } satisfies Rules<typeof CoordinatorService>,
-  MetaService: {
-    // Repeated types count, too (coordinator_control_watch.cc, GenWatchBitSet).
-    watch: ({ requestUnion }) =>
-      requestUnion?.case === 'createRequest' && (requestUnion.value.eventTypes?.length ?? 0) > MAX_WATCHED_EVENT_TYPES
-        ? text('requestErrors.fatal.eventTypes', { max: MAX_WATCHED_EVENT_TYPES })
-        : undefined,
-  } satisfies Rules<typeof MetaService>,
 }
 
 /** A node that loads a saved index allocates memory for all elements at once (vector_index_hnsw.cc, Load). */
@@ -114,16 +104,17 @@ function unloadable(index: MessageInitShape<typeof IndexParameterSchema> | undef
   return isFatal ? text('requestErrors.fatal.maxElements') : undefined
 }
 
-/** Followers read through a null pointer, unless the compiler has removed that read (raft_apply_handler_txn.cc). */
-const txnDeleteRange = () => text('requestErrors.fatal.deleteRange')
+const cleanUpRules = {
+  // Followers have no response, but write to it (raft_apply_handler_txn.cc). Our stores refuse it if the region has any.
+  txnDeleteRange: () => text('requestErrors.fatal.deleteRange'),
+  // A node has no safe point until its first round of garbage collection (txn_engine_helper.cc, Gc).
+  txnGc: () => text('requestErrors.fatal.garbageCollection'),
+} satisfies Rules<typeof StoreService>
 
-/**
- * These requests are fatal only for some builds or machines. The client does not send them. Our nodes serve them, because
- * DingoDB's own clients do.
- */
+/** These requests are fatal only in some states of a cluster. The client needs none of them, so it never sends them. */
 const sometimesFatal: RuleTable = {
-  StoreService: { txnDeleteRange },
-  IndexService: { txnDeleteRange },
+  StoreService: cleanUpRules,
+  IndexService: cleanUpRules,
   CoordinatorService: {
     createRegion: ({ indexParameter }) => unloadable(indexParameter),
   } satisfies Rules<typeof CoordinatorService>,

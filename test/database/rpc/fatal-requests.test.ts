@@ -42,24 +42,17 @@ const atStores = [
       call(methods[name], { startTs: -1n }, 'start_ts is -1'),
     ),
     call(methods.txnPessimisticLock, { startTs: 2n ** 64n - 1n }, 'start_ts is -1'),
-    call(methods.txnPessimisticLock, { startTs: 1n, forUpdateTs: 2n ** 64n - 2n }, 'for_update_ts is -2'),
     call(methods.txnCheckTxnStatus, { lockTs: -1n }, 'lock_ts is -1'),
     call(methods.txnDump, { endTs: -1n }, 'end_ts is -1'),
   ]),
   call(store.txnCheckSecondaryLocks, { startTs: -1n }, 'start_ts is -1'),
   call(index.txnPrewrite, { mutations: [{ key: new Uint8Array(16) }] }, 'has no vector id'),
-  call(index.txnCommit, { keys: [new Uint8Array(17), new Uint8Array()] }, 'has no vector id'),
   call(index.vectorScanQuery, { vectorIdStart: -1n }, 'vector_id_start is -1'),
   call(index.vectorSearch, exactSearch(ValueType.UINT8), 'binary vectors'),
 ]
 
 const atCoordinators = [
   call(CoordinatorService.method.createRegion, { rawEngine: RawEngine.RAW_ENG_XDPROCKS }, 'raw engine 2'),
-  call(
-    MetaService.method.watch,
-    { requestUnion: { case: 'createRequest', value: { eventTypes: Array.from({ length: 65 }, () => 1) } } },
-    '64 event types',
-  ),
 ]
 
 describe('a client', () => {
@@ -75,6 +68,7 @@ describe('a client', () => {
     ...atStores,
     ...atCoordinators,
     call(DocumentService.method.txnGet, { startTs: -1n }, 'start_ts is -1'),
+    call(store.txnGc, {}, 'just started'),
     call(store.txnDeleteRange, {}, 'followers'),
     call(MetaService.method.createIndex, { indexDefinition: graphOf(2 ** 31 - 1) }, 'max_elements'),
   ])('does not send a fatal $name ($reason), although it may write', async ({ method, request, reason }) => {
@@ -91,7 +85,7 @@ describe('a client', () => {
     call(store.kvBatchPut, { kvs: [full], ttl: 1n }),
     call(store.kvCompareAndSet, { kv: { key }, ttl: 1n }),
     call(store.txnPrewrite, { mutations: [{ key: new Uint8Array(16) }], startTs: 1n, lockTtl: -1n }),
-    call(index.txnCommit, { keys: [new Uint8Array(9), new Uint8Array(21)] }),
+    call(index.txnPrewrite, { mutations: [0, 9, 17, 21].map((length) => ({ key: new Uint8Array(length) })) }),
     call(index.vectorSearch, exactSearch(ValueType.FLOAT)),
     call(MetaService.method.createIndex, { indexDefinition: graphOf(0) }),
   ])('sends a similar $name that DingoDB survives', async ({ method, request }) => {
@@ -116,6 +110,14 @@ describe('our nodes', () => {
       expect([await cluster.get('a'), await cluster.get('b')]).toEqual(['kept', undefined])
     },
   )
+
+  it('refuse TxnDeleteRange in a region with followers', async () => {
+    const start = Buffer.from('x0000001')
+    const end = Buffer.from('x0000002')
+    await cluster.run(cluster.client.regions.create({ name: 'rows', range: { start, end } }))
+    const refusal = callStore(cluster, store.txnDeleteRange, start, { startKey: start, endKey: end })
+    await expect(refusal).rejects.toThrow('would crash the followers')
+  })
 
   it.each([...atCoordinators, call(NodeService.method.getRegionInfo, {}, 'crash a DingoDB coordinator')])(
     'refuse a fatal $name at a coordinator',

@@ -120,6 +120,8 @@ export class RegionClient {
    */
   async create(description: RegionToCreate, options: CreateRegionOptions = {}): Promise<number> {
     checkClientRange(description.range)
+    // DingoDB would create it.
+    if (isEmptyRange(description.range)) throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.emptyRange'))
     const deadline = this.#core.deadline(options, CREATE_TIMEOUT_MS)
     const { engine = 'raft' } = description
     await requireServedEngine(this.#core, engine, options)

@@ -33,6 +33,8 @@ import {
   checkSet,
   MAX_KEYS,
 } from './transaction-checks'
+import { fatalRequestError } from '../../rpc/fatal-requests'
+import { text } from '../../../words/database/text'
 
 type SimpleKind = Exclude<
   TransactionKind,
@@ -226,6 +228,8 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         })
         const range = intersectRanges(asked, call.region.range)
         if (range === undefined) return {}
+        if (call.region.peers.length > 1)
+          throw fatalRequestError('TxnDeleteRange', text('requestErrors.fatal.deleteRange'))
         return transact(call, { case: 'deleteRange', value: { ...request, startKey: range.start, endKey: range.end } })
       },
     }),

@@ -11,7 +11,6 @@ import type { ChangeRegionOptions } from '../../../database/client/regions/regio
 import { readStores, runningStoreIds } from '../health/read-stores'
 import type { RegionChangeStep, RegionJob } from './region-change'
 import { regionChangeOf } from './region-change'
-import { roleOfReplicas, roleOfStore } from '../../../database/model/store'
 
 /** `timeoutMs` limits the wait for each job; default 300,000. */
 export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress'> {
@@ -37,8 +36,7 @@ const passingRefusals: ReadonlySet<Errno | undefined> = new Set([
  * function waits for the first one even without `wait`, and then starts the second one.
  *
  * @returns the steps of the jobs before the last one
- * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run, or the new one has another role.
- * If a move stops halfway, `storeToRemove` in the
+ * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run. If a move stops halfway, `storeToRemove` in the
  * details names the store that still has its replica.
  */
 export async function changeReplicas(
@@ -57,8 +55,7 @@ export async function changeReplicas(
     }
     return []
   }
-  const { entry } = await client.regions.get(regionId, { signal })
-  const present = storeIdsOf(entry)
+  const present = storeIdsOf((await client.regions.get(regionId, { signal })).entry)
   const added = storeIds.filter((storeId) => !present.includes(storeId))
   const removed = present.filter((storeId) => !storeIds.includes(storeId))
   if (added.length > 1 || removed.length > 1 || added.length + removed.length === 0) {
@@ -69,12 +66,6 @@ export async function changeReplicas(
   const [to] = added
   const [from] = removed
   requireRunning(regionId, storeIds, to, running)
-  // DingoDB's coordinators check the role only for new regions, and a store aborts without the column families of an index.
-  const nodes = await client.inspection.stores({ signal })
-  const target = nodes.find(({ id }) => id === to)
-  if (target !== undefined && roleOfStore(target) !== roleOfReplicas(entry, nodes)) {
-    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.otherRole', { node: target.id, region: regionId }))
-  }
   const jobs = new PeerJobs(client, regionId, running, options)
   if (to !== undefined && from !== undefined) return move(jobs, storeIds, { region: regionId, from, to }, options)
   await jobs.follow(await jobs.start(storeIds), options.wait, onChange)

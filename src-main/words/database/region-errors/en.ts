@@ -24,8 +24,7 @@ export const en = {
     other: 'Region {region} belongs to an index, a partition or a tenant that this program does not know.',
     sqlLayer: 'Region {region} belongs to DingoDB’s SQL layer, which could lose its tables.',
   },
-  otherRole:
-    'Node {node} has another role than the nodes of region {region}, and a replica could crash it. Choose a node of the same role.',
+  emptyRange: 'A region with the same start and end could hold no key. Give an end after the start.',
 
   splitAtId:
     'Region {region} belongs to an index, so it can only be split at the id of a vector or document: a key of 17 bytes with an id above 0. In DingoDB, another key can crash a node or block the region.',

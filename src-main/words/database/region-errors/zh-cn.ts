@@ -26,7 +26,7 @@ export const zhCN: Texts<typeof en> = {
     other: 'Region {region} 属于本程序不了解的索引、分区或租户。',
     sqlLayer: 'Region {region} 属于 DingoDB 的 SQL 层，SQL 层可能因此丢失它的表。',
   },
-  otherRole: '节点 {node} 的角色与 Region {region} 所在的节点不同，副本可能使它崩溃。请选择角色相同的节点。',
+  emptyRange: '起点与终点相同的 Region 无法存放任何 key。请让终点大于起点。',
 
   splitAtId:
     'Region {region} 属于一个索引，只能在向量或文档的 ID 处分裂：key 长 17 字节，且 ID 大于 0。在 DingoDB 中，其他 key 可能使节点崩溃或阻塞该 Region。',

@@ -82,11 +82,12 @@ export const en = {
       'An exact search (use_brute_force) of binary vectors would crash a DingoDB index node. Search with the index.',
     rawEngine:
       'A region with the raw engine {engine} would crash DingoDB’s stores. Use RAW_ENG_ROCKSDB or RAW_ENG_BDB.',
-    eventTypes: 'More than {max} event types would crash a DingoDB coordinator. Name each type once.',
+    garbageCollection:
+      'It can crash a DingoDB node that has just started. Raise the safe point at the coordinators instead.',
     atCoordinator: 'It would crash a DingoDB coordinator. Send it to a store.',
     maxElements:
       'Such a large max_elements can crash the DingoDB index nodes that load the index. Use 0 for the default.',
-    deleteRange: 'It can crash the followers of a DingoDB region. Delete the keys in a transaction.',
+    deleteRange: 'It would crash the followers of a DingoDB region. Delete the keys in a transaction.',
   },
   mayChange: 'It may change the cluster, but this client is read-only. Allow writing first.',
   severalRegions: 'Not all of these keys are in region {region}.',

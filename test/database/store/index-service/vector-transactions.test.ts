@@ -12,6 +12,8 @@ const methods = IndexService.method
 const key = (id: number) => keyOfId(id, 't')
 const refusal = (name: string) => ({ details: { name } })
 
+const hnsw = { nlinks: 8, efConstruction: 20, maxElements: 50 }
+
 let cluster: TestCluster
 let vectors: VectorPartition
 let lastTs = 0n
@@ -19,8 +21,8 @@ const nextTs = () => (lastTs += 1n)
 
 beforeAll(async () => {
   cluster = await TestCluster.start()
-  const hnsw = { nlinks: 8, efConstruction: 20, maxElements: 50 }
-  vectors = await VectorPartition.create(cluster, { type: 'hnsw', hnsw }, 't')
+  // TxnDeleteRange needs a region without followers.
+  vectors = await VectorPartition.create(cluster, { type: 'hnsw', hnsw }, 't', 1n)
   lastTs = timestampAt(cluster.env.clock.wallTimeMs() - 10_000)
 })
 beforeEach(() => vectors.call(methods.txnDeleteRange, { startKey: key(1), endKey: key(1_000) }))
@@ -174,7 +176,14 @@ describe('transactions with vectors', () => {
     }
   })
 
-  it('have written their vectors on the followers, too', async () => {
+  it('have written their vectors on the followers, too', async ({ onTestFinished }) => {
+    const shared = { cluster, vectors }
+    onTestFinished(() => {
+      cluster = shared.cluster
+      vectors = shared.vectors
+    })
+    cluster = await TestCluster.start()
+    vectors = await VectorPartition.create(cluster, { type: 'hnsw', hnsw }, 't')
     await commit(put(pointAt(1)), put(longAt(2)), put(pointAt(3)))
     await commit(remove(1))
     const { id, leader } = await vectors.routeOf()

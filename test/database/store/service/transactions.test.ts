@@ -61,6 +61,7 @@ describe('deletion of a range', () => {
     await store.engine.addRegion(neighbour, { voters: [], learners: [] })
     await write('xc')
     await write('xn', neighbour.id)
+    store.region.peers = store.region.peers.slice(0, 1)
     expect(await deleteRange('x', 'y')).toBe('OK')
     expect([await valueOf('xc'), await valueOf('xn', neighbour.id)]).toEqual([bytes(''), bytes('v')])
   })

@@ -42,6 +42,7 @@ export class VectorPartition {
     cluster: TestCluster,
     index: Partial<VectorIndexDefinition> = {},
     namespace = 'r',
+    replicaNum = 3n,
   ): Promise<VectorPartition> {
     const scalarSchema = [{ key: 'tag', type: 'STRING', isSpedUp: true }] as const
     const [startKey, endKey] = [0, 1].map((next) =>
@@ -51,7 +52,7 @@ export class VectorPartition {
     const created = coordinator.unary(CoordinatorService.method.createRegion, {
       regionName: 'vectors',
       regionType: RegionType.INDEX_REGION,
-      replicaNum: 3n,
+      replicaNum,
       indexId: BigInt(PARTITION_ID - 1),
       partId: BigInt(PARTITION_ID),
       range: { startKey: startKey as Uint8Array, endKey: endKey as Uint8Array },
