@@ -23,7 +23,7 @@ export interface Job {
   readonly finishedAtMs: number | undefined
 }
 
-/** The part of a step that concerns one store: either commands or a check (`StoreOperation` in coordinator.proto). */
+/** The part of a step that concerns one store: commands, a check, or in DingoDB both (`StoreOperation` in coordinator.proto). */
 export interface JobOperation {
   /** 0 for a check that concerns no particular store. */
   readonly storeId: number

@@ -7,6 +7,7 @@ import { wallTimeText } from '../../../src-main/database/model/keys/timestamp'
 import { changeHandlers } from './fake-changes'
 import type { FakeDingoDB } from './fake-dingodb'
 import type { FakeRegion } from './regions'
+import { RegionState } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 
 export const SPLIT = { jobId: 1_098, regionId: 1_055, newRegionId: 80_060, awaitedStoreId: 20_002 } as const
 
@@ -32,7 +33,8 @@ export function beginSplit(cluster: FakeDingoDB): void {
   const value = { splitFromRegionId: BigInt(parent.id), splitToRegionId: BigInt(id) }
   const Request = { case: 'splitRequest', value } as const
   const regionCmds = [{ regionId: BigInt(parent.id), regionCmdType: RegionCmdType.CMD_SPLIT, Request }]
-  const split = { storeId: BigInt(parent.leaderStoreId), regionCmds }
+  const PreCheck = { case: 'regionCheck', value: { regionId: BigInt(id), state: RegionState.REGION_STANDBY } } as const
+  const split = { storeId: BigInt(parent.leaderStoreId), regionCmds, preCheck: { PreCheck } }
   const tasks = [{ storeOperations: creations }, { storeOperations: [split] }]
   cluster.jobs.push({ id: BigInt(SPLIT.jobId), name: 'SplitRegion', tasks, createTime: localTimeText(cluster.nowMs()) })
 }

@@ -92,15 +92,17 @@ export function awaitedStores({ steps, nextStep, finishedAtMs }: Job): readonly 
   const needed = current.flatMap(({ storeId, isDone, check, commands }) => {
     // DingoDB leaves the status of the commands unchanged.
     if (isDone) return []
+    if (check?.kind === 'replica') return [storeId]
     // The region has its new members only when all of them have the data.
-    if (check?.kind === 'entry') return storeIdsOf({ peers: check.peers ?? [] })
-    if (check !== undefined) return [storeId]
-    return commands
+    const members = storeIdsOf({ peers: check?.peers ?? [] })
+    // An operation of DingoDB can have both a check and commands.
+    const executing = commands
       .filter(({ status }) => status !== 'STATUS_DONE')
       .flatMap((command) => [
         command.storeId,
         ...(command.type === 'CMD_CHANGE_PEER' ? storeIdsOf(command.region) : []),
       ])
+    return [...members, ...executing]
   })
   return [...new Set(needed)].filter((storeId) => storeId > 0).sort((left, right) => left - right)
 }
