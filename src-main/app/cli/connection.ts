@@ -122,6 +122,7 @@ async function runWithClient<Result>(
       if (saved !== undefined) await checkFingerprint(client, saved)
       // The reader would wait much longer for a leader, because its answers can be large.
       if (examines) await client.inspection.coordinatorMap({ signal: world.signal })
+      else if (world.knownCoordinators?.has(route) === false) await learnCoordinators(client, world.signal)
       const remote = {
         timeZone: saved?.timeZone,
         savedAtMs: opened?.savedAtMs,

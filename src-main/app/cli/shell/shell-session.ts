@@ -24,7 +24,6 @@ import { shellCommandNames, shellHelp } from './shell-help'
 import type { LineSource } from './shell-input'
 import { beginStatement, commandInput, transactionLines } from './shell-input'
 import type { ShellTerminal, ShellWorld } from './shell-world'
-import { learnCoordinators } from '../contact'
 
 type Words = readonly string[]
 
@@ -68,10 +67,7 @@ export class ShellSession {
   async connect(): Promise<readonly string[]> {
     return this.#interruptible(async (signal) => {
       const world = await this.#connected(this.#world.withSignal(signal), this.#options)
-      return withClient(world, this.#options, 'reads', async (client, { connection }) => {
-        await learnCoordinators(client, signal)
-        return connection.coordinators
-      })
+      return withClient(world, this.#options, 'reads', async (_client, { connection }) => connection.coordinators)
     })
   }
 

@@ -37,3 +37,18 @@ it('names the last coordinator to the assistant after both followers have ended'
   await clock.finish(jumpIntoOutage(cluster, 'two-coordinators-killed', 80))
   expect(await clock.finish(ask('doctor'))).toContain(`The coordinators have lost their majority. ${LEADER} answers.`)
 })
+
+it('continues a shell after its only given coordinator has ended', async () => {
+  const { clock, cluster } = await troubledCluster('leading-coordinator-down')
+  const line = new CommandLine()
+  line.connect = (options) => cluster.client(options)
+  async function* typed() {
+    yield 'jobs'
+    await cluster.stop(cluster.coordinators[0]!)
+    yield 'jobs'
+  }
+  line.inputLines = typed()
+  clock.setRepeatingTimer(50, () => undefined)
+  const { stdout } = await clock.finish(line.run('shell', '--coordinators', FOLLOWER))
+  expect(stdout.match(/No jobs are running/g)).toHaveLength(2)
+})
