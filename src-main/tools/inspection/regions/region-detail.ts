@@ -16,6 +16,7 @@ import type { Region as ReplicaRecord } from '../../../database/rpc/generated/di
 import { RegionSchema } from '../../../database/rpc/generated/dingodb/store_internal_pb'
 import { regionStateMoves } from '../../../database/rpc/region-moves'
 import { replicaStateMoves } from '../../../database/model/replica'
+import type { ClusterClient } from '../../../database/client/cluster-client'
 import { formatLocation } from '../../../database/client/regions/region-route'
 import { askIndexes, newestIndex } from '../vectors/ask-indexes'
 import type { Catalogue } from '../tables/catalogue'
@@ -102,6 +103,7 @@ const MOST_REPLICAS = 100
 
 /** @throws SandboxError CLIENT_NOT_FOUND, CLIENT_TOO_LARGE */
 export async function readRegionDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
+  const client = reader.client()
   const { facts, maps } = await readRegionFacts(reader)
   const known = facts.find((each) => each.entry.id === regionId)
   if (known === undefined) {
@@ -120,7 +122,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
   const replicas = await Promise.all(
     peers
       .toSorted((one, other) => one.storeId - other.storeId)
-      .map((peer) => inspectReplica(reader, entry, peer, addressOf(peer), names, storeIdOf, budget)),
+      .map((peer) => inspectReplica(client, entry, peer, addressOf(peer), names, storeIdOf, budget)),
   )
   const coordinator = fieldsOf(entry, entry.state, status.lastLeaderId, names)
   const ofLeader = replicas.find(({ view }) => view.storeId === known.leaderStoreId)?.view.index
@@ -147,7 +149,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
 
 /** Never rejects; errors are part of the result. */
 async function inspectReplica(
-  reader: ClusterReader,
+  { inspection }: ClusterClient,
   region: Region,
   { storeId, role }: Peer,
   address: string,
@@ -156,7 +158,7 @@ async function inspectReplica(
   budget: Budget,
 ): Promise<{ readonly view: ReplicaView; readonly changes: ReplicaChangeEvent[] }> {
   const options = { timeoutMs: REPLICA_TIMEOUT_MS, budget }
-  const node = reader.client().inspection.node(address)
+  const node = inspection.node(address)
   const regionId = region.id
   const [regions, statuses, state, record, debug, indexes] = await Promise.allSettled([
     node.regionInfo([regionId], options),
@@ -173,8 +175,7 @@ async function inspectReplica(
   // The Raft node is more recent than the record.
   const leaderStoreId = raft?.leaderStoreId ?? replica?.recordedLeaderId
   const votedFor = valueOf(state)?.votedFor ?? 0
-  // A saved cluster has only a part of each answer.
-  const { key, record: bytes } = valueOf(record) ?? (reader.isSaved ? undefined : dingoDbRecordOf(info)) ?? {}
+  const { key, record: bytes } = valueOf(record) ?? dingoDbRecordOf(info) ?? {}
   return {
     view: {
       storeId,
