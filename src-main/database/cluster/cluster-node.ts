@@ -1,3 +1,4 @@
+import { endsWithin } from '../../base/env/ends-within'
 import { formatHostPort } from '../../base/strings/host-port'
 import { SerialQueue } from '../../base/queues'
 import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
@@ -223,7 +224,7 @@ export class ClusterNode {
     if (run.wanted === 'killed' || this.#state === 'failed') return killFailed(run)
     run.wanted = 'stopped'
     this.#enter('stopping')
-    if (await this.#endsWithin(deadlineMs, run.handle.stop(options))) {
+    if (await endsWithin(this.#parts.clock, deadlineMs, run.handle.stop(options))) {
       await run.gone
       return
     }
@@ -263,22 +264,6 @@ export class ClusterNode {
     await run.handle.resume()
     for (const change of this.#missedChanges.splice(0)) await change(run.handle)
     if (this.#run === run && run.wanted === 'running') this.#enter('running')
-  }
-
-  /** @returns false after the deadline */
-  async #endsWithin(deadlineMs: number, work: Promise<void>): Promise<boolean> {
-    const over = new AbortController()
-    const timeUp = this.#parts.clock.sleep(deadlineMs, over.signal).then(
-      () => false,
-      () => true,
-    )
-    try {
-      return await Promise.race([work.then(() => true), timeUp])
-    } finally {
-      over.abort()
-      // The node is killed anyway.
-      work.catch(() => undefined)
-    }
   }
 
   #newRun(): NodeRun {

@@ -1,14 +1,10 @@
 import type { Clock } from '../../../base/env'
+import { endsWithin } from '../../../base/env/ends-within'
 import type { ManagedNode } from '../../raft/node/raft-node-manager'
 
 /** Transfers the leadership of all groups before their node stops, so that clients need not wait for elections. */
 export async function handOverGroups(groups: readonly ManagedNode[], clock: Clock, withinMs: number): Promise<void> {
-  const isOver = new AbortController()
-  const timeUp = clock.sleep(withinMs, isOver.signal)
-  // Aborted once all transfers are done.
-  timeUp.catch(() => undefined)
-  await Promise.race([timeUp, Promise.all(groups.map(handOverGroup))])
-  isOver.abort()
+  await endsWithin(clock, withinMs, Promise.all(groups.map(handOverGroup)))
 }
 
 /** Transfers the leadership of a group to the most up-to-date follower, if there is one. */
