@@ -478,7 +478,7 @@ describe('ending a transaction whose locks never expire', () => {
       return answer
     })
     expect(await cluster.run(transactions.end(await locksIn()))).toBe(0n)
-    expect([...asked]).toEqual(['TxnCheckTxnStatus', 'TxnBatchRollback', 'TxnResolveLock'])
+    expect([...asked]).toEqual(['TxnCheckTxnStatus', 'TxnScanLock', 'TxnBatchRollback', 'TxnResolveLock'])
     expect(await locksIn()).toEqual([])
   })
 })

@@ -1,7 +1,12 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { untilAborted } from '../../../src-main/base/env/until-aborted'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { ClusterClient } from '../../../src-main/database/client/cluster-client'
 import type { TransactionOptions } from '../../../src-main/database/client/transactions/transaction'
+import { dingoError } from '../../../src-main/database/rpc/errors/dingo-error'
+import { callRefused } from '../../../src-main/database/rpc/errors/grpc-status'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
+import type { LockInfo } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { Op, StoreService } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { wrapChannels } from '../../../src-main/database/rpc/rpc-channel'
 import { callStore, lockForEver } from '../../support/call-store'
@@ -37,11 +42,22 @@ const codeOf = (work: Promise<unknown>) =>
 /** Lets simulated time pass during a whole test. */
 const simulated = (test: () => Promise<void>) => () => cluster.run(test())
 
-async function lockedRows(): Promise<readonly Uint8Array[]> {
-  const rows = []
-  for await (const lock of cluster.client.transactionalReads.locks({ start: key('A'), end: key('z') }))
-    rows.push(Uint8Array.from(lock.key))
-  return rows
+async function allLocks() {
+  const locks = []
+  for await (const lock of cluster.client.transactionalReads.locks({ start: key('A'), end: key('z') })) locks.push(lock)
+  return locks as [LockInfo, ...LockInfo[]]
+}
+
+const lockedRows = async () => (await allLocks()).map((lock) => Uint8Array.from(lock.key))
+
+/** Returns a client whose calls of one method go through `intercept`. */
+function clientWith(name: string, intercept: <Answer>(send: () => Promise<Answer>) => Promise<Answer>): ClusterClient {
+  const channels = wrapChannels(
+    cluster.simulated.createChannels(),
+    (channel) => (method, request, options) =>
+      method.name === name ? intercept(() => channel.unary(method, request)) : channel.unary(method, request, options),
+  )
+  return new ClusterClient({ ...cluster.env, channels, coordinators: cluster.host.addresses().coordinators })
 }
 
 /** Begins a transaction whose first call of a method fails, after `disturb` has decided whether and when it arrives. */
@@ -51,17 +67,13 @@ function beginDisturbed(
   options?: TransactionOptions,
 ) {
   let isFirst = true
-  const channels = wrapChannels(
-    cluster.simulated.createChannels(),
-    (channel) => async (method, request, callOptions) => {
-      if (method.name !== name || !isFirst) return channel.unary(method, request, callOptions)
-      isFirst = false
-      await disturb(() => channel.unary(method, request))
-      throw lost()
-    },
-  )
-  const { coordinators } = cluster.host.addresses()
-  return new ClusterClient({ ...cluster.env, channels, coordinators }).transactions.begin(options)
+  const client = clientWith(name, async (send) => {
+    if (!isFirst) return send()
+    isFirst = false
+    await disturb(send)
+    throw lost()
+  })
+  return client.transactions.begin(options)
 }
 
 it.each([
@@ -224,13 +236,127 @@ describe("on stores with DingoDB's defects, the client", () => {
       const leftover = { mutations: [{ op: Op.Lock, key: ada }], primaryLock: ada, lockTtl: 2n ** 62n }
       await callStore(cluster, txnPessimisticLock, ada, { ...leftover, startTs, forUpdateTs: startTs })
       await callStore(cluster, txnCommit, ben, { startTs, commitTs: (await cluster.run(begin())).startTs, keys: [ben] })
-      if (verb === 'ends') {
-        const locks = cluster.client.transactionalReads.locks({ start: key('A'), end: key('z') })
-        const [first, second] = await cluster.run(Promise.all([locks.next(), locks.next()]))
-        await cluster.run(cluster.client.transactions.end([first.value!, second.value!]))
-      }
+      if (verb === 'ends') await cluster.run(cluster.client.transactions.end(await cluster.run(allLocks())))
       const reader = await cluster.run(begin())
       expect([await cluster.run(reader.get(ada)), text(await cluster.run(reader.get(zoe)))]).toEqual([undefined, 'new'])
     },
+  )
+})
+
+describe('a commit', () => {
+  beforeEach(() => start())
+
+  it.each([
+    ['gRPC', callRefused('INTERNAL', 'The answer is damaged.')],
+    ['the store', dingoError(Errno.EINTERNAL, 'Something failed.')],
+  ])('keeps all its rows if %s reports an error after the primary key is committed', async (_source, error) => {
+    const client = clientWith('TxnCommit', (send) => send().then(() => Promise.reject(error)))
+    const transaction = await cluster.run(client.transactions.begin())
+    for (const row of [ada, zoe]) await transaction.put(row, bytes('mine'))
+    expect(await cluster.run(codeOf(transaction.commit()))).toMatch(/done|CLIENT_OUTCOME_UNKNOWN/)
+    await cluster.run(transaction.finished)
+    expect([await cluster.run(read(ada)), await cluster.run(read(zoe))]).toEqual(['mine', 'mine'])
+  })
+
+  it(
+    'unlocks its other rows although the next transaction has locked one of them (D5)',
+    simulated(async () => {
+      let commits = 0
+      const client = clientWith('TxnCommit', async (send) => {
+        if (++commits === 2) await (await begin()).lock(ben)
+        return send()
+      })
+      const transaction = await client.transactions.begin()
+      for (const row of [ada, ben, key('Cleo')]) await transaction.put(row, bytes('mine'))
+      await transaction.commit()
+      expect([await transaction.finished, await lockedRows()]).toEqual([true, [ben]])
+    }),
+  )
+
+  it(
+    'that is cancelled says so, and has removed its locks when the client closes',
+    simulated(async () => {
+      const cancel = new AbortController()
+      const client = clientWith('TxnPrewrite', async (send) => {
+        await send()
+        cancel.abort()
+        // Now the rollback takes more than one call.
+        await cluster.client.regions.split(ben)
+        throw new SandboxError('CANCELLED', 'The call was cancelled.')
+      })
+      const code = await codeOf(
+        client.transactions.run((mine) => mine.put(ada, bytes('mine')), { signal: cancel.signal }),
+      )
+      await client.close()
+      expect([code, await lockedRows()]).toEqual(['CANCELLED', []])
+    }),
+  )
+
+  it('is not torn by a reader whom a new coordinator tells that the primary key has no region', async () => {
+    const startTs = await lockForEver(cluster, [ada, zoe], { lockTtl: 1n })
+    await callStore(cluster, txnCommit, ada, { startTs, commitTs: (await cluster.run(begin())).startTs, keys: [ada] })
+    let scans = 0
+    const client = clientWith('ScanRegions', async (send) => ({
+      ...(await send()),
+      ...(++scans === 2 && { regions: [] }),
+    }))
+    expect(text(await cluster.run(client.transactions.run((reader) => reader.get(zoe))))).toBe('new')
+  })
+})
+
+describe('ending a transaction', () => {
+  beforeEach(() => start())
+
+  it('does not tear an asynchronous commit that completes meanwhile', async () => {
+    const { startTs, lockTtl } = await cluster.run(begin())
+    const own = { primaryLock: ada, startTs, lockTtl }
+    await callStore(cluster, txnPessimisticLock, ada, {
+      ...own,
+      mutations: [{ op: Op.Lock, key: ada }],
+      forUpdateTs: startTs,
+    })
+    const asked = new AbortController()
+    const committed = new AbortController()
+    const client = clientWith('TxnCheckTxnStatus', async (send) => {
+      const status = await send()
+      asked.abort()
+      return untilAborted(committed.signal).then(() => status)
+    })
+    const ended = client.transactions.end(await cluster.run(allLocks()))
+    await cluster.run(untilAborted(asked.signal))
+    for (const row of [ada, zoe]) {
+      const write = {
+        mutations: [{ op: Op.Put, key: row, value: bytes('new') }],
+        pessimisticChecks: [row === ada ? 1 : 0],
+      }
+      await callStore(cluster, txnPrewrite, row, {
+        ...own,
+        ...write,
+        txnSize: 2n,
+        useAsyncCommit: true,
+        secondaries: [zoe],
+      })
+    }
+    committed.abort()
+    expect(await cluster.run(ended)).toBeGreaterThan(startTs)
+    // Readers wait for an asynchronous commit until its locks expire.
+    await cluster.run(cluster.env.clock.sleep(20_000))
+    expect([await cluster.run(read(ada)), await cluster.run(read(zoe))]).toEqual(['new', 'new'])
+  })
+
+  it(
+    'stops its commit although its first lock names a primary key that it has given up',
+    simulated(async () => {
+      const answerLate = (send: () => Promise<unknown>) => send().then(() => cluster.env.clock.sleep(2_000))
+      const transaction = await beginDisturbed('TxnPessimisticLock', answerLate, {
+        isPessimistic: true,
+        timeoutMs: 1_000,
+      })
+      await codeOf(transaction.lock(ada))
+      await transaction.put(ben, bytes('mine'))
+      expect(await cluster.client.transactions.end(await allLocks())).toBe(0n)
+      const { writes } = await cluster.client.transactionalReads.versions(ben)
+      expect(writes.map(({ info }) => info.op)).toEqual([Op.Rollback])
+    }),
   )
 })

@@ -7,6 +7,7 @@ import { noBytes } from '../../../base/bytes/bytes'
 import { jsonText } from '../../../base/strings/exact-json'
 import { bytesToHex } from '../../../base/bytes/hex'
 import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
+import { stillLocked } from '../../../database/client/transactions/transaction-errors'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { isTransactionalKey } from '../../../database/model/keys/store-key'
 import { shortWords } from '../../../tools/inspection/row-files/common/row-json'
@@ -246,11 +247,14 @@ class TransactionSession {
 
   async #commit(transaction: Transaction): Promise<void> {
     this.#unfinished += 1
+    let isCommitted = false
     try {
       await transaction.commit()
+      isCommitted = true
     } finally {
-      const finished = transaction.finished.then(() => {
+      const finished = transaction.finished.then((isUnlocked) => {
         this.#unfinished -= 1
+        if (isCommitted && !isUnlocked) this.#world.output.note(errorLine(stillLocked(), this.#options.flag('json')))
       })
       this.#finishing.push(finished)
     }

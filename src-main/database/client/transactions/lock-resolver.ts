@@ -12,6 +12,8 @@ import { bytesToHex } from '../../../base/bytes/hex'
 import { groupBy, pushAll } from '../../../base/collections'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
+import { rangeContains } from '../../model/key-range'
+import { RegionClient } from '../regions/region-client'
 import type { ClientCore } from '../client-core'
 import type { Deadline } from '../calls/deadline'
 import { retryPauseMs } from '../calls/retry-policy'
@@ -64,7 +66,7 @@ export class LockResolver {
       await this.#remove([...locks, ...(await this.#furtherLocks(locks, deadline))], ended, deadline)
       return 'gone'
     } catch (thrown) {
-      // A region of the transaction has just been dropped: look again.
+      // A region of the transaction was dropped, or the coordinators cannot find it yet.
       if (SandboxError.is(thrown, 'CLIENT_NO_REGION')) return 'alive'
       throw thrown
     }
@@ -78,21 +80,32 @@ export class LockResolver {
    * @returns when it committed; 0 if it was rolled back
    */
   async end(locks: Locks, deadline: Deadline): Promise<bigint> {
+    let commitTs = 0n
     // A row that was only locked can name a primary key that the transaction has given up.
-    const lock = locks.find((each) => !isOnlyLocked(each)) ?? locks[0]
-    const { lockTs } = lock
-    for (let attempts = 1; ; attempts += 1) {
+    for (const group of byTransaction(locks)) {
+      const ended = await this.#endAtPrimary(group[0], deadline)
+      await this.#remove(group, ended, deadline)
+      if (ended.commitTs > 0n) commitTs = ended.commitTs
+    }
+    return commitTs
+  }
+
+  async #endAtPrimary(met: LockInfo, deadline: Deadline): Promise<Ended> {
+    const { lockTs } = met
+    let lock: LockInfo | undefined
+    for (let attempts = 0; ; attempts += 1) {
       // The check moves the transaction's commit after `callerStartTs`, so pass its own start.
-      const { primary, ended } = await this.#askPrimary(lock, { callerStartTs: lockTs, mustEnd: true }, deadline)
-      if (ended !== undefined) {
-        await this.#remove(locks, ended, deadline)
-        return ended.commitTs
+      const { primary, ended } = await this.#askPrimary(met, { callerStartTs: lockTs, mustEnd: true }, deadline)
+      if (ended !== undefined) return ended
+      // Only a lock that was there before the check may go. A prewrite since then can have completed an asynchronous commit.
+      if (lock?.lockTs === lockTs) {
+        if (isOnlyLocked(lock)) await releaseLocks(this.#core, lockTs, [lock], deadline)
+        else await rollBackKeys(this.#core, lockTs, [lock.key], deadline)
       }
-      // The transaction may commit first. So check the primary key again: it decides about the other keys.
-      await rollBackKeys(this.#core, lockTs, [primary.primaryLock], deadline)
+      lock = await this.lockOf(primary.primaryLock, deadline)
+      if (attempts <= 1) continue
       const pauseMs = retryPauseMs(attempts, this.#core.random)
-      if (attempts > 1)
-        await deadline.pause(pauseMs, undefined, text('requestErrors.ending', { transaction: String(lockTs) }))
+      await deadline.pause(pauseMs, undefined, text('requestErrors.ending', { transaction: String(lockTs) }))
     }
   }
 
@@ -122,10 +135,9 @@ export class LockResolver {
     // Before, the primary key may still get its lock.
     const rollbackIfNotExist = mustEnd || lockTtl < physicalMs(currentTs)
     const asked = { primaryKey, lockTs, callerStartTs, currentTs, forceSyncCommit, rollbackIfNotExist }
-    if ((await this.#withRegion([primaryKey], deadline)).length === 0) {
+    if (rollbackIfNotExist && (await this.#withRegion([primaryKey], deadline)).length === 0) {
       // There is no record any more that says whether it was committed.
-      const action = rollbackIfNotExist ? Action.LockNotExistRollback : Action.NoAction
-      return create(TxnCheckTxnStatusResponseSchema, { action })
+      return create(TxnCheckTxnStatusResponseSchema, { action: Action.LockNotExistRollback })
     }
     const { txnCheckTxnStatus } = StoreService.method
     return callRegion(this.#core, txnCheckTxnStatus, primaryKey, (context) => ({ context, ...asked }), deadline) // @stage client.checkStatus
@@ -197,11 +209,14 @@ export class LockResolver {
 
   /** Returns the keys that still have a region, which leaves out those whose table was dropped. */
   async #withRegion(keys: readonly Uint8Array[], deadline: Deadline): Promise<readonly Uint8Array[]> {
-    const found = []
     for (const key of keys) {
-      if ((await this.#core.firstHeldKey({ start: key, end: keyAfter(key) }, deadline)) !== undefined) found.push(key)
+      if ((await this.#core.firstHeldKey({ start: key, end: keyAfter(key) }, deadline)) !== undefined) continue
+      // A new leader of DingoDB's coordinators answers before it has rebuilt its index of ranges. Its map is complete.
+      const regions = await new RegionClient(this.#core).list(deadline.callOptions())
+      const ranges = regions.filter(({ entry }) => entry.state !== 'REGION_DELETING').map(({ entry }) => entry.range)
+      return keys.filter((each) => ranges.some((range) => rangeContains(range, each)))
     }
-    return found
+    return keys
   }
 }
 

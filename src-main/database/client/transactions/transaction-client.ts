@@ -1,5 +1,6 @@
 import type { LockInfo } from '../../rpc/generated/dingodb/store_pb'
 import { endOfPrefix } from '../../../base/bytes/bytes'
+import { endsWithin } from '../../../base/env/ends-within'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { OperationOptions } from '../calls/deadline'
 import type { TransactionalReads } from '../transactional-reads'
@@ -8,7 +9,7 @@ import { retryPauseMs } from '../calls/retry-policy'
 import { LockResolver } from './lock-resolver'
 import { newTimestamp } from './transaction-calls'
 import type { TransactionOptions } from './transaction'
-import { Transaction } from './transaction'
+import { RELEASE_WITHIN_MS, Transaction } from './transaction'
 
 /**
  * A transaction begins at the last of this many timestamps. DingoDB commits other clients' transactions just above a
@@ -86,6 +87,8 @@ export class TransactionClient {
         return result
       } catch (thrown) {
         await transaction.rollback()
+        // The caller may close the client next.
+        await endsWithin(this.#core.clock, RELEASE_WITHIN_MS, transaction.finished)
         if (!SandboxError.is(thrown, 'CLIENT_CONFLICT')) throw thrown
         const pauseMs = retryPauseMs(attempts, this.#core.random)
         if (pauseMs >= deadline.remainingMs) throw thrown

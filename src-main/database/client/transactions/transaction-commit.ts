@@ -30,7 +30,7 @@ import type { RegionRoute } from '../regions/region-route'
 import type { LockResolver } from './lock-resolver'
 import { byTransaction } from './lock-resolver'
 import type { PessimisticLock } from './remove-locks'
-import { releaseLocks, rollBackKeys } from './remove-locks'
+import { releaseLocks, resolveKeys, rollBackKeys } from './remove-locks'
 import { alreadyExists, conflictAt, conflictWith, lateRequestConflict, lockedByAnother } from './transaction-errors'
 import { askRegion, callRegion, isolated, newTimestamp } from './transaction-calls'
 import { markCovered } from '../../../base/coverage-points'
@@ -76,8 +76,8 @@ export class TransactionCommit {
   #refusal: unknown
   /** The timestamp at which all keys can commit; 0 as soon as one needs an ordinary commit. */
   #asyncCommitTs: bigint | undefined
-  /** Resolves when all locks are removed, or left to others. */
-  finished: Promise<void> = Promise.resolve()
+  /** Resolves with true when all locks are removed, and with false if some are left to others. */
+  finished = Promise.resolve(true)
 
   constructor(core: ClientCore, resolver: LockResolver, parts: CommittedWrites) {
     this.#core = core
@@ -107,7 +107,9 @@ export class TransactionCommit {
         throw reason
       }
       this.finished = this.#rollBack(deadline)
-      throw isUnknown ? deadline.timedOut(reason.cause, text('requestErrors.rolledBackBecause')) : reason
+      if (!isUnknown) throw reason
+      if (SandboxError.is(reason.cause, 'CANCELLED') || SandboxError.is(reason.cause, 'RPC_FAILED')) throw reason.cause
+      throw deadline.timedOut(reason.cause, text('requestErrors.rolledBackBecause'))
     }
   }
 
@@ -260,11 +262,17 @@ export class TransactionCommit {
     for (;;) {
       const asked = { startTs, commitTs: await newTimestamp(this.#core, deadline), keys: [key] }
       this.#mayBeCommitted = true
-      const answer = await callRegion(this.#core, txnCommit, key, (context) => ({ context, ...asked }), deadline) // @stage client.commitPrimary
+      let answer
+      try {
+        answer = await callRegion(this.#core, txnCommit, key, (context) => ({ context, ...asked }), deadline) // @stage client.commitPrimary
+      } catch (thrown) {
+        if (SandboxError.is(thrown, 'DINGODB_ERROR')) return this.#settle(thrown, deadline)
+        throw thrown
+      }
       const { txnResult, commitTs } = answer
       if (!isConflict(txnResult)) return commitTs > 0n ? commitTs : asked.commitTs
       // If a reader has passed the lock meanwhile, the commit needs a later timestamp.
-      if (txnResult.commitTsExpired === undefined) return this.#settle(txnResult, deadline)
+      if (txnResult.commitTsExpired === undefined) return this.#settle(conflictWith(txnResult), deadline)
     }
   }
 
@@ -273,49 +281,55 @@ export class TransactionCommit {
    *
    * @returns the timestamp of the commit
    */
-  async #settle(refusal: TxnResultInfo, deadline: Deadline): Promise<bigint> {
+  async #settle(refusal: SandboxError, deadline: Deadline): Promise<bigint> {
     const key = this.#primaryKey
     const lock = create(LockInfoSchema, { key, primaryLock: key, lockTs: this.#parts.startTs })
     const commitTs = await this.#resolver.end([lock], deadline).catch((thrown: unknown) => {
       throw outcomeUnknown(StoreService.method.txnCommit.name, key, thrown)
     })
-    if (commitTs === 0n) throw conflictWith(refusal)
+    if (commitTs === 0n) throw refusal
     return commitTs
   }
 
-  #commitOthers(writes: readonly Mutation[], commitTs: bigint, ofCommit: Deadline): Promise<void> {
+  #commitOthers(writes: readonly Mutation[], commitTs: bigint, ofCommit: Deadline): Promise<boolean> {
     const { startTs } = this.#parts
     const { txnCommit } = StoreService.method
     const commit: CallForItems<Mutation> = async (take, key, deadline) => {
-      await callRegion(
+      let keys: Uint8Array[] = []
+      const { txnResult } = await callRegion(
         this.#core,
         txnCommit,
         key,
-        (context, route) => ({ context, startTs, commitTs, keys: take(route).map(keyOf) }), // @stage client.commitSecondaries
+        (context, route) => ({ context, startTs, commitTs, keys: (keys = take(route).map(keyOf)) }), // @stage client.commitSecondaries
         deadline,
         'client.commitSecondaries',
       )
+      // Others may have committed one of the rows for us, and locked it again. DingoDB can then refuse all of them.
+      if (isConflict(txnResult)) await resolveKeys(this.#core, { startTs, commitTs, keys }, deadline)
     }
     return this.#finish(ofCommit, (deadline) =>
       forEachRegion(this.#core, writes, keyOf, deadline.callOptions(), commit, MOST_KEYS_OF_CALL),
     )
   }
 
-  async #rollBack(ofCommit: Deadline): Promise<void> {
+  async #rollBack(ofCommit: Deadline): Promise<boolean> {
     const { startTs, writes, locked } = this.#parts
-    await Promise.all([
+    const removed = await Promise.all([
       // The rollback would find these locks, too, but only one with each call.
       this.#finish(ofCommit, (deadline) => releaseLocks(this.#core, startTs, [...locked.values()], deadline)),
       this.#finish(ofCommit, (deadline) => rollBackKeys(this.#core, startTs, writes.map(keyOf), deadline)),
     ])
+    return removed.every(Boolean)
   }
 
-  /** Does work that remains after the user has the answer, with a time limit of its own. */
-  async #finish({ observer }: Deadline, work: (deadline: Deadline) => Promise<void>): Promise<void> {
+  /** Does work that remains after the user has the answer, with a time limit of its own. Returns whether it is done. */
+  async #finish({ observer }: Deadline, work: (deadline: Deadline) => Promise<void>): Promise<boolean> {
     try {
       await work(this.#core.deadline({ timeoutMs: FINISH_WITHIN_MS, observer, stopwatch: undefined }))
+      return true
     } catch {
       // The outcome is decided, and other transactions remove the locks that remain.
+      return false
     }
   }
 }

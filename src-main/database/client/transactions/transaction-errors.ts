@@ -35,3 +35,7 @@ export function alreadyExists(key: Uint8Array): SandboxError {
 /** Returns the CLIENT_CONFLICT for a transaction that gives up, because a late request could damage its commit. */
 export const lateRequestConflict = (key: Uint8Array): SandboxError =>
   conflictAt(key, text('requestErrors.lateRequest', { key: storeKeyText(key) }))
+
+/** Returns the CLIENT_STILL_LOCKED for a transaction that has committed, but could not remove all its locks. */
+export const stillLocked = (): SandboxError =>
+  new SandboxError('CLIENT_STILL_LOCKED', text('requestErrors.stillLocked'), { advice: text('advice.resolveLocks') })

@@ -24,8 +24,8 @@ import { alreadyExists } from './transaction-errors'
 
 const LOCK_LIFE_MS = 20_000
 const HEARTBEATS_PER_LIFE = 4
-/** The time limit for releasing the locks of a cancelled transaction, whose user no longer waits for anything else. */
-const RELEASE_WITHIN_MS = 3_000
+/** The time limit for releasing the locks of a cancelled or failed transaction, whose user waits for nothing else. */
+export const RELEASE_WITHIN_MS = 3_000
 
 export interface TransactionOptions extends OperationOptions {
   /** Locks keys when they are written, instead of at the end. Default false. */
@@ -55,7 +55,7 @@ export class Transaction {
   /** The ranges that the transaction has read in the state at its beginning, not in the newest one. */
   readonly #read: KeyRange[] = []
   #heartbeat: Timer | undefined
-  #finished: Promise<void> = Promise.resolve()
+  #finished = Promise.resolve(true)
   #state: 'open' | 'committing' | 'committed' | 'rolled back' = 'open'
 
   constructor(core: ClientCore, resolver: LockResolver, startTs: bigint, options: TransactionOptions) {
@@ -178,10 +178,11 @@ export class Transaction {
         throw thrown
       }
     }
-    const finish = async (): Promise<void> => {
+    const finish = async (): Promise<boolean> => {
       this.#heartbeat?.cancel()
       const others = this.#locks.requested.filter(({ key }) => commit === undefined || !writes.has(bytesToHex(key)))
-      await Promise.all([commit?.finished, this.#release(others)])
+      const [isFinished = true, isReleased] = await Promise.all([commit?.finished, this.#release(others)])
+      return isFinished && isReleased
     }
     const committed = run()
     this.#finished = committed.then(finish, finish)
@@ -216,8 +217,11 @@ export class Transaction {
     })
   }
 
-  /** Resolves when its locks are removed. Others can see its writes before. */
-  get finished(): Promise<void> {
+  /**
+   * Resolves with true when the commit has removed its locks, and with false if it has given up. Other transactions see
+   * the writes in either case, but plain reads do not see a row while it is locked.
+   */
+  get finished(): Promise<boolean> {
     return this.#finished
   }
 

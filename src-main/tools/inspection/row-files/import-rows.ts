@@ -3,6 +3,7 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import { compareBytes } from '../../../base/bytes/bytes'
 import { bytesToHex } from '../../../base/bytes/hex'
 import type { FileRow } from './common/read-rows'
+import { stillLocked } from '../../../database/client/transactions/transaction-errors'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { isTransactionalKey } from '../../../database/model/keys/store-key'
 import { text } from '../../../words/tools/text'
@@ -178,7 +179,7 @@ async function writeInTransaction(
     return { transaction, refusals }
   }, options)
   // Otherwise the locks of the last batches would outlive the import.
-  await done.transaction.finished
+  if (!(await done.transaction.finished)) throw stillLocked()
   return done.refusals
 }
 

@@ -27,6 +27,7 @@ export const en = {
   continueImport: 'Continue the import when the cluster works again.',
   readKey: 'Read the key to find out.',
   readToSee: 'Read its rows before you repeat it.',
+  resolveLocks: 'Remove the locks with "lock resolve".',
   beginAgain: 'Begin again.',
   beginAnother: 'Begin another one.',
   oneByte: 'Use at least one byte.',

@@ -29,6 +29,7 @@ export const zhCN: Texts<typeof en> = {
   continueImport: '请在集群恢复后继续导入。',
   readKey: '请读取该 key 来确认。',
   readToSee: '请先读取相关的行，再决定是否重试。',
+  resolveLocks: '请用“lock resolve”清除这些锁。',
   beginAgain: '请重新开始。',
   beginAnother: '请开始另一个事务。',
   oneByte: '请至少输入一个字节。',

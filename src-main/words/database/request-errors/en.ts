@@ -38,6 +38,8 @@ export const en = {
   waitingForStores: 'Waiting for stores',
   reading: 'Reading {key}',
   locking: 'Locking {key}',
+  stillLocked:
+    'The transaction is committed, but some of its rows are still locked. Only transactions see their new values.',
   rolledBackBecause: 'The transaction was rolled back, because it',
 
   clientClosed: 'The client is closed.',

@@ -40,6 +40,7 @@ export const zhCN: Texts<typeof en> = {
   waitingForStores: '等待 Store',
   reading: '读取 {key}',
   locking: '锁定 {key}',
+  stillLocked: '事务已提交，但其中一些行仍被锁定。只有事务能读到这些行的新值。',
   rolledBackBecause: '事务已回滚',
 
   clientClosed: '客户端已关闭。',

@@ -287,6 +287,10 @@ export const en = {
       what: 'This row exists already',
       next: 'Nothing was written. Choose another key, or change the row.',
     },
+    CLIENT_STILL_LOCKED: {
+      what: 'Some rows are still locked',
+      next: 'The transaction is committed. Remove its locks.',
+    },
     CLIENT_TRANSACTION_ENDED: { what: 'The transaction has ended', next: 'Begin another one.' },
     CLIENT_CLOSED: { what: 'The cluster was closed', next: 'Open it again, then repeat the action.' },
     INVALID_ARGUMENT: { what: 'The input is not valid', next: 'Correct what the message names, then try again.' },

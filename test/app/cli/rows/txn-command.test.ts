@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { ClusterClient } from '../../../../src-main/database/client/cluster-client'
 import { wrapChannels } from '../../../../src-main/database/rpc/rpc-channel'
 import { TestCluster } from '../../../support/test-cluster'
@@ -204,4 +205,23 @@ it.each([
   const { status, stderr } = await cluster.run(line.run('put', '-', '--table', 'people'))
   expect(stderr).toContain('not valid UTF-8')
   expect(status).toBe(2)
+})
+
+it.each([
+  [['txn', 'script', '--table', 'accounts'], 0],
+  [['table', 'import', 'accounts', 'rows.csv'], 1],
+])('%j says so if rows stay locked after the commit', async (words, status) => {
+  const keys = Array.from({ length: 300 }, (_, index) => `key${String(index)}`)
+  line.files.set('script', Buffer.from(['begin', ...keys.map((key) => `put ${key} 1`), 'commit'].join('\n')))
+  line.files.set('rows.csv', Buffer.from(['key,value', ...keys.map((key) => `${key},1`)].join('\n')))
+  let commits = 0
+  const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => async (method, request, options) => {
+    if (method.name === 'TxnCommit' && ++commits > 1) throw new SandboxError('RPC_UNAVAILABLE', 'The connection broke.')
+    return channel.unary(method, request, options)
+  })
+  line.connect = () =>
+    new ClusterClient({ ...cluster.env, channels, coordinators: cluster.host.addresses().coordinators })
+  const outcome = await cluster.run(line.run(...words))
+  expect(outcome.stderr).toContain('The transaction is committed, but some of its rows are still locked')
+  expect(outcome.status).toBe(status)
 })
