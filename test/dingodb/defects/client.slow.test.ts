@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { untilAborted } from '../../../src-main/base/env/until-aborted'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
+import { DEFAULT_TIMEOUT_MS } from '../../../src-main/database/client/client-core'
 import { ClusterClient } from '../../../src-main/database/client/cluster-client'
 import type { TransactionOptions } from '../../../src-main/database/client/transactions/transaction'
 import { dingoError } from '../../../src-main/database/rpc/errors/dingo-error'
@@ -289,6 +290,17 @@ describe('a commit', () => {
       )
       await client.close()
       expect([code, await lockedRows()]).toEqual(['CANCELLED', []])
+    }),
+  )
+
+  it(
+    'whose program is killed does not make the next command time out',
+    simulated(async () => {
+      const killed: ClusterClient = clientWith('TxnPrewrite', (send) => send().finally(() => killed.close()))
+      await codeOf(killed.transactions.run((mine) => mine.put(ada, bytes('mine'))))
+      expect(await lockedRows()).toEqual([ada])
+      await cluster.client.transactions.run((next) => next.put(ada, bytes('next')), { timeoutMs: DEFAULT_TIMEOUT_MS })
+      expect(await read(ada)).toBe('next')
     }),
   )
 

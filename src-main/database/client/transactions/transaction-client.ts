@@ -5,6 +5,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { OperationOptions } from '../calls/deadline'
 import type { TransactionalReads } from '../transactional-reads'
 import type { ClientCore } from '../client-core'
+import { DEFAULT_TIMEOUT_MS } from '../client-core'
 import { retryPauseMs } from '../calls/retry-policy'
 import { LockResolver } from './lock-resolver'
 import { newTimestamp } from './transaction-calls'
@@ -16,6 +17,11 @@ import { RELEASE_WITHIN_MS, Transaction } from './transaction'
  * timestamp that they have used, and our rollback would erase a commit at our start timestamp.
  */
 const TIMESTAMPS_PER_BEGIN = 16n
+/**
+ * If the program is killed, the locks of `run` must expire well within the time limit of the next command. Losing them
+ * too early does no harm, because the work then runs again.
+ */
+const RUN_LOCK_LIFE_MS = DEFAULT_TIMEOUT_MS / 2
 /** All keys that can have transactions: `t` for DingoDB's SQL layer, `x` for others. */
 const namespaces = ['t', 'x'].map((name) => {
   const start = new TextEncoder().encode(name)
@@ -80,7 +86,7 @@ export class TransactionClient {
   ): Promise<Result> {
     const deadline = this.#core.deadline(options)
     for (let attempts = 1; ; attempts += 1) {
-      const transaction = await this.begin({ ...options, ...deadline.callOptions() })
+      const transaction = await this.begin({ lockLifeMs: RUN_LOCK_LIFE_MS, ...options, ...deadline.callOptions() })
       try {
         const result = await work(transaction)
         await transaction.commit()

@@ -32,7 +32,7 @@ export interface TransactionOptions extends OperationOptions {
   readonly isPessimistic?: boolean | undefined
   /** Saves a round trip where possible, but only with the stores of this program. Default true. */
   readonly mayCommitEarly?: boolean | undefined
-  /** Others remove its locks if its client has been silent for this long. Default 20,000: longer than any pause of a client. */
+  /** Others remove its locks if its client has been silent for this long. Default 20,000, or 5,000 in `TransactionClient.run`. */
   readonly lockLifeMs?: number | undefined
 }
 
