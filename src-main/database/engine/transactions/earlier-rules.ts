@@ -8,7 +8,7 @@ import type {
   TxnPessimisticLockRequest,
   TxnPrewriteRequest,
 } from '../../rpc/generated/dingodb/store_pb'
-import { LockInfoSchema, Op } from '../../rpc/generated/dingodb/store_pb'
+import { LockInfoSchema, Op, TxnPrewriteRequest_PessimisticCheck as Check } from '../../rpc/generated/dingodb/store_pb'
 import { decideResolve } from './decide-commit'
 import { decidePessimisticRollback } from './decide-pessimistic'
 import { decidePrewrite } from './decide-prewrite'
@@ -40,14 +40,44 @@ export function applyEarlierRules(request: TransactionRequest, keys: KeyStates, 
   } else decideTransaction(request, keys, leaderTs)
 }
 
-/** A lock never got a shorter life, and `for_update_ts` did not count once the lock was gone. */
+/** A lock never got a shorter life. */
 function prewrite(request: TxnPrewriteRequest, keys: KeyStates, leaderTs: bigint): void {
   const before = request.mutations.map(({ key }) => keys.of(key).lock)
-  const forUpdateTsChecks = request.forUpdateTsChecks.filter(({ index }) => before[Number(index)] !== undefined)
-  decidePrewrite({ ...request, forUpdateTsChecks }, keys, leaderTs)
+  decidePrewrite(withEarlierChecks(request, keys), keys, leaderTs)
   for (const { key, lockTtl } of before.filter((lock) => lock !== undefined)) {
     const { lock } = keys.of(key)
     if (lock !== undefined && lock.lockTtl < lockTtl) keys.lock({ ...lock, lockTtl })
+  }
+}
+
+/**
+ * Only the last mutation of a key counted, and the first item for a position. A key that the transaction had prewritten was not
+ * checked again, and `for_update_ts` did not count once the lock was gone.
+ */
+function withEarlierChecks(request: TxnPrewriteRequest, keys: KeyStates): TxnPrewriteRequest {
+  const last = new Map(request.mutations.map((mutation, position) => [keys.of(mutation.key), { mutation, position }]))
+  const counted = [...last].flatMap(([{ lock }, { mutation, position }]) => {
+    const isRepeated = lock?.lockTs === request.startTs && !isPessimistic(lock)
+    if (isRepeated && mutation.op === Op.CheckNotExists) return []
+    return [{ mutation: isRepeated ? { ...mutation, op: Op.Put } : mutation, position, lock, isRepeated }]
+  })
+  const renumbered = <Item extends { readonly index: bigint }>(items: readonly Item[]): Item[] => {
+    const first = new Map(items.toReversed().map((item) => [Number(item.index), item]))
+    return counted.flatMap(({ position }, index) => {
+      const item = first.get(position)
+      return item === undefined ? [] : [{ ...item, index: BigInt(index) }]
+    })
+  }
+  return {
+    ...request,
+    mutations: counted.map(({ mutation }) => mutation),
+    pessimisticChecks: counted.map(({ position, isRepeated }) =>
+      isRepeated ? Check.DO_PESSIMISTIC_CHECK : (request.pessimisticChecks[position] ?? Check.SKIP_PESSIMISTIC_CHECK),
+    ),
+    forUpdateTsChecks: renumbered(request.forUpdateTsChecks).filter(
+      ({ index }) => counted[Number(index)]?.lock !== undefined,
+    ),
+    lockExtraDatas: renumbered(request.lockExtraDatas),
   }
 }
 

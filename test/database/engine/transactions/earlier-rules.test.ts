@@ -66,6 +66,28 @@ it('locks nothing for a request of an old log that came after its rollback', asy
   expect(await keys.lockOf('xo')).toBeUndefined()
 })
 
+it('counts only the last mutation of a key in a prewrite of an old log', async () => {
+  await keys.write(3n, 4n, { xo: 'old' })
+  const mutations = [Op.PutIfAbsent, Op.Put].map((op) => ({ op, key: bytes('xo'), value: bytes('new') }))
+  await replay({ case: 'prewrite', value: { ...lock, mutations } })
+  await keys.commit(10n, 30n, 'xo')
+  expect(await keys.get('xo', 50n)).toBe('new')
+})
+
+it.each([Op.PutIfAbsent, Op.CheckNotExists])(
+  'does not check a key again that an old log has prewritten (operation %i)',
+  async (op) => {
+    await keys.write(3n, 4n, { xo: 'old' })
+    await keys.prewrite(10n, { xo: 'new' })
+    const mutations = [
+      { op, key: bytes('xo'), value: bytes('new') },
+      { op: Op.Delete, key: bytes('xp') },
+    ]
+    await replay({ case: 'prewrite', value: { ...lock, mutations } })
+    expect(await keys.lockOf('xp')).toBeDefined()
+  },
+)
+
 it('refuses an entry with the rules of a later version', async () => {
   await expect(replay({ case: 'commit', value: {} }, 2)).rejects.toMatchObject({ code: 'RAFT_STATE_MACHINE_FAILED' })
 })
