@@ -27,7 +27,7 @@ export interface PutIfAbsentDatum extends DecidedDatum {
 }
 
 /**
- * Sets keys that have the expected value; an empty one means that the key must not exist. An empty new value deletes
+ * Sets keys that have the expected value; an empty one also matches a missing key. An empty new value deletes
  * the key. The state of a key is whether it was set. With `isAtomic`, all are set or none.
  */
 export interface CompareAndSetDatum extends DecidedDatum {

@@ -28,6 +28,7 @@ export function keysRead({ kind, entries, keys, ids }: CommandRequest, region: V
  */
 export function applyRequest(request: CommandRequest, changes: PendingChanges, region: VectorRegion): RequestResult {
   const { keys, decidedAtMs } = request
+  if (request.hasEarlierRules && !request.isAtomic) return setInOrder(request, changes)
   switch (request.kind) {
     case 'put':
       for (const { key, value } of request.entries) changes.putVersion(key, value)
@@ -72,7 +73,7 @@ function putIfAbsent(request: CommandRequest, changes: PendingChanges): RequestR
 function setEach(request: CommandRequest, changes: PendingChanges): RequestResult {
   const { entries, expectedValues, decidedAtMs } = request
   const areExpected = entries.map(
-    ({ key }, position) => compare(changes.valueOf(key, decidedAtMs), expectedValues[position]) === 'equal',
+    ({ key }, position) => compare(request, changes.valueOf(key, decidedAtMs), expectedValues[position]) === 'equal',
   )
   for (const entry of entries.filter((_, position) => areExpected[position])) set(entry, request, changes)
   return areExpected
@@ -81,7 +82,7 @@ function setEach(request: CommandRequest, changes: PendingChanges): RequestResul
 function setAll(request: CommandRequest, changes: PendingChanges): RequestResult {
   const { entries, expectedValues, decidedAtMs } = request
   for (const [position, { key }] of entries.entries()) {
-    const outcome = compare(changes.valueOf(key, decidedAtMs), expectedValues[position])
+    const outcome = compare(request, changes.valueOf(key, decidedAtMs), expectedValues[position])
     if (outcome === 'equal') continue
     if (outcome === 'different') return entries.map(() => false)
     return {
@@ -92,9 +93,25 @@ function setAll(request: CommandRequest, changes: PendingChanges): RequestResult
   return entries.map(() => true)
 }
 
-/** An empty expected value matches both a missing key and an empty value. */
-function compare(current: Uint8Array | undefined, expected: Uint8Array = noBytes): 'equal' | 'different' | 'missing' {
+/** Under the earlier rules, the condition of a repeated key saw what the same request had written. */
+function setInOrder(request: CommandRequest, changes: PendingChanges): RequestResult {
+  const setOne = request.kind === 'put-if-absent' ? putIfAbsent : setEach
+  for (const [position, entry] of request.entries.entries()) {
+    const expectedValues = request.expectedValues.slice(position, position + 1)
+    setOne({ ...request, entries: [entry], expectedValues }, changes)
+  }
+  // No client waits for the answer any more.
+  return NO_STATES
+}
+
+/** An empty expected value matches both a missing key and an empty value. Under the earlier rules, it matched only the former. */
+function compare(
+  { hasEarlierRules }: CommandRequest,
+  current: Uint8Array | undefined,
+  expected: Uint8Array = noBytes,
+): 'equal' | 'different' | 'missing' {
   if (current === undefined) return expected.length === 0 ? 'equal' : 'missing'
+  if (hasEarlierRules && expected.length === 0) return 'different'
   return compareBytes(current, expected) === 0 ? 'equal' : 'different'
 }
 

@@ -12,7 +12,7 @@ import type { Epoch } from '../../model/epoch'
 import type { RegionChange } from '../region-change'
 import type { EncodedVector } from '../vectors/vector-records'
 import { readEncodedVector } from '../vectors/vector-records'
-import { DECIDED_AT_FIELD } from './encode-command'
+import { CONDITION_RULES, DECIDED_AT_FIELD, RULES_FIELD } from './encode-command'
 import { messageEnd, readBytesPair } from './read-fields'
 import { epochOf } from '../../rpc/messages/region'
 import { decodeRegionChange, regionChangeTypes } from './region-change-codec'
@@ -56,6 +56,8 @@ export interface CommandRequest extends Readonly<RequestBody> {
   readonly expiresAtMs: number | undefined
   /** Wall time in ms at which values expire for this command, so that all replicas decide alike. */
   readonly decidedAtMs: number
+  /** Whether it is a conditional write that an earlier version of this program has logged, and may have applied on other replicas. */
+  readonly hasEarlierRules: boolean
 }
 
 /** See RaftCmdRequest in raft.proto. Applied completely or not at all. */
@@ -147,6 +149,7 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
   let ts = 0n
   let expiresAtMs = 0
   let decidedAtMs: number | undefined
+  let rules = 0
   let body: RequestBody | undefined
   const end = messageEnd(reader)
   while (reader.pos < end) {
@@ -155,6 +158,7 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
     else if (field === 2) ts = BigInt(reader.int64())
     else if (field === 3) expiresAtMs = Number(reader.int64())
     else if (field === DECIDED_AT_FIELD) decidedAtMs = Number(reader.int64())
+    else if (field === RULES_FIELD) rules = reader.uint32()
     else if (field === 4000) body = readDeletes(reader)
     else if (field === 3000 || field === 3001) body = readVectors(reader, field === 3000)
     else if (field >= 1000 && field <= 1005 && field !== 1004) body = readBody(reader, field)
@@ -163,13 +167,14 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
   if (regionChangeTypes.has(type)) return 'change'
   if (type === CmdType.TXN && body === undefined) return 'transaction'
   const kind = kinds[type as keyof typeof kinds] as CommandRequest['kind'] | undefined
-  if (kind === undefined || body === undefined) throw unknownCommand(type)
+  if (kind === undefined || body === undefined || rules > CONDITION_RULES) throw unknownCommand(type)
   return {
     kind,
     ts,
     expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
     // Older entries lack this field.
     decidedAtMs: decidedAtMs ?? timestampWallMs(ts),
+    hasEarlierRules: rules < CONDITION_RULES && (kind === 'put-if-absent' || kind === 'compare-and-set'),
     ...body,
   }
 }

@@ -24,6 +24,10 @@ const TS_FIELD = 2
 const TTL_FIELD = 3
 /** This field is not in raft.proto; DingoDB's stores ignore it and use their clocks. */
 export const DECIDED_AT_FIELD = 100
+/** This field is not in raft.proto either. It has the version of the rules for a conditional write, and old entries lack it. */
+export const RULES_FIELD = 101
+/** Raise it if a conditional write sets other keys than before, and keep the old behaviour for the old entries. */
+export const CONDITION_RULES = 1
 
 const COLUMN_FAMILY = new TextEncoder().encode('default')
 
@@ -93,6 +97,7 @@ export function encodeCommand({ regionId, epoch, ts, datums }: CommandSource): U
     writer.bigint(TS_FIELD, timestampOf(datum, ts))
     writer.number(TTL_FIELD, expiryOf(datum))
     writer.number(DECIDED_AT_FIELD, decisionOf(datum))
+    writer.number(RULES_FIELD, rulesOf(datum))
     for (const [depth, field] of path.entries()) writer.begin(field, lengths[depth + 1] as number)
     writer.data(COLUMN_FAMILY_FIELD, COLUMN_FAMILY)
     if (datum.kind === 'put') {
@@ -156,6 +161,8 @@ function decisionOf(datum: WriteDatum): number {
   return 'decidedAtMs' in datum ? (datum.decidedAtMs ?? 0) : 0
 }
 
+const rulesOf = (datum: WriteDatum): number => ('isAtomic' in datum ? CONDITION_RULES : 0)
+
 /** Entries that are not stored as they are, or the bounds of ranges. */
 function plainPairsOf(datum: WriteDatum): readonly KeyValue[] {
   if (datum.kind === 'put-if-absent' || datum.kind === 'compare-and-set') return datum.entries
@@ -193,7 +200,8 @@ function lengthsOf(datum: WriteDatum, pairs: readonly KeyValue[], ts: bigint): r
     numberFieldSize(type, TYPE_FIELD) +
     (requestTs === 0n ? 0 : tagSize(TS_FIELD) + varint64Size(requestTs)) +
     numberFieldSize(expiryOf(datum), TTL_FIELD) +
-    numberFieldSize(decisionOf(datum), DECIDED_AT_FIELD)
+    numberFieldSize(decisionOf(datum), DECIDED_AT_FIELD) +
+    numberFieldSize(rulesOf(datum), RULES_FIELD)
   return lengths
 }
 

@@ -5,7 +5,7 @@ import { isTransactionalKey } from '../../../database/model/keys/store-key'
 export interface RequestParts {
   readonly key: Uint8Array
   readonly value: Uint8Array
-  /** The value that compare-and-set expects; empty if the key must not exist. */
+  /** The value that compare-and-set expects; empty for a missing key or an empty value. */
   readonly expected?: Uint8Array | undefined
   /** Without a time to live, the value never expires. */
   readonly timeToLiveMs?: number | undefined

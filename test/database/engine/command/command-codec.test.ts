@@ -1,10 +1,11 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { WireType } from '@bufbuild/protobuf/wire'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { timestampAt } from '../../../../src-main/database/model/keys/timestamp'
 import type { KeyValue } from '../../../../src-main/base/bytes/bytes'
 import { decodeCommand } from '../../../../src-main/database/engine/command/decode-command'
-import { encodeCommand } from '../../../../src-main/database/engine/command/encode-command'
+import { encodeCommand, RULES_FIELD } from '../../../../src-main/database/engine/command/encode-command'
 import { encodeKey, encodeValue, encodeVersionKey } from '../../../../src-main/database/engine/mvcc/version-codec'
 import type { WriteDatum } from '../../../../src-main/database/engine/write-data'
 import { VectorSchema, VectorTableDataSchema } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
@@ -141,6 +142,10 @@ describe('commands', () => {
           },
           requests: toMessage(datums, ts),
         })
+        for (const request of message.requests) {
+          if (request.cmdType !== CmdType.PUTIFABSENT && request.cmdType !== CmdType.COMPAREANDSET) continue
+          request.$unknown = [{ no: RULES_FIELD, wireType: WireType.Varint, data: Uint8Array.of(1) }]
+        }
         const encoded = encodeCommand({ regionId, epoch, ts, datums })
         expect(fromBinary(RaftCmdRequestSchema, encoded)).toEqual(message)
         const decoded = decodeCommand(encoded)
