@@ -71,13 +71,13 @@ export function transactionReadHandlers(context: StoreServiceContext) {
   function readStream<Page extends StreamPage>(
     call: RegionRequestContext,
     request: RegionRequest,
-    { limit, ...scope }: ReadScope & { readonly range: KeyRange; readonly limit: number },
+    { method, limit, ...scope }: ReadScope & { readonly range: KeyRange } & Pick<StreamPosition, 'method' | 'limit'>,
     readPage: (position: StreamPosition) => Promise<Page>,
   ) {
     const { region } = call
     call.serviceTrace?.validated(region)
     return storage.engineOf(region).readTransactions(call, scope, (reader) =>
-      streams.read(region, { reader, rest: scope.range, limit }, request.streamMeta, async (position) => {
+      streams.read(region, { method, reader, rest: scope.range, limit }, request.streamMeta, async (position) => {
         const page = await readPage(position)
         // The stream must not advance past a page that the client does not get.
         checkUnchanged(call, request)
@@ -150,7 +150,8 @@ export function transactionReadHandlers(context: StoreServiceContext) {
           if (lock !== undefined) return { rows: [], lock, hasMore: false, endKey: undefined }
           return reader.scan(rest, asked, { ...limits, rows }, coprocessor?.put)
         }
-        const { page, streamMeta } = await readStream(call, request, { range, limit, ...timeOf(asked) }, readPage)
+        const scope = { method: 'TxnScan', range, limit, ...timeOf(asked) } as const
+        const { page, streamMeta } = await readStream(call, request, scope, readPage)
         // Without aggregates if a lock was met: the client repeats the scan.
         const aggregates = page.lock === undefined ? coprocessor?.finish() : undefined
         return {
@@ -174,7 +175,7 @@ export function transactionReadHandlers(context: StoreServiceContext) {
         const range = checkWithin(call, { start, end })
         if (range === undefined) return {}
         const readPage = (position: StreamPosition) => position.reader.locks(position.rest, maxTs, position.limit)
-        const { page, streamMeta } = await readStream(call, request, { range, limit }, readPage)
+        const { page, streamMeta } = await readStream(call, request, { method: 'TxnScanLock', range, limit }, readPage)
         const { locks, hasMore, endKey = noBytes } = page
         return { locks: [...locks], hasMore, endKey, streamMeta }
       },

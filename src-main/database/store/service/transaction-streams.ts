@@ -2,6 +2,7 @@ import type { Clock, Timer } from '../../../base/env/time/clock'
 import type { Random } from '../../../base/env/random'
 import type { TransactionReader } from '../../engine/transactions/transaction-reader'
 import { dingoError } from '../../rpc/errors/dingo-error'
+import { fatalRequestError } from '../../rpc/fatal-requests'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { LockInfo } from '../../rpc/generated/dingodb/store_pb'
 import type { StreamRequestMeta, StreamResponseMetaSchema } from '../../rpc/generated/dingodb/stream_pb'
@@ -10,6 +11,7 @@ import { keyAfter } from '../../../base/bytes/bytes'
 import { bytesToHex } from '../../../base/bytes/hex'
 import type { KeyRange } from '../../model/key-range'
 import type { Replica } from '../../model/replica'
+import { text } from '../../../words/database/text'
 
 const IDLE_MS = 60_000
 const MAX_STREAMS = 10_000
@@ -17,6 +19,7 @@ const ID_BYTES = 16
 
 /** Says where the next page of a stream begins. */
 export interface StreamPosition {
+  readonly method: 'TxnScan' | 'TxnScanLock'
   readonly reader: TransactionReader
   /** The rest of the range. */
   readonly rest: KeyRange
@@ -64,7 +67,7 @@ export class TransactionStreams {
   /**
    * Reads the next page. A request without an id begins at `first`, and opens a stream if there is more. An error ends the stream.
    *
-   * @throws SandboxError DINGODB_ERROR ESTREAM_EXPIRED, and the errors of `readPage`
+   * @throws SandboxError DINGODB_ERROR ESTREAM_EXPIRED; EILLEGAL_PARAMTETERS for a stream of the other method; and the errors of `readPage`
    */
   async read<Page extends StreamPage>(
     { id: regionId, epoch: { version } }: Replica,
@@ -78,6 +81,8 @@ export class TransactionStreams {
       if (askedId !== '' && (stream?.regionId !== regionId || stream.version !== version))
         throw expired(askedId, regionId)
       const position = { ...first, ...stream?.position, reader: stream?.reader ?? first.reader }
+      if (position.method !== first.method)
+        throw fatalRequestError(first.method, text('requestErrors.fatal.otherStream'))
       const page = await readPage(position)
       const streamId = askedId === '' ? bytesToHex(this.#random.bytes(ID_BYTES)) : askedId
       if (page.hasMore && meta?.close !== true && !this.#isClosed) {
@@ -121,12 +126,12 @@ export class TransactionStreams {
 }
 
 function positionAfter(
-  { rest, limit }: StreamPosition,
+  { method, rest, limit }: StreamPosition,
   { endKey, rows = [], lock }: StreamPage,
 ): OpenStream['position'] {
   // Some clients keep the rows before a lock and others drop them, so no position would be right for all.
-  if (lock !== undefined) return { rest, limit, lock: rows.length > 0 ? lock : undefined }
-  return { rest: endKey === undefined ? rest : { start: keyAfter(endKey), end: rest.end }, limit }
+  if (lock !== undefined) return { method, rest, limit, lock: rows.length > 0 ? lock : undefined }
+  return { method, rest: endKey === undefined ? rest : { start: keyAfter(endKey), end: rest.end }, limit }
 }
 
 function expired(streamId: string, regionId: number): Error {

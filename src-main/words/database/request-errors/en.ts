@@ -86,6 +86,7 @@ export const en = {
       'A region with the raw engine {engine} would crash DingoDB’s stores. Use RAW_ENG_ROCKSDB or RAW_ENG_BDB.',
     garbageCollection:
       'It can crash a DingoDB node that has just started. Raise the safe point at the coordinators instead.',
+    otherStream: 'Its stream_id belongs to another method, which would crash a DingoDB node. Start a new stream.',
     atCoordinator: 'It would crash a DingoDB coordinator. Send it to a store.',
     maxElements:
       'Such a large max_elements can crash the DingoDB index nodes that load the index. Use 0 for the default.',

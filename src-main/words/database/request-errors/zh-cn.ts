@@ -80,6 +80,7 @@ export const zhCN: Texts<typeof en> = {
     binaryBruteForce: '对二进制向量做精确搜索（use_brute_force）会使 DingoDB 的索引节点崩溃。请使用索引搜索。',
     rawEngine: 'raw_engine 为 {engine} 的 Region 会使 DingoDB 的 Store 崩溃。请使用 RAW_ENG_ROCKSDB 或 RAW_ENG_BDB。',
     garbageCollection: '它可能使刚启动的 DingoDB 节点崩溃。请改为在 Coordinator 上推进安全点。',
+    otherStream: '它的 stream_id 属于另一个方法，这会使 DingoDB 节点崩溃。请开始一个新的流。',
     atCoordinator: '它会使 DingoDB 的 Coordinator 崩溃。请把它发给 Store。',
     maxElements: '这么大的 max_elements 可能使加载该索引的 DingoDB 索引节点崩溃。请用 0 表示默认值。',
     deleteRange: '它会使 DingoDB Region 的 follower 崩溃。请在事务中删除这些 key。',

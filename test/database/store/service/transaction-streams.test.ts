@@ -62,6 +62,18 @@ it('lists each lock of a stream once', async () => {
   expect((await next(streamMeta?.streamId)).locks).toMatchObject([{ key: bytes('xc') }])
 })
 
+it('refuses the stream of the other kind of scan, which would end a store of DingoDB', async () => {
+  await prewrite(['xe', 'xf'])
+  const scanLocks = (streamId = '') =>
+    store.call(txnScanLock, { context: store.context(), ...range, maxTs: READ_TS, streamMeta: { streamId, limit: 1 } })
+  const ofRows = await scan('', [LOCK_TS])
+  const ofLocks = await scanLocks()
+  for (const answer of [await scanLocks(ofRows.id), await scan(ofLocks.streamMeta?.streamId)]) {
+    expect(errorName(answer)).toBe('EILLEGAL_PARAMTETERS')
+    expect(answer.error?.errmsg).toContain('would crash')
+  }
+})
+
 it('continues a stream after a replica has moved, but not after a split', async () => {
   const { id } = await scan()
   store.region.epoch = { confVersion: 2, version: 1 }
