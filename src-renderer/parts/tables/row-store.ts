@@ -167,19 +167,28 @@ export const useRowStore = defineStore('row', () => {
     return { value, row }
   }
 
-  /** @returns undoes the deletion, unless the row was written since or has expired */
-  async function remove(key: Uint8Array): Promise<() => Promise<RestoreView['result']>> {
+  /** @returns `putBack` undoes the deletion, unless the row was written since or has expired */
+  async function remove(key: Uint8Array) {
     const hex = bytesToHex(key)
-    const { timestamp } = await timed.noteChange('delete', hex, client.keyspace.delete.mutate({ key: rawKey(key) }))
+    const { timestamp, copy } = await timed.noteChange(
+      'delete',
+      hex,
+      client.keyspace.delete.mutate({ key: rawKey(key) }),
+    )
     rows.remove(key)
     if (isShown(key)) clear()
-    return async () => {
-      const request = client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
-      const { result } = await timed.noteChange('write', hex, request, (answer) => answer.result === 'restored')
+    const restore = async (): Promise<RestoreView> => {
+      if (copy === undefined) return client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
+      const { isSet, ...timing } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), value: copy })
+      return { ...timing, result: isSet ? 'restored' : 'rewritten' }
+    }
+    const putBack = async () => {
+      const { result } = await timed.noteChange('write', hex, restore(), (answer) => answer.result === 'restored')
       // The change itself has succeeded.
       await (isShown(key) ? show(key) : read(key).catch(() => undefined))
       return result
     }
+    return { putBack, losesExpiry: copy !== undefined }
   }
 
   function clear(): void {

@@ -38,6 +38,8 @@ export class FakeKeyspace {
   readonly tables = new Map<number, RowTable>()
   /** Expiry times by key in hex; undefined if the cluster does not report it. */
   readonly expiries = new Map<string, number | undefined>()
+  /** Whether a deletion returns the value, as for DingoDB. */
+  returnsCopies = false
   readonly #pairs = new Map<string, PairView>()
   readonly #deleted: Array<PairView | undefined> = []
 
@@ -79,7 +81,13 @@ export class FakeKeyspace {
         const old = this.#pairs.get(hex)
         this.#pairs.delete(hex)
         this.#deleted.push(old)
-        return { timestamp: BigInt(this.#deleted.length - 1), tookMs: 1, times: oneMs } satisfies Answer<'delete'>
+        const copy = this.returnsCopies && old && { copy: wholeOf(old) }
+        return {
+          timestamp: BigInt(this.#deleted.length - 1),
+          tookMs: 1,
+          times: oneMs,
+          ...copy,
+        } satisfies Answer<'delete'>
       },
       'keyspace.restore': ({ key, deletedAt }: { key: KeyInput; deletedAt: bigint }) => {
         const old = this.#deleted[Number(deletedAt)]

@@ -239,10 +239,17 @@ export class ClusterKeyspaceViews {
     return (await timeRequest(client, (timed) => readKeyExpiry(timed, key))).result
   }
 
-  /** @returns the timestamp that identifies the deletion for {@link restore} */
+  /**
+   * Deletes a key. DingoDB cannot list the versions of a raw key, so there the value is read first.
+   *
+   * @returns the timestamp that identifies the deletion for {@link restore}. If there is a `copy` of the value, write that instead.
+   */
   async delete(input: KeyInput) {
-    const { result, tookMs, times } = await this.#write(input, (client, key) => deletePair(client, key))
-    return { timestamp: result.timestamp, tookMs, times }
+    const { client, key } = await this.#toWrite(input)
+    const needsCopy = !this.#reader.hasOwnNodes && !isTransactionalKey(key) && !client.isReadOnly
+    const copy = needsCopy ? (await timeRequest(client, (timed) => timed.kv.get(key))).result : undefined
+    const { result, tookMs, times } = await this.#timed(client, (timed) => deletePair(timed, key))
+    return { timestamp: result.timestamp, tookMs, times, ...(copy && { copy }) }
   }
 
   /**
@@ -266,10 +273,8 @@ export class ClusterKeyspaceViews {
       return result
     }
     const versions = await client.kv.versions(key, 2)
-    // DingoDB does not report the timestamp of a deletion, so there the newest one is undone.
-    const deletionTs = deletedAt || (versions.find(({ value }) => value === undefined)?.timestamp ?? 0n)
-    if (versions.some(({ timestamp }) => timestamp > deletionTs)) return 'rewritten'
-    const old = versions.find(({ timestamp }) => timestamp < deletionTs)
+    if (versions.some(({ timestamp }) => timestamp > deletedAt)) return 'rewritten'
+    const old = versions.find(({ timestamp }) => timestamp < deletedAt)
     if (old?.value === undefined) throw await wasRemoved()
     const { expiresAtMs } = old
     if (expiresAtMs !== undefined && expiresAtMs <= this.#reader.clock.wallTimeMs()) return 'expired'

@@ -87,6 +87,7 @@ export const en = {
   partlyDeleted: 'Deleted {count} of {all} rows.',
   notDeleted: { one: '{key} was not deleted', several: '{count} rows were not deleted' },
   undo: 'Undo deletion of rows',
+  undoLosesExpiry: 'Undo cannot restore a time to live, because DingoDB does not report it.',
   nothingToUndo: 'There is no deletion to undo.',
   restored: { one: 'Restored {key}.', several: 'Restored {count} rows.' },
   notRestored: { one: '{key} was not restored', several: '{count} rows were not restored' },

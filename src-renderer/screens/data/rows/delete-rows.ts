@@ -14,9 +14,8 @@ import { keyName } from '../../../parts/tables/key-ranges'
 /** How many requests are in flight at once. */
 const AT_ONCE = 8
 
-interface DeletedRow {
+interface DeletedRow extends Awaited<ReturnType<ReturnType<typeof useRowStore>['remove']>> {
   readonly key: KeyView
-  readonly putBack: Awaited<ReturnType<ReturnType<typeof useRowStore>['remove']>>
 }
 
 /**
@@ -68,7 +67,7 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
     let error: SerializedSandboxError | undefined
     const removeOne = async (key: KeyView) => {
       try {
-        deleted.push({ key, putBack: await store.remove(key.bytes) })
+        deleted.push({ key, ...(await store.remove(key.bytes)) })
         left.delete(key)
       } catch (thrown) {
         error ??= toApiError(thrown)
@@ -88,7 +87,8 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
     deletions.push(deleted)
     const counts = { count: formatCount(deleted.length, locale.value), all: formatCount(keys.length, locale.value) }
     const title = error === undefined ? sentence('deleted', keys) : t('data.partlyDeleted', counts)
-    notice.value = { kind: 'undo', title, error, undo: () => void undo(deleted) }
+    const text = deleted.some(({ losesExpiry }) => losesExpiry) ? t('data.undoLosesExpiry') : undefined
+    notice.value = { kind: 'undo', title, text, error, undo: () => void undo(deleted) }
     return [...left]
   }
 

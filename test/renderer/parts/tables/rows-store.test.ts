@@ -220,7 +220,7 @@ describe('selected row', () => {
     await rows.open([region(100)])
     await row.write(key, { value: utf8('one'), expected: undefined })
     expect(texts()).toEqual([['t1/a']])
-    const undo = await row.remove(keyBytes(100, 'a'))
+    const { putBack: undo } = await row.remove(keyBytes(100, 'a'))
     expect([texts(), row.shown]).toEqual([[[]], undefined])
     expect(await undo()).toBe('restored')
     expect(texts()).toEqual([['t1/a']])
@@ -228,7 +228,7 @@ describe('selected row', () => {
 
   it('is not restored if another client has written it since', async () => {
     keyspace.add(pair(100, 'a', 'one'))
-    const undo = await row.remove(keyBytes(100, 'a'))
+    const { putBack: undo } = await row.remove(keyBytes(100, 'a'))
     keyspace.add(pair(100, 'a', 'theirs'))
     expect(await undo()).toBe('rewritten')
     expect(keyspace.at(keyBytes(100, 'a'))?.value).toEqual(utf8('theirs'))

@@ -459,6 +459,19 @@ describe('changing rows', () => {
     expect(address()).toBe(`/data/1?key=${hexOf(100, 'ada')}`)
   })
 
+  it('undoes a deletion on DingoDB with a copy of the value, and says that it will not expire', async () => {
+    await open(`/data/1?key=${hexOf(100, 'ada')}`)
+    keyspace.returnsCopies = true
+    api.answers.delete('keyspace.restore')
+    await runCommand('data.delete')
+    await flushPromises()
+    expect(notice.value).toMatchObject({ text: expect.stringContaining('cannot restore a time to live') })
+    expect(keys()).toEqual(['tony'])
+    await runCommand('data.undo')
+    await flushPromises()
+    expect(valueAt(100, 'ada')).toBe('{"born":1815}')
+  })
+
   it('does not select a restored row in another table', async () => {
     await open(`/data/1?key=${hexOf(100, 'ada')}`)
     await runCommand('data.delete')

@@ -319,10 +319,18 @@ describe('undoing a deletion', () => {
     expect(cluster.lastTtlMs).toBeLessThanOrEqual(3_600_000n)
   })
 
-  it('restores a deleted value although DingoDB has not reported the timestamp of the deletion', async () => {
-    const { cluster, keyspace } = withVersions(deletion, { ts: 4n, value: bytes('old') })
-    expect(await keyspace.restore(key, 0n)).toMatchObject({ result: 'restored' })
-    expect(text(cluster.pairs.get('w-b'))).toBe('old')
+  it('returns a copy of a deleted value only on DingoDB, which cannot list the versions of a key', async () => {
+    const { cluster, client, reader, keyspace } = withRegions()
+    const ofDingoDb = new ClusterReader(
+      () => client,
+      reader.clock,
+      () => ({ timeZone: undefined }),
+    )
+    cluster.pairs.set('w-b', bytes('old'))
+    expect(text((await new ClusterKeyspaceViews(ofDingoDb).delete(key)).copy)).toBe('old')
+    expect(cluster.pairs.size).toBe(0)
+    cluster.pairs.set('w-b', bytes('old'))
+    expect((await keyspace.delete(key)).copy).toBeUndefined()
   })
 
   it('restores a deleted value although a replica has not applied the deletion yet', async () => {
