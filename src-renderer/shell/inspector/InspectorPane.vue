@@ -140,7 +140,7 @@ const actions = computed(() =>
         <RegionProblems v-if="known?.kind === 'region'" :detail="known.detail" />
         <InspectorFields :fields />
         <CancelChange
-          v-if="known?.kind === 'job' && !known.job.isFinished && session.remote && !session.neverChanges"
+          v-if="known?.kind === 'job' && !known.job.isFinished && !session.neverChanges"
           :key="known.job.jobId"
           :job-id="known.job.jobId"
         />

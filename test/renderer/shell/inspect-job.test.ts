@@ -70,7 +70,7 @@ describe('inspected job', () => {
     page.unmount()
   })
 
-  it('cancels a job of a remote cluster that another program has begun', async () => {
+  it.each(['remote', 'local'])('cancels a job of a %s cluster that another program has begun', async (place) => {
     const cancelled: unknown[] = []
     door.answers.set('inspection.job', () => underWay)
     door.answers.set('regions.planCancel', () => ({ isUndone: false }))
@@ -90,7 +90,7 @@ describe('inspected job', () => {
       state: 'connected',
       error: undefined,
     } as const
-    useSessionStore().receive({ ...someSession(), remote })
+    if (place === 'remote') useSessionStore().receive({ ...someSession(), remote })
     await flushPromises()
     await page
       .findAll('button')

@@ -27,6 +27,7 @@ function someCluster() {
       stores: answer([]),
       regionMap: answer({ regions: [create(RegionSchema, { id: 80_001n })] }),
       storeMetrics: answer([]),
+      jobs: () => Promise.resolve([]),
     },
     tables: { schemas: answer([]), list: answer([]) },
   } as unknown as ClusterClient

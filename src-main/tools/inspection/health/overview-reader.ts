@@ -6,8 +6,11 @@ import { explainOutage } from './explain-outage'
 import { HourRecorder } from '../last-hour/hour-recorder'
 import type { ClusterOverview } from './overview'
 import { checkNodes, overviewPicture } from './overview'
-import { readConditions } from './read-conditions'
+import { checkJobs, readConditions, unanswered } from './read-conditions'
 import { factsOfMaps } from '../regions/region-facts'
+
+/** The overview waits as long for the nodes, so this call does not delay it. */
+const LOCAL_JOBS_TIMEOUT_MS = 800
 
 /** Reads overviews of the open cluster, and remembers what changed between them. */
 export class OverviewReader {
@@ -45,15 +48,27 @@ export class OverviewReader {
     const { isRemote, hasOwnNodes } = this.#reader
     const memory = this.#memories.get(client) ?? new ClusterMemory()
     this.#memories.set(client, memory)
-    const [known, checks, found] = await Promise.all([
+    const [known, checks, found, stuckJobs] = await Promise.all([
       factsOfMaps(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, memory.returnedStores(maps.stores), signal),
       isRemote ? readConditions(client, maps, hasOwnNodes, signal, memory.switches) : undefined,
+      // The session reports local coordinators that do not answer.
+      isRemote || error !== undefined
+        ? undefined
+        : checkJobs(client, maps, true, { signal, timeoutMs: LOCAL_JOBS_TIMEOUT_MS }).catch(unanswered),
     ])
     const { nowMs } = this.#reader
     const remembered =
       found && memory.update(known, checks, { ...found, conditions: [...found.conditions, ...checks.faults] }, nowMs)
-    const overview = overviewPicture({ known, checks, hasOwnNodes, nowMs, remembered, error: error?.serialize() })
+    const overview = overviewPicture({
+      known,
+      checks,
+      hasOwnNodes,
+      nowMs,
+      remembered,
+      stuckJobs,
+      error: error?.serialize(),
+    })
     return { overview, known }
   }
 }

@@ -13,7 +13,7 @@ import type { ClusterMaps } from '../cluster-reader'
 import type { LastAnswer, Remembered, SeenCondition } from '../cluster-memory'
 import type { FaultsOfNode } from './node-faults'
 import { faultConditions } from './node-faults'
-import type { NodeFaultCondition } from '../../../database/client/common/cluster-conditions'
+import type { ClusterCondition, NodeFaultCondition } from '../../../database/client/common/cluster-conditions'
 import type { Silence } from './node-silence'
 import { areAllDown, failingFollowers, silenceOf, timeoutForAllMs } from './node-silence'
 import type { Plain } from '../../../database/rpc/messages/plain'
@@ -45,7 +45,7 @@ export interface ClusterOverview {
   readonly tiles: readonly RegionTile[]
   /** How many regions have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  /** The conditions of the cluster. For a local cluster, these are only the faults that its stores report. */
+  /** The conditions of the cluster. For a local cluster, these are only stuck jobs and the faults that its stores report. */
   readonly conditions: readonly SeenCondition[]
   /** The first region without a leader. */
   readonly leaderless: { readonly regionId: number; readonly voters: readonly Voter[] } | undefined
@@ -210,6 +210,8 @@ export interface OverviewSources {
   readonly hasOwnNodes: boolean
   /** Undefined for a local or simulated cluster. */
   readonly remembered?: Remembered | undefined
+  /** The stuck jobs of a local cluster. Those of a remote one are in `remembered`. */
+  readonly stuckJobs?: readonly ClusterCondition[] | undefined
   /** Wall time. */
   readonly nowMs: number
   /** Why the maps are not current. */
@@ -236,7 +238,7 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
     concerns,
     conditions:
       sources.remembered?.conditions ??
-      sources.checks.faults.map((fault) => ({ ...fault, seenSinceMs: sources.nowMs })),
+      [...(sources.stuckJobs ?? []), ...sources.checks.faults].map((each) => ({ ...each, seenSinceMs: sources.nowMs })),
     leaderless: leaderless && {
       regionId: leaderless.entry.id,
       voters: votersOf(leaderless, maps.stores, (storeId) => sources.checks.stores.has(storeId)),

@@ -8,7 +8,6 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { TIMESTAMP_EPOCH_MS, timestampWallMs } from '../../../database/model/keys/timestamp'
 import type { ClusterMaps } from '../cluster-reader'
 import { readBackupState, SwitchReader } from './read-switches'
-import type { StuckJobContext } from './stuck-jobs'
 import { findStuckJobs } from './stuck-jobs'
 
 /** A safe point that does not move for this long is stuck. DingoDB's SQL layer advances it every ten minutes. */
@@ -55,7 +54,7 @@ export async function readConditions(
     client.inspection.clusterState(options).catch(failed),
     checkTimestamps(client, maps, options).catch(failed),
     checkGarbage(client, newestHeartbeatMs(maps), options).catch(failed),
-    checkJobs(client, { stores: maps.stores, nowMs: newestHeartbeatMs(maps), hasOwnNodes }, options).catch(failed),
+    checkJobs(client, maps, hasOwnNodes, options).catch(failed),
     switches.read(client, maps, signal),
   ])
   const ofGarbage = garbage?.found ?? []
@@ -151,11 +150,14 @@ async function checkTimestamps(
   }
 }
 
-async function checkJobs(
+/** Returns the condition `job-stuck` if the cluster has such a job. @throws the errors of the client */
+export async function checkJobs(
   { inspection }: ClusterClient,
-  context: StuckJobContext,
+  maps: Pick<ClusterMaps, 'stores'>,
+  hasOwnNodes: boolean,
   options: OperationOptions,
 ): Promise<readonly ClusterCondition[]> {
+  const context = { stores: maps.stores, nowMs: newestHeartbeatMs(maps), hasOwnNodes }
   const stuck = findStuckJobs(await inspection.jobs(options), context)
   const [oldest] = stuck
   if (oldest === undefined) return []

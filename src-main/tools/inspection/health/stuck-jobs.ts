@@ -16,7 +16,7 @@ const MAX_JOB_MS = 10 * 60_000
 const MAX_COPYING_JOB_MS = 60 * 60_000
 
 /** The state of the cluster by which its jobs are judged. */
-export interface StuckJobContext {
+interface StuckJobContext {
   readonly stores: readonly Store[]
   /** Wall time by the coordinators' clock. */
   readonly nowMs: number

@@ -80,7 +80,8 @@ export const en = {
     startStore: 'Start store {store}, which the job waits for.',
     readLogs: "Check in the logs of the region's stores whether it makes progress.",
     cancel: 'If the job cannot succeed, run "dingo-sandbox jobs cancel {job} --clean-up".',
-    cancelInWindow: 'If the job cannot succeed, allow changes, open the job, and cancel it.',
+    cancelInWindow:
+      'If the job cannot succeed, open it and cancel it. A read-only connection must allow changes first.',
   },
   backup: {
     none: 'No backup or restore is running.',

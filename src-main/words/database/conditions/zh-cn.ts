@@ -77,7 +77,7 @@ export const zhCN: Texts<typeof en> = {
     startStore: '任务正在等待 Store {store}，请启动它。',
     readLogs: '请查看该 Region 所在 Store 的日志，确认任务是否有进展。',
     cancel: '如果任务无法完成，请运行“dingo-sandbox jobs cancel {job} --clean-up”。',
-    cancelInWindow: '如果任务无法完成，请先允许更改，再打开该任务并取消。',
+    cancelInWindow: '如果任务无法完成，请打开该任务并取消。只读连接需要先允许更改。',
   },
   backup: {
     none: '当前没有正在进行的备份或恢复。',

@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
+import { OverviewReader } from '../../../../src-main/tools/inspection/health/overview-reader'
+import { troubledCluster } from '../../../support/fake-dingodb/troubled-cluster'
+
+it('reports a job that keeps failing in the overview of a local cluster, too', async () => {
+  const { clock, client, begin } = await troubledCluster('split-failing')
+  await begin()
+  const { conditions } = await clock.finish(new OverviewReader(new ClusterReader(() => client, clock)).read())
+  expect(conditions).toMatchObject([{ kind: 'job-stuck', jobId: 1_098 }])
+})
