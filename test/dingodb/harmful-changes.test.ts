@@ -2,9 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { bytesToHex } from '../../src-main/base/bytes/hex'
 import { ClusterRegionChanges } from '../../src-main/tools/inspection/changes/cluster-region-changes'
 import { ClusterReader } from '../../src-main/tools/inspection/cluster-reader'
+import { unknownOwnerOf } from '../../src-main/tools/inspection/changes/region-owner'
+import { catalogueOf, tablesOfRegions } from '../../src-main/tools/inspection/tables/catalogue'
 import { DOCUMENT_REGION_ID } from '../support/fake-dingodb/fake-documents'
 import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
-import { clusterToChange } from './cluster-to-change'
+import { CHANGED_REGION_ID, clusterToChange } from './cluster-to-change'
 
 async function open() {
   const opened = await clusterToChange('end', { withDocuments: true })
@@ -82,6 +84,23 @@ describe('a region of a table that the program cannot list', () => {
     expect(status).not.toBe(0)
     expect(cluster.jobs).toEqual([])
     expect(await run(`region ${command} --force`)).toMatchObject({ status: 0 })
+  })
+
+  it('stays unknown if only its name gives away that of its table', async () => {
+    const { cluster, clock } = await open()
+    const { entry } = await clock.finish(cluster.client().regions.get(CHANGED_REGION_ID))
+    const names = catalogueOf([tablesOfRegions([entry], () => false)], 'UTC', {
+      unreadableEntries: 0,
+      sqlError: undefined,
+    })
+    expect(names.table(entry.tableId)).toBeDefined()
+    expect(unknownOwnerOf(names, entry)).toBeDefined()
+  })
+
+  it('needs --force if only its partition shows that it has an owner', async () => {
+    const { cluster, run } = await withUnknownRegion()
+    Object.assign(cluster.region(90_002), { partitionId: 4_711 })
+    expect((await run('region transfer 90002 20002')).stderr).toMatch(/does not know.*add --force/s)
   })
 
   it('is changed in the window only with force', async () => {

@@ -68,8 +68,12 @@ describe('a client', () => {
     ...atStores,
     ...atCoordinators,
     call(DocumentService.method.txnGet, { startTs: -1n }, 'start_ts is -1'),
-    call(store.txnGc, {}, 'just started'),
-    call(store.txnDeleteRange, {}, 'followers'),
+    ...[store, index].flatMap((methods) => [
+      call(methods.txnGc, {}, 'just started'),
+      call(methods.txnDeleteRange, {}, 'followers'),
+    ]),
+    call(CoordinatorService.method.createRegion, graphOf(2 ** 31 - 1), 'max_elements'),
+    call(MetaService.method.updateIndex, { newIndexDefinition: graphOf(2 ** 31 - 1) }, 'max_elements'),
     call(MetaService.method.createIndex, { indexDefinition: graphOf(2 ** 31 - 1) }, 'max_elements'),
   ])('does not send a fatal $name ($reason), although it may write', async ({ method, request, reason }) => {
     for (const { channel, unary } of [open(false), open(true)]) {

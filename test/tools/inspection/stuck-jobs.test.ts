@@ -33,6 +33,8 @@ it.each<[string, 'failing' | 'overdue' | 'fine', Partial<typeof newSplit>]>([
   ['copies a replica for an hour', 'overdue', { type: CMD_CHANGE_PEER, minutes: 60 }],
   ['is paused at a breakpoint for hours', 'fine', { minutes: 300, hasOwnNodes: true }],
   ['waits for a dead store', 'overdue', { type: CMD_CHANGE_PEER, minutes: 10, isStoreDown: true, hasOwnNodes: true }],
+  ['fails because its store has just died', 'fine', { retryCount: 30, isStoreDown: true }],
+  ['has no readable times', 'fine', { minutes: nowMs / 60_000 }],
   ['only deletes a replica on a dead store', 'fine', { type: CMD_DELETE, minutes: 300, isStoreDown: true }],
 ])('a job that %s is %s', (_what, expected, differences) => {
   const { type, minutes, retryCount, isSuccess, nextStep, isStoreDown, hasOwnNodes } = { ...newSplit, ...differences }

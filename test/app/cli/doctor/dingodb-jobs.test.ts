@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { InspectionClient } from '../../../../src-main/database/client/inspection-client'
+import { dingoError } from '../../../../src-main/database/rpc/errors/dingo-error'
+import { Errno } from '../../../../src-main/database/rpc/generated/dingodb/error_pb'
 import { cancelJob as cancelAndDrop } from '../../../../src-main/tools/inspection/changes/cancel-job'
 import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
 import { ClusterRegionChanges } from '../../../../src-main/tools/inspection/changes/cluster-region-changes'
@@ -30,6 +33,20 @@ describe('a split in DingoDB that keeps failing', () => {
     const [, advised = ''] = /"dingo-sandbox (.*?)"/.exec(await run('doctor')) ?? []
     expect(await run(advised)).toBe('Cancelled job 1098 (SplitRegion). Dropped region 80060.\n')
     expect(await run('doctor')).toMatch(/^No problems found/)
+  })
+
+  it('is counted if an older job is stuck, too', async () => {
+    const { cluster, run } = await whileSplitFails()
+    cluster.jobs.unshift({ ...cluster.jobs.at(-1)!, id: 1_099n })
+    expect(await run('status')).toMatch(/Job 1098.*1\smore\sjob\sis\sstuck/s)
+  })
+
+  it('is not cleaned up if a later attempt may still split the region', async () => {
+    const { cluster, run } = await whileSplitFails()
+    const [command] = cluster.jobs.at(-1)!.tasks![1]!.storeOperations![0]!.regionCmds!
+    command!.error = { errcode: Errno.ERAFT_NOTLEADER }
+    expect(await run('jobs cancel 1098 --clean-up')).toContain('Job 1098 was not cancelled')
+    expect(cluster.regions.has(newRegionId)).toBe(true)
   })
 
   it('waits for the leader, although its step also has a check', async () => {
@@ -151,4 +168,11 @@ it('explains why DingoDB refuses another leader for a region in use, and forces 
   expect(await run('region transfer 1056 20003')).toMatch(/no request for 6 seconds.*add --force/s)
   expect(await run('region transfer 1056 20003 --force')).toBe('Store 20003 leads region 1056.\n')
   expect(region.leaderStoreId).toBe(20_003)
+})
+
+it('does not call a cluster healthy whose jobs cannot be read', async () => {
+  const { run } = await withSplit(() => undefined)
+  const jobs = vi.spyOn(InspectionClient.prototype, 'jobs').mockRejectedValue(dingoError(Errno.EINTERNAL, 'Busy.'))
+  onTestFinished(() => jobs.mockRestore())
+  expect(await run('doctor')).toContain('did not answer some queries')
 })

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
 import { AddressMap } from '../../../../src-main/database/rpc/address-map'
+import { clusterToChange } from '../../../dingodb/cluster-to-change'
+import { troubles } from '../../../support/fake-dingodb/troubles'
 import { jumpIntoOutage } from '../../../support/fake-dingodb/outages'
 import { troubledCluster } from '../../../support/fake-dingodb/troubled-cluster'
 import { connectAssistant } from '../mcp/mcp-session'
@@ -51,4 +53,13 @@ it('continues a shell after its only given coordinator has ended', async () => {
   clock.setRepeatingTimer(50, () => undefined)
   const { stdout } = await clock.finish(line.run('shell', '--coordinators', FOLLOWER))
   expect(stdout.match(/No jobs are running/g)).toHaveLength(2)
+})
+
+it('continues a long command after its only given coordinator has ended', async () => {
+  const { clock, cluster } = await clusterToChange()
+  const line = new CommandLine()
+  line.connect = (options) => cluster.client(options)
+  clock.setTimer(2_500, () => void troubles['leading-coordinator-down'](cluster))
+  const move = ['region', 'move', '1055', '--from', '20002', '--to', '20004', '--coordinators', LEADER]
+  expect(await clock.finish(line.run(...move))).toMatchObject({ status: 0 })
 })
