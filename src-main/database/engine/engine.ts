@@ -109,7 +109,8 @@ export interface Engine {
    * Reads transactional data from one snapshot, which closes when `read` has settled, unless that retains it.
    *
    * @param scope all keys that the caller will read
-   * @throws SandboxError DINGODB_ERROR: those of {@link newReader}; EILLEGAL_PARAMTETERS if `startTs` is below the safe point
+   * @throws SandboxError DINGODB_ERROR: those of {@link newReader}; EILLEGAL_PARAMTETERS if `startTs` is below the safe point;
+   * ETXN_MEMORY_LOCK_CONFLICT while the leader commits one of the keys in one phase or asynchronously
    */
   readTransactions<Result>(
     context: EngineContext,

@@ -5,7 +5,7 @@ import type { Clock } from '../../base/env'
 import type { CallContext, UnaryHandler } from './call'
 import { ElementCounter, MOST_OBJECTS } from './messages/decode-message'
 import { HARMLESS_BYTES } from './messages/list-limits'
-import { dingoError, toErrorMessage } from './errors/dingo-error'
+import { dingoError, dingoErrorHints, toErrorMessage } from './errors/dingo-error'
 import { encodeInSlices } from './messages/encode-in-slices'
 import { Errno, ErrorSchema } from './generated/dingodb/error_pb'
 import { callRefused, grpcStatusOf } from './errors/grpc-status'
@@ -92,7 +92,8 @@ export class UnaryMethod {
 
   #encodeError(error: SandboxError): Uint8Array {
     if (this.#hasErrorField) {
-      return toBinary(this.method.output, create(this.method.output, { error: toErrorMessage(error) }))
+      const response = { error: toErrorMessage(error), txnResult: dingoErrorHints(error).txnResult }
+      return toBinary(this.method.output, create(this.method.output, response))
     }
     if (error.code === 'RPC_FAILED') throw error
     throw callRefused(grpcStatusOf(error), error.message, { method: this.name, code: error.code })

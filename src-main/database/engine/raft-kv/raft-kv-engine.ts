@@ -152,7 +152,7 @@ export class RaftKvEngine implements Engine {
     read: (reader: TransactionReader) => Promise<Result>,
   ): Promise<Result> {
     // First the locks: a write whose lock has just ended is applied, so the proof covers it.
-    await this.#requireReplica(context.regionId).transactions.locks.untilReadable(scope)
+    this.#requireReplica(context.regionId).transactions.locks.checkReadable(scope)
     const { machine } = await this.#readable(context)
     return readSnapshot(this.#store.rawEngine, scope, () => machine.bounds.safePoint, read, context.trace)
   }

@@ -134,9 +134,8 @@ abstract class SingleReplicaEngine implements Engine {
     scope: ReadScope,
     read: (reader: TransactionReader) => Promise<Result>,
   ): Promise<Result> {
-    const { transactions } = this.#writer(regionId)
-    await transactions.locks.untilReadable(scope)
     const writer = this.#writer(regionId)
+    writer.transactions.locks.checkReadable(scope)
     return readSnapshot(this.#store.rawEngine, scope, () => writer.bounds.safePoint, read, trace)
   }
 

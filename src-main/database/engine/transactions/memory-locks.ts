@@ -1,5 +1,10 @@
 import { rangeContains } from '../../model/key-range'
 import type { KeyRange } from '../../model/key-range'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Mutation, TxnPrewriteRequest } from '../../rpc/generated/dingodb/store_pb'
+import { Op } from '../../rpc/generated/dingodb/store_pb'
+import { text } from '../../../words/database/text'
 import { nameOfKey } from '../mvcc/newest-timestamps'
 
 /** The keys or the range of a snapshot read. */
@@ -11,52 +16,63 @@ export interface ReadScope {
 }
 
 interface Held {
-  readonly keys: ReadonlyMap<string, Uint8Array>
+  readonly prewrite: TxnPrewriteRequest
+  /** The mutations of the prewrite, by the names of their keys. */
+  readonly mutations: ReadonlyMap<string, Mutation>
   minCommitTs: bigint
 }
 
 /**
- * Locks of transactions whose commit timestamp is chosen by the leader. A snapshot read at or above that timestamp must
- * wait until it can see their writes. Reads below it and other writes continue.
+ * Locks of transactions whose commit timestamp is chosen by the leader. A snapshot read at or above that timestamp is refused
+ * until it can see their writes, as in DingoDB (concurrency_manager.cc). Reads below it and other writes continue.
  */
 export class MemoryLocks {
   readonly #held = new Set<Held>()
-  #waiting: Array<() => void> = []
 
   /**
-   * @param startTs the transaction commits above it
+   * Locks the keys of a prewrite.
+   *
    * @returns functions to call with the commit timestamp, and when readers see the writes or there will be none
    */
-  hold(keys: readonly Uint8Array[], startTs: bigint): { raise(commitTs: bigint): void; release(): void } {
-    const held = { keys: new Map(keys.map((key) => [nameOfKey(key), key])), minCommitTs: startTs + 1n }
+  hold(prewrite: TxnPrewriteRequest): { raise(commitTs: bigint): void; release(): void } {
+    const mutations = new Map(prewrite.mutations.map((mutation) => [nameOfKey(mutation.key), mutation]))
+    const held = { prewrite, mutations, minCommitTs: prewrite.startTs + 1n }
     this.#held.add(held)
     return {
       raise: (commitTs) => {
         held.minCommitTs = commitTs
-        this.#wakeReaders()
       },
       release: () => {
         this.#held.delete(held)
-        this.#wakeReaders()
       },
     }
   }
 
-  async untilReadable(scope: ReadScope): Promise<void> {
-    while ([...this.#held].some((held) => blocks(held, scope))) {
-      await new Promise<void>((resolve) => this.#waiting.push(resolve))
+  /** Refuses a read that could miss a commit. @throws SandboxError DINGODB_ERROR ETXN_MEMORY_LOCK_CONFLICT, with the lock */
+  checkReadable(scope: ReadScope): void {
+    for (const held of this.#held) {
+      const mutation = blockingMutation(held, scope)
+      if (mutation !== undefined) throw conflict(held, mutation)
     }
-  }
-
-  #wakeReaders(): void {
-    const waiting = this.#waiting
-    this.#waiting = []
-    for (const resolve of waiting) resolve()
   }
 }
 
-function blocks({ keys: locked, minCommitTs }: Held, { keys = [], range, startTs }: ReadScope): boolean {
-  if (startTs === undefined || startTs < minCommitTs) return false
-  if (keys.some((key) => locked.has(nameOfKey(key)))) return true
-  return range !== undefined && [...locked.values()].some((key) => rangeContains(range, key))
+function blockingMutation(
+  { prewrite, mutations, minCommitTs }: Held,
+  { keys = [], range, startTs }: ReadScope,
+): Mutation | undefined {
+  if (startTs === undefined || startTs < minCommitTs) return undefined
+  for (const key of keys) {
+    const mutation = mutations.get(nameOfKey(key))
+    if (mutation !== undefined) return mutation
+  }
+  return range && prewrite.mutations.find(({ key }) => rangeContains(range, key))
+}
+
+function conflict({ prewrite, minCommitTs }: Held, { key, op }: Mutation): Error {
+  const { primaryLock, startTs: lockTs, lockTtl, txnSize } = prewrite
+  const lockType = op === Op.Delete ? Op.Delete : Op.Put
+  return dingoError(Errno.ETXN_MEMORY_LOCK_CONFLICT, text('storeErrors.commitInFlight'), {
+    txnResult: { locked: { primaryLock, key, lockTs, lockTtl, txnSize, lockType, minCommitTs } },
+  })
 }

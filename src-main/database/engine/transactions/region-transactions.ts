@@ -40,13 +40,10 @@ export class RegionTransactions {
   }
 
   async #commitWithTimestamp(context: EngineContext, request: RequestOf<'prewrite'>): Promise<TransactionAnswer> {
-    const { mutations, startTs, maxCommitTs } = request.value
+    const { maxCommitTs } = request.value
     const leaderTerm = await this.#host.term()
     // First the locks, so that the timestamp is above every read that was answered before.
-    const held = this.locks.hold(
-      mutations.map(({ key }) => key),
-      startTs,
-    )
+    const held = this.locks.hold(request.value)
     try {
       // Without a timestamp, the client commits in a second request.
       const ts = await this.#host.timestamps.fresh().catch(() => 0n)

@@ -6,6 +6,7 @@ import { readSentences } from '../../../words/database/text'
 import type { LocationSchema } from '../generated/dingodb/common_pb'
 import type { Error as ErrorMessage, ErrorSchema, StoreRegionInfoSchema } from '../generated/dingodb/error_pb'
 import { Errno } from '../generated/dingodb/error_pb'
+import type { TxnResultInfoSchema } from '../generated/dingodb/store_pb'
 
 /** See message Error in error.proto. */
 export interface DingoErrorHints {
@@ -13,6 +14,8 @@ export interface DingoErrorHints {
   readonly storeRegionInfo?: MessageInitShape<typeof StoreRegionInfoSchema> | undefined
   /** For ERAFT_NOTLEADER, the id of the leader's store. Coordinators leave it empty, as in DingoDB. */
   readonly storeId?: number | undefined
+  /** For ETXN_MEMORY_LOCK_CONFLICT, the lock. The response has it beside the error. */
+  readonly txnResult?: MessageInitShape<typeof TxnResultInfoSchema> | undefined
 }
 
 const hintsOf = new WeakMap<SandboxError, DingoErrorHints>()

@@ -35,6 +35,7 @@ export const zhCN: Texts<typeof en> = {
   notSaved: '未能保存 Region {region} 的快照。请查看该 Store 的警告。',
   notStarted: 'Region {region} 的副本未能启动：{reason}',
   withoutRaft: 'Region {region} 不支持此操作：它的引擎不使用 Raft，只有一个副本。',
+  commitInFlight: '另一个事务正在提交本次要读取的行。请重新读取。',
   onlyTransactions: 'Region {region} 中是事务的行，它们看不到 {method} 写入的内容。请使用 Txn 方法。',
   noTransactions: 'Region {region} 中是普通键值对，事务看不到它们。请使用 Kv 方法，或以 t 或 x 开头的 key。',
   coordinator: '此 Coordinator 不是 leader。',

@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { TxnPrewriteRequestSchema } from '../../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { IsolationLevel, Op, StoreService } from '../../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { PLACEHOLDER } from '../../../../src-main/database/model/key-range'
@@ -48,6 +48,44 @@ it('builds no answer to a pessimistic lock that cannot be sent', async () => {
   const mutations = Array.from({ length: 65 }, () => ({ op: Op.Lock, key }))
   const request = { ...lock, mutations, startTs: ts + 1n, forUpdateTs: ts + 1n, returnValues: true }
   expect(errorName(await store.call(txnPessimisticLock, request))).toBe('EILLEGAL_PARAMTETERS')
+})
+
+it('refuses the snapshot reads that could miss a one-phase commit in flight, and names its lock', async () => {
+  const { txnBatchGet, txnScan } = StoreService.method
+  const key = bytes('xc')
+  const read = { context: contextOf(), startTs: 20n }
+  const scanTo = (end: string) =>
+    store.call(txnScan, {
+      ...read,
+      limit: 9,
+      range: { range: { startKey: bytes('xb'), endKey: bytes(end) }, withStart: true },
+    })
+  let writing: Promise<void> | undefined
+  const giveTimestamp = await new Promise<(ts: bigint) => void>((onAsked) => {
+    vi.spyOn(store.timestamps, 'fresh').mockImplementation(() => new Promise(onAsked))
+    writing = write('xc')
+  })
+  for (const answer of [
+    await store.call(txnGet, { ...read, key }),
+    await store.call(txnBatchGet, { ...read, keys: [bytes('xb'), key] }),
+    await scanTo('xd'),
+  ]) {
+    expect(errorName(answer)).toBe('ETXN_MEMORY_LOCK_CONFLICT')
+    expect(answer.txnResult?.locked).toMatchObject({ key, primaryLock: key, lockTs: 5n, lockType: Op.Put })
+  }
+  const unaffected = [
+    await store.call(txnGet, { ...read, key, startTs: 5n }),
+    await store.call(txnGet, {
+      ...read,
+      key,
+      context: { ...read.context, isolationLevel: IsolationLevel.ReadCommitted },
+    }),
+    await scanTo('xc'),
+  ]
+  expect(unaffected.map(errorName)).toEqual(['OK', 'OK', 'OK'])
+  giveTimestamp(10n)
+  await writing
+  expect(await valueOf('xc')).toEqual(bytes('v'))
 })
 
 describe('deletion of a range', () => {
