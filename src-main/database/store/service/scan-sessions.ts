@@ -71,7 +71,7 @@ export class ScanSessions {
   open(id: ScanId, options: Omit<ScanSessionOptions, 'limits'>): ScanSession {
     const key = keyOf(id)
     if (this.#sessions.has(key)) {
-      const message = `The store already has a scan ${nameOf(id)}. Choose another id, or release that scan.`
+      const message = `The store already has a scan ${nameOf(id)}. Choose another id.`
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
     }
     if (this.#isClosed || !this.#hasRoom()) {
@@ -90,26 +90,29 @@ export class ScanSessions {
   /**
    * Returns a scan. Releases it instead if the region was split or merged: its rows may belong to another region.
    *
-   * @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND
+   * @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND; EINTERNAL as {@link release}
    */
   find({ id: regionId, epoch }: Pick<Replica, 'id' | 'epoch'>, id: ScanId): ScanSession {
-    const key = keyOf(id)
-    const session = this.#sessions.get(key)
-    if (session?.regionId !== regionId) throw notFound(regionId, id, endedOrUnknown)
+    const session = this.#require(regionId, id)
     if (session.version !== epoch.version) {
-      this.#release(key, session)
+      this.discard(id, session)
       throw notFound(regionId, id, 'the region has changed since the scan began')
     }
     session.lastUsedMs = this.#clock.monotonicMs()
     return session
   }
 
-  /** @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND */
+  /**
+   * Ends a scan. As in DingoDB (scan/scan.cc), one with `disable_auto_release` keeps its id until it has been idle for too long.
+   *
+   * @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND; EINTERNAL for such an id, which is then free
+   */
   release(regionId: number, id: ScanId): void {
-    const key = keyOf(id)
-    const session = this.#sessions.get(key)
-    if (session?.regionId !== regionId) throw notFound(regionId, id, endedOrUnknown)
-    this.#release(key, session)
+    const session = this.#require(regionId, id)
+    if (session.releasesItself) return this.discard(id, session)
+    session.isReleased = true
+    session.lastUsedMs = this.#clock.monotonicMs()
+    closeInBackground(session)
   }
 
   /** Has no effect if the scan has ended. */
@@ -130,11 +133,19 @@ export class ScanSessions {
     await Promise.all(sessions.map((session) => session.close()))
   }
 
-  /** Releases finished scans first, then idle ones. */
+  #require(regionId: number, id: ScanId): ScanSession {
+    const session = this.#sessions.get(keyOf(id))
+    if (session?.regionId !== regionId) throw notFound(regionId, id, endedOrUnknown)
+    if (!session.isReleased) return session
+    this.discard(id, session)
+    throw dingoError(Errno.EINTERNAL, `The scan ${nameOf(id)} was already released. Start a new scan.`)
+  }
+
+  /** Removes released and finished scans first, then idle ones. */
   #hasRoom(): boolean {
     if (this.#sessions.size < this.limits.maxSessions) return true
     for (const [key, session] of this.#sessions) {
-      if (session.isFinished && session.releasesItself) this.#release(key, session)
+      if (session.isReleased || (session.isFinished && session.releasesItself)) this.#release(key, session)
     }
     if (this.#sessions.size >= this.limits.maxSessions) this.#releaseIdle(GIVES_WAY_AFTER_MS)
     return this.#sessions.size < this.limits.maxSessions
@@ -149,13 +160,17 @@ export class ScanSessions {
 
   #release(key: string, session: ScanSession): void {
     this.#sessions.delete(key)
-    session.close().catch(() => {
-      // The engine releases its iterators when it closes.
-    })
+    closeInBackground(session)
     if (this.#sessions.size > 0) return
     this.#sweep?.cancel()
     this.#sweep = undefined
   }
+}
+
+function closeInBackground(session: ScanSession): void {
+  session.close().catch(() => {
+    // The engine releases its iterators when it closes.
+  })
 }
 
 function keyOf(id: ScanId): string {
@@ -198,6 +213,8 @@ export class ScanSession {
   readonly releasesItself: boolean
   /** Monotonic; set by {@link ScanSessions}. */
   lastUsedMs = 0
+  /** Whether the client has released it, so that it only occupies its id. */
+  isReleased = false
   /** Computes what the client gets instead of rows. */
   coprocessor: Coprocessor | undefined
   readonly #limits: ScanSessionOptions['limits']

@@ -86,8 +86,8 @@ export class TransactionStreams {
       const page = await readPage(position)
       const streamId = askedId === '' ? bytesToHex(this.#random.bytes(ID_BYTES)) : askedId
       if (page.hasMore && meta?.close !== true && !this.#isClosed) {
-        // A client that sends no `stream_meta` does not know streams. A lock would stay in the snapshot for ever.
-        const reader = meta === undefined || page.lock !== undefined ? undefined : position.reader.retain()
+        // A lock would stay in the snapshot for ever.
+        const reader = page.lock !== undefined ? undefined : position.reader.retain()
         this.#keep(streamId, { regionId, version, reader, position: positionAfter(position, page) })
       }
       return { page, streamMeta: { streamId, hasMore: page.hasMore } }

@@ -154,6 +154,14 @@ describe('scans of StoreService', () => {
     expect(errorName(await release(scanId))).toBe('OK')
   })
 
+  it('keeps only the id of a released scan with disable_auto_release, and gives its room to new scans', async () => {
+    for (let round = 0; round < 3; round++) {
+      const { scanId } = await begin({ disableAutoRelease: true, maxFetchCnt: 1n })
+      expect(errorName(await release(scanId))).toBe('OK')
+      expect((await store.rawEngine.properties()).openIterators).toBe(0)
+    }
+  })
+
   it('releases a scan after five idle minutes, and the timer with the last scan', async () => {
     const { scanId } = await begin()
     await store.clock.advance(200_000)
