@@ -20,9 +20,9 @@ async function start(): Promise<number> {
 
 afterEach(() => world.stop())
 
-const change = (regionId: number, members: readonly FakeStore[]) =>
+const change = (regionId: number, members: readonly FakeStore[], sandbox = true) =>
   world.cluster.errno(coordinator.changePeerRegion, {
-    sandbox: true,
+    sandbox,
     changePeerRequest: {
       regionDefinition: { id: BigInt(regionId), peers: members.map(({ id }) => ({ storeId: BigInt(id) })) },
     },
@@ -54,6 +54,17 @@ it('adds and removes replicas, and counts the returns of a replica to its store'
   await world.untilNoJob()
   expect((await world.members(regionId))[String(fourth.id)]).toBeGreaterThan(incarnation)
   expect((await world.region(regionId)).definition.epoch).toMatchObject({ confVersion: 4n, version: 1n })
+})
+
+it('removes the leader for a client of DingoDB only if three replicas remain', async () => {
+  const regionId = await start()
+  const leader = world.store((await world.region(regionId)).leaderStoreId)
+  const others = stores.filter((store) => store !== leader)
+  expect(await change(regionId, others.slice(0, 2), false)).toBe('ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER')
+  expect(await world.openJobs()).toEqual([])
+  expect(await change(regionId, stores, false)).toBe('OK')
+  await world.untilNoJob()
+  expect(await change(regionId, others, false)).toBe('OK')
 })
 
 it('replaces the leader by another store in one job, over a new leader of the coordinators in each step', async () => {

@@ -42,6 +42,8 @@ import type { GetServiceContext, CoordinatorServiceContext } from './service-con
 
 /** The limit of one CreateRegionId (DingoDB, max_create_id_count). */
 const MAX_REGION_IDS = 2_048
+/** DingoDB removes a leader only if so many replicas remain (coordinator_control_coor.cc). */
+const MIN_REPLICAS_WITHOUT_LEADER = 3
 
 /** Handlers of CoordinatorService for regions. */
 export function regionHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
@@ -199,7 +201,14 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
           const message = 'As in DingoDB, ChangePeerRegion adds or removes one replica. Call it twice to move one.'
           throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
         }
-        return planPeerChange(draft, context, regionId, storeIds)
+        const jobId = planPeerChange(draft, context, regionId, storeIds)
+        const removesLeader = !storeIds.includes(context.reports.leaderOf(regionId))
+        if (!request.sandbox && removesLeader && storeIds.length < MIN_REPLICAS_WITHOUT_LEADER) {
+          const message =
+            'As in DingoDB, the leader is only removed if three replicas remain. Transfer the leadership first.'
+          throw dingoError(Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER, message)
+        }
+        return jobId
       })
       return {}
     },
