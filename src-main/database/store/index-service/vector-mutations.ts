@@ -22,15 +22,14 @@ export function withVectorsAsValues(request: TxnPrewriteRequest): TxnPrewriteReq
 }
 
 /**
- * Checks the mutations of a prewrite like the vectors of VectorAdd, because the commit can no longer refuse them. Unlike in
- * DingoDB, the index need not be ready.
+ * Checks the mutations of a prewrite like the vectors of VectorAdd, because the commit can no longer refuse them.
  *
  * @param mutations their keys must be in the region
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_*
  */
 export async function checkVectorMutations(
   region: Replica,
-  index: RegionIndex | undefined,
+  index: RegionIndex,
   mutations: readonly Mutation[],
 ): Promise<void> {
   const definition = indexDefinitionOf(region)
@@ -51,5 +50,5 @@ export async function checkVectorMutations(
     checkVectorValues(definition, vector.vector)
     added += 1
   }
-  if (added > 0 && index?.state.isReady === true) await checkRoomInIndex(region, index, added)
+  if (added > 0) await checkRoomInIndex(region, index, added)
 }

@@ -10,6 +10,7 @@ import { keyAfter } from '../../../base/bytes/bytes'
 import { intersectRanges } from '../../model/key-range'
 import { timestampAt } from '../../model/keys/timestamp'
 import { checkVectorMutations, withVectorsAsValues } from '../index-service/vector-mutations'
+import { checkRegionUnchanged, requireIndex } from '../index-service/vector-region'
 import type { RegionRequestContext, StoreServiceContext } from './region-handler'
 import { regionHandler } from './region-handler'
 import {
@@ -38,9 +39,10 @@ import { text } from '../../../words/database/text'
 
 type SimpleKind = Exclude<
   TransactionKind,
-  'prewrite' | 'pessimisticLock' | 'resolveLock' | 'deleteRange' | 'removeRecords'
+  'prewrite' | 'pessimisticLock' | 'checkTxnStatus' | 'resolveLock' | 'deleteRange' | 'removeRecords'
 >
 
+const hasVectors = ({ region }: RegionRequestContext) => region.vectorIndex !== undefined
 const keysOf = ({ keys }: { readonly keys: readonly Uint8Array[] }) => keys
 const keysOfMutations = ({ mutations }: { readonly mutations: readonly Mutation[] }) => mutations.map(({ key }) => key)
 
@@ -64,6 +66,13 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     for (const key of keys) checkRequestKey(key)
     checkState(region)
     for (const key of keys) checkKeyInRange(region, key)
+  }
+
+  /** As in DingoDB (index_service.cc), commits, rollbacks and heartbeats do not need this. */
+  async function readyIndex(call: RegionRequestContext, request: { readonly context?: Context | undefined }) {
+    const index = await requireIndex(context, call)
+    checkRegionUnchanged(context, call, request)
+    return index
   }
 
   function transact<Kind extends TransactionKind>(
@@ -103,9 +112,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     txnPrewrite: regionHandler('txnPrewrite', context, {
       kind: 'write',
       async answer(asked, call) {
-        const { region } = call
-        const hasVectors = region.vectorIndex !== undefined
-        const request = hasVectors ? withVectorsAsValues(asked) : asked
+        const request = hasVectors(call) ? withVectorsAsValues(asked) : asked
         const { mutations, primaryLock, startTs, lockTtl, txnSize } = request
         checkRequest(call, request, keysOfMutations(request), () => {
           checkCount(mutations.length, 'mutations')
@@ -115,7 +122,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           const bytes = mutations.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
           checkWriteBytes(bytes, settings.maxWriteBytes)
         })
-        if (hasVectors) await checkVectorMutations(region, vectorIndexes.find(region.id), asked.mutations)
+        if (hasVectors(call)) await checkVectorMutations(call.region, await readyIndex(call, request), asked.mutations)
         const answer = await transact<'prewrite'>(call, { case: 'prewrite', value: request })
         if (answer.error?.errcode !== undefined) throw dingoError(answer.error.errcode, answer.error.errmsg ?? '')
         return answer
@@ -133,14 +140,17 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
       checkCount(keys.length, 'keys')
     }),
 
-    txnCheckTxnStatus: handler(
-      'txnCheckTxnStatus',
-      'checkTxnStatus',
-      ({ primaryKey }) => [primaryKey],
-      ({ primaryKey, lockTs, callerStartTs, currentTs }) => {
-        checkSet({ primary_key: primaryKey, lock_ts: lockTs, caller_start_ts: callerStartTs, current_ts: currentTs })
+    txnCheckTxnStatus: regionHandler('txnCheckTxnStatus', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { primaryKey, lockTs, callerStartTs, currentTs } = request
+        checkRequest(call, request, [primaryKey], () => {
+          checkSet({ primary_key: primaryKey, lock_ts: lockTs, caller_start_ts: callerStartTs, current_ts: currentTs })
+        })
+        if (hasVectors(call)) await readyIndex(call, request)
+        return transact<'checkTxnStatus'>(call, { case: 'checkTxnStatus', value: request })
       },
-    ),
+    }),
 
     txnResolveLock: regionHandler('txnResolveLock', context, {
       kind: 'write',
@@ -153,6 +163,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           for (const [start, end] of ends) if (end !== 0n) checkCommitTs(start, end)
           if (keys.length > 0) checkCount(keys.length, 'keys')
         })
+        if (hasVectors(call)) await readyIndex(call, request)
         for await (const [ts, locked] of keys.length > 0 ? [[startTs, keys] as const] : locksOf(call, ends)) {
           const value = create(TxnResolveLockRequestSchema, {
             startTs: ts,
@@ -175,6 +186,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           checkSet({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, for_update_ts: forUpdateTs })
           checkPessimisticLock(request)
         })
+        if (hasVectors(call)) await readyIndex(call, request)
         const answer = await transact<'pessimisticLock'>(call, { case: 'pessimisticLock', value: request })
         checkAnswerBytes(answer.kvs ?? [])
         return answer
@@ -208,6 +220,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         checkRequest(call, request, [], () => {
           checkSet({ safe_point_ts: request.safePointTs })
         })
+        if (hasVectors(call)) await readyIndex(call, request)
         // No transaction can read or lock below it.
         const now = timestampAt(clock.wallTimeMs())
         const safePoint = request.safePointTs < now ? request.safePointTs : now

@@ -1,8 +1,9 @@
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { VectorFilter } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
 import { IndexService } from '../../../../src-main/database/rpc/generated/dingodb/index_pb'
 import { Op, StoreService } from '../../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { timestampAt } from '../../../../src-main/database/model/keys/timestamp'
+import { indexNotReady, RegionIndex } from '../../../../src-main/database/store/vector-indexes/region-index'
 import { TestCluster } from '../../../support/test-cluster'
 import { text } from '../coprocessor/support/code'
 import { requestOf, rowOf } from '../coprocessor/support/coprocessor-requests'
@@ -83,6 +84,29 @@ describe('transactions with vectors', () => {
       : vectors.call(methods.txnResolveLock, end))
     expect(await vectors.nearest(0)).toEqual([1])
     expect(await stored(1, 2)).toMatchObject([pointAt(1), { id: 0n }])
+  })
+
+  it('need a ready index to lock and to resolve locks, but not to commit', async () => {
+    const { end } = await prewrite([put(pointAt(1))])
+    const building = vi.spyOn(RegionIndex.prototype, 'untilReady').mockRejectedValue(indexNotReady(1))
+    onTestFinished(() => building.mockRestore())
+    const ts = nextTs()
+    const status = { primaryKey: key(1), lockTs: end.startTs, callerStartTs: ts, currentTs: ts }
+    for (const send of [
+      () => prewrite([put(pointAt(2))]),
+      () =>
+        vectors.call(methods.txnPessimisticLock, {
+          ...prewriteOf([{ op: Op.Lock, key: key(2) }], ts),
+          forUpdateTs: ts,
+        }),
+      () => vectors.call(methods.txnCheckTxnStatus, status),
+      () => vectors.call(methods.txnResolveLock, end),
+      () => vectors.call(methods.txnGc, { safePointTs: 1n }),
+    ]) {
+      await expect(send()).rejects.toMatchObject(refusal('EVECTOR_INDEX_NOT_READY'))
+    }
+    await vectors.call(methods.txnCommit, { ...end, commitTs: nextTs() })
+    expect(await stored(1)).toMatchObject([pointAt(1)])
   })
 
   it('commit in one phase', async () => {
