@@ -63,6 +63,8 @@ export const omittedParts = (table: VectorTable, idsOnly: boolean) => ({
   withoutVectorData: idsOnly,
   withoutScalarData: idsOnly || table.withoutScalars === true,
   withoutTableData: idsOnly || table.withTableData !== true,
+  // Otherwise our stores refuse the reads that `neverExpires` describes.
+  sandbox: true,
 })
 
 /** DingoDB's limit for the results of one search. */
@@ -172,6 +174,7 @@ export async function searchVectors(
     withoutVectorData: options.withoutValues === true,
     withoutScalarData: table.withoutScalars === true,
     withoutTableData: true,
+    sandbox: true,
     // A flat index is exact anyway, and a node of DingoDB with binary vectors would end its process.
     useBruteForce: options.isExact === true && type !== 'flat' && type !== 'binary-flat',
     ...(type === 'hnsw' && { search: { case: 'hnsw', value: { efSearch: efSearch ?? 0, sandbox: wideEf } } as const }),

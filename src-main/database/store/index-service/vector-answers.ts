@@ -22,6 +22,8 @@ export interface WantedParts {
   readonly withoutTableData: boolean
   /** The keys of the wanted scalar values; empty for all. */
   readonly selectedKeys: readonly string[]
+  /** Set by our own client; see {@link checkPartsReadable}. */
+  readonly sandbox?: boolean
 }
 
 type VectorAnswer = Exclude<MessageInitShape<typeof VectorWithIdSchema>, VectorWithId>
@@ -30,6 +32,20 @@ export const partsToRead = (wanted: WantedParts): VectorParts => ({
   scalarData: !wanted.withoutScalarData,
   tableData: !wanted.withoutTableData,
 })
+
+/**
+ * Refuses to read a part that a vector with a `ttl` does not have, because DingoDB aborts there (mvcc/codec.cc, GetValueTTL).
+ * Our own client may read it, so that screens and exports show every vector.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function checkPartsReadable(stored: EncodedVector, parts: VectorParts, { sandbox }: WantedParts): void {
+  if (stored.expiresAtMs === undefined || sandbox === true) return
+  const lacks = (part: 'scalarData' | 'tableData') => parts[part] === true && stored[part].length === 0
+  if (!lacks('scalarData') && !lacks('tableData')) return
+  const names = { id: String(stored.id), field: lacks('scalarData') ? 'scalar_data' : 'table_data' }
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('requestErrors.fatal.missingWithTtl', names))
+}
 
 /** The size of an answer with vectors so far. A small request can ask for the same large vector thousands of times. */
 export class VectorAnswerSize {
@@ -54,7 +70,7 @@ export class VectorAnswerSize {
 
 /**
  * Returns a function that converts the stored vectors of one answer. It decodes a repeated vector once, and throws
- * EVECTOR_EXCEED_MAX_REQUEST_SIZE as soon as the answer is too large.
+ * EVECTOR_EXCEED_MAX_REQUEST_SIZE as soon as the answer is too large, and the error of {@link checkPartsReadable}.
  */
 export function vectorAnswerer(
   wanted: WantedParts,
@@ -63,7 +79,9 @@ export function vectorAnswerer(
   const selected = new Set(wanted.selectedKeys)
   const size = new VectorAnswerSize()
   const answers = new Map<EncodedVector, VectorAnswer>()
+  const parts = partsToRead(wanted)
   return (stored) => {
+    checkPartsReadable(stored, parts, wanted)
     const answer = answers.get(stored) ?? {
       id: stored.id,
       ...(!wanted.withoutVectorData && { vector: valuesAnswer(stored) }),

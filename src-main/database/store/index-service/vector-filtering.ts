@@ -6,6 +6,8 @@ import type { VectorScanQueryRequest } from '../../rpc/generated/dingodb/index_p
 import type { ScalarFilter } from '../coprocessor/vector-filters'
 import { equalScalarsFilter, searchFilterOf } from '../coprocessor/vector-filters'
 import type { RegionSearch } from '../vector-indexes/running-index'
+import type { WantedParts } from './vector-answers'
+import { checkPartsReadable } from './vector-answers'
 
 /** A condition on the stored data of vectors. */
 export interface StoredVectorFilter {
@@ -35,23 +37,30 @@ export function searchFilteringOf(
     case 'ids':
       return { ids: { ids: filter.ids, isNegated: filter.isNegated } }
     case 'pre':
-      return { before: onScalars(filter.passes) }
+      return { before: onScalars(parameter, filter.passes) }
     case 'post':
-      return { after: onScalars(filter.passes) }
+      return { after: onScalars(parameter, filter.passes) }
     case 'table':
-      return { before: { parts: { tableData: true }, passes: (vector) => filter.passes(storedTableDataOf(vector)) } }
+      return { before: onParts(parameter, { tableData: true }, (vector) => filter.passes(storedTableDataOf(vector))) }
   }
 }
 
 /** Returns the filter of a scan, or undefined if all vectors pass. */
-export function scanFilterOf({
-  useScalarFilter,
-  scalarForFilter,
-}: VectorScanQueryRequest): StoredVectorFilter | undefined {
-  return useScalarFilter ? onScalars(equalScalarsFilter(scalarForFilter)) : undefined
+export function scanFilterOf(request: VectorScanQueryRequest): StoredVectorFilter | undefined {
+  return request.useScalarFilter ? onScalars(request, equalScalarsFilter(request.scalarForFilter)) : undefined
 }
 
-const onScalars = (passes: ScalarFilter): StoredVectorFilter => ({
-  parts: { scalarData: true },
-  passes: (vector) => passes(storedScalarsOf(vector)),
+const onScalars = (request: WantedParts, passes: ScalarFilter): StoredVectorFilter =>
+  onParts(request, { scalarData: true }, (vector) => passes(storedScalarsOf(vector)))
+
+const onParts = (
+  request: WantedParts,
+  parts: VectorParts,
+  passes: StoredVectorFilter['passes'],
+): StoredVectorFilter => ({
+  parts,
+  passes(vector) {
+    checkPartsReadable(vector, parts, request)
+    return passes(vector)
+  },
 })

@@ -77,6 +77,8 @@ export const en = {
     refused: '{method} was refused. {reason}',
     emptyWithTtl:
       'An empty value with a time to live would crash a DingoDB store each time it is read. Give a value, or no time to live.',
+    missingWithTtl:
+      'Vector {id} has a time to live but no {field}, and reading that would crash a DingoDB index node. Write it with {field}, or neither read nor filter by it.',
     negative: 'Its {field} is {value}, and a negative one can crash a DingoDB node. Use a number from 1 to 2^63 - 1.',
     withoutId:
       'A key of length {bytes} has no vector id, and would crash a DingoDB index node. Use keys of at least 17 bytes.',

@@ -75,6 +75,8 @@ export const zhCN: Texts<typeof en> = {
   fatal: {
     refused: '{method} 被拒绝。{reason}',
     emptyWithTtl: '带有存活时间的空值每次被读取都会使 DingoDB 的 Store 崩溃。请提供一个值，或不设存活时间。',
+    missingWithTtl:
+      '向量 {id} 设有存活时间却没有 {field}，读取该字段会使 DingoDB 的索引节点崩溃。请在写入时提供 {field}，或者不读取它、也不按它过滤。',
     negative: '它的 {field} 是 {value}，负数可能使 DingoDB 节点崩溃。请使用 1 到 2^63 - 1 之间的数。',
     withoutId: '长度为 {bytes} 的 key 不含向量 ID，会使 DingoDB 的索引节点崩溃。请使用至少 17 字节的 key。',
     binaryBruteForce: '对二进制向量做精确搜索（use_brute_force）会使 DingoDB 的索引节点崩溃。请使用索引搜索。',

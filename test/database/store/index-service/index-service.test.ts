@@ -8,6 +8,7 @@ import {
   MetricType,
   ScalarFieldType,
   ValueType,
+  VectorFilter,
   VectorWithIdSchema,
 } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
 import { AlgorithmType, IndexService } from '../../../../src-main/database/rpc/generated/dingodb/index_pb'
@@ -102,11 +103,26 @@ describe('IndexService', () => {
     expect([await count(true), await count(false)]).toEqual([1_024, 1_030])
   })
 
-  it('returns empty data for a vector with a time to live that has none', async () => {
-    const { id, vector } = pointAt(200, 9_000)
+  it('refuses to read the missing data of a vector with a time to live, which ends a node of DingoDB', async () => {
+    const { id, vector, scalarData } = pointAt(200, 9_000)
     const partition = await VectorPartition.create(await TestCluster.start(), { scalarSchema: [] })
     await partition.call(vectorAdd, { vectors: [{ id, vector }], ttl: 60_000n })
-    const answer = await partition.call(vectorBatchQuery, { vectorIds: [id] })
+    const query = (parts: object) => partition.call(vectorBatchQuery, { vectorIds: [id], ...parts })
+    const scan = (parts: object) => partition.call(vectorScanQuery, { vectorIdStart: 1n, maxScanCount: 9n, ...parts })
+    const search = (parts: object, more = {}) =>
+      partition.call(vectorSearch, { parameter: { topN: 1, ...parts }, vectorWithIds: [{ vector, ...more }] })
+    const neither = { withoutScalarData: true, withoutTableData: true }
+    for (const read of [query, scan, search]) {
+      await expect(read({ withoutTableData: true })).rejects.toThrow(/scalar_data.*crash/)
+      await expect(read({ withoutScalarData: true })).rejects.toThrow(/table_data.*crash/)
+      await read(neither)
+      await read({ sandbox: true })
+    }
+    await expect(scan({ ...neither, useScalarFilter: true, scalarForFilter: scalarData })).rejects.toThrow('crash')
+    await expect(search({ ...neither, vectorFilter: VectorFilter.SCALAR_FILTER }, { scalarData })).rejects.toThrow(
+      'crash',
+    )
+    const answer = await query({ sandbox: true })
     expect(answer.vectors).toMatchObject([{ id, vector, scalarData: { scalarData: {} }, tableData: {} }])
   })
 

@@ -187,6 +187,11 @@ describe('the recorded answers of DingoDB', () => {
     expect(table?.vectorIndex?.type).toBe('ivf-flat')
     const found = await cluster.run(vectors.search(tableId, { values: [0, 0] }, 3))
     expect(found).toMatchObject({ rows: [{ distance: 1 }, { distance: 4 }, { distance: 9 }] })
-    expect(sent[0]?.request['parameter']).toEqual({ topN: 3, withoutScalarData: true, withoutTableData: true })
+    expect(sent[0]?.request['parameter']).toEqual({
+      topN: 3,
+      withoutScalarData: true,
+      withoutTableData: true,
+      sandbox: true,
+    })
   })
 })
