@@ -1,4 +1,5 @@
 import { computed } from 'vue'
+import type { StoreRole } from '../../../src-main/database/model/store'
 import { roleOfStore } from '../../../src-main/database/model/store'
 import { MAX_REPLICAS } from '../../../src-main/database/model/rows/table-description'
 import { useOverviewStore } from '../../services/stores/overview-store'
@@ -9,8 +10,9 @@ import { engineOfForm } from '../requests/table-draft-store'
 export function useReplicaCounts(form: TableForm) {
   const overview = useOverviewStore()
   const usual = computed(() => {
-    const stores = overview.overview?.stores.filter((store) => roleOfStore(store) === 'store')
-    return Math.min(3, stores?.length ?? 3)
+    const count = (role: StoreRole) => overview.overview?.stores.filter((store) => roleOfStore(store) === role).length
+    const isOnIndexNodes = form.kind === 'vectors' && count('index') !== 0
+    return Math.min(3, count(isOnIndexNodes ? 'index' : 'store') ?? 3)
   })
   const ofRaft = computed(() => {
     const { replicas = 0 } = form

@@ -46,10 +46,14 @@ export function readEngineOption(options: ParsedOptions): StorageEngineName | un
   return options.choice('engine', storageEngineNames)
 }
 
-/** The given number, or the default, with a note if it is lower because there are few stores. */
+/** The given number, or the default, with a note if it is lower because there are few nodes. */
 export async function chooseReplicas(
   client: ClusterClient,
-  given: { readonly replicas: number | undefined; readonly engine: StorageEngineName | undefined },
+  given: {
+    readonly replicas: number | undefined
+    readonly engine: StorageEngineName | undefined
+    readonly hasVectors?: boolean
+  },
   { output, signal }: CommandWorld,
 ): Promise<number> {
   if (given.replicas !== undefined) return given.replicas
@@ -57,12 +61,14 @@ export async function chooseReplicas(
   const onWait = () => {
     output.progress('Waiting for stores that may still be starting')
   }
-  const replicas = await client.regions.replicasToCreate(engine, { signal, onWait })
+  const onIndexNodes = given.hasVectors === true ? await client.regions.replicasOnIndexNodes({ signal }) : undefined
+  const replicas = onIndexNodes ?? (await client.regions.replicasToCreate(engine, { signal, onWait }))
   output.progress(undefined)
   if (engine === 'raft' && replicas < USUAL_REPLICAS) {
+    const nodeCount = counted(replicas, onIndexNodes === undefined ? 'store' : 'index node')
     const replicaCount = counted(replicas, 'replica')
     output.note(
-      `The cluster has ${counted(replicas, 'store')}, so each region gets ${replicaCount} instead of ${String(USUAL_REPLICAS)}.`,
+      `The cluster has ${nodeCount}, so each region gets ${replicaCount} instead of ${String(USUAL_REPLICAS)}.`,
     )
   }
   return replicas

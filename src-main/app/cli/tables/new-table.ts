@@ -93,7 +93,11 @@ export async function checkedVectorTable(
   description: VectorTableDescription,
   world: CommandWorld,
 ) {
-  const replicas = await chooseReplicas(client, { replicas: description.replicas, engine: 'raft' }, world)
+  const replicas = await chooseReplicas(
+    client,
+    { replicas: description.replicas, engine: 'raft', hasVectors: true },
+    world,
+  )
   const schema = description.schema ?? DEFAULT_SCHEMA
   expectFreeName(await client.tables.list({ schema, signal: world.signal }), description.name)
   return { ...description, replicas }

@@ -107,6 +107,14 @@ export class RegionClient {
     return replicasToCreate(this.#core, { engine }, this.#core.deadline(options), onWait)
   }
 
+  /**
+   * Returns the default replicas of a vector table in DingoDB: 3, but at most one per index node. Returns undefined if there are no
+   * index nodes, as in a cluster of this program.
+   */
+  async replicasOnIndexNodes(options: OperationOptions = {}): Promise<number | undefined> {
+    return replicasOnIndexNodes(this.#core, this.#core.deadline(options))
+  }
+
   /** Waits for the leaders of new regions that the caller reads. `timeoutMs` is required. @throws as {@link awaitLeaders} */
   async awaitLeaders(wait: LeaderWait, options: OperationOptions & { readonly timeoutMs: number }): Promise<void> {
     await awaitLeaders(this.#core, this.#core.deadline(options), wait)
@@ -432,11 +440,11 @@ export async function replicasToCreate(
   return replicas ?? defaultReplicas(core, engine, deadline)
 }
 
-/** The default for a vector table. DingoDB puts it on index nodes, of which it can have fewer than stores. */
-export async function replicasForVectors(core: ClientCore, deadline: Deadline): Promise<number> {
+/** See {@link RegionClient.replicasOnIndexNodes}. */
+export async function replicasOnIndexNodes(core: ClientCore, deadline: Deadline): Promise<number | undefined> {
   const { storemap } = await core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
   const nodes = (storemap?.stores ?? []).filter(
     ({ storeType, inState }) => storeType === StoreType.NODE_TYPE_INDEX && inState === StoreInState.STORE_IN,
   )
-  return nodes.length > 0 ? Math.min(USUAL_REPLICAS, nodes.length) : replicasToCreate(core, {}, deadline)
+  return nodes.length > 0 ? Math.min(USUAL_REPLICAS, nodes.length) : undefined
 }

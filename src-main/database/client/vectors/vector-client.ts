@@ -21,7 +21,7 @@ import { documentIndexOf } from '../document-indexes'
 import { InspectionClient, isSandboxVersion } from '../inspection-client'
 import type { CallForItems } from '../kv-client'
 import { forEachRegion, requestTtl } from '../kv-client'
-import { replicasForVectors, replicasToCreate } from '../regions/region-client'
+import { replicasOnIndexNodes, replicasToCreate } from '../regions/region-client'
 import { DELETION_TIMEOUT_MS } from '../regions/region-deletions'
 import type { DropTableOptions, NamedSchema } from '../table-calls'
 import {
@@ -67,10 +67,8 @@ export class VectorClient {
     const wanted = { schemaId: schemaIdOf(schema.id), count: total + 1 }
     const { tableIds } = await core.ask(MetaService.method.createTableIds, wanted, deadline)
     const [indexId = 0, ...partitionIds] = tableIds.map(({ entityId }) => toNumber(entityId, 'The id of an index'))
-    const replicas =
-      description.replicas === undefined
-        ? await replicasForVectors(core, deadline)
-        : await replicasToCreate(core, description, deadline)
+    const onIndexNodes = description.replicas === undefined ? await replicasOnIndexNodes(core, deadline) : undefined
+    const replicas = onIndexNodes ?? (await replicasToCreate(core, description, deadline))
     const request = createIndexRequest(description, { schemaId: schema.id, indexId, partitionIds }, replicas)
     try {
       await core.change(MetaService.method.createIndex, request, deadline)

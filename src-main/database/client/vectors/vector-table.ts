@@ -30,7 +30,7 @@ export interface VectorTableDescription {
   readonly scalarSchema?: readonly ScalarColumn[] | undefined
   /** The ascending ids at which each partition but the first begins. */
   readonly boundaries?: readonly bigint[] | undefined
-  /** Default: 3, or the number of stores if there are fewer. */
+  /** Default: 3, or the number of stores if there are fewer. In DingoDB, the index nodes count. */
   readonly replicas?: number | undefined
   /** The first byte of the keys: `r` for the Python SDK 0.1.0 and Java, `w` for later SDKs. Default `r`. */
   readonly namespace?: 'r' | 'w' | undefined

@@ -184,13 +184,16 @@ describe('new SQL table', () => {
     expect(screen.text()).toContain("DingoDB's SQL layer cannot load its tables")
   })
 
-  it('plans no replicas on index nodes', async () => {
+  it('plans the replicas of rows on stores, and those of vectors on index nodes', async () => {
     await openSqlForm()
     const overview = someOverview([])
     const stores = overview.stores.map((store, at) => (at === 0 ? { ...store, type: 'NODE_TYPE_INDEX' } : store))
     useOverviewStore(api.pinia).receive({ ...overview, stores })
     await flushPromises()
     expect(regions()).toEqual([expect.stringContaining('2 replicas')])
+    useTableDraftStore(api.pinia).form.kind = 'vectors'
+    await flushPromises()
+    expect(regions()).toEqual([expect.stringContaining('1 replica')])
   })
 
   it('explains each engine that the cluster serves', async () => {

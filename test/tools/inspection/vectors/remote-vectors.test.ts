@@ -128,6 +128,20 @@ describe('a vector table of DingoDB', () => {
     expect(sent.filter(({ request }) => request['withoutTableData'] !== true)).toEqual([])
   })
 
+  it('gets as many replicas as there are index nodes, if these are fewer than the stores', async () => {
+    const stores = ['STORE', 'STORE', 'STORE', 'INDEX'].map((type, at) => ({
+      id: at + 1,
+      storeType: `NODE_TYPE_${type}`,
+      state: 'STORE_NORMAL',
+      inState: 'STORE_IN',
+    }))
+    answers.set('GetStoreMap', { storemap: { stores } })
+    expect(await command('table create few --vector 2 --no-wait')).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining('The cluster has 1 index node, so each region gets 1 replica'),
+    })
+  })
+
   it('refuses a vector with a ttl if reading it would crash a node', async () => {
     const row = '{"id":9,"vector":[1,2],"scalars":{"a":1},"expiresAtMs":9000000000000}'
     expect((await command(`put ${row} --table points`)).stderr).toContain('crash')
