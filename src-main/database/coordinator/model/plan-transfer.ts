@@ -19,7 +19,7 @@ const TRANSFER_DEADLINE_MS = 10_000
 /**
  * Plans to make another store lead a region. Replaces an earlier transfer of the region that has not ended.
  *
- * @param isForced also if the region is in STANDBY; the store then does not wait until the region is idle
+ * @param isForced also if the region is in STANDBY. Unlike DingoDB's stores, ours do not need it for a busy region.
  * @returns the id of the job
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND, EREGION_STATE, ESTORE_NOT_FOUND, EILLEGAL_PARAMTETERS, EREGION_BUSY,
  * ERETRY_LATER, ECHANGE_PEER_STORE_ENGINE_NOT_MATCH
