@@ -2,6 +2,7 @@ import { dingoError } from '../rpc/errors/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { MOST_REGIONS, tooManyEntries } from '../../base/budget'
 import { compareBytes, keyAfter } from '../../base/bytes/bytes'
+import { bytesToHex } from '../../base/bytes/hex'
 import type { KeyRange } from '../model/key-range'
 import { storeKeyText } from '../model/keys/store-key'
 import { text } from '../../words/database/text'
@@ -75,12 +76,12 @@ function checkKeys(page: ScannedPage): void {
   let before: Uint8Array | undefined
   for (const { key } of page.items) {
     const isAscending = before === undefined ? compareBytes(key, start) >= 0 : compareBytes(key, before) > 0
-    if (!isAscending) throw defective(page, 'keysOutOfOrder')
+    if (!isAscending) throw defective(page, 'keysOutOfOrder', key)
     if (key.length > MOST_KEY_BYTES) throw defective(page, 'keysNotAsked')
     before = key
   }
   // The next region would return them again.
-  if (before !== undefined && compareBytes(before, end) >= 0) throw defective(page, 'keysNotAsked')
+  if (before !== undefined && compareBytes(before, end) >= 0) throw defective(page, 'keysNotAsked', before)
 }
 
 const hasPrefix = (key: Uint8Array, prefix: Uint8Array): boolean =>
@@ -89,6 +90,7 @@ const hasPrefix = (key: Uint8Array, prefix: Uint8Array): boolean =>
 const defective = (
   { address, route, range }: ScannedPage,
   problem: 'keysOutOfOrder' | 'keysNotAsked' | 'keysNotReturned',
+  misplacedKey?: Uint8Array,
 ) =>
   dingoError(
     Errno.EINTERNAL,
@@ -96,5 +98,11 @@ const defective = (
       text(`requestErrors.${problem}`, { key: storeKeyText(range.start) }),
       text('requestErrors.defectiveStore', { address, region: route.id }),
     ],
-    { details: { address, regionId: route.id } },
+    {
+      details: {
+        address,
+        regionId: route.id,
+        ...(misplacedKey && { misplacedKey: bytesToHex(misplacedKey.subarray(0, MOST_KEY_BYTES)) }),
+      },
+    },
   )

@@ -2,6 +2,7 @@ import { errnoOf } from '../../../../database/rpc/errors/dingo-error'
 import { Errno } from '../../../../database/rpc/generated/dingodb/error_pb'
 import type { CheckName } from '../../../lab/common/lab-rules'
 import { compareBytes, keyAfter } from '../../../../base/bytes/bytes'
+import { hexToBytes } from '../../../../base/bytes/hex'
 import type { KeyRange } from '../../../../database/model/key-range'
 import { rangeContains } from '../../../../database/model/key-range'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
@@ -216,20 +217,15 @@ export class KeyValueWorkload {
     const rows = new Map<string, string>()
     const ranges: KeyRange[] = []
     let error: SandboxError | undefined
+    const reportMisplaced = (key: string) =>
+      this.#options.report('complete-scans', text('violations.scanOrder', { client: name, key }), table, key)
     for (const range of table.ranges(start, end)) {
       let reached = range.start
       let left = limit ?? Infinity
       try {
         for await (const { key, value } of client.kv.scan(range, { pageSize: page, limit, timeoutMs })) {
           const found = table.decode(key) ?? ''
-          if (!rangeContains({ start: reached, end: range.end }, key)) {
-            this.#options.report(
-              'complete-scans',
-              text('violations.scanOrder', { client: name, key: found }),
-              table,
-              found,
-            )
-          }
+          if (!rangeContains({ start: reached, end: range.end }, key)) reportMisplaced(found)
           reached = keyAfter(key)
           left -= 1
           table.use(found)
@@ -239,6 +235,13 @@ export class KeyValueWorkload {
         if (left > 0) reached = range.end
       } catch (thrown) {
         if (!SandboxError.is(thrown)) throw thrown
+        // The client refuses such a page, but no fault excuses the store that has sent it.
+        const { misplacedKey } = thrown.details
+        const key = typeof misplacedKey === 'string' ? hexToBytes(misplacedKey) : undefined
+        if (key !== undefined) {
+          request.mark = 'wrong'
+          reportMisplaced(table.decode(key) ?? '')
+        }
         error = thrown
       }
       if (compareBytes(range.start, reached) < 0) ranges.push({ start: range.start, end: reached })
