@@ -30,7 +30,7 @@ it('does not put an empty value with a time to live, whose reads would end the s
 
 it('creates no region without keys, which DingoDB would accept', async () => {
   const { run } = await open()
-  expect((await run('region create none r-other-a r-other-a')).stderr).toContain('could hold no key')
+  expect((await run('region create none r-other-a r-other-a')).stderr).toContain('cannot hold any keys')
 })
 
 describe.each([

@@ -92,7 +92,7 @@ export interface CommandWorld extends EngineRunner {
   readonly signal: AbortSignal
   /** Set in a shell, which closes clients and tunnels itself. */
   readonly keepsConnection?: boolean
-  /** The shell and the assistant's server keep here all coordinators of each cluster, for their later commands. */
+  /** The shell and the assistant's server remember each cluster's coordinators here, for later commands. */
   readonly knownCoordinators?: Map<string, readonly string[]>
   /** Reads commands and runs them. It needs the list of commands, so `shell` cannot import it. @returns the exit status */
   runShell(options: ParsedOptions): Promise<number>

@@ -16,7 +16,7 @@ import type { OperationOptions } from './calls/deadline'
 
 /**
  * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Every call of a
- * client passes here, and fails with INVALID_ARGUMENT if it can end a node of DingoDB. Closing it ends the retries of running
+ * client passes here, and fails with INVALID_ARGUMENT if it can crash a DingoDB node. Closing it ends the retries of running
  * operations.
  */
 export class ClientChannels implements RpcChannels {

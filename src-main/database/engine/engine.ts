@@ -106,7 +106,7 @@ export interface Engine {
     request: RequestOf<Kind>,
   ): Promise<TransactionAnswers[Kind]>
   /**
-   * Reads transactional data from one snapshot, which closes when `read` has settled, unless that retains it.
+   * Reads transactional data from one snapshot, which closes when `read` has settled, unless `read` retains it.
    *
    * @param scope all keys that the caller will read
    * @throws SandboxError DINGODB_ERROR: those of {@link newReader}; EILLEGAL_PARAMTETERS if `startTs` is below the safe point;

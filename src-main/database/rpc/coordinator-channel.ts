@@ -200,7 +200,7 @@ export class CoordinatorChannel {
     if (isDirect) this.members = coordinatorLocations.map(nodeAddress)
   }
 
-  /** The members come second, because they can be other names of the given addresses, and may not work from here. */
+  /** The members are tried second, because they can be aliases of the given addresses, and may not work from here. */
   async #askOrFallBack(address: string, timeoutMs: number): Promise<string> {
     try {
       return await this.#askForLeader(address, timeoutMs)

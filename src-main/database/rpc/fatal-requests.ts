@@ -15,7 +15,7 @@ import type { IndexService } from './generated/dingodb/index_pb'
 import type { MetaService } from './generated/dingodb/meta_pb'
 import type { StoreService } from './generated/dingodb/store_pb'
 
-// The requests that end a node of DingoDB. docs/reference/fatal-requests.md has the evidence for each rule.
+// The requests that crash a DingoDB node. docs/reference/fatal-requests.md has the evidence for each rule.
 
 /** Returns why a request is fatal, or undefined if it is not. */
 type Rule<Request> = (request: Request) => Text | undefined
@@ -128,18 +128,18 @@ const ruleIn = (table: RuleTable, { parent, localName }: DescMethod) =>
   table[parent.name]?.[localName] as Rule<object> | undefined
 
 /**
- * Returns why a request can end a node of DingoDB, and what to do instead. Returns undefined for all other requests.
+ * Returns why a request can crash a DingoDB node, and what to do instead. Returns undefined for all other requests.
  *
  * @param request missing fields have their defaults
  */
 export const fatalReasonOf = (method: DescMethod, request: object): Text | undefined =>
   ruleIn(alwaysFatal, method)?.(request) ?? ruleIn(sometimesFatal, method)?.(request)
 
-/** Creates the error, EILLEGAL_PARAMTETERS, with which our nodes answer a request that would end a node of DingoDB. */
+/** Creates the error, EILLEGAL_PARAMTETERS, with which our nodes answer a request that would crash a DingoDB node. */
 export const fatalRequestError = (method: string, reason: Text): SandboxError =>
   dingoError(Errno.EILLEGAL_PARAMTETERS, text('requestErrors.fatal.refused', { method, reason }))
 
-/** Returns handlers that throw {@link fatalRequestError} for the requests that would end a node of DingoDB. */
+/** Returns handlers that throw {@link fatalRequestError} for the requests that would crash a DingoDB node. */
 export function refusingFatalRequests<Service extends DescService>(
   service: Service,
   handlers: ServiceHandlers<Service>,

@@ -51,7 +51,7 @@ export function guardRequest<Request extends object>(
       return refuse(text('requestErrors.mayChange'))
     }
     const isKnown = methods?.changes?.includes(name) ?? true
-    return isKnown ? { isAllowed: true, request } : refuse('It can end the process of a node.')
+    return isKnown ? { isAllowed: true, request } : refuse('It can crash a node.')
   }
   const checked = condition(request, context)
   return typeof checked === 'string' ? refuse(checked) : { isAllowed: true, request: checked as Request }

@@ -82,7 +82,7 @@ describe('the request guard', () => {
     },
   )
 
-  it('never sends calls that can end the process of a node, even after the user has allowed changes', () => {
+  it('never sends calls that can crash a node, even after the user has allowed changes', () => {
     const context = { mayChange: true, isRequested: true, nodeRole: ClusterRole.STORE }
     const sent = described
       .filter(({ parent }) => ['NodeService', 'DebugService'].includes(parent.name))

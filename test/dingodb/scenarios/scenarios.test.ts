@@ -44,7 +44,7 @@ describe('the page of differences from DingoDB', () => {
   })
 
   it('gives one of the six allowed reasons in each row', () => {
-    const allowed = /^(loses data|wrong data|impossible region|ends a node|blocks others|design)\b/
+    const allowed = /^(loses data|wrong data|impossible region|crashes a node|blocks others|design)\b/
     expect(rows.filter(({ reason }) => !allowed.test(reason))).toEqual([])
   })
 })

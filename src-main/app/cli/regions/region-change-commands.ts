@@ -34,7 +34,7 @@ const noWaitOption: Option = {
 const splitCommand: Command = {
   details: `KEY becomes the first key of the second part, which keeps the region's id. The first part gets a new id.
 Clients keep working. With --table, KEY is a key of that table, as for "get"; in a vector table, an id.
-A region with vectors or documents can only be split at an id, also with --force.`,
+A region with vectors or documents can only be split at an id, even with --force.`,
   options: [
     { name: 'middle', placeholder: 'REGION', help: 'split this region so that each part has about half of the keys' },
     ...keyOptions,

@@ -46,7 +46,7 @@ export function readEngineOption(options: ParsedOptions): StorageEngineName | un
   return options.choice('engine', storageEngineNames)
 }
 
-/** The given number, or the default, with a note if it is lower because there are few nodes. */
+/** Returns the given number or the default, with a note if too few nodes have lowered the default. */
 export async function chooseReplicas(
   client: ClusterClient,
   given: {

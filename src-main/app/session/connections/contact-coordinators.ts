@@ -83,7 +83,7 @@ async function readCoordinators(route: ClusterRoute, address: string) {
 }
 
 /**
- * Contacts the given coordinators, and if none of them is reached, the others that an earlier connection has known.
+ * Contacts the given coordinators. If none can be reached, it tries the others that an earlier connection knew.
  *
  * @throws the errors of `contact`; COORDINATOR_NOT_REACHED names all addresses that failed in the same way
  */

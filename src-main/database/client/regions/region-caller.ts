@@ -67,7 +67,7 @@ const REDIRECTS_WITHOUT_PAUSE = 2
 const LAST_ATTEMPT_MS = 1_500
 /** Even a healthy node may not answer a call that has less time than this. */
 const SHORT_CALL_MS = 100
-/** These statuses of gRPC can arise after the store has done the call, for example if its answer is damaged. */
+/** These gRPC statuses can occur after the store has executed the call, for example if its answer is damaged. */
 const STATUSES_AFTER_CALL: ReadonlySet<unknown> = new Set(['INTERNAL', 'UNKNOWN', 'DATA_LOSS'])
 
 /** Finds the leader, uses the hints in errors, and retries until the deadline. */

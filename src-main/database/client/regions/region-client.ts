@@ -108,7 +108,7 @@ export class RegionClient {
   }
 
   /**
-   * Returns the default replicas of a vector table in DingoDB: 3, but at most one per index node. Returns undefined if there are no
+   * Returns the default replica count of a vector table in DingoDB: 3, but at most one per index node. Returns undefined if there are no
    * index nodes, as in a cluster of this program.
    */
   async replicasOnIndexNodes(options: OperationOptions = {}): Promise<number | undefined> {

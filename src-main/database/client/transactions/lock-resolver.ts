@@ -23,7 +23,7 @@ import { callRegion, callRegions, newTimestamp, physicalMs } from './transaction
 
 /** The locks of a smaller transaction are resolved key by key, as in TiKV's client. */
 const MANY_KEYS = 16n
-/** A request that meets a lock removes at most this many further ones, so that it keeps time for its own work. */
+/** A request that meets a lock removes at most this many further ones, so that it has time left for its own work. */
 const MAX_FURTHER_LOCKS = 4_096
 const LOCKS_PER_PAGE = 1_000
 
@@ -52,7 +52,7 @@ export class LockResolver {
   }
 
   /**
-   * Finds out about the transaction that holds some locks, and removes them if it has ended.
+   * Checks the status of the transaction that holds some locks, and removes them if it has ended.
    *
    * @param locks all name the same transaction and primary key; see {@link byTransaction}
    * @param callerStartTs a timestamp from the coordinators. A transaction that is alive can only commit after it.
@@ -193,7 +193,7 @@ export class LockResolver {
     await releaseLocks(this.#core, startTs, locks.filter(isOnlyLocked), deadline)
   }
 
-  /** Returns other locks that a large transaction has in the same region. Meeting them one by one would take long. */
+  /** Returns other locks that a large transaction has in the same region. Finding them one by one would be slow. */
   async #furtherLocks(locks: Locks, deadline: Deadline): Promise<readonly LockInfo[]> {
     const [{ key, lockTs, txnSize }] = locks
     if (txnSize < MANY_KEYS) return []
@@ -220,7 +220,7 @@ export class LockResolver {
   }
 }
 
-/** Groups locks by their transaction and its primary key. One check of the status decides about a whole group. */
+/** Groups locks by their transaction and its primary key. One status check decides a whole group. */
 export function byTransaction(locks: readonly LockInfo[]): readonly Locks[] {
   const groups = groupBy(locks, ({ lockTs, primaryLock }) => `${String(lockTs)} ${bytesToHex(primaryLock)}`)
   return [...groups.values()] as Array<[LockInfo, ...LockInfo[]]>

@@ -65,7 +65,7 @@ export class TimestampReader {
     }
   }
 
-  /** Returns those of the rows that exist, in any order. */
+  /** Returns the requested rows that exist, in any order. */
   async batchGet(keys: readonly Uint8Array[]): Promise<KeyValue[]> {
     const { txnBatchGet } = StoreService.method
     const found: KeyValue[] = []

@@ -191,7 +191,7 @@ export class Transaction {
 
   /**
    * Returns undefined if there is nothing to commit. If the transaction has only locked its primary key, this adds that
-   * row to the writes, unchanged. Otherwise it could commit although others have ended its locks.
+   * row to the writes, unchanged. Otherwise it could commit although others have removed its locks.
    */
   async #prepareCommit(writes: Map<string, Mutation>, deadline: Deadline): Promise<TransactionCommit | undefined> {
     const [first] = writes.values()

@@ -35,7 +35,7 @@ export function grantLease(draft: MetaDraft, request: Pick<LeaseGrantRequest, 'I
   const ttlSeconds = Math.min(MAX_TTL_SECONDS, Math.max(MIN_TTL_SECONDS, Number(request.TTL)))
   const id = request.ID === 0n ? unusedId(draft) : request.ID
   if (draft.get(leases, String(id)) !== undefined) {
-    const message = `The lease ${String(id)} was granted before. Renew it, or choose another id.`
+    const message = `The lease ${String(id)} has already been granted. Renew it, or choose another id.`
     throw dingoError(Errno.ELEASE_NOT_EXISTS_OR_EXPIRED, message)
   }
   const lease = { id, ttlSeconds }

@@ -58,7 +58,7 @@ export function selectStores(
         replicasLeft - replicasRight || leadersLeft - leadersRight || left.id - right.id,
     )
   if (storeIds.length > 0 && storeIds.length !== count) {
-    const message = `The number of store_ids, ${String(storeIds.length)}, differs from that of the replicas, ${String(count)}. Name one store for each replica.`
+    const message = `The number of store_ids, ${String(storeIds.length)}, differs from the number of replicas, ${String(count)}. Name one store for each replica.`
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
   if (candidates.length < count) {

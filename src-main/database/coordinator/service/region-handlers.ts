@@ -42,7 +42,7 @@ import type { GetServiceContext, CoordinatorServiceContext } from './service-con
 
 /** The limit of one CreateRegionId (DingoDB, max_create_id_count). */
 const MAX_REGION_IDS = 2_048
-/** DingoDB removes a leader only if so many replicas remain (coordinator_control_coor.cc). */
+/** DingoDB removes a leader only if this many replicas remain (coordinator_control_coor.cc). */
 const MIN_REPLICAS_WITHOUT_LEADER = 3
 
 /** Handlers of CoordinatorService for regions. */

@@ -26,7 +26,7 @@ const TTL_FIELD = 3
 export const DECIDED_AT_FIELD = 100
 /** This field is not in raft.proto either. It has the version of the rules for a conditional write, and old entries lack it. */
 export const RULES_FIELD = 101
-/** Raise it if a conditional write sets other keys than before, and keep the old behaviour for the old entries. */
+/** Raise it if a conditional write sets different keys than before, and keep the old behaviour for the old entries. */
 export const CONDITION_RULES = 1
 
 const COLUMN_FAMILY = new TextEncoder().encode('default')

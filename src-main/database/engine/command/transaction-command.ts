@@ -8,7 +8,7 @@ import type { Epoch } from '../../model/epoch'
 import { epochMessage } from '../../rpc/messages/region'
 import type { TransactionRequest } from '../transactions/transaction-request'
 
-/** Raise it if a request writes something else than before, and keep the old behaviour for the old entries. */
+/** Raise it if a request writes something different than before, and keep the old behaviour for the old entries. */
 const RULES = 1
 
 /** A request of a transaction in the log. */

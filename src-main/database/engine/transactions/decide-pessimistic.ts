@@ -42,7 +42,7 @@ export function decidePessimisticLock(
   return returnValues ? { kvs } : {}
 }
 
-/** A transaction can also lock a key after its end. It cannot write the key then, and others remove the lock. */
+/** A transaction that has ended can still lock a key. It cannot write the key then, and others remove the lock. */
 function conflictOf(
   state: KeyState,
   { startTs, forUpdateTs, returnValues }: TxnPessimisticLockRequest,

@@ -57,7 +57,7 @@ interface Plan {
   readonly existing: Array<{ readonly key: Uint8Array }>
   /** Whether the existence of a key was checked without a write. */
   hasChecks: boolean
-  /** When the transaction has committed, if this request comes after that. */
+  /** The commit timestamp, if this request arrives after the commit. */
   committedTs?: bigint | undefined
   error?: Answer['error']
 }

@@ -39,7 +39,7 @@ export function decideStatus(request: TxnCheckTxnStatusRequest, keys: KeyStates)
     keys.rollBack(key, startTs)
     return { ...found, action: Action.TTLExpireRollback }
   }
-  // DingoDB also moves the commit behind a reader from the far future. The writer then keeps its locks and tries for ever.
+  // DingoDB also moves the commit past a reader from the far future. The writer then keeps its locks and tries for ever.
   const isFromFuture = callerStartTs > currentTs && callerStartTs >> LOGICAL_BITS > lockTtl
   if (isFromFuture || lock.minCommitTs >= callerStartTs) return { ...found, lockTtl }
   keys.lock({ ...lock, minCommitTs: callerStartTs })

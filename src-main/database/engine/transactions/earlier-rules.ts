@@ -40,7 +40,7 @@ export function applyEarlierRules(request: TransactionRequest, keys: KeyStates, 
   } else decideTransaction(request, keys, leaderTs)
 }
 
-/** A lock never got a shorter life. */
+/** A lock's time to live was never shortened. */
 function prewrite(request: TxnPrewriteRequest, keys: KeyStates, leaderTs: bigint): void {
   const before = request.mutations.map(({ key }) => keys.of(key).lock)
   decidePrewrite(withEarlierChecks(request, keys), keys, leaderTs)

@@ -33,7 +33,7 @@ export interface KeyState {
   readonly key: Uint8Array
   readonly lock: LockInfo | undefined
   /**
-   * Newest first: all since the transaction began, and the newest commit before. Without these if its own lock decides.
+   * All records since the transaction began and the last commit before it, newest first. They are left out if its own lock decides.
    */
   readonly records: readonly CommitRecord[]
 }

@@ -12,7 +12,7 @@ export function commitRecordOf({ records }: KeyState, startTs: bigint): CommitRe
   return records.find(({ commitTs, info }) => info.startTs === startTs && commitTs >= startTs)
 }
 
-/** Returns when a transaction has committed a key, or undefined if it has not. */
+/** Returns the timestamp at which a transaction has committed a key, or undefined if it has not. */
 export function commitTsOf(state: KeyState, startTs: bigint): bigint | undefined {
   const end = commitRecordOf(state, startTs)
   return end === undefined || isRollback(end) ? undefined : end.commitTs

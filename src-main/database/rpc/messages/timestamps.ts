@@ -1,7 +1,7 @@
 import { LOGICAL_BITS } from '../../model/keys/timestamp'
 import type { TsoResponse } from '../generated/dingodb/meta_pb'
 
-/** Returns the greatest timestamp in an answer of the TSO, which names the first one and their number. */
+/** Returns the greatest timestamp in an answer of the TSO, which has the first timestamp and a count. */
 export function lastTimestampOf({ startTimestamp, count }: TsoResponse): bigint {
   const { physical = 0n, logical = 0n } = startTimestamp ?? {}
   return (physical << LOGICAL_BITS) + logical + (count > 0n ? count - 1n : 0n)

@@ -153,7 +153,7 @@ export function requireRequestRegion(regions: StoreReplicas, context: Context | 
 
 /**
  * Checks a request's epoch. Any conf_version that the region has had is valid, because DingoDB never raises it: clients
- * do not expect that a moved replica ends their requests, and the SQL layer then returns rows twice.
+ * do not expect a request to fail because a replica has moved, and the SQL layer then returns rows twice.
  * @throws SandboxError DINGODB_ERROR EREGION_VERSION with the current region
  */
 export function checkEpoch(region: Replica, asked: WireEpoch | undefined, locations: StoreLocations): void {

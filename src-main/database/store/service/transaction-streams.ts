@@ -23,7 +23,7 @@ export interface StreamPosition {
   readonly reader: TransactionReader
   /** The rest of the range. */
   readonly rest: KeyRange
-  /** The most rows or locks of a page. The first request sets it. */
+  /** The maximum number of rows or locks in a page. The first request sets it. */
   readonly limit: number
   /** The lock that came after the rows of the last page. The stream cannot pass it. */
   readonly lock?: LockInfo | undefined

@@ -68,7 +68,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     for (const key of keys) checkKeyInRange(region, key)
   }
 
-  /** As in DingoDB (index_service.cc), commits, rollbacks and heartbeats do not need this. */
+  /** As in DingoDB (index_service.cc), commits, rollbacks and heartbeats do not need a ready index. */
   async function readyIndex(call: RegionRequestContext, request: { readonly context?: Context | undefined }) {
     const index = await requireIndex(context, call)
     checkRegionUnchanged(context, call, request)
@@ -248,7 +248,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     }),
   }
 
-  /** All locks of some transactions in the region, by transaction and oldest first, in parts that one request may have. */
+  /** All locks of some transactions in the region, by transaction and oldest first, in batches that fit in one request. */
   async function* locksOf(
     call: RegionRequestContext,
     transactions: ReadonlyMap<bigint, bigint>,

@@ -9,7 +9,7 @@ import { checkNodes, overviewPicture } from './overview'
 import { checkJobs, readConditions, unanswered } from './read-conditions'
 import { factsOfMaps } from '../regions/region-facts'
 
-/** The overview waits as long for the nodes, so this call does not delay it. */
+/** The overview waits just as long for the nodes, so this call does not delay it. */
 const LOCAL_JOBS_TIMEOUT_MS = 800
 
 /** Reads overviews of the open cluster, and remembers what changed between them. */

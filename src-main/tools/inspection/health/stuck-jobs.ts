@@ -20,7 +20,7 @@ interface StuckJobContext {
   readonly stores: readonly Store[]
   /** Wall time by the coordinators' clock. */
   readonly nowMs: number
-  /** A breakpoint can pause the jobs of this program's nodes for any time, so their age alone means nothing. */
+  /** A breakpoint can pause the jobs of this program's nodes indefinitely, so their age alone means nothing. */
   readonly hasOwnNodes: boolean
 }
 

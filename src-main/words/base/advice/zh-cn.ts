@@ -34,7 +34,7 @@ export const zhCN: Texts<typeof en> = {
   beginAnother: '请开始另一个事务。',
   oneByte: '请至少输入一个字节。',
   createTable: '请先为它创建表或 Region。',
-  forceChange: '请仅在拥有该 Region 的程序能够应对时才强制更改。',
+  forceChange: '请先确认该 Region 所属的程序能够处理此更改，再强制执行。',
   forceTransfer: '可以强制更换：正在处理的请求可能失败，客户端会重试。',
   finishMove: 'Store {to} 有了副本之后，请移除 Store {from} 上的副本以完成迁移。',
   laterKey: '请选择更靠后的 key。',

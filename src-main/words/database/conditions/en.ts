@@ -78,7 +78,7 @@ export const en = {
     others: '{count} more job is stuck. | {count} more jobs are stuck.',
     removeCause: 'Look for the cause in the log of store {store}.',
     startStore: 'Start store {store}, which the job waits for.',
-    readLogs: "Check in the logs of the region's stores whether it makes progress.",
+    readLogs: "Check in the logs of the region's stores whether the job is making progress.",
     cancel: 'If the job cannot succeed, run "dingo-sandbox jobs cancel {job} --clean-up".',
     cancelInWindow:
       'If the job cannot succeed, open it and cancel it. A read-only connection must allow changes first.',

@@ -24,10 +24,10 @@ export const en = {
     other: 'Region {region} belongs to an index, a partition or a tenant that this program does not know.',
     sqlLayer: 'Region {region} belongs to DingoDB’s SQL layer, which could lose its tables.',
   },
-  emptyRange: 'A region with the same start and end could hold no key. Give an end after the start.',
+  emptyRange: 'A region with the same start and end cannot hold any keys. Give an end after the start.',
 
   splitAtId:
-    'Region {region} belongs to an index, so it can only be split at the id of a vector or document: a key of 17 bytes with an id above 0. In DingoDB, another key can crash a node or block the region.',
+    'Region {region} belongs to an index, so it can only be split at the id of a vector or document: a key of 17 bytes with an id above 0. In DingoDB, any other key can crash a node or block the region.',
   splitKey:
     'Region {region} cannot be split at the key {key}: the key must be inside of its range, and not its first key.',
 

@@ -23,7 +23,7 @@ export const zhCN: Texts<typeof en> = {
   owner: {
     table: 'Region {region} 属于 ID 为 {id} 的表，本程序无法列出该表。',
     index: 'Region {region} 属于 ID 为 {id} 的索引，本程序无法列出该索引。',
-    other: 'Region {region} 属于本程序不了解的索引、分区或租户。',
+    other: 'Region {region} 属于本程序无法识别的索引、分区或租户。',
     sqlLayer: 'Region {region} 属于 DingoDB 的 SQL 层，SQL 层可能因此丢失它的表。',
   },
   emptyRange: '起点与终点相同的 Region 无法存放任何 key。请让终点大于起点。',

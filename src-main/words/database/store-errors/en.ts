@@ -36,7 +36,7 @@ export const en = {
   notSaved: 'The snapshot of region {region} could not be saved. Check the warnings of the store.',
   notStarted: 'The replica of region {region} could not start: {reason}',
   withoutRaft: 'This is not possible with region {region}: its engine works without Raft, and has a single replica.',
-  commitInFlight: 'Another transaction is committing a row of this read. Repeat the read.',
+  commitInFlight: 'Another transaction is committing a row that this read needs. Repeat the read.',
   onlyTransactions:
     'Region {region} has rows of transactions, which do not see what {method} writes. Use the Txn methods.',
   noTransactions:

@@ -87,7 +87,7 @@ export const zhCN: Texts<typeof en> = {
   partlyDeleted: '已删除 {all} 行中的 {count} 行。',
   notDeleted: { one: '未能删除 {key}', several: '未能删除 {count} 行' },
   undo: '撤销删除行',
-  undoLosesExpiry: '撤销无法恢复存活时间，因为 DingoDB 不报告它。',
+  undoLosesExpiry: '撤销无法恢复存活时间，因为 DingoDB 不返回该信息。',
   nothingToUndo: '没有可撤销的删除。',
   restored: { one: '已恢复 {key}。', several: '已恢复 {count} 行。' },
   notRestored: { one: '未能恢复 {key}', several: '未能恢复 {count} 行' },
