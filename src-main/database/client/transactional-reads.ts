@@ -64,7 +64,7 @@ const MAX_LOST_REGIONS = 5
  */
 const newestCommitted = { startTs: 1n, isolationLevel: IsolationLevel.ReadCommitted }
 /** Returns a page, but keeps no snapshot open for the next one. */
-const closeStream = { streamMeta: { close: true } }
+export const closeStream = { streamMeta: { close: true } }
 
 /**
  * Reads data that was written by transactions, without any effect on the cluster.

@@ -7,7 +7,8 @@ import type { TransactionClient } from '../../../src-main/database/client/transa
 import type { ScanRegionsResponse } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
 import { RegionType } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
 import { IndexService } from '../../../src-main/database/rpc/generated/dingodb/index_pb'
-import type { LockInfo, Mutation } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
+import type { LockInfo, Mutation, TxnScanResponse } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { Op, StoreService } from '../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { wrapChannels } from '../../../src-main/database/rpc/rpc-channel'
 import { keyAfter } from '../../../src-main/base/bytes/bytes'
@@ -481,4 +482,28 @@ describe('ending a transaction whose locks never expire', () => {
     expect([...asked]).toEqual(['TxnCheckTxnStatus', 'TxnScanLock', 'TxnBatchRollback', 'TxnResolveLock'])
     expect(await locksIn()).toEqual([])
   })
+})
+
+it('a scan of several pages leaves no snapshot open in the store', async () => {
+  const writer = await begin()
+  for (let row = 0; row < 1_001; row++) await writer.put(key(`B${String(row)}`), bytes('1'))
+  await cluster.run(writer.commit().then(() => writer.finished))
+  const continued: Array<Errno | undefined> = []
+  const transactions = disturbed((channel) => async (method, request, options) => {
+    const answer = await channel.unary(method, request, options)
+    const { hasMore, streamMeta } = answer as Partial<TxnScanResponse>
+    if (hasMore === true) {
+      const next = { ...(request as object), streamMeta: { streamId: streamMeta?.streamId ?? '' } }
+      continued.push((await channel.unary(StoreService.method.txnScan, next)).error?.errcode)
+    }
+    return answer
+  })
+  const keys = await cluster.run(
+    transactions.run(async (reader) => {
+      const found = []
+      for await (const row of reader.scan(everything)) found.push(row.key)
+      return found
+    }),
+  )
+  expect([keys.length, continued]).toEqual([1_001, [Errno.ESTREAM_EXPIRED]])
 })

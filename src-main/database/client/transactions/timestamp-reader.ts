@@ -16,7 +16,7 @@ import type { ClientCore } from '../client-core'
 import type { CallForItems } from '../kv-client'
 import { forEachRegion } from '../kv-client'
 import { ScanProgress } from '../scan-progress'
-import { keysAfterAnswer } from '../transactional-reads'
+import { closeStream, keysAfterAnswer } from '../transactional-reads'
 import type { LockResolver } from './lock-resolver'
 import { isOnlyLocked } from './remove-locks'
 import { askRegion, callRegion, isolated, newTimestamp, physicalMs } from './transaction-calls'
@@ -110,7 +110,13 @@ export class TimestampReader {
         (context, route) => {
           end = smallerKey(range.end, route.range.end)
           const part = { range: wireRangeOf({ start: first, end }), withStart: true, withEnd: false }
-          return { context: isolated(context, this.#passed), range: part, startTs: this.#readTs, limit: PAGE_ROWS }
+          return {
+            context: isolated(context, this.#passed),
+            range: part,
+            startTs: this.#readTs,
+            limit: PAGE_ROWS,
+            ...closeStream,
+          }
         },
         deadline,
       )
