@@ -53,7 +53,7 @@ export function changeHandlers(
     },
     createRegion: ({ regionId, regionName, range, replicaNum }) => {
       requireLeader()
-      if (range === undefined) throw illegal('This api can only create client or executor raw/txn region')
+      if (range === undefined) throw illegal('This api can only create …')
       const id = regionId > 0n ? Number(regionId) : nextId()
       createRegion(cluster, { id, name: regionName, range: keyRangeOf(range) }, Number(replicaNum))
       return { regionId: BigInt(id) }
@@ -110,8 +110,7 @@ export function createRegion(
   const role = region.type === RegionType.INDEX_REGION ? ClusterRole.INDEX : ClusterRole.STORE
   const count = replicas > 0 ? replicas : 3
   const candidates = cluster.stores.filter((store) => store.role === role && !store.isOffline)
-  if (candidates.length < count)
-    throw dingoError(Errno.EREGION_UNAVAILABLE, 'Not enough stores for create region, state is not normal')
+  if (candidates.length < count) throw dingoError(Errno.EREGION_UNAVAILABLE, 'Not enough stores for create …')
   const storeIds = candidates.slice(0, count).map(({ id }) => id)
   cluster.regions.set(region.id, {
     confVersion: 1,
@@ -211,7 +210,7 @@ function merge(cluster: FakeDingoDB, source: FakeRegion, target: FakeRegion): vo
 function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonly number[]): void {
   const { leaderStoreId } = region
   if (!isReady(region) || cluster.store(leaderStoreId).isOffline)
-    throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, 'ChangePeerRegion region is not ready for change_peer')
+    throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, 'The region is not ready.')
   if (Math.abs(storeIds.length - region.storeIds.length) !== 1)
     throw illegal('ChangePeerRegion new_store_ids size not match')
   const added = storeIds.filter((storeId) => !region.storeIds.includes(storeId))

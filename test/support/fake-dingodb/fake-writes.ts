@@ -213,8 +213,7 @@ export class FakeWrites {
         const { index } = this.#check(store, context, [])
         if (vectors.length === 0) throw dingoError(Errno.EVECTOR_EMPTY, 'Vector quantity is empty')
         if (vectors.length > MOST_ITEMS) throw illegal('Param vectors size is exceed max batch count')
-        if (vectors.some(({ id }) => id <= 0n))
-          throw illegal('Param vector id is not allowed to be zero, INT64_MAX or negative')
+        if (vectors.some(({ id }) => id <= 0n)) throw illegal('Invalid vector id.')
         if (index !== undefined) {
           index.stored += vectors.length
           // DingoDB stores a vector without its dimension, but cannot index it later.
