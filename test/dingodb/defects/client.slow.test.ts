@@ -304,7 +304,7 @@ describe('a commit', () => {
     }),
   )
 
-  it('is not torn by a reader whom a new coordinator tells that the primary key has no region', async () => {
+  it('stays whole if a new coordinator cannot find the region of its primary key yet', async () => {
     const startTs = await lockForEver(cluster, [ada, zoe], { lockTtl: 1n })
     await callStore(cluster, txnCommit, ada, { startTs, commitTs: (await cluster.run(begin())).startTs, keys: [ada] })
     let scans = 0
