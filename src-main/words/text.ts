@@ -121,7 +121,8 @@ export function readSentences(value: unknown, depth = 1): Sentences | undefined 
   const forms = typeof id === 'string' && id.length <= MOST_CHARACTERS ? formsAt(id) : undefined
   if (forms === undefined || !isObject(parameters)) return undefined
   const values: Record<string, TextValue> = {}
-  for (const name of forms.names) {
+  // A count chooses between singular and plural, even if the words do not show it.
+  for (const name of parameters['count'] === undefined ? forms.names : ['count', ...forms.names]) {
     const each = readValue(parameters[name], depth)
     if (each === undefined) return undefined
     values[name] = each
