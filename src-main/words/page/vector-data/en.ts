@@ -44,6 +44,8 @@ export const en = {
   },
   unread: {
     text: 'Names and scalar values are not read: a DingoDB 4.0 node crashes when it reads them for a vector that has a time to live (ttl) but no scalar values.',
+    refused:
+      'Nothing was changed, because the scalar values of the row would be lost. First read them with the button above the table.',
     allow: 'This table has no such vectors: read them',
   },
   form: {

@@ -45,6 +45,7 @@ export const zhCN: Texts<typeof en> = {
   },
   unread: {
     text: '未读取名称和标量值：如果某个向量设有存活时间（ttl）却没有标量值，DingoDB 4.0 的节点读取其标量值时会崩溃。',
+    refused: '未做任何更改，否则该行的标量值会丢失。请先用表格上方的按钮读取标量值。',
     allow: '此表没有这种向量，继续读取',
   },
   form: {

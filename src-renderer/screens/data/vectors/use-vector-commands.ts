@@ -63,8 +63,7 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
 
   function refusal(): string | undefined {
     if (view.value !== 'rows' || store.selected?.row === undefined) return t('data.selectFirst')
-    // Writing the row again would lose them.
-    return store.lacksScalars ? t('vectorData.unread.text') : undefined
+    return store.lacksScalars ? t('vectorData.unread.refused') : undefined
   }
 
   const group = 'edit'
