@@ -1,3 +1,5 @@
+import type { CoordinatorOutage } from '../../../src-main/database/client/common/coordinator-outage'
+import { outageOf } from '../../../src-main/database/client/common/coordinator-outage'
 import { storeNumber } from '../../../src-main/database/model/node-number'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
 import type { CoordinatorView, ClusterOverview, StoreView } from '../../../src-main/tools/inspection/health/overview'
@@ -53,12 +55,20 @@ export interface ClusterPicture {
   readonly regions: readonly PictureRegion[]
 }
 
-/** Combines the session's nodes with the overview, which is slightly older. Either may be missing. */
+/**
+ * Combines the session's nodes with the overview, which is slightly older. Either may be missing.
+ *
+ * @param connectionError why a remote cluster is disconnected. Its overview is then no longer updated.
+ */
 export function clusterPicture(
   session: Pick<SessionView, 'nodes'>,
   overview: ClusterOverview | undefined,
+  connectionError?: SerializedSandboxError,
 ): ClusterPicture {
-  const coordinatorViews = new Map(overview?.coordinators.map((view) => [view.nodeId, view]))
+  const outage = connectionError && outageOf(connectionError)
+  const coordinatorViews = new Map(
+    overview?.coordinators.map((view) => [view.nodeId, outage ? during(outage, view) : view]),
+  )
   const storeViews = new Map(overview?.stores.map((view) => [view.storeId, view]))
   return {
     coordinators: idsOf(session.nodes, 'coordinator', coordinatorViews).map(([nodeId, info], index) =>
@@ -69,6 +79,13 @@ export function clusterPicture(
     ),
     regions: (overview?.tiles ?? []).map((tile) => ({ tile, roles: rolesOf(tile) })),
   }
+}
+
+function during({ answering, silent, claimant }: CoordinatorOutage, view: CoordinatorView): CoordinatorView {
+  const { serverAddress: address } = view
+  // The outage can list a coordinator under the address that the user has typed.
+  const answers = answering.includes(address) || (view.answers && answering.length > 0 && !silent.includes(address))
+  return { ...view, answers, isLeader: address === claimant }
 }
 
 function idsOf(

@@ -9,5 +9,7 @@ import type { ClusterPicture } from './cluster-picture'
 export function useClusterPicture(): ComputedRef<ClusterPicture> {
   const session = useSessionStore()
   const overviewStore = useOverviewStore()
-  return computed(() => clusterPicture({ nodes: session.view?.nodes ?? [] }, overviewStore.overview))
+  return computed(() =>
+    clusterPicture({ nodes: session.view?.nodes ?? [] }, overviewStore.overview, session.remote?.error),
+  )
 }

@@ -59,7 +59,11 @@ const isOwn = computed(() => session.remote === undefined)
 /** Our own nodes can be restarted even while no coordinator answers. */
 const isReady = computed(() => isOwn.value || (regions.value !== undefined && overview.overview !== undefined))
 const picture = computed(() =>
-  clusterPicture({ nodes: session.view?.nodes ?? [] }, past.value?.overview ?? overview.overview),
+  clusterPicture(
+    { nodes: session.view?.nodes ?? [] },
+    past.value?.overview ?? overview.overview,
+    past.value ? undefined : session.remote?.error,
+  ),
 )
 const addresses = computed(() => picture.value.coordinators.map(({ serverAddress }) => serverAddress))
 /** Whether the window is narrow. The right column is then closed at first. */

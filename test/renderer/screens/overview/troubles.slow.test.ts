@@ -158,6 +158,7 @@ describe('Overview, for an operator who is called at night', () => {
     await flushPromises()
     expect(page.get('h2').text()).toBe('No coordinator answers.')
     expect(page.get('aside li').text()).toContain('a:1, b:2 do not answer. If all coordinators are down,')
+    expect(page.get('table.coordinators').text()).not.toMatch(/Running|Leader/)
   })
 
   it('does not call a cluster healthy whose coordinators no longer answer', async () => {
