@@ -90,13 +90,13 @@ describe('listenHttp', () => {
       const authorization = `Code ${new URL(address).searchParams.get('code') ?? ''}`
       const request = `{ method: 'POST', headers: { authorization: '${authorization}', origin: '${origin()}' } }`
       const script = `fetch('${origin()}/token', ${request}).then(({ status }) => console.log(status))`
-      // Root is always admitted.
-      const account = own === 0 ? { uid: nobody, gid: nobody } : {}
-      const { stdout } = await promisify(execFile)(process.execPath, ['-e', script], { cwd: '/', ...account })
+      // Root is always admitted. The process changes its account itself, because Node may be in root's home folder.
+      const changeAccount = own === 0 ? `process.setuid(${String(nobody)});` : ''
+      const { stdout } = await promisify(execFile)(process.execPath, ['-e', changeAccount + script])
       expect(stdout).toBe('401\n')
       // The try has neither used up the code nor opened it to all accounts.
       expect([host.address, newAddresses]).toEqual([address, []])
-      const again = await promisify(execFile)(process.execPath, ['-e', script], { cwd: '/', ...account })
+      const again = await promisify(execFile)(process.execPath, ['-e', changeAccount + script])
       expect(again.stdout).toBe('401\n')
       if (own === 0) expect(await exchangeCode()).toMatchObject({ status: 200 })
     },
