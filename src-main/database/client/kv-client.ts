@@ -211,7 +211,7 @@ export class KvClient {
   /**
    * The protocol cannot distinguish empty values from missing ones, so they are refused with INVALID_ARGUMENT.
    *
-   * @param expected undefined: the key must have no value
+   * @param expected undefined matches a missing key or an empty value; {@link putIfAbsent} keeps an empty value
    * @param value undefined: deletes the key
    * @returns whether it wrote
    */

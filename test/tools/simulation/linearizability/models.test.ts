@@ -20,7 +20,8 @@ describe('the register', () => {
 
 describe('the key-value store', () => {
   const put = { kind: 'put', key: 'k', value: 'v' } as const
-  const putIfAbsent = { kind: 'compare-and-set', key: 'k', expected: null, replacement: 'v' } as const
+  const compareAndSet = { kind: 'compare-and-set', key: 'k', expected: null, replacement: 'v' } as const
+  const putIfAbsent = { ...compareAndSet, isInsert: true }
 
   test('the key-value model accepts exactly one answer to each request', () => {
     expect(keyValueModel.step(null, { kind: 'get', key: 'k' }, null)).toBe(null)
@@ -31,6 +32,8 @@ describe('the key-value store', () => {
     expect(keyValueModel.step('w', putIfAbsent, false)).toBe('w')
     expect(keyValueModel.step('w', putIfAbsent, true)).toBe(illegal)
     expect(keyValueModel.step('', putIfAbsent, unknownOutput)).toBe('')
+    expect(keyValueModel.step('', compareAndSet, true)).toBe('v')
+    expect(keyValueModel.step('', compareAndSet, false)).toBe(illegal)
   })
 
   test('the key-value model describes states and operations for display', () => {

@@ -164,6 +164,11 @@ export class KeyValueWorkload {
 
   /** Sends one request, or one per key if the keys are in different regions. @returns the answer for each key */
   async askTogether(requests: readonly KeyRequest[]): Promise<SandboxError | readonly KeyValueOutput[]> {
+    // All conditions of a batch see the state before it. For a repeated key, no order of single operations explains that.
+    const compared = requests
+      .map(({ table, key, input }) => input(table.historyKey(key)))
+      .filter(({ kind }) => kind === 'compare-and-set')
+    if (new Set(compared.map(({ key }) => key)).size < compared.length) return this.#askSeparately(requests)
     const { client, name } = this.#options.clients.next()
     const asked = requests.map(({ table, key, input }) => ({
       key: table.use(key),
@@ -182,6 +187,10 @@ export class KeyValueWorkload {
       const error = this.#failed(operations, thrown)
       if (error.code !== 'INVALID_ARGUMENT' || requests.length === 1) return error
     }
+    return this.#askSeparately(requests)
+  }
+
+  async #askSeparately(requests: readonly KeyRequest[]): Promise<SandboxError | readonly KeyValueOutput[]> {
     const ends = await Promise.all(requests.map((request) => this.askTogether([request])))
     return ends.find((end) => SandboxError.is(end)) ?? ends.flatMap((end) => (SandboxError.is(end) ? [] : end))
   }

@@ -6,7 +6,7 @@ const put = (value: string) => (key: string) => ({ kind: 'put', key, value }) as
 const insert = (value: string) => (key: string) =>
   ({ kind: 'compare-and-set', key, expected: null, replacement: value, isInsert: true }) as const
 const remove = (key: string) => ({ kind: 'delete', key }) as const
-/** @param expected empty if the key must not exist */
+/** @param expected empty for a missing key or an empty value */
 const compareAndSet = (expected: string, replacement: string) => (key: string) =>
   ({ kind: 'compare-and-set', key, expected: expected || null, replacement }) as const
 

@@ -8,13 +8,13 @@ export type KeyValueInput =
   | { readonly kind: 'get'; readonly key: string; readonly isScanned?: boolean }
   | { readonly kind: 'put'; readonly key: string; readonly value: string }
   | { readonly kind: 'delete'; readonly key: string }
-  /** Null as `expected` is put-if-absent, null as `replacement` deletes. */
+  /** As in DingoDB, null as `expected` also matches an empty value. Null as `replacement` deletes. */
   | {
       readonly kind: 'compare-and-set'
       readonly key: string
       readonly expected: string | null
       readonly replacement: string | null
-      /** Whether the operation was sent as put-if-absent. */
+      /** Whether the operation was sent as put-if-absent, which keeps an empty value. */
       readonly isInsert?: boolean
     }
 
@@ -34,9 +34,11 @@ export const keyValueModel: SequentialModel<string | null, KeyValueInput, KeyVal
         return explains(output, true) ? input.value : illegal
       case 'delete':
         return explains(output, true) ? null : illegal
-      case 'compare-and-set':
-        if (state !== input.expected) return explains(output, false) ? state : illegal
+      case 'compare-and-set': {
+        const matches = input.isInsert === true ? state === null : (state ?? '') === (input.expected ?? '')
+        if (!matches) return explains(output, false) ? state : illegal
         return explains(output, true) ? input.replacement : illegal
+      }
     }
   },
 
