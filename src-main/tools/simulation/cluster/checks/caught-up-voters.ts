@@ -28,7 +28,8 @@ export class CaughtUpVoters implements GroupChecker {
     for (const id of added) {
       const voter = this.#group.node(id)
       const has = voter.greatestDurableIndex
-      if (has > 0 && has >= node.commit - MAX_LAG) continue
+      // Only the entries before the promotion count. After an outage, any number of later ones can be committed together with it.
+      if (has > 0 && has >= node.applied - MAX_LAG) continue
       this.#group.report(this.name, id, text('violations.lateVoter', { node: id, index: has, committed: node.commit }))
     }
   }
