@@ -17,11 +17,11 @@ export function conflictWith({ writeConflict, txnNotFound }: TxnResultInfo): San
   return conflictAt(key, text('requestErrors.keyChanged', { key: storeKeyText(key) }))
 }
 
-/** Returns a CLIENT_CONFLICT, which says that nothing was written. */
-export const conflictAt = (key: Uint8Array, reason: Text): SandboxError =>
+/** Returns a CLIENT_CONFLICT, which says that nothing was written. With `isPrecaution`, no other transaction has caused it. */
+export const conflictAt = (key: Uint8Array, reason: Text, details: { isPrecaution?: true } = {}): SandboxError =>
   new SandboxError('CLIENT_CONFLICT', [reason, text('requestErrors.nothingWritten')], {
     advice: text('advice.beginAgain'),
-    details: { key: bytesToHex(key) },
+    details: { key: bytesToHex(key), ...details },
   })
 
 /** Returns the CLIENT_KEY_EXISTS for an insertion that has found a row. */
@@ -34,7 +34,7 @@ export function alreadyExists(key: Uint8Array): SandboxError {
 
 /** Returns the CLIENT_CONFLICT for a transaction that gives up, because a late request could damage its commit. */
 export const lateRequestConflict = (key: Uint8Array): SandboxError =>
-  conflictAt(key, text('requestErrors.lateRequest', { key: storeKeyText(key) }))
+  conflictAt(key, text('requestErrors.lateRequest', { key: storeKeyText(key) }), { isPrecaution: true })
 
 /** Returns the CLIENT_STILL_LOCKED for a transaction that has committed, but could not remove all its locks. */
 export const stillLocked = (): SandboxError =>

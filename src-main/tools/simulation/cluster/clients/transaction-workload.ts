@@ -293,7 +293,8 @@ export class TransactionWorkload {
       this.#options.report('repeatable-reads', said)
     }
     const isConflict = error.code === 'CLIENT_CONFLICT' || error.code === 'CLIENT_KEY_EXISTS'
-    transaction.hasConflicted = isConflict && !mayBeEnded
+    // On stores with DingoDB's defects, the client gives up if a request that it has repeated could still arrive.
+    transaction.hasConflicted = isConflict && !mayBeEnded && error.details['isPrecaution'] !== true
   }
 }
 
