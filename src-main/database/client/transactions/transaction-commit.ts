@@ -245,7 +245,7 @@ export class TransactionCommit {
     if (locked.size === 0 || (await this.#isSandbox(deadline))) return
     // After the commit, a late prewrite would lock its row again, and the rollback of that lock would undo the commit.
     const late = [...this.#keysInDoubt].find((key) => locked.has(bytesToHex(key)))
-    if (late !== undefined) throw lateRequestConflict(late)
+    if (late !== undefined) throw lateRequestConflict(late, { isPrecaution: true })
     // Others remove the lock of the primary key first. A prewrite keeps its `for_update_ts` only if it was still there.
     const primary = await this.#resolver.lockOf(this.#primaryKey, deadline)
     if (primary?.lockTs !== startTs || primary.forUpdateTs === 0n) {

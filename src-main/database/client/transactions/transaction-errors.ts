@@ -17,8 +17,13 @@ export function conflictWith({ writeConflict, txnNotFound }: TxnResultInfo): San
   return conflictAt(key, text('requestErrors.keyChanged', { key: storeKeyText(key) }))
 }
 
-/** Returns a CLIENT_CONFLICT, which says that nothing was written. With `isPrecaution`, no other transaction has caused it. */
-export const conflictAt = (key: Uint8Array, reason: Text, details: { isPrecaution?: true } = {}): SandboxError =>
+interface ConflictDetails {
+  /** No other transaction has caused the conflict. The client avoids a defect of DingoDB. */
+  readonly isPrecaution: true
+}
+
+/** Returns a CLIENT_CONFLICT, which says that nothing was written. */
+export const conflictAt = (key: Uint8Array, reason: Text, details?: ConflictDetails): SandboxError =>
   new SandboxError('CLIENT_CONFLICT', [reason, text('requestErrors.nothingWritten')], {
     advice: text('advice.beginAgain'),
     details: { key: bytesToHex(key), ...details },
@@ -33,8 +38,8 @@ export function alreadyExists(key: Uint8Array): SandboxError {
 }
 
 /** Returns the CLIENT_CONFLICT for a transaction that gives up, because a late request could damage its commit. */
-export const lateRequestConflict = (key: Uint8Array): SandboxError =>
-  conflictAt(key, text('requestErrors.lateRequest', { key: storeKeyText(key) }), { isPrecaution: true })
+export const lateRequestConflict = (key: Uint8Array, details?: ConflictDetails): SandboxError =>
+  conflictAt(key, text('requestErrors.lateRequest', { key: storeKeyText(key) }), details)
 
 /** Returns the CLIENT_STILL_LOCKED for a transaction that has committed, but could not remove all its locks. */
 export const stillLocked = (): SandboxError =>
