@@ -179,4 +179,6 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
 
 /** The session knows more about the nodes of a local cluster, such as that the user has stopped one. */
 const isReportedBySession = ({ about, kind }: FoundProblem): boolean =>
-  about !== 'concern' && (about !== 'condition' || kind === 'node-failed' || kind === 'coordinator-outage')
+  kind !== 'state-unknown' &&
+  about !== 'concern' &&
+  (about !== 'condition' || kind === 'node-failed' || kind === 'coordinator-outage')

@@ -54,7 +54,7 @@ export class OverviewReader {
       isRemote ? readConditions(client, maps, hasOwnNodes, signal, memory.switches) : undefined,
       // The session reports local coordinators that do not answer.
       isRemote || error !== undefined
-        ? undefined
+        ? []
         : checkJobs(client, maps, true, { signal, timeoutMs: LOCAL_JOBS_TIMEOUT_MS }).catch(unanswered),
     ])
     const { nowMs } = this.#reader
@@ -67,6 +67,7 @@ export class OverviewReader {
       nowMs,
       remembered,
       stuckJobs,
+      areJobsUnknown: stuckJobs === undefined,
       error: error?.serialize(),
     })
     return { overview, known }

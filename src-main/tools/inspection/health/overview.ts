@@ -212,6 +212,8 @@ export interface OverviewSources {
   readonly remembered?: Remembered | undefined
   /** The stuck jobs of a local cluster. Those of a remote one are in `remembered`. */
   readonly stuckJobs?: readonly ClusterCondition[] | undefined
+  /** Whether the call for the jobs of a local cluster has failed. */
+  readonly areJobsUnknown?: boolean
   /** Wall time. */
   readonly nowMs: number
   /** Why the maps are not current. */
@@ -246,7 +248,7 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
     error: sources.error,
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
     ...(maps.reports.tooLarge !== undefined && { areReportsLeftOut: true }),
-    ...(sources.remembered?.isStateUnknown === true && { isStateUnknown: true }),
+    ...((sources.remembered?.isStateUnknown ?? sources.areJobsUnknown) === true && { isStateUnknown: true }),
   }
 }
 

@@ -398,6 +398,13 @@ describe('squares of regions with a problem', () => {
 describe('Overview of our own cluster', () => {
   const openOwn = (session = someSession()) => open(healthy, undefined, undefined, session)
 
+  it('does not call the cluster healthy if its state is unknown', async () => {
+    const { api, page } = await openOwn()
+    useOverviewStore(api.pinia).receive({ ...someOverview([someTile(81)]), isStateUnknown: true })
+    await flushPromises()
+    expect(page.get('h2').text()).toContain('did not answer some queries')
+  })
+
   it('lists all nodes with their addresses and menus, and the regions with their replicas', async () => {
     const { api, page } = await openOwn()
     useOverviewStore(api.pinia).receive(someOverview([someTile(81)]))

@@ -9,3 +9,11 @@ it('reports a job that keeps failing in the overview of a local cluster, too', a
   const { conditions } = await clock.finish(new OverviewReader(new ClusterReader(() => client, clock)).read())
   expect(conditions).toMatchObject([{ kind: 'job-stuck', jobId: 1_098 }])
 })
+
+it('says that the state of a local cluster is unknown while its jobs cannot be read', async () => {
+  const { clock, client, cluster } = await troubledCluster('split-failing')
+  const overviews = new OverviewReader(new ClusterReader(() => client, clock))
+  expect((await clock.finish(overviews.read())).isStateUnknown).toBeUndefined()
+  for (const { answers } of cluster.coordinators) answers['GetJobList'] = () => new Promise(() => undefined)
+  expect((await clock.finish(overviews.read())).isStateUnknown).toBe(true)
+})
