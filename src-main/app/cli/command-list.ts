@@ -162,14 +162,14 @@ export const commands: readonly ListedCommand[] = [
     words: 'NAME',
     summary: 'save all rows as CSV, JSON lines or INSERTs',
     printsData: true,
-    load: async () => (await import('./row-files/row-file-commands')).rowFileCommands.export,
+    load: async () => (await import('./row-files/export-command')).exportCommand,
   },
   {
     path: ['table', 'import'],
     task: 'rows',
     words: 'NAME FILE',
     summary: 'load rows from a CSV, JSON lines or .npy file',
-    load: async () => (await import('./row-files/row-file-commands')).rowFileCommands.import,
+    load: async () => (await import('./row-files/import-command')).importCommand,
   },
   {
     path: ['region', 'list'],

@@ -1,119 +1,34 @@
-import { noBytes } from '../../../base/bytes/bytes'
 import { counted } from '../../../base/strings/counted'
 import type { FeedProgress, FeedResult } from '../../../tools/inspection/row-files/common/feed-batches'
 import { feedBatches } from '../../../tools/inspection/row-files/common/feed-batches'
-import type { RowFileFormat } from '../../../tools/inspection/row-files/common/file-table'
-import { formatOfFile, rowFileFormats } from '../../../tools/inspection/row-files/common/file-table'
+import { formatOfFile } from '../../../tools/inspection/row-files/common/file-table'
 import { ImportCounter } from '../../../tools/inspection/row-files/common/import-counter'
 import { readRows } from '../../../tools/inspection/row-files/common/read-rows'
 import type { VectorFileFormat } from '../../../tools/inspection/row-files/common/read-vectors'
 import { inBatches } from '../../../tools/inspection/row-files/common/row-batches'
 import { fileRowKey } from '../../../tools/inspection/row-files/common/row-key'
-import { rowWriter } from '../../../tools/inspection/row-files/common/write-rows'
-import { isUnreadable } from '../../../database/model/rows/cells'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { printableLine } from '../../../base/strings/visible-text'
 import type { VectorTable } from '../../../database/client/cluster-client'
-import { expectNoDocuments } from '../../../database/client/document-indexes'
 import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
 import type { RefusedRow } from '../../../tools/inspection/row-files/import-rows'
 import { importRows } from '../../../tools/inspection/row-files/import-rows'
 import { importVectors } from '../../../tools/inspection/row-files/import-vectors'
-import { fileTableOf, rowOfPair } from '../../../tools/inspection/row-files/row-files'
+import { fileTableOf } from '../../../tools/inspection/row-files/row-files'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine, printResult } from '../command'
 import { withClient } from '../connection'
-import { exportFile } from './export-file'
 import type { TableReader } from '../tables/find-table'
-import { findOwnTable, findTable, findVectorTable, shortName } from '../tables/find-table'
-import type { Option, ParsedOptions } from '../options'
-import { clusterOptions, refused, writingOptions } from '../options'
-import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
-import { incomplete, readByRegion } from '../rows/pairs-by-region'
+import { findOwnTable, findVectorTable, shortName } from '../tables/find-table'
+import type { ParsedOptions } from '../options'
+import { refused, tableSchemaOption, writingOptions } from '../options'
 import { peekableFile } from './peekable-file'
 import { RefusedLines } from './refused-lines'
 import { showRowBar } from './row-bar'
-import { expectColumns } from '../tables/table-rows'
 import { unfinishedImport } from './unfinished-import'
-import { exportVectors, vectorBatches } from './vector-files'
+import { vectorBatches } from './vector-files'
 
-const schemaOption: Option = { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' }
-
-const exportCommand: Command = {
-  details: `Changes made during the export may be missing. In CSV, NULL is an empty field, and the empty text is "".
-Vectors are exported as JSON lines.`,
-  options: [
-    schemaOption,
-    { name: 'output', placeholder: 'FILE', help: 'write to this file (default: standard output)' },
-    {
-      name: 'format',
-      placeholder: rowFileFormats.join('|'),
-      help: 'default: by the name of the file, such as rows.jsonl, or else csv',
-    },
-    scalarsOption,
-    ...clusterOptions,
-  ],
-  async run(options, world) {
-    const [name = ''] = options.expectWords('NAME')
-    const path = options.text('output')
-    const printsJson = path === undefined && options.flag('json')
-    const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
-    if (printsJson && format !== 'json') {
-      throw refused(`--format ${format} cannot be combined with --json`, 'Omit one of them, or add --output FILE')
-    }
-    let exporting: Promise<number> | undefined
-    try {
-      return await withClient(world, options, 'reads', (_client, { reader }) => {
-        exporting = exportTable(reader, name, format, options, world)
-        return exporting
-      })
-    } catch (thrown) {
-      // After Ctrl+C, `withClient` does not wait until the file is closed and named. It has the error already.
-      if (path !== undefined) await exporting?.catch(() => undefined)
-      throw thrown
-    }
-  },
-}
-
-async function exportTable(
-  reader: TableReader,
-  name: string,
-  format: RowFileFormat,
-  options: ParsedOptions,
-  world: CommandWorld,
-): Promise<number> {
-  const vectors = await vectorTableToRead(reader, name, 'needed', options, world)
-  if (vectors !== undefined) return exportVectors(reader, vectors, options, world)
-  const table = await findTable(reader, name, options.text('schema'), world.signal)
-  expectNoDocuments(table)
-  expectColumns(table, 'Try again later.')
-  const client = reader.client()
-  const writer = rowWriter(format, fileTableOf(table))
-  let others = 0
-  let damaged = 0
-  const read = async (add: (row: string) => Promise<void>) => {
-    const ranges = client.tables.keys(table).ranges(noBytes, undefined)
-    const reading = { signal: world.signal, onRegion: () => undefined }
-    const failures = await readByRegion(client, await reader.catalogue(), ranges, reading, async (pair) => {
-      const cells = rowOfPair(table, pair)
-      if (cells === undefined) {
-        others += 1
-        return
-      }
-      if (cells.some(isUnreadable)) damaged += 1
-      await add(writer.row(cells))
-    })
-    if (failures.length > 0) throw incomplete(failures)
-  }
-  const source = { tableId: table.tableId, name: shortName(table), head: writer.head, read }
-  const status = await exportFile(reader, source, options, world)
-  // A column of texts would accept them as text when the file is imported.
-  if (damaged > 0) world.output.note(`Wrote the bytes of values that cannot be decoded in ${counted(damaged, 'row')}.`)
-  if (others > 0) world.output.note(`Skipped ${counted(others, 'pair')} without a valid row key.`)
-  return status
-}
-
-const importCommand: Command = {
+export const importCommand: Command = {
   details: `FILE is - for standard input. The first line of a CSV file names the columns; missing ones become NULL. An empty field is NULL,
 and "" is the empty text. If some rows cannot be written, they are listed with their line numbers, the others are still written,
 and the exit status is 1. After Ctrl+C or a failure, the message says up to which line everything is written, and how to continue.
@@ -123,7 +38,7 @@ numbers. Columns named 0, 1, 2 and so on can replace vector. Each column gets on
 quotes and can be written back the same from another type. JSON lines are rows as for "put", or lists of numbers.
 A .npy file has one vector in each row.`,
   options: [
-    schemaOption,
+    tableSchemaOption,
     { name: 'format', placeholder: 'csv|json|npy', help: 'default: by the name of the file, or else csv' },
     { name: 'replace', help: 'replace existing rows with the same key (default: refuse the new ones)' },
     {
@@ -242,5 +157,3 @@ async function printImported(
   })
   return refusals > 0 ? exitStatus.failed : exitStatus.ok
 }
-
-export const rowFileCommands = { export: exportCommand, import: importCommand }
