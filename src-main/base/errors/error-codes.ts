@@ -134,6 +134,7 @@ export const errorCodes = {
   CLIENT_CONFLICT: 'another transaction has changed the same rows',
   CLIENT_KEY_EXISTS: 'a row that a transaction inserts exists already',
   CLIENT_STILL_LOCKED: 'the transaction is committed, but some of its rows are still locked',
+  CLIENT_ROWS_LOST: 'a store without replication has lost rows of an import, or may have',
   CLIENT_TRANSACTION_ENDED: 'the transaction has ended',
 } as const
 

@@ -2,7 +2,7 @@ import type { Clock, Random } from '../../base/env'
 import { AddressMap } from '../rpc/address-map'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import type { RpcChannels } from '../rpc/rpc-channel'
-import { ClientCore } from './client-core'
+import { ClientCore, DEFAULT_TIMEOUT_MS } from './client-core'
 import { ComposedClient } from './composed-client'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
@@ -89,6 +89,11 @@ export class ClusterClient {
 
   get clock(): Clock {
     return this.#core.clock
+  }
+
+  /** The time limit of one operation, in ms. */
+  get timeoutMs(): number {
+    return this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS
   }
 
   /** `host:port`, as given. */

@@ -329,7 +329,7 @@ export type CallForItems<Item> = (
  *
  * @param most items of one call
  * @param bytesOf the size of an item in a request; by default that of its key
- * @throws the first error, after all calls have ended
+ * @throws after all calls have ended: CLIENT_OUTCOME_UNKNOWN if any call has, and otherwise the first error
  */
 export async function forEachRegion<Item>(
   core: ClientCore,
@@ -359,7 +359,8 @@ export async function forEachRegion<Item>(
       }
     }),
   )
-  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === 'rejected' ? [outcome.reason] : []))
+  if (errors.length > 0) throw errors.find((error) => SandboxError.is(error, 'CLIENT_OUTCOME_UNKNOWN')) ?? errors[0]
 }
 
 async function groupByRegion<Item>(

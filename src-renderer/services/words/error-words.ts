@@ -87,6 +87,7 @@ const places: Readonly<Record<KnownCode | Exclude<ErrorCode, UnwordedCode | Othe
   CLIENT_CONFLICT: 'cluster',
   CLIENT_KEY_EXISTS: 'cluster',
   CLIENT_STILL_LOCKED: 'host',
+  CLIENT_ROWS_LOST: 'host',
   CLIENT_TRANSACTION_ENDED: 'host',
   CLIENT_CLOSED: 'host',
   INVALID_ARGUMENT: 'host',

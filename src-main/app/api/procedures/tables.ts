@@ -101,6 +101,8 @@ export const keyspaceRouter = router({
       z.strictObject({
         tableId: id,
         rows: z.array(z.strictObject({ line: z.int().min(1), cells: rowValues })).max(BATCH_ROWS),
+        /** The page chooses it, and sends the same one with all batches of a file. */
+        importId: z.string().max(64),
         replaces: z.boolean(),
         isDry: z.boolean(),
       }),

@@ -13,6 +13,7 @@ import type { VectorTable } from '../../../database/client/cluster-client'
 import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
 import type { RefusedRow } from '../../../tools/inspection/row-files/import-rows'
 import { importRows } from '../../../tools/inspection/row-files/import-rows'
+import { ImportRecovery } from '../../../tools/inspection/row-files/import-recovery'
 import { importVectors } from '../../../tools/inspection/row-files/import-vectors'
 import { fileTableOf } from '../../../tools/inspection/row-files/row-files'
 import type { Command, CommandWorld } from '../command'
@@ -97,7 +98,11 @@ async function importFile(
     throw refused('--no-header needs a CSV file and a vector table')
   }
   const client = reader.client()
-  const work = { replaces: options.flag('replace'), isDry: options.flag('check') }
+  const work = {
+    replaces: options.flag('replace'),
+    isDry: options.flag('check'),
+    recovery: new ImportRecovery(world.signal),
+  }
   const file = await peekableFile(world, path)
   const counter = new ImportCounter(await world.regularFileSize(path), fromLine)
   const read = () => counter.counting(file.read())

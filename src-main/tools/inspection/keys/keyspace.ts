@@ -24,6 +24,7 @@ import type { ClusterReader } from '../cluster-reader'
 import type { RowFilePart } from '../row-files/export-rows'
 import { findKeys } from './find-keys'
 import type { ImportOptions } from '../row-files/import-rows'
+import { ImportRecovery } from '../row-files/import-recovery'
 import { importRows } from '../row-files/import-rows'
 import type { KeyView } from './key-view'
 import { keyViewOf } from './key-view'
@@ -37,6 +38,8 @@ import { keyLine } from './key-line'
 import type { PairPageRequest } from './pair-page'
 import { readPairs } from './pair-page'
 import { encodeExactly } from '../../../base/strings/well-formed-text'
+
+const MAX_IMPORTS = 16
 
 /** Text is encoded as UTF-8, even if it begins with `0x`. */
 export type TypedBytes = string | { readonly hex: string }
@@ -83,6 +86,8 @@ export interface TableKeyPrefixes {
 export class ClusterKeyspaceViews {
   readonly #reader: ClusterReader
   readonly #client: () => ClusterClient
+  /** The imports that have written last, oldest first. A page that is closed does not end its import. */
+  readonly #imports = new Map<string, ImportRecovery>()
 
   /** @param client reads and writes keys; its deadlines may pause, those of the reader must not */
   constructor(reader: ClusterReader, client: () => ClusterClient = reader.client) {
@@ -209,12 +214,21 @@ export class ClusterKeyspaceViews {
   async importRows(
     tableId: number,
     rows: ReadonlyArray<{ readonly line: number; readonly cells: readonly Cell[] }>,
-    options: ImportOptions,
+    { importId, ...options }: ImportOptions & { readonly importId?: string },
   ) {
     const table = await tableOf(tableId, this.#reader)
     expectChangeable(table)
-    const refused = await importRows(this.#client(), table, rows, options)
+    const recovery = importId === undefined || options.isDry ? new ImportRecovery() : this.#recoveryOf(importId)
+    const refused = await importRows(this.#client(), table, rows, { ...options, recovery })
     return refused.map(({ line, error }) => ({ line, error: error.serialize() }))
+  }
+
+  #recoveryOf(importId: string): ImportRecovery {
+    const recovery = this.#imports.get(importId) ?? new ImportRecovery()
+    this.#imports.delete(importId)
+    this.#imports.set(importId, recovery)
+    for (const old of [...this.#imports.keys()].slice(0, -MAX_IMPORTS)) this.#imports.delete(old)
+    return recovery
   }
 
   /** @param timeToLiveMs undefined: never expires */

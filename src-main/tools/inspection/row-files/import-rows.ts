@@ -11,6 +11,8 @@ import { DEFAULT_MAX_MESSAGE_BYTES } from '../../../database/rpc/errors/call-err
 import { isOfPair, MOST_KEYS_OF_CALL, RowsPerRead } from '../../../database/client/calls/call-sizes'
 import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
 import type { CatalogueTable } from '../tables/catalogue'
+import { storageEngineName } from '../../../database/client/table-description'
+import { ImportRecovery, isNodeOutage } from './import-recovery'
 import { pairOfRow } from './row-files'
 
 export interface RefusedRow {
@@ -24,6 +26,15 @@ export interface ImportOptions extends OperationOptions {
   readonly replaces: boolean
   /** Whether the import only checks the values of the rows. */
   readonly isDry: boolean
+  /** An import of several batches passes the same one with each. */
+  readonly recovery?: ImportRecovery
+}
+
+interface Writing {
+  readonly client: ClusterClient
+  readonly replaces: boolean
+  readonly recovery: ImportRecovery
+  readonly options: OperationOptions
 }
 
 /** The key and the rest of the request must fit into the same message. */
@@ -50,7 +61,7 @@ export async function importRows(
   client: ClusterClient,
   table: CatalogueTable,
   rows: readonly FileRow[],
-  { replaces, isDry, ...options }: ImportOptions,
+  { replaces, isDry, recovery = new ImportRecovery(), ...options }: ImportOptions,
 ): Promise<readonly RefusedRow[]> {
   const tableKeys = client.tables.keys(table)
   const refused: RefusedRow[] = []
@@ -71,9 +82,14 @@ export async function importRows(
       refused.push({ line, error: thrown })
     }
   }
-  if (placed[0] !== undefined && !isDry) {
-    const write = isTransactionalKey(placed[0].key) ? writeInTransaction : writePairs
-    await writeOnePerKey(placed, replaces, refused, (unique) => write(client, unique, replaces, options))
+  if (placed.length > 0 && !isDry) {
+    const writing = { client, replaces, recovery, options }
+    const engine = storageEngineName(table.definition.storeEngine)
+    await writeOnePerKey(placed, replaces, refused, (unique) =>
+      engine === 'rocks' || engine === 'memory'
+        ? writeUnreplicated(unique, engine, writing)
+        : writeUnique(unique, writing),
+    )
   }
   return refused.sort((one, other) => one.line - other.line)
 }
@@ -146,62 +162,130 @@ async function writeInHalves(
   return new Map([...first, ...second])
 }
 
-async function writePairs(
-  { kv }: ClusterClient,
-  rows: readonly PlacedRow[],
-  replaces: boolean,
-  options: OperationOptions,
-): Promise<Refusals> {
-  const inDoubt = rows.filter(({ keys }) => keys.length > 1)
-  const present = await presentKeys(inDoubt, (keys) => kv.batchGet(keys, { ...options, budget: undefined }))
-  const pairs = rows.map(({ line, key, value }) => ({ line, key: present.get(line) ?? key, value }))
-  const unwritten = await kv.batchPut(pairs, { ...options, ifAbsent: !replaces })
-  const exists = alreadyExists()
-  return new Map(unwritten.map(({ pair, error }) => [pair.line, error ?? exists]))
+function writeUnique(rows: readonly PlacedRow[], writing: Writing): Promise<Refusals> {
+  if (areTransactional(rows)) return writeInTransaction(rows, writing)
+  return writing.replaces ? replacePairs(rows, writing) : insertPairs(rows, writing)
 }
 
-async function writeInTransaction(
-  client: ClusterClient,
+/** The store may restart between two calls, so even a write without an error does not prove that the earlier rows exist. */
+async function writeUnreplicated(
   rows: readonly PlacedRow[],
-  replaces: boolean,
-  options: OperationOptions,
+  engine: 'rocks' | 'memory',
+  writing: Writing,
+): Promise<Refusals> {
+  const { samples } = writing.recovery
+  try {
+    if (writing.replaces) samples.forget(rows)
+    const refusals = await writeUnique(rows, writing)
+    samples.add(rows.filter(({ line }) => !refusals.has(line)))
+    await samples.check((some) => readStored(some, writing))
+    return refusals
+  } catch (thrown) {
+    if (!isNodeOutage(thrown)) throw thrown
+    const code = engine === 'memory' ? 'CLIENT_ROWS_LOST' : thrown.code
+    const words = text(`tableErrors.mayLoseRows.${engine}`, { reason: thrown.words })
+    throw new SandboxError(code, words, { details: thrown.details, cause: thrown })
+  }
+}
+
+async function replacePairs(rows: readonly PlacedRow[], writing: Writing): Promise<Refusals> {
+  const { client, recovery, options } = writing
+  const present = await readStored(
+    rows.filter(({ keys }) => keys.length > 1),
+    writing,
+  )
+  const pairs = rows.map((row) => ({ ...row, key: present.get(row.line)?.key ?? row.key }))
+  const unwritten = await recovery.overwrite(client, rows, () => client.kv.batchPut(pairs, options))
+  return new Map(unwritten.map(({ pair, error }) => [pair.line, error ?? alreadyExists()]))
+}
+
+async function insertPairs(rows: readonly PlacedRow[], writing: Writing): Promise<Refusals> {
+  const { client, recovery, options } = writing
+  // After a lost answer, it would be too late to tell older rows from those of the import.
+  const present = await readStored(rows, writing)
+  const absent = rows.filter(({ line }) => !present.has(line))
+  const unwritten = await recovery.retry(client, async (failure) => {
+    const skipped = await client.kv.batchPut(absent, { ...options, ifAbsent: true })
+    if (failure === undefined) return skipped
+    const stored = await readStored(
+      skipped.map(({ pair }) => pair),
+      writing,
+    )
+    return skipped.filter(({ pair }) => !isStored(pair, stored))
+  })
+  const exists = alreadyExists()
+  const refusals = new Map(unwritten.map(({ pair, error }) => [pair.line, error ?? exists]))
+  for (const line of present.keys()) refusals.set(line, exists)
+  return refusals
+}
+
+function writeInTransaction(
+  rows: readonly PlacedRow[],
+  { client, replaces, recovery, options }: Writing,
 ): Promise<Refusals> {
   // A row with only one possible key needs no look-up if it may be replaced.
   const inDoubt = rows.filter(({ keys }) => !replaces || keys.length > 1)
   const exists = alreadyExists()
-  const done = await client.transactions.run(async (transaction) => {
-    const present = await presentKeys(inDoubt, (keys) => transaction.batchGet(keys))
-    const refusals = new Map<number, SandboxError>()
-    for (const { line, key, value } of rows) {
-      if (present.has(line) && !replaces) refusals.set(line, exists)
-      else await transaction.put(present.get(line) ?? key, value)
-    }
-    return { transaction, refusals }
-  }, options)
-  // Otherwise the locks of the last batches would outlive the import.
-  if (!(await done.transaction.finished)) throw stillLocked()
-  return done.refusals
+  const mayBeOwn = new Set<PlacedRow>()
+  let sent: PlacedRow[] = []
+  return recovery.retry(client, async () => {
+    for (const row of sent) mayBeOwn.add(row)
+    const done = await client.transactions.run(async (transaction) => {
+      const present = await storedPairs(inDoubt, (keys) => transaction.batchGet(keys))
+      const refusals = new Map<number, SandboxError>()
+      sent = []
+      for (const row of rows) {
+        if (replaces || !present.has(row.line) || (mayBeOwn.has(row) && isStored(row, present))) sent.push(row)
+        else refusals.set(row.line, exists)
+      }
+      for (const { line, key, value } of sent) await transaction.put(present.get(line)?.key ?? key, value)
+      return { transaction, refusals }
+    }, options)
+    // Otherwise the locks of the last batches would outlive the import.
+    if (!(await done.transaction.finished)) throw stillLocked()
+    return done.refusals
+  })
 }
 
-/** The first key of each row that has a value, by line. */
-async function presentKeys(
-  rows: readonly PlacedRow[],
+type RowKeys = Pick<PlacedRow, 'line' | 'key' | 'keys'>
+
+/** The pairs that a table has for some rows, by line. */
+type StoredPairs = ReadonlyMap<number, KeyValue>
+
+const areTransactional = ([first]: readonly RowKeys[]) => first !== undefined && isTransactionalKey(first.key)
+
+function isStored({ line, value }: PlacedRow, stored: StoredPairs): boolean {
+  const pair = stored.get(line)
+  return pair !== undefined && compareBytes(pair.value, value) === 0
+}
+
+function readStored(rows: readonly RowKeys[], { client, recovery, options }: Writing): Promise<StoredPairs> {
+  const read = (keys: readonly Uint8Array[]) =>
+    areTransactional(rows)
+      ? client.transactions.run((transaction) => transaction.batchGet(keys), options)
+      : client.kv.batchGet(keys, { ...options, budget: undefined })
+  return recovery.retry(client, () => storedPairs(rows, read))
+}
+
+/** Finds the first key of each row that has a value. */
+async function storedPairs(
+  rows: readonly RowKeys[],
   read: (keys: readonly Uint8Array[]) => Promise<readonly KeyValue[]>,
-): Promise<ReadonlyMap<number, Uint8Array>> {
+): Promise<StoredPairs> {
   const keys = rows.flatMap((row) => row.keys)
-  const found = new Set<string>()
+  const found = new Map<string, KeyValue>()
   const perRead = new RowsPerRead(MOST_KEYS_OF_CALL)
   for (let at = 0; at < keys.length;) {
     await perRead.read(keys.length - at, async (count) => {
-      for (const { key } of await read(keys.slice(at, at + count))) found.add(bytesToHex(key))
+      for (const pair of await read(keys.slice(at, at + count))) found.set(bytesToHex(pair.key), pair)
       at += count
     })
   }
-  const present = new Map<number, Uint8Array>()
+  const present = new Map<number, KeyValue>()
   if (found.size === 0) return present
   for (const row of rows) {
-    const key = row.keys.find((each) => found.has(bytesToHex(each)))
-    if (key !== undefined) present.set(row.line, key)
+    const pair = row.keys.map((key) => found.get(bytesToHex(key))).find((each) => each !== undefined)
+    if (pair !== undefined) present.set(row.line, pair)
   }
   return present
 }

@@ -3,6 +3,7 @@ import type { FileVector } from './common/read-vectors'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
 import type { ClusterClient, VectorTable } from '../../../database/client/cluster-client'
+import { ImportRecovery } from './import-recovery'
 import type { ImportOptions, RefusedRow } from './import-rows'
 
 /**
@@ -13,14 +14,16 @@ import type { ImportOptions, RefusedRow } from './import-rows'
  * @throws the errors of the client
  */
 export async function importVectors(
-  { vectors }: ClusterClient,
+  client: ClusterClient,
   table: VectorTable,
   batch: readonly FileVector[],
-  { replaces, isDry, signal }: ImportOptions,
+  { replaces, isDry, signal, recovery = new ImportRecovery() }: ImportOptions,
 ): Promise<RefusedRow[]> {
+  const { vectors } = client
   const ids = replaces ? [] : batch.flatMap(({ row }) => row?.id ?? [])
-  const existing = new Set((await vectors.get(table, ids, { signal, idsOnly: true })).map((row) => row?.id))
-  const accepted = new Map<bigint, VectorRow>()
+  const found = await recovery.retry(client, () => vectors.get(table, ids, { signal, idsOnly: true }))
+  const existing = new Set(found.map((row) => row?.id))
+  const accepted = new Map<bigint, { readonly line: number; readonly key: Uint8Array; readonly row: VectorRow }>()
   const refused: RefusedRow[] = []
   for (const { line, row, error } of batch) {
     try {
@@ -29,11 +32,13 @@ export async function importVectors(
       if (!replaces && (existing.has(row.id) || accepted.has(row.id))) {
         throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idExists'))
       }
-      accepted.set(row.id, row)
+      accepted.set(row.id, { line, key: vectors.key(table, row.id), row })
     } catch (thrown) {
       refused.push({ line, error: SandboxError.from(thrown) })
     }
   }
-  if (!isDry) await vectors.put(table, [...accepted.values()], { signal })
+  const placed = [...accepted.values()]
+  const rows = placed.map(({ row }) => row)
+  if (!isDry) await recovery.overwrite(client, placed, () => vectors.put(table, rows, { signal }))
   return refused
 }

@@ -110,5 +110,15 @@ export const en = {
     engineRefused: 'DingoDB’s stores have no MemEngine. Choose RaftKvEngine or RocksEngine.',
     schemaUnknown: 'There is no such schema.',
   },
+  importGaveUp: 'The import gave up after {seconds} s.',
+  lateRow:
+    'An earlier write of the key in line {line} got no answer. It may still arrive and overwrite this row, so check the row after you continue.',
+  rowsLost:
+    'The row of line {line} was written, but is no longer there. The table has no replication: its store has lost rows in a restart, unless another client has changed them.',
+  mayLoseRows: {
+    memory: '{reason} MemEngine loses all rows when its store restarts.',
+    rocks:
+      '{reason} The table has no replication. If its store has lost power or uses the raw engine memory, import the whole file again.',
+  },
   keyExists: 'A row with this key exists already.',
 } as const

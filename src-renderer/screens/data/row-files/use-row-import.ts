@@ -77,7 +77,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   }
 
   /** @returns the rows that were not written */
-  async function send(rows: readonly FileRow[], options: Options): Promise<readonly RefusedLine[]> {
+  async function send(rows: readonly FileRow[], options: Options, importId: string): Promise<readonly RefusedLine[]> {
     const wrong: RefusedLine[] = []
     const whole: Array<{ readonly line: number; readonly cells: readonly RowValue[] }> = []
     for (const { line, cells, error: reason } of rows) {
@@ -86,7 +86,11 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
       else whole.push({ line, cells: cells as readonly RowValue[] })
     }
     if (whole.length === 0) return wrong
-    const refused = await client.keyspace.importRows.mutate({ tableId, rows: whole, ...options })
+    const refused = await client.keyspace.importRows
+      .mutate({ tableId, importId, rows: whole, ...options })
+      .catch((thrown: unknown) => {
+        throw SandboxError.deserialize(toApiError(thrown))
+      })
     return [...wrong, ...refused].sort((one, other) => one.line - other.line)
   }
 
@@ -97,6 +101,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     stopper = own
     const { signal } = own
     const before = progress.value
+    const importId = crypto.getRandomValues(new Uint32Array(2)).join('-')
     counter = new ImportCounter(source.size, fromLine)
     unfinished.value = undefined
     error.value = undefined
@@ -110,7 +115,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
       fromLine,
       keyOf: (row) => (hasTimeInKey ? ANY_KEY : fileRowKey(fileTable, row)),
       async write(rows) {
-        const refused = await send(rows, options)
+        const refused = await send(rows, options, importId)
         if (options.isDry && !signal.aborted) {
           preview.value = rows.filter(({ cells }) => cells !== undefined).slice(0, PREVIEW_ROWS)
         }
@@ -133,6 +138,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
       state.value = error.value === undefined ? 'preview' : 'empty'
       return
     }
+    if (SandboxError.is(fed.error, 'CLIENT_ROWS_LOST')) progress.value = nothing
     if (fed.end !== 'finished') unfinished.value = fed
     state.value = 'done'
   }

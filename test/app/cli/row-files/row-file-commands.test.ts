@@ -97,8 +97,11 @@ describe('commands table export and table import', () => {
   it('say up to which line everything is written after a failure, instead of advising to read a key', async () => {
     const line = await withTable()
     save(line, 'rows.csv', twoBatches)
+    let requests = 0
     onRequest(line, () => {
-      if (line.cluster.pairs.size < 1_000) return
+      // The second batch reads its keys first.
+      if (line.cluster.pairs.size < 1_000 || ++requests === 1) return
+      line.interrupt.abort()
       line.cluster.stores[0]?.failures.push({ error: dingoError(Errno.ERAFT_COMMITLOG, 'Lost.') })
     })
     const { status, stderr } = await line.run('table', 'import', 'people', 'rows.csv')

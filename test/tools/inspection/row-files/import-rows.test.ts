@@ -91,10 +91,10 @@ describe.each(['r', 'x'] as const)('an import into namespace %s', (namespace) =>
 
 const exists = (line: number) => `${String(line)} CLIENT_KEY_EXISTS`
 
-it('fails if the answer to a batch is lost, instead of refusing the rows that it has just written', async () => {
+it('does not refuse the rows that it has just written if the answer to a batch is lost', async () => {
   const { next, write, read } = await importing('r')
   next.after = lostAnswer
-  await expect(write(['a,1', 'z,2'])).rejects.toMatchObject({ code: 'CLIENT_OUTCOME_UNKNOWN' })
+  expect(await write(['a,1', 'z,2'])).toEqual([])
   expect(await read()).toEqual(['a,1', 'z,2'])
 })
 

@@ -1,4 +1,5 @@
 // The loop of every import, in the command and in the window.
+import { SandboxError } from '../../../../base/errors/sandbox-error'
 
 /** The most batches that are being written at the same time. */
 export const BATCHES_IN_FLIGHT = 4
@@ -22,7 +23,7 @@ export interface FeedProgress {
 export interface FeedResult extends FeedProgress {
   /** `stopped`: by the signal, before the end of the file. */
   readonly end: 'finished' | 'stopped' | 'failed'
-  /** The first error, if it has failed. */
+  /** The first error, if it has failed. After CLIENT_ROWS_LOST, no line counts as done. */
   readonly error: unknown
   /** Rows after `doneLine` and up to this line may have been written. It exceeds `doneLine` only after a failed write. */
   readonly sentLine: number
@@ -95,6 +96,8 @@ export async function feedBatches<Row extends Numbered, Refused>(
     if (!isStopped) errors.push(thrown)
   }
   await lastReported
+  const loss = errors.find((error) => SandboxError.is(error, 'CLIENT_ROWS_LOST'))
+  if (loss !== undefined) return { doneLine: 0, accepted: 0, refused: 0, end: 'failed', error: loss, sentLine }
   const end = errors.length > 0 ? 'failed' : isStopped ? 'stopped' : 'finished'
   return { ...progress, end, error: errors[0], sentLine }
 }

@@ -1,0 +1,100 @@
+import { backOffMs } from '../../../base/back-off'
+import { bytesToHex } from '../../../base/bytes/hex'
+import type { ErrorCode } from '../../../base/errors/error-codes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { lastError } from '../../../database/client/calls/deadline'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { errnoOf } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import { text } from '../../../words/tools/text'
+import { WrittenSamples } from './written-samples'
+
+/** A batch is retried for this many time limits of the client, because an election can take longer than one. */
+const TIME_LIMITS_OF_RETRIES = 2
+const FIRST_PAUSE_MS = 100
+const MAX_PAUSE_MS = 1_000
+const PROBE_TIMEOUT_MS = 1_000
+
+const mayBeWritten: ReadonlySet<ErrorCode> = new Set(['CLIENT_OUTCOME_UNKNOWN', 'CLIENT_STILL_LOCKED'])
+const unavailable: ReadonlySet<ErrorCode> = new Set(['CLIENT_TIMED_OUT', 'RPC_UNAVAILABLE', 'RPC_DEADLINE_EXCEEDED'])
+
+/** Whether the loss of a node can have caused an error. */
+export const isNodeOutage = (thrown: unknown): thrown is SandboxError =>
+  SandboxError.is(thrown) && (mayBeWritten.has(thrown.code) || unavailable.has(thrown.code))
+
+/** Lets an import continue after the loss of a node. All batches of the import share one instance. */
+export class ImportRecovery {
+  readonly samples = new WrittenSamples()
+  /** The keys of requests that got no answer and may still arrive, in hex. */
+  readonly #lateKeys = new Set<string>()
+  readonly #signal: AbortSignal | undefined
+
+  /** @param signal prevents further attempts, but does not cancel one */
+  constructor(signal?: AbortSignal) {
+    this.#signal = signal
+  }
+
+  /**
+   * Repeats work that fails because a node is lost.
+   *
+   * @param attempt gets the error of the previous attempt, if there was one
+   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN or CLIENT_STILL_LOCKED if any attempt has, and otherwise the last error
+   */
+  async retry<Result>(
+    { clock, timeoutMs }: ClusterClient,
+    attempt: (failure: SandboxError | undefined) => Promise<Result>,
+  ): Promise<Result> {
+    const startedMs = clock.monotonicMs()
+    const failures: SandboxError[] = []
+    for (;;) {
+      try {
+        return await attempt(failures.at(-1))
+      } catch (thrown) {
+        if (!isNodeOutage(thrown)) throw thrown
+        failures.push(thrown)
+        const passedMs = clock.monotonicMs() - startedMs
+        if (passedMs >= timeoutMs * TIME_LIMITS_OF_RETRIES || this.#signal?.aborted === true) {
+          const reason = failures.find((each) => each.code === 'CLIENT_STILL_LOCKED') ?? thrown
+          const { code } = failures.find((each) => mayBeWritten.has(each.code)) ?? thrown
+          const gaveUp = text('tableErrors.importGaveUp', { seconds: Math.ceil(passedMs / 1_000) })
+          throw new SandboxError(code, [gaveUp, ...lastError(reason)], { details: thrown.details, cause: thrown })
+        }
+      }
+      await clock.sleep(backOffMs(failures.length, FIRST_PAUSE_MS, MAX_PAUSE_MS))
+    }
+  }
+
+  /**
+   * Works like {@link retry} for a write without a condition. A store would apply a late attempt even after newer writes.
+   *
+   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN, before it writes, if an attempt of an earlier batch could overwrite one of the rows
+   */
+  async overwrite<Result>(
+    client: ClusterClient,
+    rows: ReadonlyArray<{ readonly line: number; readonly key: Uint8Array }>,
+    write: () => Promise<Result>,
+  ): Promise<Result> {
+    const late = this.#lateKeys
+    const endangered = late.size === 0 ? undefined : rows.find(({ key }) => late.has(bytesToHex(key)))
+    if (endangered !== undefined) {
+      throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', text('tableErrors.lateRow', { line: String(endangered.line) }))
+    }
+    return this.retry(client, async (failure) => {
+      if (await mayStillArrive(client, failure)) for (const { key } of rows) late.add(bytesToHex(key))
+      return write()
+    })
+  }
+}
+
+/** After a store has answered or ended, the request is either in the Raft log, before all newer ones, or gone. */
+async function mayStillArrive(client: ClusterClient, failure: SandboxError | undefined): Promise<boolean> {
+  if (failure?.code !== 'CLIENT_OUTCOME_UNKNOWN' || errnoOf(failure.cause) === Errno.ERAFT_COMMITLOG) return false
+  const { address } = SandboxError.from(failure.cause).details
+  if (typeof address !== 'string') return true
+  try {
+    await client.inspection.node(address).nodeInfo({ timeoutMs: PROBE_TIMEOUT_MS, isNodeBack: true })
+    return true
+  } catch (thrown) {
+    return !SandboxError.is(thrown, 'RPC_UNAVAILABLE') || thrown.details['sent'] !== false
+  }
+}

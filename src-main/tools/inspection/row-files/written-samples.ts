@@ -1,0 +1,78 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { murmurHash } from '../../../base/bytes/murmur-hash'
+import { groupBy } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { firstThatFit } from '../../../database/client/calls/call-sizes'
+import { text } from '../../../words/tools/text'
+import { BATCHES_IN_FLIGHT } from './common/feed-batches'
+
+/** Batches in flight end in any order, so the newest sample may not be the newest write. */
+const MAX_SAMPLES_OF_PARTITION = 2 * BATCHES_IN_FLIGHT
+/** A key begins with its namespace and the id of its partition. */
+const PARTITION_PREFIX_BYTES = 9
+
+interface WrittenRow extends KeyValue {
+  readonly line: number
+  /** All keys that the row may have. */
+  readonly keys: readonly Uint8Array[]
+}
+
+interface Sample extends Omit<WrittenRow, 'value'> {
+  readonly bytes: number
+  readonly checksum: number
+}
+
+/** The rows of a batch in one partition that the import has not replaced since, by key in hex. */
+type Candidates = Map<string, Sample>
+
+/**
+ * Notices that a store without replication has lost rows of an import. A restart loses either all writes or the newest ones, so
+ * it is enough to check one row of each recent batch. Such a table has one region for each partition.
+ */
+export class WrittenSamples {
+  readonly #byPartition = new Map<string, readonly Candidates[]>()
+
+  /** Remembers the written rows of a batch. */
+  add(rows: readonly WrittenRow[]): void {
+    for (const [partition, own] of groupBy(rows, ({ key }) => bytesToHex(key.subarray(0, PARTITION_PREFIX_BYTES)))) {
+      const batch: Candidates = new Map()
+      for (const { value, ...row } of own)
+        batch.set(bytesToHex(row.key), { ...row, bytes: value.length, checksum: murmurHash(value, 0) })
+      const earlier = this.#byPartition.get(partition)?.filter(({ size }) => size > 0) ?? []
+      this.#byPartition.set(partition, [...earlier, batch].slice(-MAX_SAMPLES_OF_PARTITION))
+    }
+  }
+
+  /** Forgets the earlier rows that these will replace. */
+  forget(rows: readonly WrittenRow[]): void {
+    const keys = rows.map(({ key }) => bytesToHex(key))
+    for (const batch of this.#batches()) for (const key of keys) batch.delete(key)
+  }
+
+  /**
+   * @param read returns the stored pairs of the rows that exist, by line
+   * @throws SandboxError CLIENT_ROWS_LOST; the errors of `read`
+   */
+  async check(read: (samples: readonly Sample[]) => Promise<ReadonlyMap<number, KeyValue>>): Promise<void> {
+    const chosen = this.#batches().flatMap((batch) => {
+      const [sample] = batch.values()
+      return sample === undefined ? [] : { batch, sample }
+    })
+    while (chosen.length > 0) {
+      const some = chosen.splice(0, firstThatFit(chosen, Infinity, ({ sample }) => sample.bytes).length)
+      const stored = await read(some.map(({ sample }) => sample))
+      for (const { batch, sample } of some) {
+        const value = stored.get(sample.line)?.value
+        if (value !== undefined && murmurHash(value, 0) === sample.checksum) continue
+        // Another batch has replaced it during the read.
+        if (!batch.has(bytesToHex(sample.key))) continue
+        throw new SandboxError('CLIENT_ROWS_LOST', text('tableErrors.rowsLost', { line: String(sample.line) }))
+      }
+    }
+  }
+
+  #batches(): Candidates[] {
+    return [...this.#byPartition.values()].flat()
+  }
+}
