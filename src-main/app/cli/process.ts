@@ -11,7 +11,7 @@ import { CLEAR_LINE } from '../../base/env/real'
 import type { Clock, Disk } from '../../base/env'
 import type { Output } from './command'
 import { exitStatus } from './command'
-import { InputDecoder } from './input-text'
+import { InputDecoder } from '../../base/strings/input-text'
 import { KeySplitter } from './rows/key-splitter'
 
 /** Progress of shorter steps would only flicker. */

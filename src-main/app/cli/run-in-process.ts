@@ -14,7 +14,7 @@ import { openWriter, readParts, regularFileSize, withReadableError } from './row
 import { ProcessOutput, readLines, readWhole, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
 import { run } from './run'
 import { programName } from './program-name'
-import { markReplaced } from './input-text'
+import { markReplaced } from '../../base/strings/input-text'
 
 const LAB_WORKER = join(__dirname, 'lab-worker.cjs')
 const PROGRAM_FOLDER = join(__dirname, '..', '..')

@@ -21,7 +21,7 @@ import type { NamedRaft } from './named-raft'
 import { readRaftCode, withNamedRaft } from './named-raft'
 import { raftRecordingText, raftVerdictTitle } from './recording-text'
 import { isWellFormed } from '../../../base/strings/well-formed-text'
-import { decodeInput } from '../input-text'
+import { decodeInput } from '../../../base/strings/input-text'
 import { refused } from '../options'
 
 // The course "Build your own Raft" for a file in the learner's editor. Its first line names the step.

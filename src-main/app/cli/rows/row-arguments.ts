@@ -14,7 +14,7 @@ import type { ParsedOptions } from '../options'
 import { refused } from '../options'
 import { expectColumns, rowKeys } from '../tables/table-rows'
 import { expectWellFormed } from '../../../base/strings/well-formed-text'
-import { decodeInput } from '../input-text'
+import { decodeInput } from '../../../base/strings/input-text'
 
 /** Whether keys are given as bytes, also those of rows. */
 export const isRaw = (options: ParsedOptions): boolean =>

@@ -24,7 +24,7 @@ import type { ParsedOptions } from '../options'
 import { refused, writingOptions } from '../options'
 import type { RequestTimer } from './time-option'
 import { requestTimer, showTimeOption } from './time-option'
-import { decodeInput } from '../input-text'
+import { decodeInput } from '../../../base/strings/input-text'
 
 const forms = [
   'begin',

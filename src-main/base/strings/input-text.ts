@@ -1,0 +1,61 @@
+// Text from outside keeps a mark where its bytes were not UTF-8. The mark is a lone surrogate, which no valid input
+// contains. So only the command or row that would use it is refused, by `expectWellFormed`.
+import { concatBytes, noBytes } from '../bytes/bytes'
+
+const REPLACEMENT = '\uFFFD'
+const REPLACEMENT_BYTES = [0xef, 0xbf, 0xbd] as const
+const MARK = '\uDFFD'
+
+/** Marks each U+FFFD as invalid. Node and npx replace the invalid bytes of arguments by it before this program sees them. */
+export const markReplaced = (text: string): string => text.replaceAll(REPLACEMENT, MARK)
+
+/** Decodes text that arrives in parts, with a lone surrogate for each invalid sequence. It skips a byte order mark. */
+export class InputDecoder {
+  readonly #decoder: InstanceType<typeof TextDecoder>
+  /** The last bytes, if they may begin a replacement character. */
+  #rest: Uint8Array = noBytes
+
+  /** @param encoding a name of the WHATWG Encoding Standard, such as `gbk` */
+  constructor(encoding = 'utf-8') {
+    this.#decoder = new TextDecoder(encoding)
+  }
+
+  decode(chunk: Uint8Array): string {
+    if (this.#decoder.encoding !== 'utf-8') return this.#marked(chunk)
+    let bytes = this.#rest.length === 0 ? chunk : concatBytes(this.#rest, chunk)
+    let text = ''
+    let at = findReplacement(bytes)
+    // A replacement character that the input itself contains is valid.
+    for (; at + REPLACEMENT_BYTES.length <= bytes.length; at = findReplacement(bytes)) {
+      const end = at + REPLACEMENT_BYTES.length
+      text += this.#marked(bytes.subarray(0, end)).slice(0, -1) + REPLACEMENT
+      bytes = bytes.subarray(end)
+    }
+    this.#rest = bytes.subarray(at)
+    return text + this.#marked(bytes.subarray(0, at))
+  }
+
+  /** Returns a mark if the input has ended inside a character. */
+  end(): string {
+    return markReplaced(this.#decoder.decode(this.#rest))
+  }
+
+  #marked(bytes: Uint8Array): string {
+    return markReplaced(this.#decoder.decode(bytes, { stream: true }))
+  }
+}
+
+/** Returns where the first replacement character begins, even if the bytes end within it, or else their length. */
+function findReplacement(bytes: Uint8Array): number {
+  const [first, second, third] = REPLACEMENT_BYTES
+  for (let at = bytes.indexOf(first); at >= 0; at = bytes.indexOf(first, at + 1)) {
+    if ((bytes[at + 1] ?? second) === second && (bytes[at + 2] ?? third) === third) return at
+  }
+  return bytes.length
+}
+
+/** Decodes a whole input, as {@link InputDecoder} does. */
+export function decodeInput(bytes: Uint8Array): string {
+  const decoder = new InputDecoder()
+  return decoder.decode(bytes) + decoder.end()
+}
