@@ -116,8 +116,14 @@ function offsetText(offset: number): string {
   return (offset < 0 ? '-' : '+') + (time.endsWith(':00') ? time.slice(0, -3) : time)
 }
 
-/** Days since 1970. Undefined if the calendar has no such date. */
-function parseDay(text: string, calendar: Calendar, isPossible = (_day: number) => true): number | undefined {
+/** Days since 1970, from `2012-01-31` or `2012/1/31`. The year must come first, so that day and month are certain. Undefined if the calendar has no such date. */
+function parseDay(given: string, calendar: Calendar, isPossible = (_day: number) => true): number | undefined {
+  const text = /^\d{4}\/\d\d?\/\d\d?$/.test(given)
+    ? given
+        .split('/')
+        .map((part) => part.padStart(2, '0'))
+        .join('-')
+    : given
   const [, year, month, date] = /^(-?\d{4,6})-(\d\d)-(\d\d)$/.exec(text) ?? []
   if (year === undefined) return undefined
   const day = dayOfDate({ year: Number(year), month: Number(month), day: Number(date) }, calendar)
